@@ -19,6 +19,11 @@ static const struct row {
     {"ack-soundness", ANY, "configuration",
      "Empty the exporter's storage before each run with `sink.clear`, or name it after ${run.id}.",
      true},
+    {"ack-soundness", "stored-record-disappeared", ANY,
+     "The records were stored, and removed later. Look for code that deletes or overwrites them, "
+     "such as a clean-up in open, and for retention settings of the sink. After a power loss, "
+     "check that they were synced.",
+     true},
     {"ack-soundness", ANY, ANY,
      "Acknowledge a position only when every record up to it is durable or deliberately skipped.",
      false},
@@ -54,7 +59,7 @@ static const struct row {
      false},
     {"liveness", WG_REASON_RECORD_REJECTED, ANY,
      "A rejected record is retried forever and blocks all exporters of its partition. Fix the "
-     "error, or make the exporter skip the record.",
+     "error. Skipping the record loses it, and is right only if the sink can never take it.",
      false},
     {"liveness", WG_REASON_RECORD_PENDING, ANY,
      "Call complete for every export that returned PENDING.", false},
@@ -96,8 +101,9 @@ static const struct row {
      "the libraries that your brokers provide in `classPath`.",
      true},
     {"plugin-contract", "backlog-unbounded", ANY,
-     "Limit the buffer and fail export when it is full. Otherwise the broker runs out of memory "
-     "in a long outage.",
+     "Limit the buffer and fail export when it is full. Otherwise a long outage exhausts the "
+     "broker's memory or loses records. Pass records that the exporter never stores to skip. If "
+     "its buffer has a higher limit by design, give that as `maxBacklog` (--max-backlog).",
      false},
     {"plugin-contract", "close-without-open-fails", ANY,
      "Make close succeed when open was never called. The broker logs this error at every start.",
@@ -127,10 +133,12 @@ static const struct row {
      false},
     {"search-layout", ANY, ANY,
      "Compare the exporter's templates, policies and requests with its arguments.", false},
-    {"sink-content", ANY, ANY,
-     "Store each value as it is in the record, also when the record is delivered again. If you "
-     "change a property on purpose, name it in `sink.contentIgnore` (--content-ignore).",
+    {"sink-content", "value-differs", ANY,
+     "Store each value as it is in the record. For exporters that change values by design, such "
+     "as by redacting them, see docs/reference/storage-checks.md.",
      true},
+    {"sink-content", ANY, ANY,
+     "Store each value as it is in the record, also when the record is delivered again.", true},
     {"sink-duplicates", ANY, ANY,
      "Give each document an ID made of partition and position, so that a repeated write replaces "
      "the first.",
@@ -147,10 +155,16 @@ static const struct row {
      "Make `open` accept every format of metadata that earlier builds stored. A broker keeps the "
      "metadata across upgrades, and retries `open` with it for ever.",
      false},
-    {"sink-state", ANY, ANY,
+    {"sink-state", "partitions-collide", ANY,
+     "Identify a record by its partition and its position.", true},
+    {"sink-state", "lines-extra", ANY,
      "Make writes idempotent: the sink must end up as if every record had been exported exactly "
-     "once. For a queue that may hold duplicates, use `sink.stateMatch: atLeast` (--state-match "
-     "at-least).",
+     "once. Only if it is a queue whose consumers expect duplicates, use `sink.stateMatch: "
+     "atLeast` (--state-match at-least).",
+     false},
+    {"sink-state", ANY, ANY,
+     "Keep each record until it is stored, and make writes idempotent: the sink must end up as if "
+     "every record had been exported exactly once.",
      false},
 };
 
@@ -197,6 +211,12 @@ const char *wg_advice(const struct wg_result_violation *violation) {
 
 bool wg_advice_stands_alone(const struct wg_result_violation *violation) {
     return row_of(violation)->stands_alone;
+}
+
+bool wg_advice_is_guess(const struct wg_result_violation *violation) {
+    const struct row *row = row_of(violation);
+    return row == find("liveness", NULL, NULL) ||
+           row == find("liveness", WG_REASON_NEVER_ACKNOWLEDGES, NULL);
 }
 
 const char *wg_advice_for_invariant(const char *invariant) {

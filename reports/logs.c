@@ -1,6 +1,7 @@
 /* Lines of exporters as people read them. */
 #include "reports/logs.h"
 
+#include "reports/failure.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -33,16 +34,22 @@ static void print_line(const struct wg_result_log *line, int indent, FILE *out) 
     fputc('\n', out);
 }
 
-static bool is_error(const struct wg_result_log *line) { return strcmp(line->level, "error") == 0; }
+/* Errors come first. What was first logged after the violation cannot explain it. */
+static int weight_of(const struct wg_result_log *line, const struct wg_result_violation *cause) {
+    bool is_error = strcmp(line->level, "error") == 0;
+    bool is_in_time = cause == NULL || line->first_ns <= cause->at_ns;
+    return (is_error ? 2 : 0) + (is_in_time ? 1 : 0);
+}
 
-/* How many lines would be shown rather than that one. */
-static uint32_t rank_of(const struct wg_run_result *run, uint32_t index) {
-    uint32_t rank = 0;
+bool wg_log_is_shown(const struct wg_run_result *run, uint32_t index, uint32_t most) {
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    int own = weight_of(&run->logs[index], cause);
+    uint32_t preferred = 0;
     for (uint32_t i = 0; i < run->log_count; i++) {
-        bool error = is_error(&run->logs[i]);
-        rank += error == is_error(&run->logs[index]) ? i > index : error;
+        int weight = weight_of(&run->logs[i], cause);
+        preferred += weight == own ? i > index : weight > own;
     }
-    return rank;
+    return preferred < most;
 }
 
 void wg_hit_print(const struct wg_result_hit *hit, FILE *out) {
@@ -68,7 +75,7 @@ void wg_hits_print(const struct wg_run_result *run, int indent, FILE *out) {
 void wg_logs_print(const struct wg_run_result *run, uint32_t most, int indent, FILE *out) {
     uint64_t hidden = run->logs_dropped;
     for (uint32_t i = 0; i < run->log_count; i++) {
-        if (rank_of(run, i) < most) {
+        if (wg_log_is_shown(run, i, most)) {
             print_line(&run->logs[i], indent, out);
         } else {
             hidden += run->logs[i].times;

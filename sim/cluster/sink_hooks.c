@@ -2,6 +2,7 @@
 #include "sim/cluster/sink_hooks.h"
 
 #include "sim/cluster/cluster.h"
+#include "sim/judges/gauges.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -64,14 +65,15 @@ void sim_cluster_note_hit(struct sim_cluster *c, const char *name,
                           const struct sim_operation *operation) {
     struct sim_exporter_log *log = &c->run->black_box->log;
     wg_partition_id partition = operation->call == NULL ? 0 : operation->call->partition;
-    if (log->hit_count < SIM_LOG_HITS) {
-        struct sim_logged_hit *hit = &log->hits[log->hit_count++];
-        *hit = (struct sim_logged_hit){
-            .at = c->now, .exporter = operation->exporter, .partition = partition};
-        snprintf(hit->fault, sizeof hit->fault, "%s", name);
-        snprintf(hit->operation, sizeof hit->operation, "%s", operation->description);
-        describe_call(operation->call, hit->call, sizeof hit->call);
+    struct sim_logged_hit hit = {
+        .at = c->now, .exporter = operation->exporter, .partition = partition};
+    if (partition >= 1 && partition <= c->partition_count) {
+        hit.acknowledged = sim_gauge_export(c->judges, partition, operation->exporter).position;
     }
+    snprintf(hit.fault, sizeof hit.fault, "%s", name);
+    snprintf(hit.operation, sizeof hit.operation, "%s", operation->description);
+    describe_call(operation->call, hit.call, sizeof hit.call);
+    sim_hit_log_add(&log->hits, &hit);
     if (c->exposure != NULL) {
         sim_exposure_hit(c->exposure, operation->exporter);
     }

@@ -72,27 +72,8 @@ static char *copy_text(const char *text) {
     return memcpy(sim_must_zeros(len + 1), text, len);
 }
 
-static void fill_hits(const struct sim_exporter_log *log, const struct sim_scenario *scenario,
-                      struct wg_run_result *result) {
-    if (log->hit_count == 0 || log->hit_count > SIM_LOG_HITS) {
-        return;
-    }
-    result->hits = sim_must_alloc(log->hit_count * sizeof *result->hits);
-    for (const struct sim_logged_hit *hit = log->hits;
-         hit < log->hits + log->hit_count && hit->exporter < scenario->exporter_count; hit++) {
-        result->hits[result->hit_count++] =
-            (struct wg_result_hit){.fault = sim_must(strndup(hit->fault, sizeof hit->fault)),
-                                   .exporter = copy_text(scenario->exporters[hit->exporter].id),
-                                   .call = sim_must(strndup(hit->call, sizeof hit->call)),
-                                   .operation = copy_text(hit->operation),
-                                   .partition = hit->partition,
-                                   .at_ns = hit->at - log->t0};
-    }
-}
-
 void sim_exporter_log_fill(const struct sim_exporter_log *log, const struct sim_scenario *scenario,
                            struct wg_run_result *result) {
-    fill_hits(log, scenario, result);
     if (log->count == 0 || log->count > SIM_LOG_LINES) {
         return;
     }

@@ -3,12 +3,13 @@
 #ifndef SIM_RUN_EXPORTER_LOG_H
 #define SIM_RUN_EXPORTER_LOG_H
 
+#include "sim/exporter_host/hit_log.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
 #define SIM_LOG_LINES 32u
 #define SIM_LOG_TEXT 400u
-#define SIM_LOG_HITS 4u
 
 struct sim_scenario;
 struct wg_run_result;
@@ -21,20 +22,12 @@ struct sim_log_line {
     char text[SIM_LOG_TEXT];
 };
 
-/* A fault that hit an operation on an exporter's sink. */
-struct sim_logged_hit {
-    int64_t at;
-    uint32_t exporter, partition;
-    char fault[32], call[48], operation[SIM_LOG_TEXT];
-};
-
 struct sim_exporter_log {
     int64_t t0; /* end of warm-up; 0 while it lasts */
     uint64_t dropped;
     uint32_t count;
     struct sim_log_line lines[SIM_LOG_LINES]; /* in order of last_at */
-    uint32_t hit_count;
-    struct sim_logged_hit hits[SIM_LOG_HITS]; /* the first ones */
+    struct sim_hit_log hits;
 };
 
 /* Copies `text` without its line end; what is too long is cut between two characters. */

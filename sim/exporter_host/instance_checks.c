@@ -12,7 +12,8 @@ void sim_check_backlog(struct wg_exporter_ctx *ctx) {
     if (++ctx->backlog == most + 1) {
         sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, ctx->call->record->position,
                           "has accepted more than %" PRIu64 " records since its last "
-                          "acknowledgement, and still accepts more: its backlog has no bound",
+                          "acknowledgement, and still accepts more: it either buffers them "
+                          "without a limit or drops them",
                           most);
     }
 }

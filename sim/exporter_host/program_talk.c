@@ -5,6 +5,7 @@
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/plugin_door.h"
 #include "sim/exporter_host/plugin_tape.h"
+#include "sim/exporter_host/stack_trace.h"
 #include "sim/secrets/masked_pipe.h"
 
 #include <errno.h>
@@ -69,7 +70,7 @@ static void read_tail(int printed, off_t since, char tail[static TAIL_BYTES + 1]
     }
 }
 
-/* Runtimes print the cause before or behind a stack, whose lines are indented. */
+/* For output without a complete stack trace. */
 static const char *cause_in(char *text) {
     const char *last = "", *cause = NULL;
     char *rest;
@@ -106,7 +107,10 @@ static struct wg_exporter_str ask_live(struct sim_program_talk *talk, struct wg_
     char tail[TAIL_BYTES + 1] = "";
     sim_masked_pipe_flush(talk->port->masked);
     read_tail(printed, since, tail);
-    snprintf(ending.words, sizeof ending.words, "%.200s", cause_in(tail));
+    text_view cause = sim_exception_in(tail);
+    cause = cause.len > 0 ? cause : text_of(cause_in(tail));
+    snprintf(ending.words, sizeof ending.words, "%.*s", cause.len < 200 ? (int)cause.len : 200,
+             cause.ptr);
     end_run(talk, &ending);
 }
 

@@ -1,6 +1,8 @@
 /* Reads from a run what it says about the exporter under test. */
 #include "sim/kit/advice.h"
 
+#include "sim/base/text.h"
+
 #include <string.h>
 
 bool kit_is_unended_stall(const struct wg_result_violation *violation) {
@@ -8,21 +10,27 @@ bool kit_is_unended_stall(const struct wg_result_violation *violation) {
            strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0;
 }
 
+bool kit_is_backlog(const struct wg_result_violation *violation) {
+    return violation != NULL && strcmp(violation->reason, "backlog-unbounded") == 0;
+}
+
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run) {
-    const struct wg_result_violation *first = NULL;
+    const struct wg_result_violation *first = NULL, *backlog = NULL;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *violation = &run->violations[i];
         if (!wg_violation_counts(violation) || kit_is_unended_stall(violation)) {
             continue;
         }
-        if (strcmp(violation->blame, "plugin") == 0) {
+        if (kit_is_backlog(violation)) {
+            backlog = backlog == NULL ? violation : backlog;
+        } else if (strcmp(violation->blame, "plugin") == 0) {
             return violation;
         }
         if (first == NULL && strcmp(violation->invariant, "fault-target") != 0) {
             first = violation;
         }
     }
-    return first;
+    return backlog != NULL ? backlog : first;
 }
 
 bool kit_sink_is_unseen(const struct wg_run_result *run) {
@@ -43,4 +51,50 @@ const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *
         }
     }
     return NULL;
+}
+
+static const struct wording {
+    const char *with_options, *with_scenario;
+} wordings[] = {
+    {"--contents or --state", "sink.contents or sink.state"},
+    {"--contents COMMAND", "sink.contents"},
+    {"--state COMMAND", "sink.state"},
+    {"--clear COMMAND", "sink.clear"},
+    {"--proxy HOST:PORT", "sink.proxy"},
+    {"--state-ignore REGEX", "sink.stateIgnore"},
+    {"--state-match at-least", "sink.stateMatch: atLeast"},
+    {" (--state-match at-least)", ""},
+    {" (--state-ignore)", ""},
+    {" (--content-ignore)", ""},
+    {" (--class-path)", ""},
+    {" (--clear)", ""},
+    {", --clear)", ")"},
+    {"a scenario as the target, and ", ""},
+};
+
+static const struct wording *wording_at(const char *text) {
+    for (size_t i = 0; i < sizeof wordings / sizeof wordings[0]; i++) {
+        if (strncmp(text, wordings[i].with_options, strlen(wordings[i].with_options)) == 0) {
+            return &wordings[i];
+        }
+    }
+    return NULL;
+}
+
+char *kit_word_options(const char *text, bool is_scenario) {
+    struct text out = {0};
+    while (*text != '\0') {
+        const struct wording *wording = is_scenario ? wording_at(text) : NULL;
+        text_put(&out, wording != NULL ? text_of(wording->with_scenario) : (text_view){text, 1});
+        text += wording != NULL ? strlen(wording->with_options) : 1;
+    }
+    return text_terminate(&out);
+}
+
+char *kit_describe_unseen_sink(bool has_state, bool is_scenario) {
+    return kit_word_options(has_state ? "the sink's state could not be compared: only calls and "
+                                        "positions were checked"
+                                      : "sink not seen: only calls and positions were checked; "
+                                        "--contents or --state finds losses",
+                            is_scenario);
 }

@@ -5,8 +5,10 @@
 #include "reports/advice.h"
 
 /* The violation to begin with, or NULL: the plugin's first one, else the first one. A fault that
- * found nothing to strike is none. */
+ * found nothing to strike is none. An excessive backlog is last among the plugin's: a loss would
+ * explain it. */
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run);
+bool kit_is_backlog(const struct wg_result_violation *violation); /* which may be NULL */
 /* Whether it has stored where judges could not look. */
 bool kit_sink_is_unseen(const struct wg_run_result *run);
 /* Whether it has stored where they could. One such run shows that the sink is visible: in others,
@@ -18,5 +20,13 @@ const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *
 /* A TCP client did not give up within the limit. That is no finding on a card: its timeout, or that
  * of the operating system, may be longer. */
 bool kit_is_unended_stall(const struct wg_result_violation *violation);
+
+/* Begins the last part of a case's advice, which only authors of shared objects are shown. */
+#define KIT_IN_C " In C, "
+/* A copy of `text`, to be freed. If the target is a scenario, the options that cannot be combined
+ * with one are replaced by their keys. */
+char *kit_word_options(const char *text, bool is_scenario);
+/* The line about a sink that no run has seen; to be freed. */
+char *kit_describe_unseen_sink(bool has_state, bool is_scenario);
 
 #endif

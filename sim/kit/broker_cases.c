@@ -1,5 +1,6 @@
 /* Test cases about load, brokers, operators and records. Most have one broker and little load,
  * because each start of a broker may start a JVM. */
+#include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
 
@@ -133,8 +134,8 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {PARTITIONS(12)}},
     {.name = "metadata-round-trip",
      .expected = "reads the metadata that it stored with a position",
-     .advice = "Metadata is bytes without a closing NUL, valid during the call, and as old as the "
-               "stored position.",
+     .advice = "Metadata is as old as the stored position." KIT_IN_C "it has no closing NUL, and "
+               "is valid only during the call.",
      .yaml = "steps: [{ at: 12s, do: takeSnapshot }]\n" KILL_AT("15s", "2s"),
      .conditions = {KIT_ONLY_IF("exporter.openedWithMetadata", "the exporter stores no metadata")},
      .claim = KIT_CLAIM_CALLS},
@@ -219,15 +220,15 @@ const struct kit_case kit_broker_cases[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "huge-record",
      .expected = "accepts a record of 3 MiB",
-     .advice = "Size buffers by the record. Truncate or skip a record that the sink can never "
-               "take: if you reject it, the partition stops for ever.",
+     .advice = "Truncate or skip a record that the sink can never take: if you reject it, the "
+               "partition stops for ever." KIT_IN_C "size buffers by the record.",
      .records = kit_records_huge,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-texts",
      .expected = "accepts quotes, line breaks, NUL, % and emoji in every string",
-     .advice = "Strings have a length and no closing NUL. Bind or escape them, and never use one "
-               "as a format.",
+     .advice = "Bind or escape every string, and never use one as a format. Some databases reject "
+               "NUL." KIT_IN_C "strings have a length and no closing NUL.",
      .records = kit_records_with_odd_texts,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
@@ -254,8 +255,8 @@ const struct kit_case kit_broker_cases[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "leaks",
      .expected = "releases its resources when it is closed, also after failed calls",
-     .advice = "Check the paths of failed calls too. In C, free memory in destroy: close may not "
-               "be called.",
+     .advice = "Check the paths of failed calls too." KIT_IN_C "free memory in destroy: close may "
+               "not be called.",
      .workload = "rate: 1/s, until: 110s",
      .yaml = "close: check\n"
              "faults:\n"

@@ -10,7 +10,6 @@
 
 #include <inttypes.h>
 
-#define LOGS_SHOWN 3u
 #define INDENT 11
 
 static bool is_not_tested(const struct kit_mark *mark) {
@@ -28,8 +27,15 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
     return totals;
 }
 
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady) {
+    const struct wg_result_violation *violation = kit_mark_violation(steady);
+    card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
+    snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
+             violation == NULL ? "" : violation->invariant);
+}
+
 bool kit_card_sees_sink(const struct kit_card *card) {
-    bool is_unseen = false, is_seen = false;
+    bool is_unseen = false, is_seen = card->steady_sees_sink;
     for (uint32_t i = 0; i < card->count; i++) {
         is_unseen = is_unseen || kit_sink_is_unseen(&card->marks[i].job.result);
         is_seen = is_seen || kit_sink_is_seen(&card->marks[i].job.result);
@@ -40,13 +46,6 @@ bool kit_card_sees_sink(const struct kit_card *card) {
 const char *kit_mark_word(const struct kit_mark *mark) {
     static const char *const words[] = {"passed", "FAILED", "ERROR", "not tested"};
     return mark->does_not_apply ? "n/a" : words[mark->verdict];
-}
-
-char *kit_mark_advice(const struct kit_mark *mark) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    return !wg_advice_stands_alone(violation)
-               ? cli_text("%s %s", wg_advice(violation), mark->advice)
-               : sim_must_copy(wg_advice(violation));
 }
 
 /* --- what was not checked --------------------------------------------------------------------- */
@@ -94,6 +93,26 @@ static bool is_first_of_check(const struct kit_card *card,
     return false;
 }
 
+static char *describe_unchecked(const struct kit_card *card, const struct kit_mark *mark,
+                                const struct wg_result_not_checked *entry) {
+    char *reason = kit_word_options(entry->reason, card->is_scenario);
+    char *line = cli_text("not checked in %s: %s: %s", mark->name, entry->check, reason);
+    free(reason);
+    return line;
+}
+
+/* NULL if no case has passed on its documents alone. */
+static char *describe_documents_only(const struct kit_card *card) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
+            return kit_word_options("only the listed documents were compared; if the exporter also "
+                                    "keeps counters or other state, use --state COMMAND",
+                                    card->is_scenario);
+        }
+    }
+    return NULL;
+}
+
 static void put_owned(char *line, void (*put)(const char *line, FILE *out), FILE *out) {
     if (line != NULL) {
         put(line, out);
@@ -112,15 +131,14 @@ void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, 
                   put, out);
     }
     if (!kit_card_sees_sink(card)) {
-        put(KIT_SINK_NOT_SEEN, out);
+        put_owned(kit_describe_unseen_sink(card->has_state, card->is_scenario), put, out);
     }
+    put_owned(describe_documents_only(card), put, out);
     for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
         const struct wg_run_result *run = &mark->job.result;
         for (uint32_t i = 0; i < run->not_checked_count; i++) {
             if (is_first_of_check(card, &run->not_checked[i])) {
-                put_owned(cli_text("not checked in %s: %s: %s", mark->name,
-                                   run->not_checked[i].check, run->not_checked[i].reason),
-                          put, out);
+                put_owned(describe_unchecked(card, mark, &run->not_checked[i]), put, out);
             }
         }
     }
@@ -145,11 +163,12 @@ static void print_failure(const struct kit_mark *mark, FILE *out) {
     fprintf(out, "%s\n%*sexpected: it %s\n", mark->name, INDENT, "", mark->expected);
     wg_hits_print(&mark->job.result, INDENT, out);
     print_labelled("happened:", mark->happened, out);
-    wg_logs_print(&mark->job.result, LOGS_SHOWN, INDENT, out);
+    if (mark->printed != NULL) {
+        print_labelled("printed:", mark->printed, out);
+    }
+    wg_logs_print(&mark->job.result, KIT_LOGS_SHOWN, INDENT, out);
     if (mark->verdict == WG_FAILED) {
-        char *advice = kit_mark_advice(mark);
-        print_labelled("advice:", advice, out);
-        free(advice);
+        print_labelled("advice:", mark->remedy, out);
     }
     print_labelled("repeat:", mark->repeat, out);
 }
@@ -186,19 +205,32 @@ static json_t *points_json(uint64_t points, uint64_t tried) {
     return json_pack("{sIsI}", "total", (json_int_t)points, "tried", (json_int_t)tried);
 }
 
+static json_t *logged_json(const struct wg_run_result *run) {
+    json_t *lines = json_array();
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        if (wg_log_is_shown(run, i, KIT_LOGS_SHOWN)) {
+            json_array_append_new(lines, wg_json_text(run->logs[i].text));
+        }
+    }
+    return lines;
+}
+
 static json_t *mark_json(const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
     json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
                             wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
                             wg_json_text(mark->happened), "repeat", wg_json_text(mark->repeat));
     if (mark->verdict == WG_FAILED) {
-        char *advice = kit_mark_advice(mark);
-        json_object_update_new(one, json_pack("{ssssso}", "invariant",
-                                              kit_mark_violation(mark)->invariant, "advice", advice,
-                                              "fault_hits", wg_hits_to_json(&mark->job.result)));
-        free(advice);
+        json_object_update_new(one, json_pack("{sssssoso}", "invariant",
+                                              kit_mark_violation(mark)->invariant, "advice",
+                                              mark->remedy, "fault_hits", wg_hits_to_json(run),
+                                              "logged", logged_json(run)));
     } else if (mark->verdict == WG_SKIPPED) {
         json_object_update_new(
             one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));
+    }
+    if (mark->printed != NULL) {
+        json_object_set_new(one, "printed", wg_json_text(mark->printed));
     }
     if (mark->points > 0) {
         json_object_set_new(one, "fault_points", points_json(mark->points, mark->tried));

@@ -4,12 +4,18 @@
 
 #include "sim/kit/marks.h"
 
+#define KIT_LOGS_SHOWN 3u
+
 struct kit_card {
     const char *exporter; /* what the user named */
     const char *zeebe_version;
     uint64_t seed;
     struct kit_mark *marks;
     uint32_t count;
+    bool is_scenario;          /* the target */
+    bool has_state;            /* it has a `state` command */
+    bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
+    char steady_invariant[64]; /* that it violates, or "" */
     bool is_exhaustive;
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
@@ -20,11 +26,10 @@ struct kit_card_totals {
     uint32_t not_tested; /* those of the skipped that apply to the exporter */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady);
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);
-/* For a failed case; to be freed. */
-char *kit_mark_advice(const struct kit_mark *mark);
 /* Calls `put` with each sentence about what the card did not check. */
 void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
                      FILE *out);

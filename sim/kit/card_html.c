@@ -7,8 +7,6 @@
 
 #include <inttypes.h>
 
-#define LOGS_SHOWN 3u
-
 static void put_head(const struct kit_card *card, FILE *out) {
     struct kit_card_totals totals = kit_card_totals(card);
     wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s</p>\n", card->exporter,
@@ -48,14 +46,16 @@ static void put_failure(const struct kit_mark *mark, FILE *out) {
         free(text.bytes);
     }
     put_entry("Happened", mark->happened, out);
-    for (uint32_t i = run->log_count > LOGS_SHOWN ? run->log_count - LOGS_SHOWN : 0;
-         i < run->log_count; i++) {
-        put_entry("Logged", run->logs[i].text, out);
+    if (mark->printed != NULL) {
+        put_entry("Printed", mark->printed, out);
+    }
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        if (wg_log_is_shown(run, i, KIT_LOGS_SHOWN)) {
+            put_entry("Logged", run->logs[i].text, out);
+        }
     }
     if (mark->verdict == WG_FAILED) {
-        char *advice = kit_mark_advice(mark);
-        put_entry("Advice", advice, out);
-        free(advice);
+        put_entry("Advice", mark->remedy, out);
     }
     fputs("</dl>\n", out);
     wg_html_copy(out, mark->repeat);

@@ -23,6 +23,8 @@ struct kit_case {
     const char *workload; /* its keys; NULL = a light one for 20 s */
     const char *workers;  /* the keys of the built-in workload's workers, or NULL */
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
+    /* Replaces `yaml` in a second run, which shows whether an excessive backlog was lost. */
+    const char *yaml_with_recovery;
     const char *neighbour;
     json_t *(*records)(const struct kit_target *target);
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */

@@ -69,6 +69,7 @@ bool kit_mark_failure(struct kit_mark *mark) {
 /* Of the exporter under test, over all partitions. */
 struct totals {
     uint64_t delivered, duplicates, stored_twice;
+    uint64_t listed; /* by `contents`, at the end */
     bool is_external; /* its storage */
 };
 
@@ -79,6 +80,7 @@ static struct totals totals_of(const struct wg_run_result *run, const struct kit
         if (strcmp(row->exporter, target->exporter->id) == 0) {
             totals.delivered += row->delivered;
             totals.duplicates += row->duplicates;
+            totals.listed += row->stored;
             totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
         }
     }
@@ -124,6 +126,39 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
                       is_shared ? "--clear COMMAND" : varies ? "--state-ignore REGEX" : NULL);
     }
     return true;
+}
+
+/* Whether `contents` lists documents that could all be compared with their records. */
+static bool lists_documents(const struct kit_target *target, const struct wg_run_result *run) {
+    uint64_t compared = kit_counter(run, "sink.documentsCompared");
+    return target->exporter->contents != NULL && compared > 0 &&
+           compared >= totals_of(run, target).listed;
+}
+
+/* Whether the sink is known to hold the same as after a single delivery. `state` may hide
+ * duplicates that `contents` shows. */
+static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *target,
+                               const struct wg_run_result *run) {
+    const struct sim_exporter_options *exporter = target->exporter;
+    uint64_t twice = totals_of(run, target).stored_twice;
+    mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
+    bool is_visible =
+        mark->saw_only_documents || can_check_state(mark, target, run, "--state COMMAND");
+    if (twice == 0 || (is_visible && exporter->state_match == SIM_STATE_AT_LEAST)) {
+        return is_visible;
+    }
+    char *reason = is_visible ? cli_text("%" PRIu64 " records were stored twice, which is a bug "
+                                         "unless the sink is a queue or a log",
+                                         twice)
+                              : cli_text("%s; %" PRIu64 " records were stored twice",
+                                         mark->happened, twice);
+    reject(mark, reason,
+           !is_visible               ? mark->option
+           : exporter->state != NULL ? "--state-match at-least for a queue or a log"
+                                     : "--state COMMAND and --state-match at-least for a queue or "
+                                       "a log");
+    free(reason);
+    return false;
 }
 
 /* A server keeps its data when the broker loses power, so there the kill is the whole test. */
@@ -178,7 +213,7 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     case KIT_CLAIM_ACKNOWLEDGED:
         return can_check_acknowledgements(mark, target, run);
     case KIT_CLAIM_STATE:
-        return can_check_state(mark, target, run, "--state COMMAND");
+        return can_check_sameness(mark, target, run);
     case KIT_CLAIM_STORED:
         return lists_records || can_check_state(mark, target, run, SHOWS_SINK);
     case KIT_CLAIM_SYNCED:
@@ -290,11 +325,5 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                             "a lower --max-backlog N");
     } else if (kit_mark_can_check(mark, test->claim, target, run)) {
         kit_mark_passed(mark, describe_pass(mark, test, target, totals));
-    }
-    if (mark->verdict == WG_SKIPPED && test->claim == KIT_CLAIM_STATE && totals.stored_twice > 0) {
-        char *reason = cli_text("%s; %" PRIu64 " records were stored twice", mark->happened,
-                                totals.stored_twice);
-        kit_mark_not_tested(mark, reason, mark->option);
-        free(reason);
     }
 }

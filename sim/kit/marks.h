@@ -5,9 +5,6 @@
 #include "sim/kit/cases.h"
 #include "sim/sweep/sweep.h"
 
-#define KIT_SINK_NOT_SEEN                                                                          \
-    "sink not seen: only calls and positions were checked; --contents or --state finds losses"
-
 #define KIT_INSTANCES "client.instancesCreated" /* a counter */
 
 struct kit_mark {
@@ -16,8 +13,11 @@ struct kit_mark {
     enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
     bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
     bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
+    bool saw_only_documents; /* in place of the sink's whole state */
     const char *option;      /* SKIPPED: what would test it, or NULL */
     char *happened;
+    char *printed;          /* an exception, or the last words of a process; NULL = none */
+    char *remedy;           /* the advice or the option, as the card shows it; NULL = none */
     char *repeat;           /* the command that reproduces the run, or NULL */
     uint64_t points, tried; /* fault points of an enumerated case */
 };

@@ -13,6 +13,7 @@
 #define SMALL_INPUT 512u
 #define SETTING_BYTES 32u
 #define GENERIC_LENGTH (sizeof "sink.down" - 1)
+#define OUTAGE "fault: sink.down,"
 #define LEADER ", target: { leaderOf: 1 }"
 
 static const char *const faults[] = {
@@ -165,12 +166,20 @@ static const char *fault_for(const struct kit_target *target, const char *text) 
     return is_down && kit_target_has_files(target) ? "file.error" : NULL;
 }
 
+static bool is_shared_outage(const struct kit_target *target, const char *text) {
+    return strncmp(text, OUTAGE, strlen(OUTAGE)) == 0 && fault_for(target, "sink.down") == NULL;
+}
+
 void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out) {
     while (*text != '\0') {
         const char *fault = fault_for(target, text);
         if (fault != NULL) {
             fputs(fault, out);
             text += GENERIC_LENGTH;
+        } else if (is_shared_outage(target, text)) {
+            /* A neighbour that rejects records would keep them from the exporter under test. */
+            fprintf(out, OUTAGE " exporter: \"%s\",", target->exporter->id);
+            text += strlen(OUTAGE);
         } else if (text[0] == '@' && (text[1] == ',' || text[1] == ' ')) {
             fprintf(out, "\"%s\"", target->exporter->id);
             text++;

@@ -304,14 +304,17 @@ static void show_printed(const struct cli_bench *bench) {
 static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *job) {
     const struct wg_result_violation *v = finding_in(&fuzz->result);
     char *repeat = cli_bench_repeat_line(fuzz->bench, job);
+    char *advice = kit_word_options(
+        v == NULL ? "The exporter may have corrupted memory: build it with AddressSanitizer."
+                  : wg_advice(v),
+        kit_target_is_scenario(&fuzz->bench->given));
     json_t *finding = json_pack(
         "{sssssosssosIso}", "invariant", v == NULL ? "error" : v->invariant, "blame",
         v == NULL ? "unknown" : v->blame, "happened",
-        wg_json_text(v == NULL ? fuzz->result.error : v->message), "advice",
-        v == NULL ? "The exporter may have corrupted memory: build it with AddressSanitizer."
-                  : wg_advice(v),
+        wg_json_text(v == NULL ? fuzz->result.error : v->message), "advice", advice,
         "scenario", wg_json_text(job->scenario->path), "seed", (json_int_t)job->seed, "repeat",
         wg_json_text(repeat));
+    free(advice);
     free(repeat);
     return finding;
 }
@@ -334,7 +337,12 @@ static void print_human(const struct fuzz *fuzz, const json_t *finding, bool ran
         printf("  advice: %s\n  repeat: %s\n", text_in(finding, "advice"),
                text_in(finding, "repeat"));
     }
-    fputs(fuzz->sink_unseen ? KIT_SINK_NOT_SEEN "\n" : "", stdout);
+    if (fuzz->sink_unseen) {
+        char *line = kit_describe_unseen_sink(fuzz->bench->target.exporter->state != NULL,
+                                              kit_target_is_scenario(&fuzz->bench->given));
+        puts(line);
+        free(line);
+    }
     if (fuzz->unchecked_runs > 0) {
         printf("%" PRIu64 " run(s) were not fully checked; the first: ", fuzz->unchecked_runs);
         wg_print_safe(fuzz->why_unchecked, stdout);

@@ -81,13 +81,63 @@ static bool wants_enumeration(const struct kit_test *test) {
 
 /* --- single runs ------------------------------------------------------------------------------ */
 
+struct recovery {
+    struct kit_mark *mark;
+    struct cli_job job;
+};
+
+static bool take_recovery(void *ctx, uint32_t index, bool doubt) {
+    struct recovery *recovery = ctx;
+    const struct wg_result_violation *violation = kit_main_violation(&recovery->job.result);
+    (void)index;
+    if (!doubt && violation != NULL && !kit_is_backlog(violation) &&
+        strcmp(violation->invariant, "liveness") != 0) {
+        struct cli_job first = recovery->mark->job;
+        recovery->mark->job = recovery->job;
+        recovery->job = first;
+        kit_mark_failure(recovery->mark);
+    }
+    return true;
+}
+
+static struct kit_mark *no_mark(void *ctx, uint32_t index) {
+    (void)ctx;
+    (void)index;
+    return NULL;
+}
+
+/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
+ * tells them apart, which takes too long to do for every exporter. */
+static void look_for_loss(struct kit_test *test, const struct kit_case *each,
+                          struct kit_mark *mark) {
+    struct kit_case with_recovery = *each;
+    with_recovery.yaml = each->yaml_with_recovery;
+    struct kit_plan plan = kit_case_plan(&with_recovery, &test->bench->target);
+    struct recovery recovery = {.mark = mark};
+    struct cli_job *job = &recovery.job;
+    char *name = cli_text("%s-and-recovery", each->name);
+    plan.seed = test->bench->seed;
+    if (cli_bench_job(test->bench, &plan, name, true, job)) {
+        test->progress.total++;
+        kit_run_trials(test, &(struct kit_trials){&job, 1, take_recovery, &recovery, no_mark});
+    }
+    cli_bench_job_done(job, true);
+    kit_plan_done(&plan);
+    free(name);
+}
+
 static bool take_case(void *ctx, uint32_t index, bool doubt) {
     struct batch *batch = ctx;
     struct kit_mark *mark = batch->marks[index];
+    const struct kit_target *target = &batch->test->bench->target;
     if (doubt) {
         kit_mark_unconfirmed(mark);
     } else if (!kit_mark_too_slow(mark, &mark->job)) {
-        kit_mark_case(mark, batch->cases[index], &batch->test->bench->target);
+        kit_mark_case(mark, batch->cases[index], target);
+    }
+    if (batch->cases[index]->yaml_with_recovery != NULL &&
+        kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target)) {
+        look_for_loss(batch->test, batch->cases[index], mark);
     }
     if (batch->is_shown) {
         kit_test_show(batch->test, mark);
@@ -182,6 +232,7 @@ static void run_cases(struct kit_test *test) {
     add_case(&batch, first, steady);
     run_batch(&batch);
     learn_from(&steady->job.result, test->bench);
+    kit_card_note_steady(&test->card, steady);
     if (steady->job.time_verdict == CLI_STUCK && batch.is_shown) {
         kit_test_give_up(test);
     }
@@ -285,6 +336,8 @@ int cli_plugin_test(struct cli_bench *bench) {
     test.card.zeebe_version = kit_target_version(&bench->target);
     test.card.is_exhaustive = bench->is_exhaustive;
     test.card.seed = bench->seed;
+    test.card.is_scenario = kit_target_is_scenario(&bench->given);
+    test.card.has_state = bench->target.exporter->state != NULL;
     test.card.marks =
         sim_must_zeros((kit_case_count() + kit_family_count + 1) * sizeof *test.card.marks);
     fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n", bench->folder);
@@ -297,6 +350,8 @@ int cli_plugin_test(struct cli_bench *bench) {
         struct kit_mark *mark = &test.card.marks[i];
         cli_bench_job_done(&mark->job, true);
         free(mark->happened);
+        free(mark->printed);
+        free(mark->remedy);
         free(mark->repeat);
     }
     free(test.card.marks);

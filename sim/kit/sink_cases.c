@@ -98,10 +98,11 @@ const struct kit_case kit_sink_cases[] = {
      .needs_simulated_sink = true},
     {.name = "long-outage",
      .expected = "stops accepting records when its sink is down for long",
-     .advice = "The broker keeps rejected records on disk and delivers them again. If the exporter "
-               "ignores most records, pass those to skip, or raise --max-backlog.",
+     .advice = "Never drop a record because the buffer is full: the broker keeps rejected records "
+               "on disk and delivers them again.",
      .yaml = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
              "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
+     .yaml_with_recovery = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n",
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
@@ -148,8 +149,9 @@ const struct kit_case kit_sink_cases[] = {
      /* The record of a larger job batch would exceed the limit by itself. */
      .workload = "burst: { size: 3, every: 2s }, until: 7s",
      .service_fault = "service.tooLarge",
-     .yaml = "faults: [{ at: 0s, fault: service.tooLarge, limit: 4KiB, for: 62s }]\n"
-             "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
+     /* Long enough for an exporter that sends one small request every few seconds. */
+     .yaml = "faults: [{ at: 0s, fault: service.tooLarge, limit: 4KiB, for: 302s }]\n"
+             "steps: [{ at: 301s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",
      .conditions = {ONLY_IF("service.tooLarge", "its requests are small")},
      .claim = KIT_CLAIM_CALLS,
@@ -174,8 +176,8 @@ const struct kit_case kit_sink_cases[] = {
      REQUESTS("service.truncated", ", probability: 70%")},
     {.name = "document-rejected",
      .expected = "does not lose a document that is rejected with 400 for a while",
-     .advice = "Retry, or pass the one record to skip. If you drop such documents on purpose, "
-               "leave this case out with --skip.",
+     .advice = "Retry it. If the exporter drops such documents by design, pass the one record to "
+               "skip.",
      OF_SERVICE("service.mappingError", "at: 4s, for: 8s"),
      .conditions = {KIT_HIT("service.mappingError")}},
     {.name = "service-restarts",

@@ -158,9 +158,14 @@ static void parse_words(const struct kit_target_words *given, struct sim_scenari
     free(yaml);
 }
 
+bool kit_target_is_scenario(const struct kit_target_words *given) {
+    return given->count == 1 &&
+           (ends_with(given->words[0], ".yaml") || ends_with(given->words[0], ".yml"));
+}
+
 static bool load_source(const struct kit_target_words *given, struct sim_scenario **ret) {
     const char *only = given->count == 1 ? given->words[0] : "";
-    bool is_scenario = ends_with(only, ".yaml") || ends_with(only, ".yml");
+    bool is_scenario = kit_target_is_scenario(given);
     if (given->class_path != NULL && given->class_name == NULL) {
         return refuse("--class-path needs --class; in a scenario, set `classPath` instead");
     }

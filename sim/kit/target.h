@@ -50,6 +50,7 @@ void kit_target_set_folder(struct kit_target *target, const char *folder);
 void kit_target_done(struct kit_target *target);
 /* A word of the command line that names it: the last file, or else the first word. */
 const char *kit_target_name(const struct kit_target_words *given);
+bool kit_target_is_scenario(const struct kit_target_words *given);
 /* The version of Zeebe under which it is tested: "8.6" to "8.10". */
 const char *kit_target_version(const struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */

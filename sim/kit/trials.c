@@ -3,6 +3,7 @@
 #include "sim/kit/trials.h"
 
 #include "sim/kit/advice.h"
+#include "sim/kit/evidence.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 
@@ -59,6 +60,7 @@ void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
         if (each->job.scenario != NULL) {
             each->repeat = cli_bench_repeat_line(test->bench, &each->job);
         }
+        kit_mark_explain(each, &test->card, test->bench);
         if (test->progress.terminal) {
             dprintf(test->messages, "\r\033[K");
         }
@@ -228,7 +230,9 @@ static void mark_interrupted(const struct state *state) {
     bool by_signal = stopped == CLI_INTERRUPTED || stopped == CLI_TERMINATED;
     for (uint32_t i = state->taken; by_signal && !state->is_ended && i < state->started; i++) {
         struct kit_mark *mark = state->trials->mark_of(state->trials->ctx, i);
-        kit_mark_not_tested(mark, "interrupted", NULL);
+        if (mark != NULL) {
+            kit_mark_not_tested(mark, "interrupted", NULL);
+        }
     }
 }
 

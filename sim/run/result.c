@@ -469,6 +469,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     if (status != SIM_RUN_OK) {
         r->verdict = WG_ERROR;
         r->error = copy_text(message);
+        sim_hit_log_fill(&c->run->black_box->log.hits, c->t0, c->scenario, r);
         return;
     }
     r->hash = c->hash.value;
@@ -509,4 +510,5 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
             r->verdict = WG_FAILED;
         }
     }
+    sim_hit_log_fill(&c->run->black_box->log.hits, c->t0, c->scenario, r);
 }

@@ -58,6 +58,11 @@ struct director {
 };
 
 static bool is_varied(const struct director *d) {
+    return d->options->variant == SIM_REFERENCE_VARIED ||
+           d->options->variant == SIM_REFERENCE_SAME_BATCHES;
+}
+
+static bool has_pauses(const struct director *d) {
     return d->options->variant == SIM_REFERENCE_VARIED;
 }
 
@@ -234,7 +239,7 @@ static enum sim_feed_end feed_partition(struct director *d, wg_partition_id p) {
             return SIM_FEED_REJECTED;
         }
         last = d->instances[p].result == WG_PLUGIN_FILTERED ? last : record.position;
-        let_pass(d, is_varied(d) && i % pause_every == 2 ? 5 * WG_SECOND : 0);
+        let_pass(d, has_pauses(d) && i % pause_every == 2 ? 5 * WG_SECOND : 0);
     }
     await_acknowledgement(d, p, last);
     let_pass(d, is_varied(d) ? 2 * LINGER : LINGER);

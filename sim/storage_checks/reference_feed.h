@@ -8,7 +8,9 @@
 
 enum sim_reference_variant {
     SIM_REFERENCE_PLAIN,
-    /* Another clock, flush timing, order of partitions and random stream. */
+    /* Another clock, order of partitions and random stream. */
+    SIM_REFERENCE_SAME_BATCHES,
+    /* The same, and another flush timing. */
     SIM_REFERENCE_VARIED,
     /* As PLAIN, with every position increased by one amount, or by one for each partition. */
     SIM_REFERENCE_SHIFTED,

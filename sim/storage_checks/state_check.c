@@ -117,18 +117,41 @@ static void report_difference(const struct comparison *c, const struct sim_lines
 }
 
 static void report_instability(const struct comparison *c, const struct sim_lines *first,
-                               const struct sim_lines *second) {
+                               const struct sim_lines *second, const char *finding,
+                               const char *advice) {
     struct sim_lines only_first = sim_lines_subtract(first, second);
     struct sim_lines only_second = sim_lines_subtract(second, first);
     const struct sim_lines *some = only_first.count > 0 ? &only_first : &only_second;
     struct text text = {0};
-    text_add(&text, SIM_STATE_VARIES ", for example in the line ");
+    text_format(&text, "%s, for example in the line ", finding);
     put_line(&text, some->items[0], some == &only_first ? &only_second : &only_first);
-    text_add(&text, "; exclude generated values with sink.stateIgnore");
+    if (only_first.count > 0 && only_second.count > 0) {
+        text_add(&text, " versus ");
+        put_line(&text, sim_lines_nearest(&only_second, some->items[0]), &only_first);
+    }
+    text_format(&text, "; %s", advice);
     find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));
     text_free(&text);
     sim_lines_done(&only_first);
     sim_lines_done(&only_second);
+}
+
+/* Generated IDs and times also differ between runs with the same batches. If nothing does, the ends
+ * of the batches have caused the difference. */
+static void explain_instability(struct comparison *c, const struct sim_lines *plain,
+                                const struct sim_lines *varied) {
+    const struct sim_reference *control = run(c, c->check->settled, SIM_REFERENCE_SAME_BATCHES);
+    if (!has_result(control)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, control->problem);
+    } else if (sim_lines_equal(plain, &control->state)) {
+        report_instability(c, plain, varied, "the state depends on where batches end",
+                           "this may be a bug in the exporter: the grouping into files may differ, "
+                           "but the stored entities may not");
+    } else {
+        report_instability(c, plain, &control->state, SIM_STATE_VARIES,
+                           "this may be a bug, unless the value is a generated ID or time, which "
+                           "sink.stateIgnore can exclude");
+    }
 }
 
 /* --- collisions between partitions ------------------------------------------------------------ */
@@ -212,7 +235,7 @@ static void explain_difference(struct comparison *c, const struct sim_reference 
     if (!has_result(varied)) {
         find(c, SIM_FOUND_STATE_NOT_CHECKED, varied->problem);
     } else if (!sim_lines_equal(&plain->state, &varied->state)) {
-        report_instability(c, &plain->state, &varied->state);
+        explain_instability(c, &plain->state, &varied->state);
     } else {
         find(c, SIM_FOUND_STATE_COMPARED, "");
         report_difference(c, &plain->state);

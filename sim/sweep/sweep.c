@@ -372,6 +372,7 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                  "at %" PRId64 " ns of virtual time, outside of any exporter call", box->sim_ns);
         set_error(job, SIM_RUN_INTERNAL, what, where);
     }
+    sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
     const char *run_dir = state->sweep->worker.run_dir;
     if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
         complete_result(state->sweep, job);
@@ -554,6 +555,7 @@ static void check_time_limit(struct state *state, struct slot *slot) {
         cli_worker_reap(&slot->process, true);
         take_black_box(state, slot);
         cli_time_explain(&slot->time_watch, job->time_verdict, job->scenario, box, &job->result);
+        sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
         finish(state, slot);
     }
 }

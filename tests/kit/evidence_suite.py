@@ -4,13 +4,27 @@ import json
 
 import python_targets
 
-from bench import Bench, cases
+from bench import Bench, buggy, cases, full_tier
+
+ROWS = 'cat "${run.folder}"/*.rows'
+LOG = 'cat "${run.folder}"/*.log'
+REJECTED_OPTIONS = r"--(contents|state|clear|proxy|content-ignore|class-path)\b"
 
 
 class Card(Bench):
     def case(self, code, name, *target):
         card = self.json(code, "plugin", "test", "--only", name, *target)
         return next(one for one in card["situations"] if one["name"] == name)
+
+    def rows(self, design, **sink):
+        args = {"design": design, "folder": "${run.folder}"}
+        return python_targets.write(self.folder, "batched_store.py", args, sink)
+
+    def everything_said(self, code, names, target):
+        """The card as text, JSON and HTML."""
+        words = ["plugin", "test", "--only", names, "--out", "out", target]
+        text = self.waggle(code, *words).stdout + (self.folder / "out/card.html").read_text()
+        return text + json.dumps(self.json(code, *words))
 
     def json(self, code, *words):
         return json.loads(self.waggle(code, *words[:2], "--format", "json", *words[2:]).stdout)
@@ -19,7 +33,9 @@ class Card(Bench):
 class BrokenResponses(Card):
     def test_a_real_client_notices_a_truncated_body(self):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
-        self.assertIn("body truncated", case["fault_hits"][0]["operation"])
+        self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
+        self.assertRegex(case["printed"], r"^http\.client\.IncompleteRead: ")
+        self.assertRegex(case["advice"], "^Start with the exception")
         case = self.case(0, "response-truncated", python_targets.http(self.folder))
         self.assertEqual(case["verdict"], "passed")
 
@@ -31,6 +47,100 @@ class BrokenResponses(Card):
         errors = sum(log["times"] for log in run["logs"] if "IncompleteRead" in log["text"])
         self.assertGreater(errors, 0)
         self.assertEqual(errors, run["counters"]["fault.effect.service.truncated"])
+
+
+class InternalErrors(Card):
+    def test_the_last_words_of_a_worker_are_shown(self):
+        """The command's parent is the worker, which dies as if one of its libraries had aborted."""
+        abort = "echo 'a library gives up' >> /proc/$PPID/fd/2; kill -ABRT $PPID"
+        case = self.case(3, "steady", self.rows("correct", state=abort))
+        self.assertEqual(case["printed"], "a library gives up")
+
+
+class Losses(Card):
+    def test_the_response_that_led_to_the_loss_is_shown(self):
+        case = self.case(1, "service-errors", python_targets.http(self.folder, "500-permanent"))
+        self.assertRegex(case["fault_hits"][-1]["operation"], "-> 500$")
+        self.assertEqual(case["logged"][:2], ["post failed: 503", "post failed: 500"])
+
+    def test_records_that_a_full_queue_drops_are_lost(self):
+        target = python_targets.http(self.folder, "queue-full-drops")
+        case = self.case(1, "long-outage", target, "--max-backlog", "1500")
+        self.assertEqual(case["invariant"], "ack-soundness")
+        self.assertIn("the queue is full; dropping a record", case["logged"])
+        self.assertIn("ack-soundness", self.shell(1, case["repeat"] + " --shrink off").stdout)
+
+    def test_stored_records_that_are_deleted_later(self):
+        case = self.case(1, "kill", python_targets.redis(self.folder, "trim-on-open"))
+        self.assertRegex(case["happened"], r"disappeared between 10\.300s and \d")
+        self.assertIn("deletes", case["advice"])
+        self.assertNotIn("memory", case["advice"])
+
+
+class CorrectExporters(Card):
+    def test_an_outage_does_not_keep_records_from_the_exporter(self):
+        target = python_targets.redis(self.folder)
+        case = self.case(0, "long-outage", target, "--max-backlog", "500")
+        self.assertRegex(case["happened"], r"^accepted [1-4]\d records")
+
+    def test_listed_documents_stand_in_for_the_state(self):
+        words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
+        said = self.waggle(0, *words, "--only", "re-delivery").stdout
+        self.assertIn("only the listed documents were compared", said)
+
+    @full_tier
+    def test_listed_documents_suffice_for_enumerated_cases(self):
+        words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
+        self.waggle(0, *words, "--only", "each-late-flush,each-late-request")
+
+    def test_slowly_splitting_batches_gets_through_a_size_limit(self):
+        for seed in range(1, 4):
+            target = python_targets.http(self.folder)
+            case = self.case(0, "service-size-limit", target, "--seed", seed)
+            self.assertEqual(case["verdict"], "passed")
+
+
+class Duplicates(Card):
+    def test_a_state_that_hides_them_does_not_pass(self):
+        for sink in ({"state": ROWS}, {}):
+            case = self.case(4, "re-delivery", self.rows("appends", contents=LOG, **sink))
+            self.assertRegex(case["happened"], r"^\d+ records were stored twice")
+            self.assertIn("sink.stateMatch: atLeast", case["option"])
+
+    def test_a_queue_may_have_them(self):
+        target = self.rows("appends", contents=LOG, state=ROWS, stateMatch="atLeast")
+        self.assertEqual(self.case(0, "re-delivery", target)["verdict"], "passed")
+
+
+class Advice(Card):
+    def test_entities_that_depend_on_batches_are_not_to_be_ignored(self):
+        said = self.everything_said(4, "steady", self.rows("merges", state=ROWS))
+        self.assertRegex(said, "depends on where batches end.*ELEMENT_.*may be a bug")
+        self.assertNotRegex(said, "stateIgnore|state-ignore")
+        self.case(0, "steady", self.rows("correct", state=ROWS))
+
+    def test_generated_ids_may_be_ignored_with_the_key_of_a_scenario(self):
+        said = self.everything_said(4, "re-delivery", self.rows("stamped", state=ROWS))
+        self.assertIn("use sink.stateIgnore", said)
+        self.assertNotIn("sink not seen", said)
+        self.assertNotRegex(said, REJECTED_OPTIONS)
+
+    def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
+        names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
+        said = self.everything_said(4, names, self.rows("correct"))
+        self.assertIn("use sink.contents or sink.state", said)
+        self.assertNotRegex(said, REJECTED_OPTIONS)
+
+    def test_only_c_gets_advice_about_c(self):
+        case = self.case(1, "odd-texts", self.rows("fragile"))
+        self.assertIn("a string contains NUL", case["happened"])
+        self.assertNotIn("closing NUL", case["advice"])
+        self.assertIn("closing NUL", self.case(1, "odd-texts", *buggy("nul"))["advice"])
+
+    def test_a_failure_without_faults_gets_no_advice_about_them(self):
+        case = self.case(1, "kill", self.rows("crashes"))
+        self.assertIn("Stop: no more", case["happened"])
+        self.assertNotIn("killed broker", case["advice"])
 
 
 if __name__ == "__main__":

@@ -114,7 +114,8 @@ class Findings(Card):
 
 class Honesty(Card):
     def test_a_claim_that_cannot_be_checked_names_its_option(self):
-        words = [*planted(), *CONTENTS, "--only", "restart,re-delivery", "--junit", "j.xml"]
+        positions = ["--contents", QUERY % "part || ' ' || position FROM seen"]
+        words = [*planted(), *positions, "--only", "restart,re-delivery", "--junit", "j.xml"]
         card, marks = self.card(0, *words)
         self.assertEqual(marks["re-delivery"]["verdict"], "skipped")
         self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")

@@ -1,0 +1,11 @@
+/* Finds the exception in what a program has printed. */
+#ifndef SIM_EXPORTER_HOST_STACK_TRACE_H
+#define SIM_EXPORTER_HOST_STACK_TRACE_H
+
+#include "sim/base/text.h"
+
+/* The line that names the cause of the last stack trace in `output`, in the formats of Python,
+ * Java, Node.js and Go. Empty if there is none. */
+text_view sim_exception_in(const char *output);
+
+#endif

@@ -154,6 +154,13 @@ class DisabledAndRestored(Case):
         self.assertIn("export-at-least-once", not_checked(run))
 
 
+class ShippedScenarios(Case):
+    def test_fsync_errors_loses_data_even_if_the_first_failed_sync_stores_it(self):
+        path = ROOT / "scenarios" / "fsync-errors.yaml"
+        said = self.waggle("run", path, "--seed", "3953929393394728", "--shrink", "off")
+        self.assertIn("1 passed, 0 failed", said)
+
+
 class ChecksResume(Case):
     def records(self, quirks, faults, more=""):
         return self.play(

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/faults/fault.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/bypass.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
@@ -198,6 +199,7 @@ static void run_family(struct kit_test *test, struct kit_mark *mark,
         kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " fault points", mark->tried,
                                        mark->points));
     }
+    kit_mark_bypassed_family(test, mark, family);
     free(run);
 }
 

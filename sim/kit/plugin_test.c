@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/bypass.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/text_stream.h"
 #include "sim/kit/trials.h"
@@ -134,6 +135,7 @@ static bool take_case(void *ctx, uint32_t index, bool doubt) {
         kit_mark_unconfirmed(mark);
     } else if (!kit_mark_too_slow(mark, &mark->job)) {
         kit_mark_case(mark, batch->cases[index], target);
+        kit_mark_bypassed_case(batch->test, mark);
     }
     if (batch->cases[index]->yaml_with_recovery != NULL &&
         kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target)) {
@@ -236,6 +238,7 @@ static void run_cases(struct kit_test *test) {
     if (steady->job.time_verdict == CLI_STUCK && batch.is_shown) {
         kit_test_give_up(test);
     }
+    kit_find_bypass(test, &steady->job.result);
     batch.is_shown = true;
     add_other_cases(&batch);
     run_batch(&batch);
@@ -355,6 +358,7 @@ int cli_plugin_test(struct cli_bench *bench) {
         free(mark->repeat);
     }
     free(test.card.marks);
+    free(test.bypass);
     close(test.messages);
     return status;
 }

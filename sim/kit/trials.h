@@ -13,6 +13,7 @@ struct kit_test {
     uint32_t printed; /* marks so far */
     uint32_t hangs;
     bool saw_no_timeout; /* of a TCP client; each further stall would cost the whole limit */
+    char *bypass;        /* how the exporter bypasses its TCP proxy, or NULL */
     struct cli_progress progress;
     int messages; /* standard error, which runs redirect */
 };

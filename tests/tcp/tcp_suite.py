@@ -3,6 +3,7 @@
 is in WAGGLE_POSTGRES_EXPORTER, and a program that writes to Redis."""
 
 import os
+import re
 import shlex
 import socket
 import sys
@@ -292,6 +293,20 @@ def redis_records_stored_during_an_outage_show_a_bypass():
         exporter = redis(writes_directly=sink_servers.redis().port)
         run = Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).passes()
         assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
+
+
+@case
+def redis_card_does_not_pass_a_bypass():
+    exporter = redis(writes_directly=sink_servers.redis().port, timeout=SHORT)
+    clear = [*sink_servers.redis().client, "DEL", exporter["args"]["key"]]
+    exporter["sink"]["clear"] = shlex.join(clear)
+    path = scenario(exporter)
+    options = ["--only", "steady,slow-sink,each-half-open", "--out", f"{path}.card"]
+    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    said = done.stdout + done.stderr
+    assert re.search(r"passed +steady", said), said
+    for name in ("slow-sink", "each-half-open"):
+        assert re.search(f"not tested +{name}.*\\s.*bypasses the proxy", said), said
 
 
 @case

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/plugin_door.h"
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/exporter_host/stack_trace.h"
+#include "sim/os/full_disk.h"
 #include "sim/secrets/masked_pipe.h"
 
 #include <errno.h>
@@ -35,6 +36,7 @@ end_run(const struct sim_program_talk *talk, struct ending *ending) {
         *at = (char)(*at >= ' ' && *at <= '~' ? *at : '?'); /* any bytes, and cut anywhere */
     }
     if (!sim_plugin_tape_replays(port->tape)) {
+        sim_stop_if_disk_full(port->folder);
         sim_plugin_tape_put(port->tape, SIM_TAPE_DEATH, ending, sizeof *ending);
         sim_plugin_tape_flush(port->tape);
     }

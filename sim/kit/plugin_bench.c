@@ -109,6 +109,9 @@ void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
     if (sweep->broken) {
         fprintf(stderr, "waggle: no worker starts: see %s/" CLI_BENCH_OUTPUT "\n", bench->folder);
         bench->stopped = CLI_INTERNAL;
+    } else if (sweep->full_disk[0] != '\0') {
+        fprintf(stderr, "waggle: %s\n", sweep->full_disk);
+        bench->stopped = CLI_INTERNAL;
     } else if (sweep->interrupted != 0) {
         bench->stopped = sweep->interrupted == SIGINT ? CLI_INTERRUPTED : CLI_TERMINATED;
     }

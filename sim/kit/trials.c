@@ -213,8 +213,8 @@ static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
     for (struct cli_job *job = due_job(state); job != NULL; job = due_job(state)) {
         bool doubt = needs_confirmation(state, job) && is_in_doubt(state, job);
-        if (doubt && test->bench->stopped != 0) {
-            return; /* interrupted before it was confirmed */
+        if ((doubt && test->bench->stopped != 0) || test->bench->stopped == CLI_INTERNAL) {
+            return; /* interrupted before it was confirmed, or the machine is at fault */
         }
         if (job->status == SIM_RUN_BAD_INPUT) {
             test->bench->stopped = cli_usage_error("%s", job->result.error);

@@ -13,6 +13,7 @@ struct comparison {
     struct sim_subject *subject;
     const struct sim_state_check *check;
     struct sim_lines state; /* after the run */
+    const char *absence;    /* how the command failed on a missing table or file, or NULL */
     const char *error;      /* in the scenario, or NULL */
 };
 
@@ -98,7 +99,10 @@ static void report_difference(const struct comparison *c, const struct sim_lines
     bool shows_extra = extra.count > 0 && is_exact(c);
     size_t room = missing.count > 0 && shows_extra ? MESSAGE_BYTES / 2 : MESSAGE_BYTES;
     struct text text = {0};
-    if (missing.count > 0) {
+    if (c->absence != NULL) {
+        text_format(&text, "%zu line(s) missing, because sink.state failed: %.200s", missing.count,
+                    c->absence);
+    } else if (missing.count > 0) {
         text_format(&text, "%zu line(s) missing: ", missing.count);
         put_examples(&text, &missing, &extra, room);
     }
@@ -274,9 +278,11 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     struct comparison c = {.subject = subject, .check = check};
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
-    if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size) &&
-        !sim_sink_is_absent(message)) {
-        return false;
+    if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
+        if (!sim_sink_is_absent(message)) {
+            return false;
+        }
+        c.absence = message;
     }
     compare(&c);
     sim_lines_done(&c.state);

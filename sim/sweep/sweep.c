@@ -15,6 +15,7 @@
 #include "sim/cluster/run_folder.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
+#include "sim/os/full_disk.h"
 #include "sim/os/launcher.h"
 #include "sim/run/run.h"
 #include "sim/spec/verdict_rules.h"
@@ -201,14 +202,20 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
 static void finish(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->retried != NULL ? slot->retried : slot->job;
     struct wg_run_result *result = &job->result, *again = &slot->retry.result;
-    if (slot->retried != NULL) {
+    if (slot->retried != NULL && sim_is_full_disk_error(again->error)) {
+        wg_run_result_done(result); /* the disk may have caused the first failure too */
+        *result = *again;
+        job->status = slot->retry.status;
+    } else if (slot->retried != NULL) {
         result->retries++;
         result->retries_alike += wg_fail_alike(result, again) ||
                                  (result->verdict == WG_ERROR && again->verdict == WG_ERROR);
         wg_run_result_done(again);
     }
-    if (is_red(result) && result->retries < state->sweep->retries &&
-        !cli_has_real_sink(job->scenario)) {
+    if (sim_is_full_disk_error(result->error)) {
+        snprintf(state->sweep->full_disk, sizeof state->sweep->full_disk, "%s", result->error);
+    } else if (is_red(result) && result->retries < state->sweep->retries &&
+               !cli_has_real_sink(job->scenario)) {
         slot->retried = job;
         slot->retry = (struct cli_job){.scenario = job->scenario, .seed = job->seed};
         slot->retry.foreign = true; /* for a process of its own */

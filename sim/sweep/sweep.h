@@ -57,6 +57,7 @@ struct cli_sweep {
     int interrupted; /* 0, SIGINT or SIGTERM */
     const char *stopped_by; /* the option that left jobs undone, or NULL */
     bool broken;     /* workers cannot be started */
+    char full_disk[400]; /* the error of a run that met a full disk, or empty */
 };
 
 void cli_sweep_run(struct cli_sweep *sweep);

@@ -69,7 +69,7 @@ def sqlite_example():
     return {"id": "it", "path": SQLITE_EXPORTER, "args": args, "sink": {"contents": contents}}
 
 
-def scenario(exporter, faults=(), brokers=1, partitions=2):
+def scenario(exporter, faults=(), brokers=1, partitions=2, **more):
     """Two bursts of records."""
     path = new_folder() / "scenario.yaml"
     keys = {
@@ -81,6 +81,7 @@ def scenario(exporter, faults=(), brokers=1, partitions=2):
         "verify": "brief",
         "exporters": [exporter],
         "faults": list(faults),
+        **more,
     }
     path.write_text(json.dumps(keys))
     return path

@@ -7,7 +7,18 @@ import subprocess
 import tempfile
 import unittest
 
-from file_runs import SCRATCH, Case, Run, cases, main, new_folder, python
+from file_runs import (
+    LATE_POWER_LOSS,
+    SCRATCH,
+    WAGGLE,
+    Case,
+    Run,
+    cases,
+    main,
+    new_folder,
+    python,
+    scenario,
+)
 
 QUIETLY = " 2>/dev/null; true"
 
@@ -40,6 +51,14 @@ class Commands(Case):
         self.assertEqual(run.code, 0, run)
         self.assertIn("No such file", " ".join(run.untested))
 
+    def test_state_that_misses_a_lost_file_is_quoted(self):
+        exporter = python("Append", defect="no-sync")
+        exporter["sink"] = {"state": 'cat "${run.folder}/1.txt"', "powerLoss": "drop"}
+        snapshot = [{"at": "6s", "do": "takeSnapshot"}]
+        run = Run(exporter, [{**LATE_POWER_LOSS, "at": "8s"}], steps=snapshot)
+        self.assertEqual(run.code, 1, run)
+        self.assertRegex(run.violations[0]["message"], "sink.state failed: .*No such file")
+
     @unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
     def test_the_time_limit_outlasts_the_output(self):
         run = Run(python("Append", sink={"clear": "exec >/dev/null 2>&1; sleep 28"}))
@@ -68,6 +87,14 @@ class FullDisk(Case):
             exporter = python("Padded", sink={"fileTracing": tracing})
             run = Run(exporter, (), "--out", folder / "out", wrapper=wrapper)
             self.is_named(run.code, str(run), folder)
+
+    def test_a_card(self):
+        folder, wrapper = self.small_disk()
+        path = scenario(python("Padded"))
+        command = [*wrapper, WAGGLE, "plugin", "test", path, "--out", path.parent / "out"]
+        variables = {**os.environ, "TMPDIR": str(folder)}
+        done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
+        self.is_named(done.returncode, done.stdout + done.stderr, folder)
 
 
 if __name__ == "__main__":

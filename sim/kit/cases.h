@@ -49,8 +49,6 @@ char *kit_case_unused(const struct kit_case *test, const struct kit_target *targ
  * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */
 void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
                      bool is_short, FILE *out);
-/* The processes and workload of the target's scenario, with the arrivals of `load`. */
-void kit_put_own_load(const struct kit_target *target, const char *load, FILE *out);
 /* Whether so many process instances give the exporter more to store than it may buffer. */
 bool kit_is_flood(const struct kit_target *target, uint64_t instances);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);

@@ -7,6 +7,7 @@
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/spec/storage.h"
+#include "sim/storage_checks/reference.h"
 
 #include <inttypes.h>
 
@@ -208,6 +209,10 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     }
     if (!totals_of(run, target).is_external) {
         return true;
+    }
+    const char *no_reference = excuse_for(run, "ack-soundness", SIM_REFERENCE_FAILED);
+    if (no_reference != NULL && claim != KIT_CLAIM_CALLS && claim != KIT_CLAIM_RESOURCES) {
+        return reject(mark, no_reference, NULL);
     }
     switch (claim) {
     case KIT_CLAIM_ACKNOWLEDGED:

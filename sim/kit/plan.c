@@ -4,6 +4,7 @@
 
 #include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
+#include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/spec/stand_in.h"
@@ -93,6 +94,9 @@ void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *ou
     fputs("cluster: { ", out);
     if (target->source->cluster.has_version) {
         fprintf(out, "version: \"%s\", ", kit_target_version(target));
+    }
+    if (target->workload != NULL) {
+        kit_put_own_cluster_keys(target, out);
     }
     fprintf(out, "%s, distributionInterval: 2s }\n", keys == NULL ? KIT_ONE_BROKER : keys);
 }

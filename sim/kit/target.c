@@ -275,11 +275,20 @@ static char *block_of(const struct sim_scenario *source, const char *folder, con
     return kit_text_close(&text);
 }
 
+/* Without the times that each test case sets for itself (own_load.c). */
 static void take_workload(struct kit_target *target, const char *folder) {
+    struct sim_scenario timeless = *target->source;
+    timeless.workloads = sim_must_zeros(timeless.workload_count * sizeof *timeless.workloads);
+    for (uint32_t i = 0; i < timeless.workload_count; i++) {
+        struct sim_workload_options *workload = &timeless.workloads[i];
+        *workload = target->source->workloads[i];
+        workload->redeploy = workload->delete_after = workload->workers.until = 0;
+    }
     free(target->processes);
     free(target->workload);
     target->processes = block_of(target->source, folder, "\nprocesses:");
-    target->workload = block_of(target->source, folder, "\nworkload:");
+    target->workload = block_of(&timeless, folder, "\nworkload:");
+    free(timeless.workloads);
 }
 
 /* Without a scenario file, the exporter's own file identifies the checkout (origin.h). NULL if no

@@ -78,8 +78,40 @@ class FailedReference(Card):
         self.assertRegex(report, "reference run failed: .*ValueError: a message of")
         self.assertNotRegex(report, r"lost: mine \d")
 
+    def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
+        words = [*in_files("events-only small-messages"), "--only", "steady"]
+        mark = self.marks(None, *words)["steady"]
+        self.assertEqual(mark["verdict"], "skipped")
+        self.assertRegex(mark["happened"], "reference run failed: .*ValueError: a message of")
+
     def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))
+
+
+class OwnWorkload(Bench):
+    def card(self, cluster, keys, *words):
+        (self.folder / "s.yaml").write_text(
+            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+            f"cluster: {{ {cluster} }}\n"
+            f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
+        )
+        return self.waggle(0, "plugin", *words, "s.yaml", "--workload", "own", "--out", "out")
+
+    def test_versions_are_deployed_and_deleted_within_each_case(self):
+        versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
+        self.card(*versions, "test", "--only", "two-partitions,each-restart", "--require-complete")
+        case = (self.folder / "out/two-partitions.yaml").read_text()
+        self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
+        self.card(*versions, "fuzz", "--runs", 10)
+
+    def test_large_variables_keep_the_segments_that_they_need(self):
+        done = self.card("logSegmentSize: 8MiB", "variables: 300KiB", "test", "--only", "restart")
+        self.assertIn("1 passed", done.stdout)
+        self.assertNotIn("are rejected", self.waggle(0, "check", "out/restart.yaml").stderr)
+
+    def test_workers_do_not_stop_at_a_time_of_the_scenario(self):
+        self.card("brokers: 3", "workers: { until: 2s }", "test", "--only", "restart")
+        self.assertNotIn("until: 2s", (self.folder / "out/restart.yaml").read_text())
 
 
 class RealTime(Card):

@@ -282,7 +282,8 @@ static void take_workload(struct kit_target *target, const char *folder) {
     for (uint32_t i = 0; i < timeless.workload_count; i++) {
         struct sim_workload_options *workload = &timeless.workloads[i];
         *workload = target->source->workloads[i];
-        workload->redeploy = workload->delete_after = workload->workers.until = 0;
+        workload->redeploy = workload->delete_after = 0;
+        workload->trickle = workload->workers.until = 0;
     }
     free(target->processes);
     free(target->workload);

@@ -109,8 +109,9 @@ class OwnWorkload(Bench):
         self.assertIn("1 passed", done.stdout)
         self.assertNotIn("are rejected", self.waggle(0, "check", "out/restart.yaml").stderr)
 
-    def test_workers_do_not_stop_at_a_time_of_the_scenario(self):
-        self.card("brokers: 3", "workers: { until: 2s }", "test", "--only", "restart")
+    def test_other_times_of_the_scenario_are_replaced(self):
+        keys = "workers: { until: 2s }, trickle: 1s"
+        self.card("brokers: 3", keys, "test", "--only", "restart")
         self.assertNotIn("until: 2s", (self.folder / "out/restart.yaml").read_text())
 
 

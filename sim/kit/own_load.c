@@ -3,9 +3,12 @@
 #include "sim/kit/own_load.h"
 
 #include "sim/base/units.h"
+#include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/scenario_dump.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define MIB (UINT64_C(1) << 20)
@@ -47,6 +50,21 @@ void kit_put_own_load(const struct kit_target *target, const char *load, FILE *o
         put_versions(&target->source->workloads[i], length_of(load), out);
         fprintf(out, "%.*s\n", (int)strcspn(tail, "\n"), tail);
     }
+}
+
+bool kit_copy_own_models(const struct kit_target *target, const char *folder) {
+    bool good = true;
+    for (uint32_t i = 0; i < target->source->process_count && good; i++) {
+        const struct sim_process *process = &target->source->processes[i];
+        if (process->file != NULL) {
+            char name[SIM_BPMN_NAME_ROOM];
+            sim_scenario_bpmn_name(target->source, i, name, sizeof name);
+            char *path = cli_text("%s/%s", folder, name);
+            good = cli_replace_unless_input(path, process->text, strlen(process->text));
+            free(path);
+        }
+    }
+    return good;
 }
 
 /* A batch takes half a segment, and the one that creates an instance holds its variables twice. */

@@ -2,6 +2,7 @@
 #include "sim/kit/plugin.h"
 
 #include "reports/text.h"
+#include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
@@ -245,6 +246,10 @@ int cli_bench_open(struct cli_bench *bench) {
         return CLI_USAGE;
     }
     kit_target_set_folder(&bench->target, bench->folder);
+    if (bench->target.workload != NULL && !kit_copy_own_models(&bench->target, bench->folder)) {
+        return cli_usage_error("cannot copy the BPMN files to %s: %s", bench->folder,
+                               strerror(errno));
+    }
     set_defaults(bench);
     return try_target(bench);
 }

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from bench import ROOT, WAGGLE, Bench, cases, full_tier
 
-import sink_servers  # isort: skip
+import sink_servers  # type: ignore  # isort: skip
 
 PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
@@ -108,6 +108,15 @@ class OwnWorkload(Bench):
         done = self.card("logSegmentSize: 8MiB", "variables: 300KiB", "test", "--only", "restart")
         self.assertIn("1 passed", done.stdout)
         self.assertNotIn("are rejected", self.waggle(0, "check", "out/restart.yaml").stderr)
+
+    def test_bpmn_files_are_copied_to_the_cases(self):
+        model = json.dumps(str(ROOT / "scenarios/services/canary.bpmn"))
+        (self.folder / "s.yaml").write_text(
+            "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
+            f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
+        )
+        done = self.waggle(0, "plugin", "test", "s.yaml", "--workload", "own", "--only", "kill")
+        self.assertIn("1 passed", done.stdout)
 
     def test_other_times_of_the_scenario_are_replaced(self):
         keys = "workers: { until: 2s }, trickle: 1s"

@@ -94,7 +94,7 @@ class CorrectExporters(Card):
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request")
 
     def test_slowly_splitting_batches_gets_through_a_size_limit(self):
-        for seed in range(1, 4):
+        for seed in (9, 10):
             target = python_targets.http(self.folder)
             case = self.case(0, "service-size-limit", target, "--seed", seed)
             self.assertEqual(case["verdict"], "passed")

@@ -94,10 +94,10 @@ class CorrectExporters(Card):
         self.waggle(0, *words, "--only", "each-late-flush,each-late-request")
 
     def test_slowly_splitting_batches_gets_through_a_size_limit(self):
-        for seed in (9, 10):
-            target = python_targets.http(self.folder)
-            case = self.case(0, "service-size-limit", target, "--seed", seed)
-            self.assertEqual(case["verdict"], "passed")
+        args, sink = {"url": "${sink.url}"}, {"service": "events"}
+        services = [{"id": "events", "type": "topic"}]
+        slow = python_targets.write(self.folder, "slow_splitter.py", args, sink, services=services)
+        self.assertEqual(self.case(0, "service-size-limit", slow)["verdict"], "passed")
 
 
 class Duplicates(Card):

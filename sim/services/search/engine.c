@@ -80,6 +80,7 @@ static wg_time delay_by(const struct search_engine *engine, enum sim_trouble tro
 static void refresh(struct search_engine *engine) {
     wg_time due = engine->now - delay_by(engine, SIM_TROUBLE_LATE_REFRESH);
     wg_time lag = delay_by(engine, SIM_TROUBLE_UNEVEN_REFRESH);
+    engine->refreshes_late = due < engine->now || lag > 0;
     if (lag > 0) {
         search_refresh_some_shards(engine, last_tick(due, engine->options->refresh), lag);
     }

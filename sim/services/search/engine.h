@@ -63,6 +63,8 @@ struct search_engine {
     bool had_lost_at_dump;
     bool has_expired_records;
     uint64_t made_ids, expired_indices;
+    bool refreshes_late;    /* because of a fault */
+    uint64_t late_searches; /* and counts, during such a fault */
     struct search_write *items; /* of a bulk */
     size_t item_capacity;
     struct text out, merged, path, scratch, body;

@@ -125,6 +125,9 @@ static void tell_figures(const struct search_engine *engine) {
     sim_service_figure(engine->service, "expiredIndices", engine->expired_indices);
     sim_service_figure(engine->service, "documents", documents);
     sim_service_figure(engine->service, "documentBytes", bytes);
+    if (engine->late_searches > 0) {
+        sim_service_figure(engine->service, "lateSearches", engine->late_searches);
+    }
 }
 
 static void finish(void *self) {

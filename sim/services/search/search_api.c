@@ -264,6 +264,7 @@ bool search_serve_search(struct search_call *call) {
     struct search_hits hits = {.places = {.count = 0}};
     struct page page;
     bool is_capped = false;
+    call->engine->late_searches += call->engine->refreshes_late;
     search_choose_failed_shards(call, call->names[0]);
     bool found = read_page(call, &page) && search_has_working_shard(call) &&
                  find_page(call, &page, &hits, &is_capped);
@@ -285,6 +286,7 @@ bool search_serve_search(struct search_call *call) {
 
 bool search_serve_count(struct search_call *call) {
     struct search_hits hits = {.places = {.count = 0}};
+    call->engine->late_searches += call->engine->refreshes_late;
     search_choose_failed_shards(call, call->names[0]);
     bool found = search_knows_all(call->body, "query", &call->refusal) &&
                  search_has_working_shard(call) &&

@@ -139,6 +139,20 @@ static bool read_update(text_view body, struct update *update, struct search_ref
                          "an update needs a [doc]");
 }
 
+/* Merging drops the white space between members, which is no part of a document's content. */
+static bool differs_only_in_layout(text_view old, text_view merged) {
+    struct text compact[2] = {{.ptr = NULL}, {.ptr = NULL}};
+    if (merged.len >= old.len) {
+        return false;
+    }
+    scan_merge(&compact[0], old, old);
+    scan_merge(&compact[1], merged, merged);
+    bool is_equal = text_equal(text_all(&compact[0]), text_all(&compact[1]));
+    text_free(&compact[0]);
+    text_free(&compact[1]);
+    return is_equal;
+}
+
 /* What an update makes of a document; none = it changes nothing. */
 static bool updated_source(struct search_call *call, const struct search_write *write,
                            const struct search_version *newest, text_view *ret_source) {
@@ -156,6 +170,10 @@ static bool updated_source(struct search_call *call, const struct search_write *
     text_view old = search_index_source(write->target, newest, &call->engine->old_source);
     merged->len = 0;
     scan_merge(merged, old, update.doc);
+    if (differs_only_in_layout(old, text_all(merged))) {
+        merged->len = 0;
+        text_put(merged, old);
+    }
     bool is_noop = !update.writes_always && text_equal(text_all(merged), old);
     *ret_source = is_noop ? TEXT_NONE : text_all(merged);
     return true;

@@ -15,6 +15,8 @@
     KIT_AT_LEAST(count, "exposed.partitions", "the exporter got no record in some partition")
 #define KILL_AT(time, length)                                                                      \
     "faults:\n  - { at: " time ", fault: broker.kill, target: { leaderOf: 1 }, for: " length " }\n"
+/* Records arrive just before a fault at 10300ms. At a whole second, timers have just flushed. */
+#define BUSY .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 20s"
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
@@ -59,12 +61,14 @@ const struct kit_case kit_broker_cases[] = {
     {.name = "restart",
      .expected = "is closed, and continues after a restart",
      .advice = "In close, acknowledge only what a last flush has made durable.",
+     BUSY,
      .yaml = "faults:\n"
-             "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
+             "  - { at: 10300ms, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
      .conditions = {CLOSED, KIT_CONTINUED}},
     {.name = "kill",
      .expected = "loses nothing when its broker is killed",
      .advice = "A killed broker does not call close: never acknowledge what is only in memory.",
+     BUSY,
      .yaml = "steps: [{ at: 10s, do: takeSnapshot }]\n" KILL_AT("10300ms", "2s"),
      .conditions = {KILLED, KIT_CONTINUED}},
     {.name = "kill-at-acknowledge",
@@ -98,16 +102,21 @@ const struct kit_case kit_broker_cases[] = {
      .advice = "The next leader has the acknowledged position and metadata, and nothing else of "
                "this instance.",
      .cluster = THREE,
-     .yaml = KILL_AT("10s", "8s"),
+     BUSY,
+     .yaml = KILL_AT("10300ms", "8s"),
      .conditions = {KILLED, TAKEN_OVER}},
     {.name = "leader-cut-off",
      .expected = "is closed on an isolated leader while another instance is opened",
      .advice =
          "For a moment two instances may write for one partition: hold no lock between calls.",
      .cluster = THREE,
+     /* A slow change of role keeps the old instance open until its successor has records. */
+     .workload = "rate: 2/s, until: 26s",
      .yaml = "faults:\n"
-             "  - { at: 8s, fault: network.partition, target: { leaderOf: 1 }, for: 8s }\n",
-     .conditions = {TAKEN_OVER, CLOSED}},
+             "  - { at: 8s, fault: network.partition, target: { leaderOf: 1 }, for: 14s }\n"
+             "  - { at: 8s, fault: broker.threadStall, thread: partition,\n"
+             "      target: { leaderOf: 1 }, for: 12s }\n",
+     .conditions = {KIT_OVERLAPPED, CLOSED}},
     {.name = "frozen-leader",
      .expected = "does no harm when it wakes up after another broker has taken over",
      .advice =
@@ -117,7 +126,7 @@ const struct kit_case kit_broker_cases[] = {
      .workload = "burst: { size: 15, every: 2s }, until: 5s",
      .yaml = "faults:\n"
              "  - { at: 4030ms, fault: broker.pause, target: { leaderOf: 1 }, for: 40s }\n",
-     .conditions = {KIT_WOKE_LATE}},
+     .conditions = {KIT_OVERLAPPED}},
     {.name = "two-partitions",
      .expected = "keeps two partitions of one broker apart",
      .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
@@ -148,7 +157,7 @@ const struct kit_case kit_broker_cases[] = {
     {.name = "neighbour-refuses",
      .expected = "waits while another exporter rejects records",
      .advice = "Timers keep firing while no record comes, and the last record may come again.",
-     .neighbour = "mode: fails, chance: 3, mendAfter: 20s",
+     .neighbour = "mode: fails, from: 8s, mendAfter: 20s",
      .conditions = {KIT_NEEDS("reached.exporter.error", "no record was rejected")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "close-without-open",
@@ -178,6 +187,7 @@ const struct kit_case kit_broker_cases[] = {
      .expected = "starts again in the middle of the log",
      .advice = "Enabled again, an exporter has no position and no metadata, and sees the end of "
                "process instances whose start it missed.",
+     .workers = "timeout: 6s, slow: 50%, slowBy: 4s", /* so that instances span the start */
      .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: @, for: 6s }]\n",
      .neighbour = "mode: none", /* alone it would begin with the oldest record */
      .conditions = {CLOSED, KIT_CONTINUED},
@@ -193,7 +203,7 @@ const struct kit_case kit_broker_cases[] = {
      .advice = "Timestamps do not rise with positions. Wait with timers, not by comparing clocks.",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: clock.jump, by: -1h, target: all, for: 5s }\n"
-             "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 5s }\n",
+             "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 9s }\n",
      .conditions = {KIT_EXPOSED("clockJumpsBack", "no record came while the clock was behind"),
                     KIT_EXPOSED("clockJumpsAhead", "no record came while the clock was ahead")},
      .claim = KIT_CLAIM_CALLS},

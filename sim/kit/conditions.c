@@ -17,7 +17,11 @@ uint64_t kit_counter(const struct wg_run_result *run, const char *name) {
 static bool is_met(const struct kit_condition *condition, const struct kit_target *target,
                    const struct wg_run_result *run) {
     struct kit_text text;
-    kit_put_for_target(condition->counter, target, kit_text_open(&text));
+    FILE *out = kit_text_open(&text);
+    if (condition->counter[0] == '.') {
+        fprintf(out, "service.%s", target->source->services[target->exporter->service - 1].id);
+    }
+    kit_put_for_target(condition->counter, target, out);
     char *name = kit_text_close(&text);
     uint64_t value = kit_counter(run, name);
     free(name);

@@ -9,7 +9,8 @@
 
 /* A counter of the result must reach a value. */
 struct kit_condition {
-    const char *counter;   /* as for kit_put_for_target; NULL ends a list */
+    /* As for kit_put_for_target. `.NAME` is a figure of the exporter's service. NULL = none. */
+    const char *counter;
     const char *otherwise; /* why it may stay lower; NULL = the sink fault hit nothing */
     uint32_t least;
     bool is_optional;      /* otherwise the case does not apply to this exporter */
@@ -25,7 +26,7 @@ struct kit_condition {
 /* `name`: see sim/observers/exposure.h. */
 #define KIT_EXPOSED(name, reason) KIT_NEEDS("exposed." name, reason)
 #define KIT_CONTINUED KIT_EXPOSED("recordsAfterFault", "the exporter got no record after the fault")
-#define KIT_WOKE_LATE                                                                              \
+#define KIT_OVERLAPPED                                                                             \
     KIT_EXPOSED("staleCalls", "the old instance was not called after its successor had records")
 
 /* The sum of the run's counters with that name. */

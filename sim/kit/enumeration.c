@@ -30,6 +30,7 @@ struct family_run {
     struct cli_job jobs[BATCH];
     const struct kit_injection *injections[BATCH];
     uint32_t count;
+    const char *unmet; /* why some point did not count, or NULL */
     bool is_decided; /* by a failure, or by a run that took too long */
     bool is_unchecked; /* some run could not check the claim; the mark says why */
 };
@@ -132,7 +133,11 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
     struct kit_mark probe = {.job = *job};
     bool failed = kit_mark_failure(&probe);
     free(probe.happened);
-    run->mark->tried += failed || was_injected(run->injections[index], &job->result);
+    const struct kit_condition *unmet =
+        kit_first_unmet(run->family->conditions, &run->test->bench->target, &job->result);
+    run->mark->tried +=
+        failed || (unmet == NULL && was_injected(run->injections[index], &job->result));
+    run->unmet = unmet != NULL ? unmet->otherwise : run->unmet;
     if (failed) {
         keep_job(run->mark, job);
         doubt ? kit_mark_unconfirmed(run->mark) : (void)kit_mark_failure(run->mark);
@@ -194,7 +199,9 @@ static void run_family(struct kit_test *test, struct kit_mark *mark,
     }
     run_batch(run);
     if (!run->is_unchecked && !kit_test_is_over(test) && mark->tried == 0) {
-        kit_mark_not_tested(mark, "the fault hit no operation of the exporter", NULL);
+        kit_mark_not_tested(
+            mark, run->unmet != NULL ? run->unmet : "the fault hit no operation of the exporter",
+            NULL);
     } else if (!run->is_unchecked && !kit_test_is_over(test)) {
         kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " fault points", mark->tried,
                                        mark->points));

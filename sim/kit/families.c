@@ -42,10 +42,12 @@ const struct kit_family kit_families[] = {
      .advice = "An old instance may still write its buffer. Do not let an older record overwrite "
                "what a newer one stored: compare positions in the sink.",
      .claim = KIT_CLAIM_STATE,
+     .conditions = {KIT_OVERLAPPED},
      .injections = {{AT("exporter.export", "broker.pause, for: 25s", 1u << KIT_LOG_REPLICATED)}}},
     {.name = "each-outage",
      .expected = "loses nothing when its sink goes down at any record",
      .advice = KEEP_BATCH,
+     .conditions = {KIT_HIT("sink.down")},
      .injections = {{AT("exporter.export", "sink.down, for: 3s", SHORT | FULL)},
                     {AT("exporter.export", "sink.down, for: 1500ms", SHORT), IN_PAIRS}}},
 
@@ -112,7 +114,7 @@ const struct kit_family kit_families[] = {
      .claim = KIT_CLAIM_STATE,
      .injections = {{AT("tcp.request", "tcp.lateRequest" ONCE, SHORT | FULL)}}},
     {.name = "each-half-open",
-     .expected = "replaces a connection that has gone silent",
+     .expected = "gives up a request on a silent connection, and sends it again",
      .advice = "Set a timeout on every request, and open a new connection after it.",
      .slow_points = 1,
      .injections = {{AT("tcp.request", "tcp.halfOpen" ONCE, SHORT)}}},

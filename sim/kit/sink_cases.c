@@ -35,6 +35,12 @@
     .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",                            \
     .yaml = "faults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                                \
             "  - { at: 5s, fault: broker.kill, target: all, for: 1s }\n"
+/* With a restart, because many exporters search only in open, for their last position. */
+#define WHILE_SEARCHING(fault)                                                                     \
+    .service_fault = (fault),                                                                      \
+    .conditions = {KIT_ONLY_IF(".lateSearches", "it does not search while it exports or opens")},  \
+    .yaml = "faults:\n  - { at: 4s, fault: " fault ", delay: 5s, for: 16s }\n"                     \
+            "  - { at: 12s, fault: broker.stop, target: all, for: 200ms }\n"
 
 const struct kit_case kit_sink_cases[] = {
     {.name = "sink-down",
@@ -228,11 +234,11 @@ const struct kit_case kit_sink_cases[] = {
     {.name = "late-refresh",
      .expected = "does not rely on searches seeing its writes at once",
      .advice = "Searches see a write only after the next refresh: read by ID instead.",
-     REQUESTS("service.lateRefresh", ", delay: 5s")},
+     WHILE_SEARCHING("service.lateRefresh")},
     {.name = "uneven-refresh",
      .expected = "does not rely on searches seeing its writes in order",
      .advice = "Each shard refreshes separately: refresh before a search, or read by ID.",
-     REQUESTS("service.unevenRefresh", ", delay: 5s")},
+     WHILE_SEARCHING("service.unevenRefresh")},
     {.name = "shards-fail",
      .expected = "notices failed items and shards in a 200 response",
      .advice = "Check `errors`, `failures` and `_shards.failed` in every response, and retry.",

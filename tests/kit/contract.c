@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { JOB = 0, JOB_CREATED = 0, VARIABLE = 17, BATCH = 7, FLUSH_TIMER = 1 };
+enum { JOB = 0, JOB_CREATED = 0, JOB_COMPLETE = 1, VARIABLE = 17, BATCH = 7, FLUSH_TIMER = 1 };
 
 struct exporter {
     const struct wg_exporter_host *host;
@@ -41,7 +41,8 @@ static int32_t configure(void *instance) {
     if (has(self, "logs-key")) {
         host->log(self->ctx, 2, host->context(self->ctx, WG_EXPORTER_LICENSE_KEY));
     }
-    return host->accept_intents(self->ctx, JOB, 1u << JOB_CREATED);
+    int intent = has(self, "command-intent") ? JOB_COMPLETE : JOB_CREATED;
+    return host->accept_intents(self->ctx, JOB, 1u << JOB_CREATED | 1u << intent);
 }
 
 static int32_t open_it(void *instance) {

@@ -68,6 +68,7 @@ static void every_case_is_a_scenario_for_some_sink(void **state) {
     for (uint32_t i = 0; i < kit_case_count(); i++) {
         const struct kit_case *test = kit_case_at(i);
         uint32_t fitting = 0;
+        assert_non_null(test->conditions[0].counter);
         for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
             struct kit_target target = target_of(sink);
             if (test->capability != 0) {

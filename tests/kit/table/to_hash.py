@@ -1,0 +1,83 @@
+"""Keeps each record, and the latest position of each key, in two Redis hashes."""
+
+import json
+import socket
+
+from batching import Batching, host
+
+# Arguments: whether to compare positions, whether to reject repeats, and then the ID, document, key
+# and position of each record.
+SCRIPT = """
+for i = 3, #ARGV, 4 do
+  if redis.call('HSETNX', 'records', ARGV[i], ARGV[i + 1]) == 0 and ARGV[2] == 'unique' then
+    return redis.error_reply('duplicate key')
+  end
+  local latest = redis.call('HGET', 'latest', ARGV[i + 2]) or 0
+  if ARGV[1] == 'always' or tonumber(latest) < tonumber(ARGV[i + 3]) then
+    redis.call('HSET', 'latest', ARGV[i + 2], ARGV[i + 3])
+  end
+end
+redis.call('SET', KEYS[1], ARGV[#ARGV])
+return 1
+"""
+
+
+class Hashes(Batching):
+    connection = None
+
+    def disconnect(self):
+        if self.connection:
+            self.connection.close()
+            self.connection = None
+
+    def command(self, *words):
+        """For commands whose reply is a number."""
+        parts = [f"*{len(words)}\r\n"] + [f"${len(word.encode())}\r\n{word}\r\n" for word in words]
+        try:
+            if not self.connection:
+                address = (self.args["host"], int(self.args["port"]))
+                self.connection = socket.create_connection(address, 0.3)
+                self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self.connection.sendall("".join(parts).encode())
+            reply = self.connection.recv(4096)
+            if not reply.startswith(b":"):
+                raise ConnectionError(f"unexpected reply {reply!r}")
+            return int(reply[1:])
+        except TimeoutError:
+            self.disconnect()
+            if self.defect == "timeout-means-stored":
+                return 1
+            raise
+        except OSError:
+            self.disconnect()
+            raise
+
+    def export(self, call):
+        try:
+            super().export(call)
+        except TimeoutError:
+            if self.defect != "drops-record-on-timeout":
+                raise
+
+    def connect(self):
+        self.saved = 0
+        if self.defect in ("saves-position-first", "resumes-only-in-open"):
+            self.saved = self.command("INCRBY", f"position:{self.partition}", "0")
+
+    def is_new(self, record):
+        return record["position"] > self.saved
+
+    def store(self, records):
+        position = ["1", f"position:{self.partition}"]
+        if self.defect == "saves-position-first":
+            save = "redis.call('SET', KEYS[1], ARGV[1]) return 1"
+            self.command("EVAL", save, *position, str(records[-1]["position"]))
+        words = ["always" if self.defect == "overwrites-newer" else "newer"]
+        words.append("unique" if self.defect == "resumes-only-in-open" else "ignore")
+        for record in records:
+            words += [f"{self.partition}-{record['position']}", json.dumps(record)]
+            words += [f"{self.partition}-{record['key']}", str(record["position"])]
+        self.command("EVAL", SCRIPT, *position, *words)
+
+
+host.serve(Hashes)

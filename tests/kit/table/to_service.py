@@ -1,0 +1,147 @@
+"""Posts batches to a simulated topic, table or search engine; the command line says which."""
+
+import http.client
+import json
+import sys
+from urllib.parse import urlsplit
+
+from batching import Batching, host
+
+TEMPLATE = {"index_patterns": ["records"], "template": {"mappings": {"dynamic": False}}}
+
+
+class StatusError(OSError):
+    def __init__(self, status):
+        super().__init__(f"status {status}")
+        self.status = status
+
+
+class Poster(Batching):
+    connection = None
+
+    def disconnect(self):
+        if self.connection:
+            self.connection.close()
+            self.connection = None
+
+    def request(self, method, path, documents=()):
+        timeout = None if self.defect == "no-timeout" else 1
+        address = urlsplit(self.args["url"]).netloc
+        self.connection = self.connection or http.client.HTTPConnection(address, timeout=timeout)
+        body = "".join(json.dumps(each) + "\n" for each in documents)
+        kind = "application/x-ndjson" if len(documents) > 1 else "application/json"
+        try:
+            if self.defect == "never-reconnects" and self.connection.sock:
+                self.connection.auto_open = False
+            self.connection.request(method, path, body.encode(), {"Content-Type": kind})
+            response = self.connection.getresponse()
+            text = response.read()
+        except (OSError, http.client.HTTPException):
+            if self.defect == "never-reconnects":
+                self.connection.close()
+            else:
+                self.disconnect()
+            raise
+        if response.status >= 300:
+            raise StatusError(response.status)
+        return text
+
+    def is_permanent(self, status):
+        permanent = {"drops-on-4xx": range(400, 500), "drops-on-500": [500]}
+        permanent["retries-only-503"] = set(range(400, 600)) - {503}
+        return status in permanent.get(self.defect, [])
+
+    def store(self, records):
+        try:
+            self.send(records)
+        except ConnectionResetError:
+            if self.defect != "sent-means-stored":
+                raise
+        except StatusError as error:
+            if error.status == 413 and len(records) > 1 and not self.is_permanent(413):
+                half = len(records) // 2
+                self.store(records[:half])
+                self.store(records[-half if self.defect == "split-loses-middle" else half :])
+            elif not self.is_permanent(error.status):
+                raise
+
+    def send(self, records):
+        plain = sys.argv[1] == "topic" or self.defect == "plain-insert"
+        self.request("POST", "/" if plain else "/?onConflict=ignore", records)
+
+
+class Indexer(Poster):
+    """Upserts each record into one index. With `counts`, each flush first counts that index."""
+
+    has_schema = False
+    summary = None  # the ID of a document about the previous batch
+
+    def connect(self):
+        try:
+            self.put_template()
+        except OSError:
+            if self.defect != "schema-tried-once":
+                raise
+
+    def put_template(self):
+        response = json.loads(self.request("PUT", "/_index_template/records", [TEMPLATE]))
+        if not response["acknowledged"]:
+            raise OSError("the template was not acknowledged")
+        self.has_schema = True
+
+    def count(self):
+        try:
+            return json.loads(self.request("GET", "/records/_count"))["count"]
+        except StatusError as error:
+            if error.status != 404:
+                raise
+            return 0
+
+    def timer(self, call):
+        """Every three seconds, which is longer than a refresh usually takes."""
+        super().timer(call)
+        if self.args.get("counts"):
+            call.do("schedule", timer=1, delayNs=3 * host.SECOND)
+
+    def make_room(self, call):
+        if not self.args.get("counts"):
+            super().make_room(call)
+
+    def identify(self, records):
+        first = self.count() if self.args.get("counts") else 0
+        if self.defect == "numbers-by-count":
+            return [str(first + i) for i in range(len(records))]
+        return [f"{self.partition}-{record['position']}" for record in records]
+
+    def send(self, records):
+        if not self.has_schema:
+            raise OSError("the schema has not been created")
+        if self.defect == "verifies-template":
+            self.request("GET", "/_index_template/records")
+        lines = []
+        for name, record in zip(self.identify(records), records, strict=True):
+            if self.args.get("counts"):
+                lines += [{"index": {"_index": "records", "_id": name}}, record]
+            else:
+                lines.append({"update": {"_index": "records", "_id": name}})
+                lines.append({"doc": record, "doc_as_upsert": True})
+        summary = f"batch-{self.partition}-{records[0]['position']}"
+        if self.defect == "updates-earlier-document":
+            lines += [{"index": {"_index": "records", "_id": summary}}, {"size": len(records)}]
+            if self.summary:
+                lines.append({"update": {"_index": "records", "_id": self.summary}})
+                lines.append({"doc": {"next": summary}})
+        try:
+            items = json.loads(self.request("POST", "/_bulk", lines))["items"]
+        except (http.client.IncompleteRead, ValueError):
+            if self.defect != "unreadable-means-stored":
+                raise
+            items = []
+        ignored = {"ignores-items": range(600), "ignores-404": [404], "ignores-409": [409]}
+        for status in (result["status"] for item in items for result in item.values()):
+            if status >= 300 and status not in ignored.get(self.defect, []):
+                raise OSError(f"an item failed with status {status}")
+        self.summary = summary
+
+
+host.serve(Indexer if sys.argv[1] == "search" else Poster)

@@ -1,0 +1,133 @@
+"""Keeps each record, the latest position of each key, and a count for each intent in SQLite."""
+
+import datetime
+import json
+import os
+import sqlite3
+from pathlib import Path
+
+from batching import Batching, host
+
+SCHEMA = """
+CREATE TABLE IF NOT EXISTS records(id TEXT PRIMARY KEY, json TEXT CHECK(length(json) < {most}));
+CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
+CREATE TABLE IF NOT EXISTS counts(intent PRIMARY KEY, count);
+CREATE TABLE IF NOT EXISTS jobs(worker CHECK(length(worker) <= 255), deadline);
+"""
+# What the author has seen in a test cluster.
+USUAL_TYPES = {"DEPLOYMENT", "PROCESS", "JOB", "JOB_BATCH", "INCIDENT", "VARIABLE", "PROCESS_EVENT"}
+USUAL_TYPES |= {"PROCESS_INSTANCE", "PROCESS_INSTANCE_CREATION", "COMMAND_DISTRIBUTION"}
+STATES = {"ELEMENT_ACTIVATED": "active", "ELEMENT_COMPLETED": "completed"}
+
+
+def as_double(text):
+    return int(float(text))
+
+
+class Database(Batching):
+    db = None
+
+    def configure(self, call):
+        super().configure(call)
+        self.folder = Path(self.args["folder"])
+        self.lock = self.folder / f"{self.partition}.lock"
+        self.marker = self.folder / f"{self.partition}.seen"
+
+    def connect(self):
+        self.seen = 0
+        if self.defect == "saves-position-first" and self.marker.exists():
+            self.seen = int(self.marker.read_text() or 0)
+        if self.defect in ("lock-file", "close-removes-lease"):
+            self.lock.touch(exist_ok=self.defect != "lock-file")
+        db = sqlite3.connect(self.folder / "sink.db")
+        try:
+            db.execute("PRAGMA synchronous=" + ("OFF" if self.defect == "no-sync" else "EXTRA"))
+            db.executescript(SCHEMA.format(most=2**20 if self.defect == "size-limit" else 2**30))
+            with db:
+                db.execute("REPLACE INTO counts VALUES('schema', 1)")
+        except sqlite3.Error:
+            db.close()
+            if self.defect != "open-ignores-failure":
+                raise
+        self.db = db
+
+    def disconnect(self):
+        if self.db or self.defect == "close-needs-open":
+            self.db.close()
+        if self.defect in ("lock-file", "close-removes-lease") and self.db:
+            self.lock.unlink()
+
+    def is_new(self, record):
+        if record["position"] <= self.seen:
+            return False
+        if self.defect == "saves-position-first" and not self.pending:
+            self.marker.write_text(str(record["position"]))
+        return True
+
+    def store(self, records):
+        if self.defect == "close-removes-lease" and not self.lock.exists():
+            raise PermissionError("this instance no longer holds the partition's lease")
+        try:
+            with self.db:
+                for record in records:
+                    self.insert(record)
+                if self.defect == "clears-before-commit":
+                    self.pending = {max(self.pending): records[-1]}
+        except sqlite3.Error:
+            if self.defect == "leaks-on-failure":
+                os.open(self.folder / "sink.db", os.O_RDONLY)
+            raise
+
+    def identify(self, record):
+        separator = "" if self.defect == "no-separator" else "-"
+        partition = "" if self.defect == "position-as-key" else self.partition
+        return f"{partition}{separator}{record['position']}"
+
+    def insert(self, record):
+        text = json.dumps(record)
+        if self.defect == "keys-as-doubles":
+            text = json.dumps(json.loads(text, parse_int=as_double))
+        row = (self.identify(record), text)
+        if self.defect == "concatenates-sql":
+            added = self.db.execute("INSERT OR IGNORE INTO records VALUES('{}', '{}')".format(*row))
+        else:
+            added = self.db.execute("INSERT INTO records VALUES(?, ?) ON CONFLICT DO NOTHING", row)
+        if added.rowcount or self.defect == "counts-twice":
+            upsert = "INSERT INTO counts VALUES(?, 1) ON CONFLICT DO UPDATE SET count = count + 1"
+            self.db.execute(upsert, (record["intent"],))
+        self.interpret(record, record["value"])
+        newer = "" if self.defect == "overwrites-newer" else " WHERE excluded.position > position"
+        self.db.execute(
+            "INSERT INTO latest VALUES(?, ?, ?) "
+            f"ON CONFLICT DO UPDATE SET position = excluded.position{newer}",
+            (self.partition, record["key"], record["position"]),
+        )
+
+    def interpret(self, record, value):
+        """The defects that assume too much about a record."""
+        kind, intent = record["valueType"], record["intent"]
+        if self.defect == "knows-few-types" and kind not in USUAL_TYPES:
+            raise KeyError(kind)
+        if self.defect == "parses-enums" and "UNKNOWN" in kind + intent:
+            raise ValueError(f"no constant {kind}.{intent}")
+        if self.defect == "knows-few-states" and intent.startswith("ELEMENT_"):
+            STATES[intent.replace("ING", "ED")]
+        if self.defect == "needs-the-start" and (kind, intent) == ("JOB", "COMPLETED"):
+            find = "SELECT position FROM latest WHERE part = ? AND key = ?"
+            (_,) = self.db.execute(find, (self.partition, value["processInstanceKey"])).fetchone()
+        if kind == "JOB":
+            self.interpret_job(value)
+
+    def interpret_job(self, job):
+        if self.defect == "short-column":
+            self.db.execute("REPLACE INTO jobs(rowid, worker) VALUES(1, ?)", (job["worker"],))
+        if self.defect == "deadline-as-date":
+            date = datetime.datetime.fromtimestamp(job["deadline"] / 1000, datetime.UTC)
+            self.db.execute("REPLACE INTO jobs(rowid, deadline) VALUES(1, ?)", (str(date),))
+        if self.defect == "column-for-each-header":
+            columns = {row[1] for row in self.db.execute("PRAGMA table_info(jobs)")}
+            for name in sorted(job["customHeaders"].keys() - columns):
+                self.db.execute(f'ALTER TABLE jobs ADD COLUMN "{name}"')
+
+
+host.serve(Database)

@@ -1,0 +1,75 @@
+"""Every test case of the report card can fail, and can pass: see table/cases.tsv.
+
+Select rows with `-k CASE`. WAGGLE_TABLE_SEED varies the seed."""
+
+import json
+import os
+import re
+from pathlib import Path
+from typing import NamedTuple
+
+import table_targets as targets
+
+from bench import Bench, cases, full_tier
+
+
+class Row(NamedTuple):
+    case: str
+    target: str
+    defect: str
+    invariant: str
+    always: str = ""
+
+
+LINES = (Path(__file__).parent / "table/cases.tsv").read_text().splitlines()
+ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
+# The rows that the default tier runs too.
+QUICK = {"quiet-log", "close-with-sink-down", "items-busy"}
+SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
+
+
+class Completeness(Bench):
+    def test_the_table_has_one_row_for_each_case(self):
+        listing = self.waggle(2, "plugin", "test", "recorder", "--only", "?").stderr
+        names = re.findall(r"^  (\S+) ", listing, re.MULTILINE)
+        self.assertGreaterEqual(len(names), 94)
+        self.assertCountEqual([row.case for row in ROWS], names)
+        self.assertEqual({row.target for row in ROWS}, set(targets.TARGETS))
+
+
+class Table(Bench):
+    def marks(self, row, defect):
+        (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
+        words = ["--only", f"steady,{row.case}", "--seed", SEED]
+        words += ["--max-backlog", 2000, "--format", "json"]
+        done = self.waggle(None, "plugin", "test", "target.yaml", *words)
+        self.assertIn(done.returncode, (0, 1, 4), done.stderr)
+        return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+
+    def fails(self, row):
+        marks = self.marks(row, row.defect)
+        mark = marks[row.case]
+        self.assertEqual(mark["verdict"], "failed", mark["happened"])
+        self.assertIn(f"{row.invariant} (blame: plugin)", mark["happened"])
+        steady, expected = marks["steady"], "failed" if row.always else "passed"
+        self.assertEqual(steady["verdict"], expected, steady["happened"])
+
+    def passes(self, row):
+        mark = self.marks(row, "none")[row.case]
+        self.assertEqual(mark["verdict"], "passed", mark["happened"])
+
+
+def add_test(row, check):
+    def test(self):
+        check(self, row)
+
+    name = f"test_{row.case}_{check.__name__}"
+    setattr(Table, name, test if row.case in QUICK else full_tier(test))
+
+
+for each in ROWS:
+    add_test(each, Table.fails)
+    add_test(each, Table.passes)
+
+if __name__ == "__main__":
+    cases.main()

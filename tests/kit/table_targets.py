@@ -1,0 +1,90 @@
+"""The exporters of table/cases.tsv, as scenarios."""
+
+import shlex
+import sys
+from pathlib import Path
+
+from python_targets import LIST_STREAMS, sink_servers
+
+from bench import BUGGY, ROOT, built
+
+HERE = Path(__file__).resolve().parent / "table"
+FOLDER = "${run.folder}"
+LIST_FILES = f'cat "{FOLDER}"/*.txt'
+
+
+def program(path, *words, sink, **args):
+    command = [sys.executable, "-BS", str(path), *words]
+    return {"exporters": [{"type": "stdio", "command": command, "args": args, "sink": sink}]}
+
+
+def library(source, sink=None, **args):
+    return {"exporters": [{"path": str(built(source)), "args": args, "sink": sink or {}}]}
+
+
+def sqlite(defect):
+    query = f'sqlite3 "{FOLDER}/sink.db" '
+    sink = {
+        "contents": query + "'SELECT json FROM records'",
+        "state": query + "\"SELECT * FROM latest; SELECT * FROM counts WHERE intent != 'schema'\"",
+    }
+    return program(HERE / "to_sqlite.py", sink=sink, folder=FOLDER, defect=defect)
+
+
+def service(kind, defect, path=HERE / "to_service.py", **args):
+    sink = {"service": "it", "stallLimit": "2s"}
+    keys = program(path, kind, sink=sink, url="${sink.url}", defect=defect, **args)
+    return keys | {"services": [{"id": "it", "type": kind}]}
+
+
+def redis(path, defect, **commands):
+    server = sink_servers.redis()
+    commands["clear"] = ["FLUSHALL"]
+    sink = {key: shlex.join([*server.client, *words]) for key, words in commands.items()}
+    sink |= {"proxy": server.address, "reconnectLimit": "1s"}
+    address = {"host": "${sink.host}", "port": "${sink.port}"}
+    return program(path, sink=sink, defect=defect, batch=50, **address)
+
+
+def files(design, defect):
+    path = ROOT / "tests/file-faults/exporter.py"
+    return program(path, sink={"contents": LIST_FILES}, folder=FOLDER, design=design, defect=defect)
+
+
+LIST_LATEST = (
+    "local all = {} for _, key in ipairs(redis.call('HKEYS', 'latest')) do "
+    "all[#all + 1] = key .. ' ' .. redis.call('HGET', 'latest', key) end return all"
+)
+TARGETS = {
+    "sqlite": sqlite,
+    "appended-file": lambda defect: files("Append", defect),
+    "renamed-file": lambda defect: files(
+        "Rewrite" if defect == "rewrites-in-place" else "Rename", defect
+    ),
+    "segments": lambda defect: library(HERE / "segments.c", defect=defect),
+    "segment-files": lambda defect: library(
+        HERE / "segments.c", {"contents": LIST_FILES}, folder=FOLDER, defect=defect
+    ),
+    "buggy": lambda defect: library(BUGGY, bug=defect),
+    "contract": lambda defect: library(HERE.parent / "contract.c", bug=defect)
+    | {"cluster": {"version": "8.10"}},
+    "topic": lambda defect: service("topic", defect),
+    "table": lambda defect: service("table", defect),
+    "search": lambda defect: service("search", defect),
+    "counting-search": lambda defect: service("search", defect, counts=True),
+    "http": lambda defect: service(
+        "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
+    ),
+    "redis": lambda defect: redis(
+        HERE / "to_hash.py", defect, contents=["HVALS", "records"], state=["EVAL", LIST_LATEST, "0"]
+    ),
+    "redis-streams": lambda defect: redis(
+        HERE.parent / "to_redis.py", defect, contents=["EVAL", LIST_STREAMS, "0"]
+    ),
+}
+
+
+def scenario(target, defect):
+    keys = TARGETS[target](defect)
+    keys["exporters"][0]["id"] = "mine"
+    return {"apiVersion": "waggle/v1alpha1", "name": target, "duration": "1s", **keys}

@@ -39,8 +39,8 @@
 #define WHILE_SEARCHING(fault)                                                                     \
     .service_fault = (fault),                                                                      \
     .conditions = {KIT_ONLY_IF(".lateSearches", "it does not search while it exports or opens")},  \
-    .yaml = "faults:\n  - { at: 4s, fault: " fault ", delay: 5s, for: 16s }\n"                     \
-            "  - { at: 12s, fault: broker.stop, target: all, for: 200ms }\n"
+    .yaml = "faults:\n  - { at: 4s, fault: " fault ", delay: 10s, for: 16s }\n"                    \
+            "  - { at: 12s, fault: broker.stop, target: all, for: 2s }\n"
 
 const struct kit_case kit_sink_cases[] = {
     {.name = "sink-down",

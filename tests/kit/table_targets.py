@@ -71,7 +71,7 @@ TARGETS = {
     "topic": lambda defect: service("topic", defect),
     "table": lambda defect: service("table", defect),
     "search": lambda defect: service("search", defect),
-    "counting-search": lambda defect: service("search", defect, counts=True),
+    "searching": lambda defect: service("search", defect, searches=True),
     "http": lambda defect: service(
         "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
     ),

@@ -7,7 +7,8 @@ from urllib.parse import urlsplit
 
 from batching import Batching, host
 
-TEMPLATE = {"index_patterns": ["records"], "template": {"mappings": {"dynamic": False}}}
+LAYOUT = {"mappings": {"dynamic": False}, "settings": {"number_of_shards": 8}}
+TEMPLATE = {"index_patterns": ["records"], "template": LAYOUT}
 
 
 class StatusError(OSError):
@@ -71,7 +72,7 @@ class Poster(Batching):
 
 
 class Indexer(Poster):
-    """Upserts each record into one index. With `counts`, each flush first counts that index."""
+    """Upserts each record into one index. With `searches`, open lists what the index has."""
 
     has_schema = False
     summary = None  # the ID of a document about the previous batch
@@ -82,6 +83,8 @@ class Indexer(Poster):
         except OSError:
             if self.defect != "schema-tried-once":
                 raise
+        if self.args.get("searches"):
+            self.stored = self.find_stored()
 
     def put_template(self):
         response = json.loads(self.request("PUT", "/_index_template/records", [TEMPLATE]))
@@ -89,29 +92,15 @@ class Indexer(Poster):
             raise OSError("the template was not acknowledged")
         self.has_schema = True
 
-    def count(self):
+    def find_stored(self):
+        query = {"size": 10000, "_source": ["position"], "query": {"match_all": {}}}
         try:
-            return json.loads(self.request("GET", "/records/_count"))["count"]
+            hits = json.loads(self.request("POST", "/records/_search", [query]))["hits"]["hits"]
         except StatusError as error:
             if error.status != 404:
                 raise
-            return 0
-
-    def timer(self, call):
-        """Every three seconds, which is longer than a refresh usually takes."""
-        super().timer(call)
-        if self.args.get("counts"):
-            call.do("schedule", timer=1, delayNs=3 * host.SECOND)
-
-    def make_room(self, call):
-        if not self.args.get("counts"):
-            super().make_room(call)
-
-    def identify(self, records):
-        first = self.count() if self.args.get("counts") else 0
-        if self.defect == "numbers-by-count":
-            return [str(first + i) for i in range(len(records))]
-        return [f"{self.partition}-{record['position']}" for record in records]
+            hits = []
+        return {hit["_source"]["position"] for hit in hits}
 
     def send(self, records):
         if not self.has_schema:
@@ -119,9 +108,11 @@ class Indexer(Poster):
         if self.defect == "verifies-template":
             self.request("GET", "/_index_template/records")
         lines = []
-        for name, record in zip(self.identify(records), records, strict=True):
-            if self.args.get("counts"):
-                lines += [{"index": {"_index": "records", "_id": name}}, record]
+        for record in records:
+            name = f"{self.partition}-{record['position']}"
+            if self.defect == "deduplicates-by-search":
+                is_new = record["position"] not in self.stored
+                lines += [{"index": {"_index": "records"}}, record] * is_new
             else:
                 lines.append({"update": {"_index": "records", "_id": name}})
                 lines.append({"doc": record, "doc_as_upsert": True})
@@ -131,6 +122,8 @@ class Indexer(Poster):
             if self.summary:
                 lines.append({"update": {"_index": "records", "_id": self.summary}})
                 lines.append({"doc": {"next": summary}})
+        if not lines:
+            return
         try:
             items = json.loads(self.request("POST", "/_bulk", lines))["items"]
         except (http.client.IncompleteRead, ValueError):

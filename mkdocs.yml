@@ -47,6 +47,10 @@ nav:
   - "Reference: scenarios":
       - reference/scenarios.md
       - reference/faults.md
+      - reference/fault-types.md
+      - reference/events.md
+      - reference/built-in-exporters.md
+      - reference/errors.md
       - reference/workload.md
       - reference/processes.md
       - reference/bpmn.md
@@ -68,6 +72,7 @@ nav:
       - reference/formats.md
       - reference/capacity.md
       - reference/fidelity.md
+      - reference/quirks.md
   - Contributing:
       - contributing/architecture.md
       - contributing/extending.md

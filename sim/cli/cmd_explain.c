@@ -101,7 +101,7 @@ static bool explain_quirk(const char *word) {
            "Enable it with `behaviour: zeebe-8.6`, or individually:\n\n"
            "    cluster:\n"
            "      quirks: [%s]\n\n"
-           "docs/reference/fidelity.md describes the documented behaviour and the consequences.\n",
+           "docs/reference/quirks.md describes the documented behaviour and the consequences.\n",
            word, wg_quirk_effect((enum wg_quirk)quirk), word);
     return true;
 }

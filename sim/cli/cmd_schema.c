@@ -7,15 +7,21 @@
 #include <string.h>
 
 static const struct cli_option options[] = {
-    {"format", 0, "json|md|invariants|cli",
-     "JSON Schema for editors (default), or the reference for scenarios, invariants or commands"},
+    {"format", 0, "json|md|keys|faults|events|exporters|errors|invariants|cli",
+     "JSON Schema for editors (default), the whole scenario reference (md), or one page of the "
+     "manual"},
 };
 
 static const struct {
     const char *name;
-    void (*write)(FILE *out);
+    void (*write)(FILE *out); /* NULL = a chapter of the scenario reference */
 } formats[] = {{"json", cli_schema_json},
                {"md", cli_schema_page},
+               {"keys", NULL},
+               {"faults", NULL},
+               {"events", NULL},
+               {"exporters", NULL},
+               {"errors", NULL},
                {"invariants", cli_invariants_page},
                {"cli", cli_reference_page}};
 
@@ -41,13 +47,17 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (!cli_parse(&cli_command_schema, argc, argv, take, &format, &status)) {
         return status;
     }
-    formats[format].write(stdout);
+    if (formats[format].write != NULL) {
+        formats[format].write(stdout);
+    } else {
+        cli_schema_chapter(formats[format].name, stdout);
+    }
     return CLI_OK;
 }
 
 const struct cli_command cli_command_schema = {
     "schema",
-    "[--format json|md|invariants|cli]",
+    "[--format FORMAT]",
     "Print the scenario format as JSON Schema, or a reference page as Markdown",
     options,
     sizeof options / sizeof options[0],

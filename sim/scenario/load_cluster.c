@@ -358,7 +358,7 @@ static const struct sim_field cluster_rows[] = {
      "list --quirks`).",
      "documented", NULL, 0},
     {"quirks", read_quirks, 0, 0, 0, false, &quirk_words,
-     "Individual 8.6 behaviours to enable in addition; docs/reference/fidelity.md describes them.",
+     "Individual 8.6 behaviours to enable in addition; docs/reference/quirks.md describes them.",
      "[]", NULL, SIM_SHAPE_NAMES},
     {"logSegmentSize", sim_read_size32, CLUSTER(segment_bytes), 64 * KIB, GIB, false, NULL,
      "Size of a segment file of the log.", "1MiB (zeebe: 128MiB)", NULL, 0},

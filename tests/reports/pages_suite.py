@@ -87,7 +87,7 @@ class Pages(Case):
 
     def test_every_rule_has_its_sentence(self):
         listed = self.waggle("schema", "--format", "invariants").splitlines()
-        names = [line[3:] for line in listed if line.startswith("## ") and line.islower()]
+        names = [line[4:] for line in listed if line.startswith("### ") and line.islower()]
         self.assertGreater(len(names), 50)
         page = self.report(self.results("all", [seed(i, name) for i, name in enumerate(names)]))
         lacking = [name for name in names if f"invariant {name} was violated" in page]

@@ -25,16 +25,18 @@ def language(page):
     """Keys as paths, and `path=word` for words but the default; faults: nemesis.weights.NAME."""
     words, section, chapter = [], "", ""
     for line in page.split("\n"):
-        if line.startswith("## "):
-            chapter, section = line[3:], ""
-        elif line.startswith("### "):
-            section = line[4:].strip("`")
-            if chapter == "Faults":
+        if line.startswith("# "):
+            chapter, section = line[2:], ""
+        elif line.startswith("## ") and line != "## Top-level keys":
+            section = line[3:].strip("`")
+            if chapter == "Fault types":
                 words.append(f"nemesis.weights.{section}")
         row = ROW.match(line)
         top = (section or (row[1] if row else "")).split(".")[0]
         if row and (
-            top in TOP if chapter == "Keys" else top in ARGS and chapter == "Built-in exporters"
+            top in TOP
+            if chapter == "Scenario keys"
+            else top in ARGS and chapter == "Built-in exporters"
         ):
             path = f"{section}.{row[1]}".lstrip(".")
             if top in ARGS:
@@ -104,8 +106,8 @@ def wrong(word, entry, using):
 
 def main():
     source = sys.argv[1]
-    with open(os.path.join(source, "docs", "reference", "scenarios.md"), encoding="utf-8") as file:
-        words = language(file.read())
+    pages = ("scenarios.md", "fault-types.md", "built-in-exporters.md")
+    words = language("".join(Path(source, "docs/reference", p).read_text("utf-8") for p in pages))
     with open(
         os.path.join(source, "tests", "suites", "nemesis_words.txt"), encoding="utf-8"
     ) as file:

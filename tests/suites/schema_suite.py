@@ -169,10 +169,25 @@ def check_args(binary, schema, failures):
 
 
 def check_pages(binary, failures):
-    for page, form in (("reference/scenarios", "md"), ("reference/invariants", "invariants")):
-        with open(os.path.join(ROOT, "docs", f"{page}.md"), encoding="utf-8") as file:
-            if file.read() != waggle(binary, "schema", "--format", form):
-                failures.append(f"docs/{page}.md is not what `waggle schema --format {form}` writes; write it anew")
+    chapters = {"scenarios": "keys", "fault-types": "faults", "events": "events",
+                "built-in-exporters": "exporters", "errors": "errors"}
+    pages = {}
+    for page, form in {**chapters, "invariants": "invariants"}.items():
+        with open(os.path.join(ROOT, "docs", "reference", f"{page}.md"), encoding="utf-8") as file:
+            pages[page] = file.read()
+        if pages[page] != waggle(binary, "schema", "--format", form):
+            failures.append(f"run: waggle schema --format {form} > docs/reference/{page}.md")
+
+    def rows(text):
+        return [line for line in text.splitlines() if line.startswith(("|", "- "))]
+
+    if rows(waggle(binary, "schema", "--format", "md")) != rows("".join(pages[page] for page in chapters)):
+        failures.append("the pages of the scenario reference differ from `waggle schema --format md`")
+    _, first, *others = pages["invariants"].split("\n## ")
+    if "### ack-soundness" not in first or any("Blame: plugin" in section for section in others):
+        failures.append("the invariants that can blame an exporter do not come first")
+    if "Other subjects" in pages["invariants"]:
+        failures.append("an invariant has no subject in invariants_page.c")
 
 
 def check_words(schema, failures):

@@ -12,7 +12,9 @@ static const char opening[] =
     "Every run is checked against all of these invariants, and none can be disabled; `expect: "
     "violation` names one that must be violated. Checkers decide from the events observed in the "
     "simulated environment. They share no code with the engine, and use engine-reported events "
-    "only as a cross-check. Each checker's source file explains why a correct engine passes.\n";
+    "only as a cross-check. Each checker's source file explains why a correct engine passes.\n\n"
+    "If you test an exporter, the first section concerns you; its blame `plugin` means the "
+    "exporter. The sections named Engine check Waggle's own model of Zeebe.\n";
 
 static const char full_disks[] =
     "\n"
@@ -37,25 +39,99 @@ static const char full_disks[] =
     "engine that takes no snapshot on a full disk, does not compact its log, or does not delete "
     "compacted segments is caught by liveness and the accounting above.\n";
 
-void cli_invariants_page(FILE *out) {
-    fputs(opening, out);
-    uint32_t i = 0;
-    for (; sim_invariant(i).scope != NULL; i++) {
-        struct sim_invariant one = sim_invariant(i);
-        fprintf(out, "\n## %s\n\n%s\n\n- Scope: %s\n- Blame: %s.\n", one.id, one.demand, one.scope,
-                one.blame);
-        if (strcmp(one.blame, "engine") != 0) {
-            fprintf(out, "- Next step: %s\n", wg_advice_for_invariant(one.id));
+/* The invariants that cannot blame an exporter, by subject. Each ID stands between spaces. */
+static const struct {
+    const char *heading, *ids;
+} subjects[] = {
+    {"Exporting",
+     " export-order export-position exporter-changes exporter-controller exporter-isolation "
+     "exporter-lifecycle exporter-replay duplicates position-distribution position-progress "
+     "single-director restored-sinks "},
+    {"Raft",
+     " commit-monotone commit-progress committed-durable committed-stable election-protocol "
+     "election-safety follower-progress giving-up leader-append-only leader-stability "
+     "log-matching replication-progress replication-protocol role-transition single-vote "},
+    {"Log, snapshots and disks",
+     " compaction disk-leaks disk-space durable-log log-limits positions recovery replay-equal "
+     "retention snapshot snapshot-install snapshot-progress snapshot-state snapshot-transfer "
+     "state-leaks "},
+    {"Commands and responses",
+     " answers client-model command-effects command-results distribution error-responses "
+     "flow-control keys once record-fields refused-requests rejections "},
+    {"Processes",
+     " ad-hoc-sub-processes catch-events compensation element-properties job-activation listeners "
+     "message-correlation message-starts multi-instance output-collections process-flow "
+     "process-variables process-versions sequence-flows signal-delivery timer-dates timers "
+     "user-tasks "},
+    {"Backups",
+     " backup-confirmation backup-cut backup-deletion backup-end backup-failure backup-kept "
+     "backup-reserved backup-restorable backup-states backup-status checkpoint-ids restored-log "},
+    {"Management",
+     " configuration-fidelity management-requests management-status pause-fidelity "
+     "processing-pause "},
+};
+
+static const char for_exporters[] = "Invariants that can blame an exporter";
+static const char ungrouped[] = "Other subjects";
+
+/* NULL for those in the table at the end. */
+static const char *heading_of(const struct sim_invariant *one) {
+    if (strstr(one->blame, "plugin") != NULL) {
+        return for_exporters;
+    }
+    char word[80];
+    snprintf(word, sizeof word, " %s ", one->id);
+    for (size_t i = 0; i < SIM_COUNT_OF(subjects); i++) {
+        if (strstr(subjects[i].ids, word) != NULL) {
+            return subjects[i].heading;
         }
     }
+    return one->scope == NULL ? NULL : ungrouped;
+}
+
+static void put_invariant(const struct sim_invariant *one, FILE *out) {
+    fprintf(out, "\n### %s\n\n%s\n\n", one->id, one->demand);
+    if (one->scope != NULL) {
+        fprintf(out, "- Scope: %s\n", one->scope);
+    }
+    fprintf(out, "- Blame: %s.\n", one->blame);
+    if (strcmp(one->blame, "engine") != 0) {
+        fprintf(out, "- Next step: %s\n", wg_advice_for_invariant(one->id));
+    }
+}
+
+static void put_group(const char *heading, FILE *out) {
+    bool is_first = true;
+    for (uint32_t i = 0; i < sim_invariant_count(); i++) {
+        struct sim_invariant one = sim_invariant(i);
+        if (heading_of(&one) != heading) {
+            continue;
+        }
+        if (is_first) {
+            fprintf(out, "\n## %s%s\n", heading == for_exporters ? "" : "Engine: ", heading);
+        }
+        is_first = false;
+        put_invariant(&one, out);
+    }
+}
+
+void cli_invariants_page(FILE *out) {
+    fputs(opening, out);
+    put_group(for_exporters, out);
+    for (size_t i = 0; i < SIM_COUNT_OF(subjects); i++) {
+        put_group(subjects[i].heading, out);
+    }
+    put_group(ungrouped, out);
     fputs("\n"
-          "## Detected by the simulator itself\n\n"
+          "## Other failures that the simulator detects\n\n"
           "| id | invariant | blame |\n"
           "|---|---|---|\n",
           out);
-    for (; i < sim_invariant_count(); i++) {
+    for (uint32_t i = 0; i < sim_invariant_count(); i++) {
         struct sim_invariant one = sim_invariant(i);
-        fprintf(out, "| %s | %s | %s |\n", one.id, one.demand, one.blame);
+        if (heading_of(&one) == NULL) {
+            fprintf(out, "| %s | %s | %s |\n", one.id, one.demand, one.blame);
+        }
     }
     fputs(full_disks, out);
 }

@@ -5,7 +5,7 @@ wg_test(bpmn SOURCES test_bpmn.c DEPS sim_scenario)
 target_compile_definitions(test_bpmn PRIVATE _GNU_SOURCE)
 wg_test(quirks SOURCES test_quirks.c DEPS sim_scenario)
 target_compile_definitions(test_quirks PRIVATE _GNU_SOURCE
-                           FIDELITY="${PROJECT_SOURCE_DIR}/docs/reference/fidelity.md")
+                           QUIRKS_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/quirks.md")
 wg_test(timeline SOURCES test_timeline.c DEPS sim_run)
 target_compile_definitions(test_timeline PRIVATE _GNU_SOURCE)
 wg_test(history SOURCES test_history.c DEPS sim_run)

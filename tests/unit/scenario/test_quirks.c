@@ -39,7 +39,7 @@ static char *read_file(const char *path) {
 
 static void every_quirk_has_a_name_and_a_row(void **state) {
     (void)state;
-    char *page = read_file(FIDELITY);
+    char *page = read_file(QUIRKS_PAGE);
     for (int quirk = 0; quirk < WG_QUIRK_COUNT; quirk++) {
         const char *name = wg_quirk_name((enum wg_quirk)quirk);
         char row[80];
@@ -48,7 +48,7 @@ static void every_quirk_has_a_name_and_a_row(void **state) {
         assert_true(strlen(wg_quirk_effect((enum wg_quirk)quirk)) > 20);
         snprintf(row, sizeof row, "\n| `%s` |", name);
         if (strstr(page, row) == NULL) {
-            fail_msg("docs/reference/fidelity.md has no row for %s", name);
+            fail_msg("docs/reference/quirks.md has no row for %s", name);
         }
     }
     assert_int_equal(wg_quirk_find("no-such-quirk"), -1);

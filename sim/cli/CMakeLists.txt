@@ -1,4 +1,6 @@
 wg_folder_library(sim_cli EXCEPT main.c DEPS sim_capacity sim_cli_reference sim_kit sim_live sim_swarm sim_tools_backup sim_tools_formats)
+# Rows of option tables leave out the subject and the subcommands where they have none.
+target_compile_options(sim_cli PRIVATE -Wno-missing-field-initializers)
 
 # The projects of `waggle init --language`, as LANGUAGE:NAME:SOURCE.
 set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h

@@ -1,5 +1,6 @@
 /* The table of commands. */
 #include "sim/cli/cli.h"
+#include "sim/cli/help.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/base/limit.h"
 #include "sim/os/launcher.h"
@@ -7,15 +8,39 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct cli_command *const commands[] = {
-    &cli_command_run,    &cli_command_swarm,
-    &cli_command_replay,  &cli_command_shrink,  &cli_command_merge,
-    &cli_command_report, &cli_command_audit, &cli_command_diff,   &cli_command_init,
-    &cli_command_check,  &cli_command_list,    &cli_command_explain, &cli_command_schema,
-    &cli_command_capacity, &cli_command_plugin, &cli_command_libfuzzer,
-    &cli_command_record, &cli_command_journal, &cli_command_backup,  &cli_command_restore,
-    &cli_command_live_api, &cli_command_doctor, &cli_command_version, &cli_command_worker,
-    &cli_command_exporters, &cli_command_pages, &cli_command_completion,
+/* In the order of help. A heading starts a group. */
+static const struct {
+    const struct cli_command *command;
+    const char *heading;
+} commands[] = {
+    {&cli_command_init, "Simulate a cluster"},
+    {&cli_command_check, NULL},
+    {&cli_command_run, NULL},
+    {&cli_command_swarm, NULL},
+    {&cli_command_capacity, NULL},
+    {&cli_command_live_api, NULL},
+    {&cli_command_plugin, "Test an exporter"},
+    {&cli_command_replay, "Examine results"},
+    {&cli_command_shrink, NULL},
+    {&cli_command_report, NULL},
+    {&cli_command_diff, NULL},
+    {&cli_command_merge, NULL},
+    {&cli_command_audit, "Work with data of a real cluster"},
+    {&cli_command_record, NULL},
+    {&cli_command_journal, NULL},
+    {&cli_command_backup, NULL},
+    {&cli_command_restore, NULL},
+    {&cli_command_list, "Look something up"},
+    {&cli_command_explain, NULL},
+    {&cli_command_schema, NULL},
+    {&cli_command_doctor, "Check and set up the installation"},
+    {&cli_command_version, NULL},
+    {&cli_command_completion, NULL},
+    /* Internal: these have no summary. */
+    {&cli_command_libfuzzer, NULL},
+    {&cli_command_worker, NULL},
+    {&cli_command_exporters, NULL},
+    {&cli_command_pages, NULL},
 };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
@@ -30,8 +55,17 @@ const char cli_exit_codes[] =
 
 const struct cli_command *cli_command_shown(size_t index) {
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (commands[i]->summary != NULL && index-- == 0) {
-            return commands[i];
+        if (commands[i].command->summary != NULL && index-- == 0) {
+            return commands[i].command;
+        }
+    }
+    return NULL;
+}
+
+const char *cli_command_heading(const struct cli_command *command) {
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (commands[i].command == command) {
+            return commands[i].heading;
         }
     }
     return NULL;
@@ -39,8 +73,8 @@ const struct cli_command *cli_command_shown(size_t index) {
 
 static const struct cli_command *find(const char *name) {
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (strcmp(commands[i]->name, name) == 0) {
-            return commands[i];
+        if (strcmp(commands[i].command->name, name) == 0) {
+            return commands[i].command;
         }
     }
     return NULL;
@@ -48,8 +82,11 @@ static const struct cli_command *find(const char *name) {
 
 static void print_overview(FILE *out) {
     const struct cli_command *command;
-    fprintf(out, "%s\n", cli_about);
+    fputs(cli_about, out);
     for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+        if (cli_command_heading(command) != NULL) {
+            fprintf(out, "\n%s:\n", cli_command_heading(command));
+        }
         fprintf(out, "  waggle %-10s %s\n", command->name, command->summary);
     }
     fprintf(out, "\n`waggle help COMMAND` shows a command's options.\n%s", cli_exit_codes);
@@ -76,7 +113,7 @@ static int help(int argc, char **argv) {
     if (command == NULL || command->summary == NULL) {
         return refuse(argv[1]);
     }
-    cli_print_help(command, stdout);
+    cli_print_help(command, argc > 2 ? argv[2] : NULL, stdout);
     return CLI_OK;
 }
 

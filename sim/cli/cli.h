@@ -10,11 +10,27 @@
 #include <stdint.h>
 #include <stdio.h>
 
+/* Help groups options by subject, in this order (headings: help.c). */
+enum cli_subject {
+    CLI_ON_ANYTHING, /* for commands with few options */
+    CLI_ON_EXPORTER,
+    CLI_ON_SINK,
+    CLI_ON_SELECTION,
+    CLI_ON_SERVER,
+    CLI_ON_EXECUTION,
+    CLI_ON_VERDICT,
+    CLI_ON_OUTPUT,
+    CLI_ON_WAGGLE,
+    CLI_SUBJECT_COUNT
+};
+
 struct cli_option {
     const char *name;     /* without the dashes */
     char letter;          /* short form or 0 */
     const char *argument; /* name of its argument, NULL = flag */
     const char *help;     /* NULL = for tests of waggle itself, not shown */
+    enum cli_subject subject;
+    const char *subcommands; /* those that take it, as in "test, fuzz"; NULL = all */
 };
 
 struct cli_command {
@@ -37,13 +53,13 @@ extern const struct cli_command cli_command_shrink, cli_command_merge, cli_comma
 
 /* Those that `waggle help` shows; NULL after the last. */
 const struct cli_command *cli_command_shown(size_t index);
+/* The heading of the group that starts with this command, or NULL. */
+const char *cli_command_heading(const struct cli_command *command);
 /* What waggle does, and what its exit codes mean. */
 extern const char cli_about[], cli_exit_codes[];
 
 /* Runs what the arguments say; the process's exit code. */
 int cli_main(int argc, char **argv);
-
-void cli_print_help(const struct cli_command *command, FILE *out);
 
 /* Reads argv by the table. `take` gets each option with its value (NULL for a flag) and each other
  * argument with option NULL; it returns false after it has complained. `--help` prints the
@@ -56,7 +72,8 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
 #define CLI_ZEEBE_VERSIONS "8.6|8.7|8.8|8.9|8.10"
 #define CLI_BPMN_VERSION_OPTION                                                                    \
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,                                                       \
-     "Version of Zeebe for BPMN files (default: the oldest that has their elements)"}
+     "Version of Zeebe for BPMN files (default: the oldest that has their elements)",              \
+     CLI_ON_SELECTION}
 /* The enum wg_zeebe_version with that name, or -1. */
 int cli_find_zeebe_version(const char *name);
 /* false after a complaint. */

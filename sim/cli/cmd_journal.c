@@ -26,13 +26,15 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"partition", 0, "N", "dump: partition ID to print (default: derived from the first key)"},
-    {"entries", 0, NULL, "dump: also print a line for each entry that has no records"},
-    {"exact", 0, NULL, "dump: also print the fields that exporter JSON omits"},
+    {"partition", 0, "N", "Partition ID to print (default: derived from the first key)",
+     .subcommands = "dump"},
+    {"entries", 0, NULL, "Also print a line for each entry that has no records",
+     .subcommands = "dump"},
+    {"exact", 0, NULL, "Also print the fields that exporter JSON omits", .subcommands = "dump"},
     {"flushed", 0, "INDEX",
      "Last flushed index (default: read from the meta file, if there is one)"},
-    {"segment-bytes", 0, "N", "import: segment size in bytes (default: 1048576)"},
-    {"quiet", 0, NULL, "verify: print nothing if the journal is valid"},
+    {"segment-bytes", 0, "N", "Segment size in bytes (default: 1048576)", .subcommands = "import"},
+    {"quiet", 0, NULL, "Print nothing if the journal is valid", .subcommands = "verify"},
 };
 
 static bool take_option(struct arguments *arguments, const char *name, const char *value) {

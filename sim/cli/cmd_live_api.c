@@ -15,18 +15,19 @@
 #define STEP "1000000000"
 
 static const struct cli_option options[] = {
-    {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)"},
-    {"port", 0, "P", "Port to serve the API on, up to 65535 (default: a free port)"},
-    {"host", 0, "ADDRESS", "Address to listen on (default: 127.0.0.1)"},
+    {"seed", 0, "S", "Seed of the run (default: the scenario's first seed)", CLI_ON_SELECTION},
+    {"port", 0, "P", "Port to serve the API on, up to 65535 (default: a free port)", CLI_ON_SERVER},
+    {"host", 0, "ADDRESS", "Address to listen on (default: 127.0.0.1)", CLI_ON_SERVER},
     {"step", 0, "D|real",
      "Virtual time between a response and the next request (default: 1s); real: the elapsed wall "
-     "time"},
+     "time", CLI_ON_SERVER},
     {"run-timeout", 0, "D",
-     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
+     CLI_ON_EXECUTION},
     {"format", 0, "human|json|ndjson",
-     "Format of the result, which is printed after the API's address"},
-    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
-    {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)"},
+     "Format of the result, which is printed after the API's address", CLI_ON_OUTPUT},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
+    {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)", CLI_ON_OUTPUT},
 };
 
 struct arguments {

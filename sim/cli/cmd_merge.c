@@ -19,15 +19,19 @@
 #include <unistd.h>
 
 static const struct cli_option options[] = {
-    {"out", 0, "DIR", "Run directory for the merged result (default: waggle-out/<time>-<process>)"},
-    {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)"},
-    {"reporter", 0, CLI_REPORTER_FORMS, "Also write a report, as `waggle run` does; repeatable"},
-    {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped"},
-    {"require-complete", 0, NULL, "Fail if any run was skipped"},
+    {"out", 0, "DIR", "Run directory for the merged result (default: waggle-out/<time>-<process>)",
+     CLI_ON_OUTPUT},
+    {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)",
+     CLI_ON_OUTPUT},
+    {"reporter", 0, CLI_REPORTER_FORMS, "Also write a report, as `waggle run` does; repeatable",
+     CLI_ON_OUTPUT},
+    {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
+     CLI_ON_VERDICT},
+    {"require-complete", 0, NULL, "Fail if any run was skipped", CLI_ON_VERDICT},
     {"list-unreached", 0, NULL,
-     "List the faults, coverage points and invariants that no run reached"},
+     "List the faults, coverage points and invariants that no run reached", CLI_ON_WAGGLE},
     {"require-reached", 0, NULL,
-     "Fail if a fault, coverage point or invariant was never exercised"},
+     "Fail if a fault, coverage point or invariant was never exercised", CLI_ON_WAGGLE},
 };
 
 struct merge {

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/help.h"
 #include "sim/sweep/progress.h"
 
 #include <stdlib.h>
@@ -50,70 +51,81 @@ enum option {
 };
 
 static const struct cli_option options[] = {
-    [ARGS] = {"args", 0, "YAML", "The exporter's args, such as '{ batch: 10 }'"},
-    [CONTENTS] = {"contents", 0, "COMMAND", "Command that lists the stored records"},
+    [ARGS] = {"args", 0, "YAML", "The exporter's args, such as '{ batch: 10 }'", CLI_ON_EXPORTER},
+    [CONTENTS] = {"contents", 0, "COMMAND", "Command that lists the stored records", CLI_ON_SINK},
     [STATE] = {"state", 0, "COMMAND",
-               "Command that prints the sink's state, which is compared with a fault-free run"},
+               "Command that prints the sink's state, which is compared with a fault-free run",
+               CLI_ON_SINK},
     [STATE_MATCH] = {"state-match", 0, "equal|at-least",
                      "How the state is compared; at-least allows repeated lines, as in a queue "
-                     "(default: equal)"},
+                     "(default: equal)", CLI_ON_SINK},
     [STATE_IGNORE] = {"state-ignore", 0, "REGEX",
-                      "Ignore generated values in the state that match; repeatable"},
+                      "Ignore generated values in the state that match; repeatable", CLI_ON_SINK},
     [CONTENT_IGNORE] = {"content-ignore", 0, "REGEX",
-                        "Properties that the exporter changes on purpose; repeatable"},
-    [CLEAR] = {"clear", 0, "COMMAND", "Command that empties the sink before each run"},
+                        "Properties that the exporter changes on purpose; repeatable", CLI_ON_SINK},
+    [CLEAR] = {"clear", 0, "COMMAND", "Command that empties the sink before each run", CLI_ON_SINK},
     [PROXY] = {"proxy", 0, "HOST:PORT",
-               "Inject faults in front of this server; connect to ${sink.host}:${sink.port}"},
-    [CLASS] = {"class", 0, "NAME", "The exporter's class in a JAR"},
+               "Inject faults in front of this server; connect to ${sink.host}:${sink.port}",
+               CLI_ON_SINK},
+    [CLASS] = {"class", 0, "NAME", "The exporter's class in a JAR", CLI_ON_EXPORTER},
     [CLASS_PATH] = {"class-path", 0, "A:B",
-                    "Further JARs and folders of classes; may replace the target"},
-    [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use"},
+                    "Further JARs and folders of classes; may replace the target", CLI_ON_EXPORTER},
+    [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use", CLI_ON_EXPORTER},
     [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
-                       "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)"},
-    [FORMAT] = {"format", 0, "human|json", "Format of the standard output (default: human)"},
+                       "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)",
+                       CLI_ON_EXPORTER},
+    [FORMAT] = {"format", 0, "human|json", "Format of the standard output (default: human)",
+                CLI_ON_OUTPUT},
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
-         "Report a hang when a call exceeds this duration (default: 10s; isolated: 30s)"},
+         "Report a hang when a call exceeds this duration (default: 10s; isolated: 30s)",
+         CLI_ON_EXECUTION},
     [CASE_TIMEOUT] = {"case-timeout", 0, "D",
-                      "Stop a run that takes more real time than this (default: 5m)"},
-    [QUIET] = {"quiet", 0, NULL, "Do not print progress"},
-    [OUT] = {"out", 0, "DIR", "Folder for scenarios and findings (default: waggle-out/TIME-PID)"},
-    [SEED] = {"seed", 0, "S", "Seed that selects the runs and fault points (default: 1)"},
+                      "Stop a run that takes more real time than this (default: 5m)",
+                      CLI_ON_EXECUTION, "test, fuzz"},
+    [QUIET] = {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT, "test, fuzz"},
+    [OUT] = {"out", 0, "DIR", "Folder for scenarios and findings (default: waggle-out/TIME-PID)",
+             CLI_ON_OUTPUT, "test, fuzz"},
+    [SEED] = {"seed", 0, "S", "Seed that selects the runs and fault points (default: 1)",
+              CLI_ON_SELECTION, "test, fuzz"},
     [WORKERS] = {"j", 'j', "N",
-                 "Number of parallel runs (default: one per processor; 1 if runs share a sink)"},
-    [LEAKS] = {"leaks", 0, "check|ignore", "Whether to report memory leaks (default: check)"},
+                 "Number of parallel runs (default: one per processor; 1 if runs share a sink)",
+                 CLI_ON_EXECUTION, "test, fuzz"},
+    [LEAKS] = {"leaks", 0, "check|ignore", "Whether to report memory leaks (default: check)",
+               CLI_ON_VERDICT, "test, fuzz"},
     [RECORDS] = {"records", 0, "hostile|log",
-                 "Whether to also export generated edge-case records (default: hostile)"},
+                 "Whether to also export generated edge-case records (default: hostile)",
+                 CLI_ON_SELECTION, "test, fuzz"},
     [WORKLOAD] = {"workload", 0, "built-in|own",
-                  "own: use the processes and workload of the target scenario (default: built-in)"},
-    [ONLY] = {"only", 0, "NAME,...", "test: run only these test cases"},
-    [SKIP] = {"skip", 0, "NAME,...", "test: leave out these test cases"},
-    [EXHAUSTIVE] = {"exhaustive", 0, NULL, "test: try every fault point"},
-    [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "test: fail if a case was not tested"},
+                  "With own, use the target scenario's processes and workload (default: built-in)",
+                  CLI_ON_SELECTION, "test, fuzz"},
+    [ONLY] = {"only", 0, "NAME,...", "Run only these test cases", CLI_ON_SELECTION, "test"},
+    [SKIP] = {"skip", 0, "NAME,...", "Leave out these test cases", CLI_ON_SELECTION, "test"},
+    [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
+    [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
+                          CLI_ON_VERDICT, "test"},
     [MAX_BACKLOG] =
         {"max-backlog", 0, "N",
-         "test: records that the exporter may buffer during an outage (default: 20000)"},
+         "Records that the exporter may buffer during an outage (default: 20000)",
+         CLI_ON_VERDICT, "test"},
     [DEBUG] = {"debug", 0, NULL,
-               "test: make each JVM that exports wait for a debugger (port 5005); no time limits"},
-    [HTML] = {"html", 0, "FILE", "test: file for the HTML report (default: card.html in --out)"},
-    [JUNIT] = {"junit", 0, "FILE", "test: also write JUnit XML"},
-    [TIME] = {"time", 0, "D", "fuzz: how long to search (default: 1m)"},
-    [RUNS] = {"runs", 0, "N", "fuzz: stop after this many runs"},
-    [SHRINK] = {"shrink", 0, "D|off", "fuzz: time limit for shrinking a finding (default: 20s)"},
-    [CORPUS] = {"corpus", 0, "DIR", "fuzz: folder in which libFuzzer keeps its inputs"},
+               "Make each JVM that exports wait for a debugger (port 5005); no time limits",
+               CLI_ON_EXECUTION, "test"},
+    [HTML] = {"html", 0, "FILE", "File for the HTML report (default: card.html in --out)",
+              CLI_ON_OUTPUT, "test"},
+    [JUNIT] = {"junit", 0, "FILE", "Also write JUnit XML", CLI_ON_OUTPUT, "test"},
+    [TIME] = {"time", 0, "D", "How long to search (default: 1m)", CLI_ON_SELECTION, "fuzz"},
+    [RUNS] = {"runs", 0, "N", "Stop after this many runs", CLI_ON_SELECTION, "fuzz"},
+    [SHRINK] = {"shrink", 0, "D|off", "Time limit for shrinking a finding (default: 20s)",
+                CLI_ON_VERDICT, "fuzz"},
+    [CORPUS] = {"corpus", 0, "DIR", "Folder in which libFuzzer keeps its inputs",
+                CLI_ON_SELECTION, "fuzz"},
 };
-
-#define UP_TO(option) ((UINT64_C(2) << (option)) - 1)
 
 static const struct verb {
     const char *name;
     int (*run)(struct cli_bench *bench);
-    uint64_t options; /* bit per option that it takes */
-} verbs[] = {
-    {"info", cli_plugin_info, UP_TO(RUN_TIMEOUT)},
-    {"test", cli_plugin_test, UP_TO(JUNIT)},
-    {"fuzz", cli_plugin_fuzz, UP_TO(WORKLOAD) | (UP_TO(CORPUS) & ~UP_TO(JUNIT))},
-};
+} verbs[] = {{"info", cli_plugin_info}, {"test", cli_plugin_test}, {"fuzz", cli_plugin_fuzz}};
 
 struct arguments {
     const struct verb *verb;
@@ -267,7 +279,7 @@ static int run_verb(struct arguments *arguments) {
                                "a scenario, a built-in type, or -- and a command");
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
-        if ((arguments->options & ~verb->options & UINT64_C(1) << i) != 0) {
+        if ((arguments->options >> i & 1) != 0 && !cli_option_applies(&options[i], verb->name)) {
             return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
                                    options[i].name);
         }

@@ -30,17 +30,21 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"from", 0, "FORM", "decode: input encoding: auto (default), hex, base64 or binary"},
-    {"to", 0, "FORM", "encode: output encoding: hex (default), base64 or binary"},
-    {"partition", 0, "N", "decode: partition ID to print if the keys do not determine it"},
+    {"from", 0, "FORM", "Input encoding: auto (default), hex, base64 or binary",
+     .subcommands = "decode"},
+    {"to", 0, "FORM", "Output encoding: hex (default), base64 or binary", .subcommands = "encode"},
+    {"partition", 0, "N", "Partition ID to print if the keys do not determine it",
+     .subcommands = "decode"},
     {"exact", 0, NULL,
-     "decode: also print the fields that exporter JSON omits, so that encode restores the same "
-     "bytes"},
-    {"as", 0, "KIND", "decode: records (default), or raft-message for one Raft message per input"},
-    {"frame", 0, NULL, "encode: wrap all records in one journal frame"},
-    {"index", 0, "N", "encode --frame: index of the entry (default: 1)"},
-    {"term", 0, "N", "encode --frame: term of the entry (default: 1)"},
-    {"complete", 0, NULL, "encode: fill in missing properties with their defaults"},
+     "Also print the fields that exporter JSON omits, so that encode restores the same "
+     "bytes", .subcommands = "decode"},
+    {"as", 0, "KIND", "Records (default), or raft-message for one Raft message per input",
+     .subcommands = "decode"},
+    {"frame", 0, NULL, "Wrap all records in one journal frame", .subcommands = "encode"},
+    {"index", 0, "N", "With --frame: index of the entry (default: 1)", .subcommands = "encode"},
+    {"term", 0, "N", "With --frame: term of the entry (default: 1)", .subcommands = "encode"},
+    {"complete", 0, NULL, "Fill in missing properties with their defaults",
+     .subcommands = "encode"},
 };
 
 static bool take_number(const char *name, const char *value, uint64_t least, uint64_t most,

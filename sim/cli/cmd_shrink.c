@@ -24,17 +24,21 @@
 #define BUDGET_NS INT64_C(50000000000)
 
 static const struct cli_option options[] = {
-    {"seed", 0, "S", "Seed with which the scenario fails"},
+    {"seed", 0, "S", "Seed with which the scenario fails", CLI_ON_SELECTION},
     {"out", 0, "FILE",
-     "File for the shrunk scenario (default: a new " WG_SHRUNK_FILE ", or in the run's folder)"},
+     "File for the shrunk scenario (default: a new " WG_SHRUNK_FILE ", or in the run's folder)",
+     CLI_ON_OUTPUT},
     {"time-budget", 0, "D",
-     "Time limit per failure; the smallest scenario found by then is kept (default: 50s)"},
+     "Time limit per failure; the smallest scenario found by then is kept (default: 50s)",
+     CLI_ON_EXECUTION},
     {"run-timeout", 0, "D",
-     "Report a hang if virtual time does not advance for this much wall time (default: 30s)"},
+     "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
+     CLI_ON_EXECUTION},
     {"format", 0, "human|json",
-     "Print the shrunk scenario (human) or one line of statistics (json)"},
-    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
-    {"assertions", 0, "stop|report", "Use the same value as in the failed run (default: stop)"},
+     "Print the shrunk scenario (human) or one line of statistics (json)", CLI_ON_OUTPUT},
+    {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
+    {"assertions", 0, "stop|report", "Use the same value as in the failed run (default: stop)",
+     CLI_ON_WAGGLE},
     CLI_BPMN_VERSION_OPTION,
 };
 

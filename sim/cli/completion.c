@@ -1,6 +1,7 @@
 /* Completion for bash, from the tables of commands and options: commands, their first words,
  * options, their values where the table lists them, and the words that `waggle explain` knows. */
 #include "sim/cli/cli.h"
+#include "sim/cli/help.h"
 #include "sim/cli/pages.h"
 #include "sim/cli/words.h"
 
@@ -34,11 +35,9 @@ static void put_first_words(const char *arguments, FILE *out) {
 }
 
 static void put_options(const struct cli_command *command, FILE *out) {
-    for (size_t i = 0; i < command->option_count; i++) {
-        const struct cli_option *option = &command->options[i];
-        if (option->help != NULL) {
-            fprintf(out, "%s%s ", strlen(option->name) == 1 ? "-" : "--", option->name);
-        }
+    const struct cli_option *option;
+    for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {
+        fprintf(out, "%s%s ", strlen(option->name) == 1 ? "-" : "--", option->name);
     }
     fputs("--help", out);
 }

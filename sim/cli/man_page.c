@@ -1,6 +1,7 @@
 /* waggle(1), from the tables that `waggle help` prints. */
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/help.h"
 #include "sim/cli/pages.h"
 
 #include <string.h>
@@ -35,6 +36,9 @@ static void put_option(const struct cli_option *option, FILE *out) {
         fputs("\\fR", out);
     }
     fputc('\n', out);
+    if (option->subcommands != NULL) {
+        fprintf(out, "%s: ", option->subcommands);
+    }
     put(option->help, out);
     fputc('\n', out);
 }
@@ -65,10 +69,14 @@ static void put_command(const struct cli_command *command, FILE *out) {
     put(command->summary, out);
     fputc('\n', out);
     put_subcommands(command, out);
-    for (size_t i = 0; i < command->option_count; i++) {
-        if (command->options[i].help != NULL) {
-            put_option(&command->options[i], out);
+    const char *heading = NULL;
+    const struct cli_option *option;
+    for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {
+        if (cli_option_heading(option) != heading) {
+            heading = cli_option_heading(option);
+            fprintf(out, ".PP\n%s:\n", heading);
         }
+        put_option(option, out);
     }
 }
 

@@ -1,29 +1,12 @@
 /* Reads options by a table, so that parsing and help cannot disagree. */
 #include "sim/cli/cli.h"
+#include "sim/cli/help.h"
 
 #include "sim/os/bpmn_version.h"
 #include "waggle/zeebe_version.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-void cli_print_help(const struct cli_command *command, FILE *out) {
-    fprintf(out, "waggle %s %s\n%s\n", command->name, command->arguments, command->summary);
-    for (size_t i = 0; i < command->option_count; i++) {
-        const struct cli_option *option = &command->options[i];
-        if (option->help == NULL) {
-            continue;
-        }
-        char left[48];
-        const char *argument = option->argument == NULL ? "" : option->argument;
-        if (option->letter != 0 && strlen(option->name) == 1) {
-            snprintf(left, sizeof left, "-%c %s", option->letter, argument);
-        } else {
-            snprintf(left, sizeof left, "--%s %s", option->name, argument);
-        }
-        fprintf(out, "%s  %-28s %s\n", i == 0 ? "\n" : "", left, option->help);
-    }
-}
 
 static const struct cli_option *find_long(const struct cli_command *command, const char *name,
                                           size_t length) {
@@ -86,13 +69,14 @@ static bool parse_one(const struct cli_command *command, int argc, char **argv, 
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,
                int *ret_exit) {
     bool only_arguments = false;
+    const char *first_word = NULL;
     *ret_exit = CLI_USAGE;
     for (int i = 1; i < argc; i++) {
         const char *text = argv[i];
         if (!only_arguments && strcmp(text, "--") == 0) {
             only_arguments = true;
         } else if (!only_arguments && (strcmp(text, "--help") == 0 || strcmp(text, "-h") == 0)) {
-            cli_print_help(command, stdout);
+            cli_print_help(command, first_word, stdout);
             *ret_exit = CLI_OK;
             return false;
         } else if (!only_arguments && text[0] == '-' && text[1] != '\0') {
@@ -101,6 +85,8 @@ bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_tak
             }
         } else if (!take(ctx, NULL, text)) {
             return false;
+        } else if (first_word == NULL) {
+            first_word = text;
         }
     }
     return true;

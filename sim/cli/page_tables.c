@@ -3,10 +3,15 @@
 
 #include <string.h>
 
+static const char target_note[] =
+    "TARGET is a .so, a .jar, a scenario with the exporter, a built-in type, or -- COMMAND.\n";
+
 static const struct cli_subcommand subcommands[] = {
-    {"plugin", "info", "TARGET", "loads an exporter and prints what it declares"},
-    {"plugin", "test", "TARGET", "runs the test cases against an exporter and reports each result"},
-    {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail"},
+    {"plugin", "info", "TARGET", "loads an exporter and prints what it declares", target_note},
+    {"plugin", "test", "TARGET", "runs the test cases against an exporter and reports each result",
+     target_note},
+    {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail",
+     target_note},
     {"record", "decode", "[FILES...]", "converts binary records to the JSON that exporters see"},
     {"record", "encode", "[FILES...]", "converts that JSON to binary records"},
     {"journal", "dump", "DIR", "prints the records in a journal's segment files"},
@@ -32,7 +37,7 @@ static const struct cli_exit_meaning exit_meanings[] = {
 
 static const struct cli_command help_entry = {
     .name = "help",
-    .arguments = "[COMMAND]",
+    .arguments = "[COMMAND [SUBCOMMAND]]",
     .summary = "List the commands, or the options of one command",
 };
 

@@ -11,6 +11,7 @@
 
 struct cli_subcommand {
     const char *command, *name, *arguments, *summary;
+    const char *note; /* further lines of its help; may be NULL */
 };
 
 struct cli_exit_meaning {

@@ -1,4 +1,5 @@
 /* docs/reference/cli.md, from the tables that `waggle help` prints. */
+#include "sim/cli/help.h"
 #include "sim/cli/pages.h"
 
 #include <ctype.h>
@@ -9,8 +10,7 @@ static const char introduction[] =
     "`waggle schema --format cli` generates this page, and a test keeps it up to date.\n"
     "`waggle help COMMAND` and `man waggle` show the same options.\n\n"
     "An option's value follows a space or `=`. Everything after `--` is an argument, even if it\n"
-    "starts with a dash. Every command accepts `--help`.\n\n"
-    "| Command | Description |\n|---|---|\n";
+    "starts with a dash. Every command accepts `--help`.\n";
 
 /* Text for a paragraph or a table cell. What stands between backquotes is already code. */
 static void put_text(const char *text, FILE *out) {
@@ -41,18 +41,25 @@ static void put_alternatives(const char *argument, FILE *out) {
 }
 
 static void put_options(const struct cli_command *command, FILE *out) {
-    const char *header = "\n| Option | Value | Description |\n|---|---|---|\n";
-    for (size_t i = 0; i < command->option_count; i++) {
-        const struct cli_option *option = &command->options[i];
-        if (option->help == NULL) {
-            continue;
+    const char *heading = NULL;
+    const struct cli_option *option;
+    for (size_t i = 0; (option = cli_option_shown(command, i)) != NULL; i++) {
+        bool starts_group = cli_option_heading(option) != heading;
+        heading = cli_option_heading(option);
+        if (starts_group) {
+            fprintf(out, "\n**%s**\n", heading);
         }
-        fprintf(out, "%s| `%s%s` | ", header, strlen(option->name) == 1 ? "-" : "--", option->name);
+        if (starts_group || i == 0) {
+            fputs("\n| Option | Value | Description |\n|---|---|---|\n", out);
+        }
+        fprintf(out, "| `%s%s` | ", strlen(option->name) == 1 ? "-" : "--", option->name);
         put_alternatives(option->argument == NULL ? "" : option->argument, out);
         fputs(" | ", out);
+        if (option->subcommands != NULL) {
+            fprintf(out, "%s: ", option->subcommands);
+        }
         put_text(option->help, out);
         fputs(" |\n", out);
-        header = "";
     }
 }
 
@@ -80,6 +87,10 @@ void cli_reference_page(FILE *out) {
     const struct cli_exit_meaning *status;
     fputs(introduction, out);
     for (size_t i = 0; (command = cli_command_documented(i)) != NULL; i++) {
+        if (cli_command_heading(command) != NULL) {
+            fprintf(out, "\n**%s**\n\n| Command | Description |\n|---|---|\n",
+                    cli_command_heading(command));
+        }
         fprintf(out, "| [`%s`](#waggle-%s) | ", command->name, command->name);
         put_sentence(command->summary, out);
         fputs(" |\n", out);

@@ -68,6 +68,30 @@ class Pages(unittest.TestCase):
         self.assertIn("--seeds", options("run"))
         self.assertLessEqual({"list", "status", "verify"}, set(subcommands("backup")))
 
+    def test_commands_are_grouped_by_task(self):
+        self.assertIn("\nTest an exporter:\n  waggle plugin ", waggle("help"))
+
+    def test_options_for_testing_waggle_come_last(self):
+        for command in "run", "swarm", "replay", "shrink", "merge":
+            self.assertNotIn("\nOptions:", HELP[command], "an option has no subject")
+            self.assertRegex(HELP[command].split("\n\n")[-1], "^Testing Waggle itself:\n")
+        self.assertIn("--require-reached", HELP["run"].split("\n\n")[-1])
+
+    def test_a_plugin_subcommand_shows_the_options_that_it_takes(self):
+        for word in subcommands("plugin"):
+            text = waggle("plugin", word, "--help")
+            self.assertEqual(text, waggle("help", "plugin", word))
+            self.assertTrue(text.startswith(f"waggle plugin {word} TARGET\n"))
+            for option, owners in (
+                ("--args={}", "info test fuzz"),
+                ("--seed=1", "test fuzz"),
+                ("--only=x", "test"),
+                ("--runs=1", "fuzz"),
+            ):
+                self.assertEqual(f"  {option.split('=')[0]} " in text, word in owners)
+                errors = run("plugin", word, "missing.yaml", option).stderr
+                self.assertEqual("has no option" not in errors, word in owners)
+
     def test_the_man_page_is_complete(self):
         page = waggle("__pages", "man").replace("\\-", "-")
         forms = (r"\.TP\n\\fB(-[\w-]+)", r"\.TP\n\\fBwaggle \S+ ([\w-]+)", r"\.TP\n\.B (\d+)")

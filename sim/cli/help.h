@@ -1,0 +1,20 @@
+/* The order and the groups in which help, the man page and the reference show commands and
+ * options. */
+#ifndef SIM_CLI_HELP_H
+#define SIM_CLI_HELP_H
+
+#include "sim/cli/cli.h"
+
+#include <stdio.h>
+
+/* The options that users see, ordered by subject; NULL after the last. */
+const struct cli_option *cli_option_shown(const struct cli_command *command, size_t index);
+/* The heading of an option's subject; NULL if it has none. */
+const char *cli_option_heading(const struct cli_option *option);
+bool cli_option_applies(const struct cli_option *option, const char *subcommand);
+
+/* Prints the help of the subcommand `word`, or of the whole command if `word` is NULL or names
+ * none. */
+void cli_print_help(const struct cli_command *command, const char *word, FILE *out);
+
+#endif

@@ -1,26 +1,20 @@
-/* A minimal director for one partition (screening.h). */
+/* Feeds one input to one partition and watches for anything suspect (screening.h). */
 #include "sim/kit/screening.h"
 
 #include "sim/base/epoch.h"
-#include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/director.h"
 #include "sim/kit/hostile.h"
 #include "sim/scenario/load_records.h"
 
 #include <stdlib.h>
 
-#define TIMERS_MAX 16u
+#define TIMER_DELAY_MAX (60 * WG_MINUTE)
 #define TIMER_CALLS_MAX 64u /* for the last acknowledgement */
 
 _Static_assert(KIT_RECORDS_MAX <= 64, "a bit for each record");
 
 struct screen {
-    struct sim_plugin_port *port;
-    wg_time now;
-    struct {
-        wg_time at;
-        uint32_t number;
-    } timers[TIMERS_MAX];
-    uint32_t timer_count;
+    struct sim_director director;
     uint64_t put, settled; /* bit per position - 1: given to the sink; durable or skipped */
     const struct sim_cluster_options *cluster;
     wg_position acknowledged;
@@ -56,46 +50,20 @@ static void take_fact(void *ctx, const struct sim_fact *fact) {
     }
 }
 
-static void cancel_timer(struct screen *screen, uint32_t number) {
-    for (uint32_t i = screen->timer_count; i-- > 0;) {
-        if (screen->timers[i].number == number) {
-            screen->timers[i] = screen->timers[--screen->timer_count];
-        }
-    }
-}
-
-static void apply(struct screen *screen, const struct wg_plugin_action *action) {
-    if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {
-        cancel_timer(screen, action->timer);
-    }
-    if (action->kind == WG_PLUGIN_SCHEDULE && screen->timer_count < TIMERS_MAX &&
-        action->delay < 60 * WG_MINUTE) {
-        screen->timers[screen->timer_count].at = screen->now + action->delay;
-        screen->timers[screen->timer_count++].number = action->timer;
-    }
-}
-
 static void call(struct screen *screen, struct wg_plugin_call request) {
-    struct sim_plugin_outcome outcome;
-    request.instance = request.partition = 1;
-    request.last_position = screen->acknowledged;
-    sim_plugin_port_call(screen->port, 0, &request, screen->now, SIM_EPOCH_MS + screen->now / WG_MS,
-                         &outcome);
-    screen->is_suspect |= outcome.returned.result != WG_PLUGIN_OK || outcome.spent == WG_TIME_NEVER;
-    for (uint32_t i = 0; i < outcome.returned.action_count; i++) {
-        apply(screen, &outcome.returned.actions[i]);
-    }
+    request.partition = 1;
+    screen->is_suspect |= sim_director_call(&screen->director, request) != WG_PLUGIN_OK;
 }
 
-static void fire_first_timer(struct screen *screen) {
-    uint32_t first = 0;
-    for (uint32_t i = 1; i < screen->timer_count; i++) {
-        first = screen->timers[i].at < screen->timers[first].at ? i : first;
+static void await_acknowledgement(struct screen *screen, wg_position last) {
+    struct sim_director *director = &screen->director;
+    for (uint32_t i = 0; i < TIMER_CALLS_MAX && screen->acknowledged < last && !screen->is_suspect;
+         i++) {
+        if (!sim_director_fire_timer(director, director->now + TIMER_DELAY_MAX)) {
+            return;
+        }
+        screen->is_suspect |= director->has_failed;
     }
-    uint32_t number = screen->timers[first].number;
-    screen->now = screen->timers[first].at;
-    cancel_timer(screen, number);
-    call(screen, (struct wg_plugin_call){.kind = WG_PLUGIN_TIMER, .timer = number});
 }
 
 static void export_one(struct screen *screen, json_t *json, wg_position position) {
@@ -121,11 +89,7 @@ static void play(struct screen *screen, json_t *records) {
     for (wg_position i = 0; i < count && !screen->is_suspect; i++) {
         export_one(screen, json_array_get(records, (size_t)i), i + 1);
     }
-    for (uint32_t i = 0; i < TIMER_CALLS_MAX && screen->acknowledged < count &&
-                         screen->timer_count > 0 && !screen->is_suspect;
-         i++) {
-        fire_first_timer(screen);
-    }
+    await_acknowledgement(screen, count);
     screen->is_suspect |= count > 0 && screen->acknowledged != count;
     if (!screen->is_suspect) {
         call(screen, (struct wg_plugin_call){.kind = WG_PLUGIN_CLOSE});
@@ -138,7 +102,6 @@ bool kit_passes_screening(const struct kit_target *target, const struct kit_plan
         .id = options->id, .path = options->path, .args_json = options->args_json};
     struct screen screen = {.cluster = &target->source->cluster, .acknowledged = WG_POSITION_NONE};
     struct sim_plugin_port_options port;
-    char message[512];
     sim_plugin_port_options_init(&port);
     port.exporters = &exporter;
     port.exporter_count = port.partition_count = 1;
@@ -146,13 +109,14 @@ bool kit_passes_screening(const struct kit_target *target, const struct kit_plan
     port.zeebe_version = target->source->cluster.version;
     port.fact = take_fact;
     port.ctx = &screen;
-    screen.port = sim_plugin_port_new(&port);
-    screen.is_suspect = sim_plugin_port_start_broker(screen.port, 0, 1, SIM_EPOCH_MS, message,
-                                                     sizeof message) != WG_LOADER_OK;
+    screen.director =
+        (struct sim_director){.port = sim_plugin_port_new(&port), .partition_count = 1};
+    screen.is_suspect = !sim_director_start(&screen.director);
     if (!screen.is_suspect) {
         play(&screen, plan->records);
     }
-    sim_plugin_port_free(screen.port);
+    sim_plugin_port_free(screen.director.port);
+    sim_director_done(&screen.director);
     sim_choices_free(port.choices);
     return !screen.is_suspect;
 }

@@ -32,6 +32,7 @@ exporting_fixture(prober prober)
 exporting_fixture(abi_0_2 fixture)
 target_include_directories(fixture_abi_0_2 BEFORE PRIVATE ${PROJECT_SOURCE_DIR}/tests/abi/0.2/include)
 exporting_fixture(skips skips)
+exporting_fixture(scripted scripted)
 exporting_fixture(no_symbol no_symbol)
 file(WRITE ${fixture_dir}/text.so "not a shared object\n")
 add_custom_command(OUTPUT ${fixture_dir}/torn.so
@@ -39,11 +40,11 @@ add_custom_command(OUTPUT ${fixture_dir}/torn.so
                    DEPENDS fixture_good VERBATIM)
 add_custom_target(fixture_torn DEPENDS ${fixture_dir}/torn.so)
 
-foreach(name loader plugin_port plugin_contract)
+foreach(name loader plugin_port plugin_contract host_director)
   wg_test(exporting_${name} SOURCES test_${name}.c port_harness.c DEPS sim_exporter_host)
   target_compile_definitions(test_exporting_${name} PRIVATE FIXTURE_DIR="${fixture_dir}")
   add_dependencies(test_exporting_${name} fixture_good fixture_twin fixture_wrong_abi
                    fixture_small_table fixture_newer fixture_no_export fixture_refuses fixture_create_fails
                    fixture_configure_fails fixture_prober fixture_no_symbol fixture_torn
-                   fixture_abi_0_2 fixture_skips)
+                   fixture_abi_0_2 fixture_skips fixture_scripted)
 endforeach()

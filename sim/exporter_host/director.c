@@ -1,0 +1,246 @@
+/* Calls, timers and retries for one exporter without a cluster (director.h). */
+#include "sim/exporter_host/director.h"
+
+#include "sim/base/epoch.h"
+#include "sim/base/memory.h"
+#include "sim/base/text.h"
+#include "sim/exporter_host/plugin_proxy.h"
+#include "sim/services/services.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { ATTEMPTS = 8 };
+#define BACK_OFF (2 * WG_SECOND)
+#define ROUND (30 * WG_SECOND)
+#define PATIENCE (30 * WG_MINUTE)
+
+struct sim_director_timer {
+    wg_time at;
+    wg_partition_id partition; /* 0 = of the services */
+    uint32_t number;
+    uint64_t which; /* of the services */
+};
+
+struct sim_director_instance {
+    wg_position acknowledged;
+    struct text metadata;
+    enum wg_plugin_result result; /* of the current export call */
+};
+
+static void before_call(const struct sim_director *d) {
+    if (d->before_call != NULL) {
+        d->before_call();
+    }
+}
+
+bool sim_director_start(struct sim_director *d) {
+    char message[512];
+    d->instances = sim_must_zeros((d->partition_count + 1) * sizeof *d->instances);
+    for (wg_partition_id p = 1; p <= d->partition_count; p++) {
+        d->instances[p].acknowledged = WG_POSITION_NONE;
+    }
+    before_call(d);
+    return sim_plugin_port_start_broker(d->port, 0, 1, sim_director_wall_ms(d), message,
+                                        sizeof message) == WG_LOADER_OK;
+}
+
+void sim_director_done(struct sim_director *d) {
+    for (wg_partition_id p = 1; d->instances != NULL && p <= d->partition_count; p++) {
+        text_free(&d->instances[p].metadata);
+    }
+    free(d->instances);
+    free(d->timers);
+}
+
+int64_t sim_director_wall_ms(const struct sim_director *d) {
+    return SIM_EPOCH_MS + d->now / WG_MS + d->wall_offset_ms;
+}
+
+wg_position sim_director_acknowledged(const struct sim_director *d, wg_partition_id partition) {
+    return d->instances[partition].acknowledged;
+}
+
+/* --- timers ----------------------------------------------------------------------------------- */
+
+static void add_timer(struct sim_director *d, struct sim_director_timer timer) {
+    d->timers = sim_must_grow(d->timers, &d->timer_capacity, d->timer_count + 1, sizeof timer);
+    d->timers[d->timer_count++] = timer;
+}
+
+static void remove_timer(struct sim_director *d, size_t i) {
+    memmove(d->timers + i, d->timers + i + 1, (--d->timer_count - i) * sizeof *d->timers);
+}
+
+static void cancel_timer(struct sim_director *d, wg_partition_id partition, uint32_t number) {
+    for (size_t i = d->timer_count; i > 0; i--) {
+        if (d->timers[i - 1].partition == partition && d->timers[i - 1].number == number) {
+            remove_timer(d, i - 1);
+        }
+    }
+}
+
+/* Takes the first timer that is due by `limit` and moves the clock to it. */
+static bool take_timer(struct sim_director *d, wg_time limit, bool only_services,
+                       struct sim_director_timer *ret) {
+    size_t first = d->timer_count;
+    for (size_t i = 0; i < d->timer_count; i++) {
+        if (d->timers[i].at <= limit && (!only_services || d->timers[i].partition == 0) &&
+            (first == d->timer_count || d->timers[i].at < d->timers[first].at)) {
+            first = i;
+        }
+    }
+    if (first == d->timer_count) {
+        return false;
+    }
+    *ret = d->timers[first];
+    remove_timer(d, first);
+    d->now = ret->at > d->now ? ret->at : d->now;
+    return true;
+}
+
+void sim_director_set_service_timer(struct sim_director *d, wg_time at, uint32_t what,
+                                    uint64_t which) {
+    add_timer(d, (struct sim_director_timer){at, 0, what, which});
+}
+
+void sim_director_wake(struct sim_director *d, const struct wg_plugin_call *waiting,
+                       const uint32_t *timer) {
+    if (timer == NULL) {
+        d->is_woken = true;
+    } else {
+        add_timer(d, (struct sim_director_timer){d->now, waiting->partition, *timer, 0});
+    }
+}
+
+/* --- calls ------------------------------------------------------------------------------------ */
+
+static void apply(struct sim_director *d, wg_partition_id p,
+                  const struct wg_plugin_action *action) {
+    struct sim_director_instance *instance = &d->instances[p];
+    if (action->kind == WG_PLUGIN_ACK && action->position > instance->acknowledged) {
+        instance->acknowledged = action->position;
+        if (action->has_metadata) {
+            instance->metadata.len = 0;
+            text_put(&instance->metadata,
+                     (text_view){(const char *)action->metadata.ptr, action->metadata.len});
+        }
+    } else if (action->kind == WG_PLUGIN_COMPLETE) {
+        instance->result = action->result;
+    } else if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {
+        cancel_timer(d, p, action->timer);
+        if (action->kind == WG_PLUGIN_SCHEDULE && action->delay < WG_TIME_NEVER - d->now) {
+            add_timer(d, (struct sim_director_timer){d->now + action->delay, p, action->timer, 0});
+        }
+    }
+}
+
+enum wg_plugin_result sim_director_call(struct sim_director *d, struct wg_plugin_call request) {
+    const struct sim_director_instance *instance = &d->instances[request.partition];
+    struct sim_plugin_outcome outcome;
+    struct sim_director_timer timer;
+    request.call_id = ++d->calls;
+    request.instance = request.partition;
+    request.last_position = instance->acknowledged;
+    request.metadata = (struct wg_bytes){(const uint8_t *)instance->metadata.ptr,
+                                         (uint32_t)instance->metadata.len};
+    before_call(d);
+    d->is_woken = false;
+    sim_plugin_port_call(d->port, 0, &request, d->now, sim_director_wall_ms(d), &outcome);
+    while (outcome.waits) { /* for an HTTP response */
+        if (d->is_woken) {
+            d->is_woken = false;
+            sim_plugin_port_resume(d->port, 0, request.instance, d->now, sim_director_wall_ms(d),
+                                   &outcome);
+        } else if (take_timer(d, WG_TIME_NEVER, true, &timer)) {
+            sim_services_due(d->services, timer.number, timer.which);
+        } else {
+            break;
+        }
+    }
+    if (outcome.waits || outcome.spent == WG_TIME_NEVER) {
+        d->has_failed = true;
+        return WG_PLUGIN_FAILED;
+    }
+    d->now += outcome.spent;
+    bool is_void = request.kind == WG_PLUGIN_OPEN && outcome.returned.result != WG_PLUGIN_OK;
+    for (uint32_t i = 0; i < outcome.returned.action_count && !is_void; i++) {
+        apply(d, request.partition, &outcome.returned.actions[i]);
+    }
+    return outcome.returned.result;
+}
+
+bool sim_director_fire_timer(struct sim_director *d, wg_time limit) {
+    struct sim_director_timer timer;
+    if (d->has_failed || !take_timer(d, limit, false, &timer)) {
+        return false;
+    }
+    struct wg_plugin_call request = {
+        .kind = WG_PLUGIN_TIMER, .partition = timer.partition, .timer = timer.number};
+    if (timer.partition == 0) {
+        sim_services_due(d->services, timer.number, timer.which);
+    } else if (sim_director_call(d, request) != WG_PLUGIN_OK) {
+        d->has_failed = true;
+    }
+    return true;
+}
+
+/* --- sequences -------------------------------------------------------------------------------- */
+
+void sim_director_pause(struct sim_director *d, wg_time duration) {
+    wg_time until = d->now + duration;
+    while (sim_director_fire_timer(d, until)) {
+    }
+    d->now = until > d->now ? until : d->now;
+}
+
+enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_id partition,
+                                          const struct wg_record *record) {
+    struct sim_director_instance *instance = &d->instances[partition];
+    struct wg_plugin_call request = {
+        .kind = WG_PLUGIN_EXPORT, .partition = partition, .record = record};
+    for (int attempt = 0; attempt < ATTEMPTS && !d->has_failed; attempt++) {
+        instance->result = sim_director_call(d, request);
+        wg_time limit = d->now + PATIENCE;
+        while (instance->result == WG_PLUGIN_PENDING && sim_director_fire_timer(d, limit)) {
+        }
+        if (instance->result != WG_PLUGIN_FAILED) {
+            return instance->result == WG_PLUGIN_PENDING ? WG_PLUGIN_FAILED : instance->result;
+        }
+        sim_proxies_grant_time(d->port);
+        sim_director_pause(d, BACK_OFF);
+    }
+    return WG_PLUGIN_FAILED;
+}
+
+/* A client library may complete its writes in the background, which takes real time. */
+void sim_director_await(struct sim_director *d, wg_partition_id partition, wg_position position) {
+    const struct sim_director_instance *instance = &d->instances[partition];
+    wg_time start = d->now;
+    for (wg_time until = start + ROUND; instance->acknowledged < position; until += ROUND) {
+        while (instance->acknowledged < position && sim_director_fire_timer(d, until)) {
+        }
+        if (instance->acknowledged >= position || d->has_failed ||
+            (!sim_proxies_grant_time(d->port) && until - start > PATIENCE)) {
+            return;
+        }
+    }
+}
+
+bool sim_director_open(struct sim_director *d, wg_partition_id partition) {
+    struct wg_plugin_call request = {.kind = WG_PLUGIN_CONFIGURE, .partition = partition};
+    if (sim_director_call(d, request) != WG_PLUGIN_OK) {
+        return false;
+    }
+    request.kind = WG_PLUGIN_OPEN;
+    for (int attempt = 0; attempt < ATTEMPTS && !d->has_failed; attempt++) {
+        if (sim_director_call(d, request) == WG_PLUGIN_OK) {
+            return true;
+        }
+        if (!sim_plugin_port_opens_again(d->port, 0, 0)) {
+            break;
+        }
+        sim_director_pause(d, BACK_OFF);
+    }
+    return false;
+}

@@ -31,6 +31,7 @@ class Card(Bench):
 
 
 class BrokenResponses(Card):
+    @full_tier
     def test_a_real_client_notices_a_truncated_body(self):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
@@ -63,6 +64,7 @@ class Losses(Card):
         self.assertRegex(case["fault_hits"][-1]["operation"], "-> 500$")
         self.assertEqual(case["logged"][:2], ["post failed: 503", "post failed: 500"])
 
+    @full_tier
     def test_records_that_a_full_queue_drops_are_lost(self):
         target = python_targets.http(self.folder, "queue-full-drops")
         case = self.case(1, "long-outage", target, "--max-backlog", "1500")
@@ -125,6 +127,7 @@ class Advice(Card):
         self.assertNotIn("sink not seen", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
+    @full_tier
     def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
         names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
         said = self.everything_said(4, names, self.rows("correct"))

@@ -99,9 +99,14 @@ class OwnWorkload(Bench):
 
     def test_versions_are_deployed_and_deleted_within_each_case(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
-        self.card(*versions, "test", "--only", "two-partitions,each-restart", "--require-complete")
+        self.card(*versions, "test", "--only", "two-partitions", "--require-complete")
         case = (self.folder / "out/two-partitions.yaml").read_text()
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
+
+    @full_tier
+    def test_versions_fit_fault_points_and_fuzzing(self):
+        versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
+        self.card(*versions, "test", "--only", "each-restart", "--require-complete")
         self.card(*versions, "fuzz", "--runs", 10)
 
     def test_large_variables_keep_the_segments_that_they_need(self):
@@ -125,6 +130,7 @@ class OwnWorkload(Bench):
 
 
 class RealTime(Card):
+    @full_tier
     def test_a_stuck_exporter_violates_liveness_and_ends_the_card(self):
         words = ["--only", "steady,kill", "--case-timeout", "40s"]
         marks = self.marks(1, *in_files("stuck", seconds=0.25), *words)
@@ -136,6 +142,7 @@ class RealTime(Card):
         words = ["plugin", "test", "--only", "steady", "--case-timeout", "18s", *words]
         return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
 
+    @full_tier
     def test_a_slow_exporter_is_not_blamed_and_progress_is_shown(self):
         done = self.slow_card()
         self.assertRegex(done.stdout, "not tested steady +stopped at the limit.*--case-timeout")

@@ -1,6 +1,7 @@
 /* Limits how long close may wait for a sink (close_limit.h). */
 #include "sim/exporter_host/close_limit.h"
 
+#include "exporters/loader/debugger.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_tape.h"
 #include "sim/os/real_time.h"
@@ -9,6 +10,7 @@
 #define VIRTUAL_LIMIT (10 * WG_MINUTE)
 /* Lets the heal phase begin before the next retry, however rarely the client retries. */
 #define OVERDUE_TAKES (2 * WG_SECOND)
+#define HELD_AFTER WG_MINUTE
 
 static bool is_closing(const struct wg_exporter_ctx *ctx) {
     return ctx != NULL && ctx->port->options.checks_close && ctx->call != NULL &&
@@ -37,7 +39,7 @@ static void report_real_time(struct wg_exporter_ctx *ctx) {
 }
 
 void sim_close_limit_watch(struct wg_exporter_ctx *ctx) {
-    if (!is_closing(ctx) || ctx->wait.is_cut_off) {
+    if (!is_closing(ctx) || ctx->wait.is_cut_off || wg_debugger_is_enabled()) {
         return;
     }
     int64_t now = sim_real_time_ms();
@@ -61,8 +63,16 @@ bool sim_close_limit_replay_next(struct wg_exporter_ctx *ctx) {
     return true;
 }
 
+/* The call cannot run: another call occupies its process, or it should have continued long ago
+ * but its broker is frozen. Only the heal phase may be able to change that. */
+static bool is_held(const struct wg_exporter_ctx *ctx, wg_time now) {
+    const struct wg_exporter_ctx *first = ctx->port->brokers[ctx->broker].line;
+    bool is_queued = ctx->process != NULL && first != NULL && first != ctx;
+    return is_queued || now - HELD_AFTER > ctx->wait.until;
+}
+
 static bool is_pending(struct wg_exporter_ctx *ctx, wg_time now) {
-    if (!is_closing(ctx)) {
+    if (!is_closing(ctx) || is_held(ctx, now)) {
         return false;
     }
     if (ctx->process != NULL) {

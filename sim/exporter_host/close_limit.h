@@ -17,11 +17,12 @@ struct sim_close_watch {
 };
 
 /* While a call to an isolated exporter is waited for. Its client sleeps and times out in real
- * time, so its limit is `sink.stallLimit`. */
+ * time, so its limit is `sink.stallLimit`. With --debug there is none. */
 void sim_close_limit_watch(struct wg_exporter_ctx *ctx);
 /* In a replay: false unless the next recorded entry is an overdue close. */
 bool sim_close_limit_replay_next(struct wg_exporter_ctx *ctx);
-/* Whether the faults must stay, because some close has neither returned nor exceeded its limit. */
+/* Whether the faults must stay, because some close is able to run, but has neither returned nor
+ * exceeded its limit. */
 bool sim_close_limit_is_pending(struct sim_plugin_port *port, wg_time now);
 
 #endif

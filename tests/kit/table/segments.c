@@ -1,5 +1,5 @@
 /* Writes each batch to the default sink or, with the argument `folder`, to a file of its own.
- * The argument `defect` switches on one mistake. */
+ * The argument `defect` switches on one mistake; `filter: only-incidents` narrows its filter. */
 #include <waggle/exporter.h>
 
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { BATCH = 20, STALE_MS = 3000 };
+enum { BATCH = 20, STALE_MS = 3000, EVENT = 0, INCIDENT = 6 };
 #define SECOND INT64_C(1000000000)
 
 struct segments {
@@ -32,8 +32,10 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
 }
 
 static int32_t configure(void *instance) {
-    (void)instance;
-    return WG_EXPORTER_OK;
+    const struct segments *self = instance;
+    struct wg_exporter_filter filter = {sizeof filter, 0, 1 << EVENT, {1 << INCIDENT}};
+    return has(self, "only-incidents") ? self->host->set_filter(self->ctx, &filter)
+                                       : WG_EXPORTER_OK;
 }
 
 static int32_t open_it(void *instance) {
@@ -95,7 +97,8 @@ static int32_t on_timer(void *instance, uint32_t timer) {
 }
 
 static int32_t close_it(void *instance) {
-    flush(instance);
+    while (!flush(instance) && has(instance, "close-hangs")) {
+    }
     return WG_EXPORTER_OK;
 }
 

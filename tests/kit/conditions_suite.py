@@ -1,0 +1,120 @@
+"""What the report card's cases rely on: conditions, the limit of close, and a quiet log."""
+
+import json
+import shlex
+import sys
+
+from bench import ROOT, Bench, built, cases
+
+SEGMENTS = ROOT / "tests/kit/table/segments.c"
+TOPIC = "services: [{ id: it, type: topic }]\nverify: brief\n"
+ONE_BROKER = "brokers: 1, replicationFactor: 1"
+
+
+def segments(defect="none"):
+    return f'path: "{built(SEGMENTS)}", args: {{ defect: {defect} }}, sink: {{ service: it }}'
+
+
+class Runs(Bench):
+    def run_of(self, code, scenario):
+        words = ["--seed", 1, "--shrink", "off", "--out", "out", "--time-budget", "2m"]
+        return self.json(code, "run", scenario, *words)["runs"][0]
+
+
+class Conditions(Bench):
+    def marks(self, code, args):
+        words = ["plugin", "test", built(SEGMENTS), "--args", args, "--only", "steady,burst"]
+        done = self.waggle(code, *words, "--require-complete", "--format", "json")
+        return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+
+    def test_a_case_whose_situation_the_filter_hides_is_not_tested(self):
+        marks = self.marks(1, "filter: only-incidents")
+        self.assertEqual(marks["steady"]["verdict"], "passed")
+        self.assertEqual((marks["burst"]["verdict"], marks["burst"]["applies"]), ("skipped", True))
+        self.assertIn("accepts too few records", marks["burst"]["happened"])
+        self.assertEqual(self.marks(0, "filter: none")["burst"]["verdict"], "passed")
+
+
+class Truncation(Runs):
+    def test_sink_flush_fails_so_the_batch_is_stored_again(self):
+        fault = "faults: [{ at: 2s, fault: service.truncated, for: 4s }]"
+        run = self.run_of(0, self.scenario(segments(), TOPIC + fault))
+        self.assertGreater(run["counters"]["fault.effect.service.truncated"], 0)
+        self.assertGreater(run["counters"]["service.it.storedTwice"], 0)
+
+
+class CloseLimit(Runs):
+    def closing(self, exporter, *faults, cluster=ONE_BROKER):
+        faults += ("{ at: 8600ms, fault: broker.stop, target: all }",)
+        more = f"{TOPIC}close: check\nfaults: [{', '.join(faults)}]"
+        return self.scenario(exporter, more, cluster)
+
+    def in_outage(self, exporter, **keys):
+        return self.closing(exporter, "{ at: 7s, fault: service.error }", **keys)
+
+    def blocked_close(self, run):
+        (violation,) = run["violations"]
+        self.assertEqual(violation["reason"], "close-blocks")
+        return violation
+
+    def program(self):
+        command = json.dumps([sys.executable, "-B", str(ROOT / "tests/kit/to_http.py")])
+        args = '{ batch: 50, url: "${sink.url}", backoffMs: 2, defect: close-hangs }'
+        sink = "{ service: it, stallLimit: 1s }"
+        return f"type: stdio, command: {command}, args: {args}, sink: {sink}"
+
+    def test_a_shared_object_has_ten_virtual_minutes(self):
+        slow = "{ at: 8550ms, fault: service.slow, latency: 5s }"
+        outage = "{ at: 7s, fault: service.error }"
+        run = self.run_of(1, self.closing(segments("close-hangs"), slow, outage))
+        self.assertIn("after 10 virtual minutes", self.blocked_close(run)["message"])
+        self.run_of(0, self.closing(segments(), slow, outage))
+
+    def test_a_frozen_broker_is_no_fault_of_the_exporter(self):
+        slow = "{ at: 8500ms, fault: service.slow, latency: 3s }"
+        frozen = "{ at: 9100ms, fault: broker.pause, target: all }"
+        run = self.run_of(0, self.closing(segments(), slow, frozen))
+        self.assertIn("close", [hit["call"] for hit in run["fault_hits"]])
+
+    def test_an_overdue_close_ends_the_run_and_is_replayed(self):
+        """The second partition's close waits behind the first, and must not prolong the outage."""
+        scenario = self.in_outage(self.program(), cluster=ONE_BROKER + ", partitions: 2")
+        run = self.run_of(1, scenario)
+        violation = self.blocked_close(run)
+        self.assertIn("1 s of real time", violation["message"])
+        self.assertIn("--answers", run["replay"])
+        replayed = self.waggle(1, *shlex.split(run["replay"])[1:])
+        self.assertIn(violation["message"], replayed.stdout)
+        self.assertIn(run["hash"], replayed.stdout)
+
+
+class WorkersUntil(Runs):
+    def write(self, workload, processes=""):
+        (self.folder / "s.yaml").write_text(
+            f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {ONE_BROKER} }}\nverify: brief\n"
+            f"exporters: [{{ id: mine, type: recorder }}]\n{processes}\nworkload: [{workload}]\n"
+        )
+        return "s.yaml"
+
+    def test_later_jobs_stay_open(self):
+        def open_instances(workers):
+            load = f"{{ process: one-task, rate: 2/s, until: 10s, workers: {{ {workers} }} }}"
+            counters = self.run_of(0, self.write(load))["counters"]
+            return counters["client.instancesCreated"] - counters["client.jobsCompleted"]
+
+        self.assertEqual(open_instances("timeout: 1s"), 0)
+        self.assertGreater(open_instances("timeout: 1s, until: 4s"), 5)
+
+    def test_other_workloads_are_rejected(self):
+        load = "{ process: one-task, until: 10s, workers: { until: 4s } }"
+        model = json.dumps(str(ROOT / "scenarios/services/canary.bpmn"))
+        for words in (
+            [load + ", { process: one-task, until: 10s }"],
+            [load.replace("one-task", "canary"), f"processes: [{{ bpmn: {model} }}]"],
+        ):
+            said = self.waggle(2, "check", self.write(*words)).stderr
+            self.assertIn("`workers.until` requires a single workload of `one-task`", said)
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define ANY ""
+#define REPORT_IT "Please send us the scenario file, the seed and the output of `waggle --version`."
 #define BACKLOG                                                                                    \
     "The load exceeds what the sinks or disks of this scenario can handle. Lower the rate, or "    \
     "make them faster or larger."
@@ -170,12 +171,11 @@ static const struct row {
 
 static const struct row in_broker = {
     ANY, ANY, ANY,
-    "The simulated broker caused this, not the exporter. Unless the scenario enables a Zeebe quirk "
-    "or exceeds the fault budget, it is a bug in Waggle: please report the scenario and the seed.",
+    "Unless the scenario enables a Zeebe quirk or exceeds the fault budget, this is a bug in "
+    "Waggle. " REPORT_IT,
     true};
 static const struct row in_harness = {
-    ANY, ANY, ANY,
-    "This is a bug in Waggle, not in the exporter: please report the scenario and the seed.", true};
+    ANY, ANY, ANY, "This is a bug in Waggle, not in the exporter. " REPORT_IT, true};
 static const struct row unknown = {
     ANY, ANY, ANY, "Run `waggle explain` with the name of the invariant to see what it requires.",
     false};

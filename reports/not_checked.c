@@ -3,6 +3,7 @@
 
 #include "reports/result_json.h"
 #include "reports/summary.h"
+#include "reports/wording.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -67,6 +68,10 @@ void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
         }
         wg_phrase_add(&line, ", %s in %s: %s", wg_counted(sum->total.count, "time").text,
                       wg_counted(sum->runs, "run").text, sum->total.reason);
+        if (wg_has_rule_phrase(sum->total.check)) {
+            wg_phrase_add(&line, ". For these, it is unknown whether %s",
+                          wg_rule_phrase(sum->total.check).text);
+        }
         put(line.text, out);
     }
     free(sums.all);
@@ -117,9 +122,10 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
     uint32_t shown = sums.count <= most ? sums.count : most - 1;
     for (uint32_t i = 0; i < shown; i++) {
         const struct sum *sum = &sums.all[i];
-        struct wg_phrase line = wg_phrase("excused: %s, %s in %s: %s", sum->total.check,
-                                          wg_counted(sum->total.count, "time").text,
-                                          wg_counted(sum->runs, "run").text, sum->total.reason);
+        struct wg_phrase line = wg_phrase(
+            "excused: %s reported no failure, because %s (%s in %s)", sum->total.check,
+            sum->total.reason, wg_counted(sum->total.count, "time").text,
+            wg_counted(sum->runs, "run").text);
         put(line.text, out);
     }
     if (shown < sums.count) {

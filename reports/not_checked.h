@@ -19,7 +19,8 @@ struct json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t co
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count);
 
 /* Failures that faults and limits explain, added up per check and reason over all the runs, those
- * of the most runs first: "excused: backup-ends, 3 times in 2 runs: REASON". At most `most` lines,
+ * of the most runs first: "excused: answers reported no failure, because ...". At most `most`
+ * lines,
  * the last of which then counts the rest. `is_wanted` selects checks, and may be NULL. */
 void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
                       bool (*is_wanted)(const char *check),

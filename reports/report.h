@@ -19,6 +19,7 @@ struct wg_report {
     uint32_t jobs;
     const char *run_dir;  /* NULL = none */
     const struct wg_reached *reached; /* by all together; NULL = not told */
+    bool shows_reached;               /* the terminal report counts it */
     bool list_unreached;              /* the terminal report names what no run reached */
     /* Whether the terminal report shows what was excused for that invariant; NULL = for all. */
     bool (*shows_excused)(const char *invariant);

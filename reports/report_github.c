@@ -2,6 +2,7 @@
  * by scenario and invariant, and the last annotation says how many are left. */
 #include "reports/advice.h"
 #include "reports/failure.h"
+#include "reports/failure_sentence.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
 #include "reports/text.h"
@@ -89,6 +90,10 @@ static void annotate(const struct wg_report *report, uint32_t i, const char *pat
     fputs("%3A ", out);
     put_escaped(cause, true, out);
     fputs("::", out);
+    if (wg_failure_cause(run) != NULL) {
+        put_escaped(wg_failure_sentence(run, wg_failure_cause(run)).text, false, out);
+        fputs("%0A", out);
+    }
     put_escaped(message == NULL ? "the run failed" : message, false, out);
     if (wg_failure_cause(run) != NULL) {
         fputs("%0ANext step: ", out);

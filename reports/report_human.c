@@ -2,6 +2,7 @@
 #include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
+#include "reports/failure_sentence.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
 #include "reports/report_coverage.h"
@@ -85,7 +86,17 @@ static void print_violation(const char *label, const struct wg_result_violation 
     fputc('\n', out);
 }
 
+static void print_sentence(const struct wg_run_result *run,
+                           const struct wg_result_violation *violation, FILE *out) {
+    fputs("  ", out);
+    wg_print_safe(wg_failure_sentence(run, violation).text, out);
+    fputc('\n', out);
+}
+
 static void print_group_violations(const struct wg_failure_group *group, FILE *out) {
+    if (group->shown_count > 0) {
+        print_sentence(group->shown[0].run, group->shown[0].violation, out);
+    }
     for (uint32_t i = 0; i < group->shown_count; i++) {
         const struct wg_group_violation *shown = &group->shown[i];
         struct wg_phrase label = shown->run == group->example
@@ -208,7 +219,7 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     if (report->run_dir != NULL && totals.failed + totals.errors > 0) {
         fprintf(out, "report: %s/" WG_PAGE_FILE "\n", report->run_dir);
     }
-    if (report->reached != NULL) {
+    if (report->reached != NULL && report->shows_reached) {
         wg_reached_print(report->reached, report->list_unreached, out);
     }
     fputc('\n', out);
@@ -339,6 +350,9 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
         fputs("  error: ", out);
         wg_print_safe(run->error, out);
         fputc('\n', out);
+    }
+    if (wg_failure_cause(run) != NULL) {
+        print_sentence(run, wg_failure_cause(run), out);
     }
     for (uint32_t i = 0; i < run->violation_count; i++) {
         print_violation("", &run->violations[i], out);

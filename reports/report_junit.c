@@ -2,6 +2,7 @@
  * one failure (violations) or error (what the harness could not do). */
 #include "reports/advice.h"
 #include "reports/failure.h"
+#include "reports/failure_sentence.h"
 #include "reports/failure_groups.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
@@ -63,6 +64,9 @@ static void describe_violation(const struct wg_result_violation *violation, FILE
 /* All of it, as some readers do not show the attribute `message`. */
 static void describe(const struct wg_run_result *run, FILE *out) {
     uint32_t count = 0;
+    if (wg_failure_cause(run) != NULL) {
+        fprintf(out, "%s\n", wg_failure_sentence(run, wg_failure_cause(run)).text);
+    }
     if (run->error != NULL) {
         fprintf(out, "%s\n", run->error);
     }

@@ -3,6 +3,7 @@
 #include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
+#include "reports/failure_sentence.h"
 #include "reports/headline.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
@@ -151,6 +152,10 @@ static void put_failure(const struct wg_failure_group *group, FILE *out) {
     fputs("\n### ", out);
     put_text(run->scenario, out);
     fprintf(out, ", %s\n\n", wg_group_seeds(group).text);
+    if (group->shown_count > 0) {
+        put_text(wg_failure_sentence(group->shown[0].run, group->shown[0].violation).text, out);
+        fputs("\n\n", out);
+    }
     if (run->error != NULL) {
         fputs("- **error**: ", out);
         put_text(run->error, out);

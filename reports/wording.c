@@ -145,13 +145,20 @@ static const struct {
     {"sink.slow", "sink of ", "slow"},
 };
 
-struct wg_phrase wg_rule_phrase(const char *invariant) {
+static const char *phrase_of(const char *invariant) {
     for (size_t i = 0; i < sizeof rules / sizeof *rules; i++) {
         if (strcmp(rules[i].invariant, invariant) == 0) {
-            return wg_phrase("%s", rules[i].phrase);
+            return rules[i].phrase;
         }
     }
-    return wg_phrase("the invariant %s was violated", invariant);
+    return NULL;
+}
+
+bool wg_has_rule_phrase(const char *invariant) { return phrase_of(invariant) != NULL; }
+
+struct wg_phrase wg_rule_phrase(const char *invariant) {
+    return wg_has_rule_phrase(invariant) ? wg_phrase("%s", phrase_of(invariant))
+                                         : wg_phrase("the invariant %s was violated", invariant);
 }
 
 struct wg_phrase wg_fault_phrase(const char *fault, int64_t broker, const char *exporter) {

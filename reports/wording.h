@@ -4,8 +4,11 @@
 
 #include "reports/phrase.h"
 
+#include <stdbool.h>
+
 /* What it means that the rule did not hold: "records never reached a sink". */
 struct wg_phrase wg_rule_phrase(const char *invariant);
+bool wg_has_rule_phrase(const char *invariant);
 /* "broker 0 killed", "sink of archive down". `broker` is -1 and `exporter` NULL for none. */
 struct wg_phrase wg_fault_phrase(const char *fault, int64_t broker, const char *exporter);
 

@@ -1,6 +1,7 @@
 /* The report card as text and as JSON. */
 #include "sim/kit/card.h"
 
+#include "reports/failure_sentence.h"
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
@@ -160,7 +161,13 @@ static void print_labelled(const char *label, const char *text, FILE *out) {
 }
 
 static void print_failure(const struct kit_mark *mark, FILE *out) {
-    fprintf(out, "%s\n%*sexpected: it %s\n", mark->name, INDENT, "", mark->expected);
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    fprintf(out, "%s\n%*s", mark->name, INDENT, "");
+    if (violation != NULL) {
+        print_line(wg_failure_sentence(&mark->job.result, violation).text, out);
+        fprintf(out, "%*s", INDENT, "");
+    }
+    fprintf(out, "expected: it %s\n", mark->expected);
     wg_hits_print(&mark->job.result, INDENT, out);
     print_labelled("happened:", mark->happened, out);
     if (mark->printed != NULL) {

@@ -1,4 +1,5 @@
 /* The report card as one HTML page: failures first, then the limits, then every case. */
+#include "reports/failure_sentence.h"
 #include "reports/html/html.h"
 #include "reports/logs.h"
 #include "sim/base/version.h"
@@ -38,8 +39,11 @@ static void put_entry(const char *term, const char *text, FILE *out) {
 static void put_failure(const struct kit_mark *mark, FILE *out) {
     const struct wg_run_result *run = &mark->job.result;
     struct kit_text text;
-    wg_html(out, "<h2 id=\"%s\">%s</h2>\n<dl class=\"news\">\n<dt>Expected</dt><dd>It %s.</dd>\n",
-            mark->name, mark->name, mark->expected);
+    wg_html(out, "<h2 id=\"%s\">%s</h2>\n", mark->name, mark->name);
+    if (kit_mark_violation(mark) != NULL) {
+        wg_html(out, "<p>%s</p>\n", wg_failure_sentence(run, kit_mark_violation(mark)).text);
+    }
+    wg_html(out, "<dl class=\"news\">\n<dt>Expected</dt><dd>It %s.</dd>\n", mark->expected);
     for (uint32_t i = 0; i < run->hit_count; i++) {
         wg_hit_print(&run->hits[i], kit_text_open(&text));
         put_entry("Injected", kit_text_close(&text), out);

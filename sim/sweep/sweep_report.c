@@ -75,6 +75,8 @@ static int write_reports(const struct cli_run_arguments *arguments,
     }
     struct wg_report located = *report;
     located.runs = runs;
+    located.shows_reached =
+        arguments->coverage || arguments->list_unreached || arguments->require_reached;
     located.list_unreached = arguments->list_unreached;
     located.shows_excused = arguments->coverage ? NULL : concerns_users;
     int status = publish(arguments, &located);

@@ -46,6 +46,7 @@ class Grouping(Case):
         seeds = ", ".join(str(run["seed"]) for run in self.read_json("out/results.json")["runs"])
         lines = out[out.index("FAILED s, ") :].splitlines()
         self.assertEqual(lines[0], f"FAILED s, 3 seeds: {seeds}")
+        self.assertRegex(lines.pop(1), r"^  Exporter mine got stuck")
         self.assertRegex(lines[1], r"^  liveness .*rejecting record 50 ")
         self.assertRegex(lines[2], r"^  next step: A rejected record is retried")
         self.assertRegex(lines[3], r"^  also: export-at-least-once ")
@@ -72,8 +73,17 @@ class Grouping(Case):
         )
         self.assertIn(f"  also, with seed {third['seed']}: sink-loss ", out)
 
+    def test_a_failure_starts_with_a_sentence_in_every_format(self):
+        lossy = faulty("mode: loses, position: 20")
+        out = self.run_scenario(lossy, "--seed", 1, *REPORTERS, code=1)
+        sentence = r"Exporter \w+ acknowledged records that were not in its sink; 1 record was lost"
+        self.assertRegex(out, rf"(?m)^FAILED .*\n  {sentence}\.\n  ack-soundness \(blame: plugin\)")
+        self.assertRegex((self.folder / "r.md").read_text(), sentence)
+        self.assertRegex(ET.parse(self.folder / "r.xml").find(".//failure").text, f"^{sentence}")
+
     def test_unreached_names_are_listed_on_request(self):
-        out = self.run_scenario(faulty("mode: none"))
+        self.assertNotIn("reached", self.run_scenario(faulty("mode: none")))
+        out = self.run_scenario(faulty("mode: none"), "--seed", 1, "--coverage")
         count = re.search(r"^reached: .* \(--list-unreached lists the other (\d+)\)$", out, re.M)
         self.assertNotIn("broker.kill", out)
         out = self.run_scenario(faulty("mode: none"), "--seed", 1, "--list-unreached")
@@ -91,7 +101,8 @@ class Grouping(Case):
 
     def test_a_power_loss_takes_effect_even_if_everything_was_synced(self):
         idle = SMALL.replace("until: 20s", "until: 2s") + "exporters: [{id: a, type: recorder}]\n"
-        out = self.run_scenario(idle + "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s}]\n")
+        fault = "faults: [{at: 5s, fault: cluster.powerLoss, for: 2s}]\n"
+        out = self.run_scenario(idle + fault, "--seed", 1, "--coverage")
         self.assertRegex(out, r"(?m)^reached: 1 of \d+ faults")
 
 

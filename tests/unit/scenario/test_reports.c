@@ -181,6 +181,7 @@ static void human_report_ends_with_failures_and_sums(void **state) {
     assert_non_null(strstr(text, "\nrun directory: waggle-out/x\n"));
     assert_non_null(strstr(
         text, "FAILED leader-killed, seed 9007199254740991\n"
+              "  Exporter mine is at fault: the invariant at-least-once was violated.\n"
               "  at-least-once (blame: plugin) at 0.000s, partition 2, exporter mine: "
               "<b>&\"'?[31m ? ?]]>\n"
               "  next step: Run `waggle explain` with the name of the invariant to see what it "
@@ -269,7 +270,9 @@ static void github_escapes_data_and_properties(void **state) {
     result.scenario_path = copy("a,b:c%d.yaml");
     char *text = render(wg_report_github, &result, 1);
     assert_non_null(strstr(text, "::error file=a%2Cb%3Ac%25d.yaml,line=1,title=leader-killed%3A "
-                                 "at-least-once::<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0ANext step: "));
+                                 "at-least-once::Exporter mine is at fault: the invariant "
+                                 "at-least-once was violated.%0A"
+                                 "<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0ANext step: "));
     const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
     assert_memory_equal(text, "::notice ", 9);
     assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */

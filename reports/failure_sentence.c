@@ -1,0 +1,79 @@
+/* Describes a violation without the names of invariants (failure_sentence.h). */
+#include "reports/failure_sentence.h"
+
+#include "reports/figures.h"
+#include "reports/wording.h"
+
+#include <string.h>
+
+/* What an exporter did. The first matching row applies; a NULL reason matches all. */
+static const struct deed {
+    const char *invariant, *reason, *text;
+} deeds[] = {
+    {"ack-soundness", "stored-record-disappeared", "stored records that later disappeared"},
+    {"ack-soundness", NULL, "acknowledged records that were not in its sink"},
+    {"export-at-least-once", NULL, "did not store all records"},
+    {"export-committed", NULL, "stored different contents for the same record"},
+    {"exporter-filter", NULL, "accepted a record at one time and filtered it out at another"},
+    {"exporter-purge", NULL, "did not delete all its records when it was purged"},
+    {"liveness", NULL, "got stuck, and did not catch up although no fault was active"},
+    {"plugin-contract", "backlog-unbounded", "kept accepting records that it could not store"},
+    {"plugin-contract", "close-blocks", "did not return from close in time"},
+    {"plugin-contract", "resources-outlive-close", "left threads or files open after close"},
+    {"plugin-contract", WG_REASON_NO_TIMEOUT, "waited for a response without a timeout"},
+    {"plugin-contract", NULL, "broke a rule of the exporter interface"},
+    {"plugin-crash", NULL, "crashed"},
+    {"plugin-hang", NULL, "never returned from a call"},
+    {"plugin-memory", NULL, "leaked or exhausted memory"},
+    {"sink-content", NULL, "stored a record with the wrong content"},
+    {"sink-duplicates", NULL, "stored records twice in a sink that must not have duplicates"},
+    {"sink-loss", NULL, "caused stored records to disappear from its sink"},
+    {"sink-state", NULL, "left its sink in another state than it does without faults"},
+};
+
+static bool is(const char *text, const char *wanted) {
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
+static struct wg_phrase blame_exporter(const struct wg_result_violation *violation) {
+    struct wg_phrase who = violation->exporter == NULL
+                               ? wg_phrase("An exporter")
+                               : wg_phrase("Exporter %s", violation->exporter);
+    for (const struct deed *deed = deeds; deed < deeds + sizeof deeds / sizeof *deeds; deed++) {
+        if (is(violation->invariant, deed->invariant) &&
+            (deed->reason == NULL || is(violation->reason, deed->reason))) {
+            return wg_phrase("%s %s", who.text, deed->text);
+        }
+    }
+    return wg_phrase("%s is at fault: %s", who.text, wg_rule_phrase(violation->invariant).text);
+}
+
+static struct wg_phrase blame_other(const struct wg_result_violation *violation) {
+    struct wg_phrase what = wg_rule_phrase(violation->invariant);
+    const char *who = is(violation->blame, "engine")    ? "Waggle's simulated broker"
+                      : is(violation->blame, "harness") ? "Waggle itself"
+                      : is(violation->blame, "sink")    ? "The sink"
+                                                        : "The scenario's configuration";
+    if (is(violation->invariant, "expectation")) {
+        return wg_sentence(what.text);
+    }
+    if (violation->exporter == NULL) {
+        return wg_phrase("%s is at fault: %s", who, what.text);
+    }
+    return wg_phrase("%s is at fault, not exporter %s: %s", who, violation->exporter, what.text);
+}
+
+struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
+                                     const struct wg_result_violation *violation) {
+    bool is_exporter = is(violation->blame, "plugin") && !is(violation->invariant, "expectation");
+    struct wg_phrase sentence = is_exporter ? blame_exporter(violation) : blame_other(violation);
+    uint64_t lost = violation->exporter == NULL
+                        ? 0
+                        : wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST].value;
+    if (lost > 0) {
+        wg_phrase_add(&sentence, "; %s %s lost", wg_counted(lost, "record").text,
+                      lost == 1 ? "was" : "were");
+    }
+    wg_phrase_add(&sentence, ".");
+    return sentence;
+}

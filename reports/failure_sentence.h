@@ -1,0 +1,13 @@
+/* The plain sentence with which every report of a failure starts. */
+#ifndef WG_REPORTS_FAILURE_SENTENCE_H
+#define WG_REPORTS_FAILURE_SENTENCE_H
+
+#include "reports/phrase.h"
+#include "reports/result.h"
+
+/* Who is at fault and what the damage is, as in "Exporter archive crashed." It may contain an
+ * exporter's ID, so escape it like other input. */
+struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
+                                     const struct wg_result_violation *violation);
+
+#endif

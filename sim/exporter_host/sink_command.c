@@ -168,9 +168,14 @@ bool sim_sink_command_run(const struct sim_sink_command *options, struct text *r
     return good;
 }
 
+const char *sim_sink_command_error(const char *message) {
+    const char *end = strstr(message, "` ended with code ");
+    return end == NULL ? NULL : end + 1;
+}
+
 /* Code 127 is the shell's for a command that is missing. */
 bool sim_sink_is_absent(const char *message) {
-    const char *end = strstr(message, "` ended with code ");
+    const char *end = sim_sink_command_error(message);
     return end != NULL && strstr(end, "code 127") == NULL &&
            (strcasestr(end, "no such file") != NULL || strcasestr(end, "no such table") != NULL ||
             strcasestr(end, "does not exist") != NULL);

@@ -23,6 +23,8 @@ bool sim_sink_command_run(const struct sim_sink_command *options, struct text *r
 /* Whether such a message says that the file or table is missing: an exporter may create it only
  * when it has something to store. */
 bool sim_sink_is_absent(const char *message);
+/* The part of that message behind the command; NULL unless it ended with an exit code. */
+const char *sim_sink_command_error(const char *message);
 /* Writes the masked command, followed by `why`. */
 void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
                                char *message, size_t size);

@@ -6,6 +6,7 @@
 #include "sim/storage_checks/empty_sink.h"
 
 #include "sim/exporter_host/plugin_contents.h"
+#include "sim/os/files.h"
 #include "sim/storage_checks/excerpt.h"
 
 #include <inttypes.h>
@@ -125,4 +126,37 @@ bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct s
             lists_nothing(subject, names, message, size)) &&
            (subject->options->state == NULL ||
             shows_nothing(subject, names, earlier, ret_state, message, size));
+}
+
+/* Whether the error names a file whose last component also occurs in `command`. */
+static bool names_file_of(const char *error, const char *command) {
+    bool found = false;
+    for (size_t len = 0; *error != '\0' && !found; error += len + (error[len] != '\0')) {
+        len = strcspn(error, " \t\n'\"`:/");
+        bool is_file = (error[-1] == '/' || memchr(error, '.', len) != NULL) && error[len] != '/';
+        found = is_file && len > 1 && memmem(command, strlen(command), error, len) != NULL;
+    }
+    return found;
+}
+
+static bool names_table(const char *error) {
+    return strcasestr(error, "no such table") != NULL ||
+           (strcasestr(error, "does not exist") != NULL &&
+            (strcasestr(error, "relation ") != NULL || strcasestr(error, "table ") != NULL));
+}
+
+static bool is_empty_folder(const char *folder) {
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+    free(files.names);
+    return files.count == 0;
+}
+
+bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
+                           const char *why) {
+    const struct sim_exporter_options *e = subject->options;
+    const char *error = sim_sink_command_error(why);
+    return names_table(error) || strstr(error, names.folder) != NULL ||
+           strstr(error, names.id) != NULL ||
+           (e->clear != NULL && names_file_of(error, e->clear)) ||
+           (sim_names_run_folder(e->state) && is_empty_folder(names.folder));
 }

@@ -16,4 +16,9 @@ bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct s
                                      const struct sim_lines *after_run, struct sim_lines *ret_state,
                                      char *message, size_t size);
 
+/* `why` is a failure of `state` that sim_sink_is_absent accepts. Whether what it misses can be a
+ * table or file that the exporter has yet to create, unlike a script with a mistyped name. */
+bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
+                           const char *why);
+
 #endif

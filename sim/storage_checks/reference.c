@@ -2,11 +2,9 @@
 #include "sim/storage_checks/reference.h"
 
 #include "sim/exporter_host/plugin_contents.h"
-#include "sim/os/files.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 #include "sim/secrets/encodings.h"
-#include "sim/spec/storage.h"
 #include "sim/storage_checks/empty_sink.h"
 #include "sim/storage_checks/run_id.h"
 #include "waggle/base/hash.h"
@@ -98,14 +96,7 @@ static struct sim_contents_options contents_of(const struct sim_subject *subject
         .partitions = subject->scenario->cluster.partitions};
 }
 
-/* An exporter that stores none of the records may never create its table or file. */
-static bool has_stored_nothing(const struct sim_subject *subject, struct sim_run_names names) {
-    const struct sim_exporter_options *e = subject->options;
-    if (e->contents == NULL) {
-        struct sim_listing files = sim_list_folder(names.folder, SIM_BY_BYTES);
-        free(files.names);
-        return files.count == 0 && sim_names_run_folder(e->state);
-    }
+static bool lists_no_record(const struct sim_subject *subject, struct sim_run_names names) {
     struct sim_contents_options contents = contents_of(subject, names);
     struct sim_stored *stored = NULL;
     size_t count = 0;
@@ -117,6 +108,14 @@ static bool has_stored_nothing(const struct sim_subject *subject, struct sim_run
     return is_empty;
 }
 
+/* An exporter that stores none of the records may never create its table or file. */
+static bool may_have_stored_nothing(const struct sim_subject *subject, struct sim_run_names names,
+                                    const char *why) {
+    return sim_sink_is_absent(why) &&
+           (subject->options->contents != NULL ? lists_no_record(subject, names)
+                                               : sim_state_misses_sink(subject, names, why));
+}
+
 /* `must_exist`: without a sign that the sink is empty, a failure of `state` is an error in it. */
 static bool read_state(const struct sim_subject *subject, struct sim_run_names names,
                        bool must_exist, struct sim_reference *reference) {
@@ -126,8 +125,7 @@ static bool read_state(const struct sim_subject *subject, struct sim_run_names n
         sim_lines_read(&state, &subject->state_ignore, &reference->state, why, sizeof why)) {
         return true;
     }
-    reference->is_misconfigured =
-        must_exist && !(sim_sink_is_absent(why) && has_stored_nothing(subject, names));
+    reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, why);
     snprintf(reference->problem, sizeof reference->problem, "%s%s",
              reference->is_misconfigured ? "sink.state must succeed after a fault-free run, but "
                                          : SIM_REFERENCE_FAILED,

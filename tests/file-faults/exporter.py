@@ -95,7 +95,9 @@ class Selective(Exporter):
     """Has no use for any of these records."""
 
     def store(self):
-        pass
+        if "marker" in self.args:
+            with open(f"{self.folder}/{self.args['marker']}", "w") as file:
+                file.write("in use")
 
 
 class Synchronous(Append):

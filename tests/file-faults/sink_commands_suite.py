@@ -4,6 +4,7 @@
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -50,6 +51,22 @@ class Commands(Case):
         run = Run(exporter)
         self.assertEqual(run.code, 0, run)
         self.assertIn("No such file", " ".join(run.untested))
+
+    def test_a_sink_that_was_never_created_differs_from_a_mistyped_script(self):
+        no_table = """echo 'ERROR: %s "jobs" does not exist' >&2; false"""
+        for code, sink in (
+            (0, {"state": 'cat "${run.folder}/1.txt"'}),
+            (0, {"state": "cat jobs-${run.id}"}),
+            (0, {"state": "cat ./jobs.txt", "clear": "rm -f jobs.txt"}),
+            (0, {"state": no_table % "relation", "clear": "true"}),
+            (2, {"state": no_table % "role", "clear": "true"}),
+            (2, {"state": "cat ./mistyped.txt", "clear": "rm -f ./jobs.txt"}),
+            (2, {"state": f'"{sys.executable}" mistyped.py "${{run.folder}}"'}),
+        ):
+            with self.subTest(sink):
+                run = Run({**python("Selective", marker="lock"), "sink": sink})
+                self.assertEqual(run.code, code, run)
+                self.assertIn("reference run failed" if code == 0 else "must succeed", str(run))
 
     def test_state_that_misses_a_lost_file_is_quoted(self):
         exporter = python("Append", defect="no-sync")

@@ -145,7 +145,10 @@ class Honesty(Card):
 
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
         words = [*planted(), "--state", 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"']
-        done = self.waggle(2, "plugin", "test", *words, "--only", "restart", *PROGRAM)
+        mark = self.card(4, *words, "--only", "restart")[1]["restart"]
+        self.assertIn("no such table: lates", mark["happened"])
+        self.assertIsNone(mark["option"])
+        done = self.waggle(2, "plugin", "test", *words, *CONTENTS, "--only", "restart", *PROGRAM)
         self.assertIn("no such table: lates", done.stderr)
 
     def test_one_undefined_state_does_not_hide_the_sink(self):

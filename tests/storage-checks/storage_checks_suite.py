@@ -184,8 +184,10 @@ class State(Case):
         self.assertIn("printed more than 1000 MiB", self.said)
 
     def test_command_that_fails(self):
-        for state in (query("SELECT * FROM later"), f'"{sys.executable}" mistyped.py'):
-            self.play({"design": "counter"}, {"state": state}, code=2)
+        absent = {"state": query("SELECT * FROM later")}
+        self.assertIn("no such table: later", self.not_checked({"design": "counter"}, absent))
+        for script in ("mistyped.py", 'mistyped.py "${run.folder}"'):
+            self.play({"design": "counter"}, {"state": f'"{sys.executable}" {script}'}, code=2)
             self.assertIn("sink.state must succeed after a fault-free run", self.said)
             self.assertNotIn("blame", self.said)
         self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)

@@ -63,6 +63,10 @@ void sim_shell_expand_folder(struct text *script, const char *command, const cha
         size_t len = strlen(SIM_RUN_FOLDER);
         if (strncmp(at, SIM_RUN_FOLDER, len) == 0) {
             text_add(script, is_ordinary ? folder : variable_for(&quoting));
+        } else if (*at == '\\' && innermost(&quoting) != '\'' &&
+                   strncmp(at + 1, SIM_RUN_FOLDER, len) == 0) {
+            text_add(script, "\\" VARIABLE); /* for an inner shell */
+            len++;
         } else {
             len = advance(&quoting, command, at);
             text_put(script, text_between(at, at + len));

@@ -31,6 +31,7 @@ class Commands(Case):
             for command in (
                 "cat '${run.folder}'/*.txt",
                 "cat ${run.folder}/*.txt",
+                'sh -c "cat \\"\\${run.folder}\\"/*.txt"',
                 "# it's a list\necho \"$(cat '${run.folder}/1.txt' \"${run.folder}/2.txt\")\"",
             ):
                 for out in (ordinary, unusual):

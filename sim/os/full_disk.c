@@ -5,6 +5,7 @@
 #include "sim/os/scratch.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/statvfs.h>
 
@@ -22,8 +23,20 @@ bool sim_disk_lacks_space(const char *folder, uint64_t bytes) {
            (disk.f_files > 0 && disk.f_favail == 0);
 }
 
+const char *sim_find_full_disk(const char *folder) {
+    return folder != NULL && sim_disk_lacks_space(folder, 0) ? folder
+           : sim_disk_lacks_space(sim_scratch_root(), 0)     ? sim_scratch_root()
+                                                             : NULL;
+}
+
+void sim_describe_full_disk(const char *path, char *message, size_t size) {
+    snprintf(message, size, "the disk with %.300s " ADVICE, path);
+}
+
 void sim_stop_for_full_disk(const char *path) {
-    sim_limit_reached("the disk with %.300s " ADVICE, path);
+    char message[SIM_LIMIT_MESSAGE_BYTES];
+    sim_describe_full_disk(path, message, sizeof message);
+    sim_limit_reached("%s", message);
 }
 
 void sim_stop_if_no_space(int error, const char *folder) {
@@ -34,12 +47,7 @@ void sim_stop_if_no_space(int error, const char *folder) {
 }
 
 void sim_stop_if_disk_full(const char *folder) {
-    if (folder == NULL) {
-        return;
-    }
-    const char *full = sim_disk_lacks_space(folder, 0)               ? folder
-                       : sim_disk_lacks_space(sim_scratch_root(), 0) ? sim_scratch_root()
-                                                                     : NULL;
+    const char *full = folder == NULL ? NULL : sim_find_full_disk(folder);
     if (full != NULL) {
         cli_remove_folder(folder);
         sim_stop_for_full_disk(full);

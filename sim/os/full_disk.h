@@ -4,10 +4,14 @@
 #define SIM_OS_FULL_DISK_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* Whether hardly any space would be left on the disk of `folder` after writing `bytes`. */
 bool sim_disk_lacks_space(const char *folder, uint64_t bytes);
+/* `folder`, which may be NULL, or TMPDIR, whichever is on a full disk; NULL if neither is. */
+const char *sim_find_full_disk(const char *folder);
+void sim_describe_full_disk(const char *path, char *message, size_t size);
 
 __attribute__((noreturn)) void sim_stop_for_full_disk(const char *path);
 /* For these two, `folder` belongs to the run and is removed first, to free its space.

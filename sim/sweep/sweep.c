@@ -341,10 +341,29 @@ static void take_black_box(struct state *state, struct slot *slot) {
     sim_exporter_log_fill(&box->log, job->scenario, &job->result);
 }
 
+/* A shared object that crashes or hangs on a full disk leaves its worker no chance to say so. */
+static void note_full_disk(const struct cli_sweep *sweep, struct cli_job *job,
+                           struct sim_black_box *box) {
+    const char *run_dir = sweep->worker.run_dir;
+    bool is_suspect = job->foreign && !job->validate && box->in_call != 0 && box->limit[0] == '\0';
+    const char *full = is_suspect ? sim_find_full_disk(run_dir) : NULL;
+    if (full == NULL) {
+        return;
+    }
+    sim_describe_full_disk(full, box->limit, sizeof box->limit);
+    if (run_dir != NULL) { /* to make room for the results */
+        complete_result(sweep, job);
+        char *folder = cli_run_dir_of_run(run_dir, &job->result);
+        sim_run_folder_discard(folder);
+        free(folder);
+    }
+}
+
 static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
     take_black_box(state, slot);
+    note_full_disk(state->sweep, job, slot->process.box);
     if (box->limit[0] != '\0') {
         char when[100];
         snprintf(when, sizeof when, "stopped after %" PRId64 " s of virtual time:",

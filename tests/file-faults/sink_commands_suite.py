@@ -106,6 +106,15 @@ class FullDisk(Case):
             run = Run(exporter, (), "--out", folder / "out", wrapper=wrapper)
             self.is_named(run.code, str(run), folder)
 
+    def test_a_shared_object_that_crashes(self):
+        library = os.environ["WAGGLE_BAD_WRITE"]
+        folder, wrapper = self.small_disk()
+        exporter = {"id": "it", "path": library, "args": {"file": "${run.folder}/data"}}
+        run = Run(exporter, (), "--out", folder / "out", wrapper=wrapper)
+        self.is_named(run.code, str(run), folder)
+        exporter["args"]["file"] = "${run.folder}/missing/data"
+        self.assertEqual(Run(exporter).violations[0]["invariant"], "plugin-crash")
+
     def test_a_card(self):
         folder, wrapper = self.small_disk()
         path = scenario(python("Padded"))

@@ -5,6 +5,7 @@ import fcntl
 import json
 import mmap
 import os
+import shutil
 import sqlite3
 import subprocess
 import sys
@@ -163,6 +164,15 @@ class Staged(Batches):
     def rename(self, fd, name):
         self.fill(fd)
         os.rename(self.staged, name)
+
+    def move(self, fd, name):
+        """Between file systems, this makes a copy, which the first sync does not cover."""
+        self.write(fd, self.lines())
+        os.fsync(fd)
+        shutil.move(self.staged, name + ".new")
+        with open(name + ".new", "rb") as file:
+            self.sync(file.fileno())
+        os.rename(name + ".new", name)
 
     def link(self, fd, name):
         self.fill(fd)

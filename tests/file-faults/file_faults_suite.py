@@ -8,6 +8,7 @@ import signal
 import struct
 import subprocess
 import sys
+import tempfile
 
 from file_runs import (
     CAT,
@@ -103,7 +104,7 @@ class Unsynced(Case):
         contents = """find "${run.folder}" -type f ! -name '*.new' -exec cat {} +"""
         for each in (defect, None):
             keys = {"defect": each, "contents": contents, "sink": {"powerLoss": "drop"}, **args}
-            exporter = python(design, stage=str(new_folder()), **keys)
+            exporter = python(design, **{"stage": str(new_folder()), **keys})
             run = Run(exporter, [*faults, LATE_POWER_LOSS], wrapper=wrapper, partitions=1)
             self.assertEqual(run.count("file.powerLosses"), 1, run)
             self.assertTrue(run.has_lost_records() if each else run.code == 0, (each, run))
@@ -123,6 +124,16 @@ class Unsynced(Case):
         ):
             with self.subTest(way):
                 self.differs("Staged", "no-sync", way=way)
+
+    def test_a_move_from_another_file_system(self):
+        other = "/dev/shm"
+        if not os.access(other, os.W_OK) or os.stat(other).st_dev == new_folder().stat().st_dev:
+            self.skipTest("tool: /dev/shm is not a second file system")
+        script = ['cat > "$1" && mv "$1" "$2.new" && sync "$2.new"', 'cat > "$1" && sync "$1"']
+        script[0] += ' && set -- "$2.new" "$2"'
+        with tempfile.TemporaryDirectory(dir=other) as stage:
+            self.differs("Staged", "no-sync", way="move", stage=stage)
+            self.differs("Staged", "no-sync", way="shell", stage=stage, script=script)
 
     def test_a_folder_from_outside_needs_a_sync_of_its_name(self):
         self.differs("Staged", "no-folder-sync", way="whole_folder")

@@ -207,6 +207,7 @@ static void add_short_option(const struct target *target, const struct client *c
             size_t len = *value == '"' || *value == '\'' ? read_value(&value)
                                                          : strcspn(value, " \t\r\n&;|)\"'");
             add(target, value, len);
+            return; /* a second one belongs to another program, as in `sshpass ... ssh -p` */
         }
     }
 }

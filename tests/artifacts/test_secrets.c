@@ -33,6 +33,7 @@ static void embedded_secrets_are_found_and_settings_are_not(void **state) {
         {"redis-cli -p 6379 -a se,same keys", "redis-cli -p 6379 -a ******* keys"},
         {"/bin/mysql -u anna -psesame shop", "/bin/mysql -u anna -p****** shop"},
         {"sqlcmd -Q 'a; b' \\\n -P 'two words'", "sqlcmd -Q 'a; b' \\\n -P '*********'"},
+        {"sshpass -p sesame ssh -p 2222 db", "sshpass -p ****** ssh -p 2222 db"},
         {"mysql -p shop; psql -p 5432; redis-cli get x | grep -a word", NULL},
         {"key=0123456789abcdef", "key=****************"},
         {"key=position bypass=always useToken=false", NULL},

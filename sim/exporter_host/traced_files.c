@@ -257,6 +257,7 @@ const struct sim_files_report *sim_plugin_port_files(struct sim_plugin_port *por
         report->is_refused = files->tracer.is_refused;
         report->has_mapping = files->tracer.has_mapping;
         report->has_async_io = files->tracer.has_async_io;
+        report->swaps_outside = files->tracer.swaps_outside;
         sim_plugin_tape_put(tape, SIM_TAPE_FILES, report, sizeof *report);
     } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_FILES) && /* older recordings have none */
                sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof *report) {
@@ -302,7 +303,8 @@ static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg
     files->postponed = now == files->failed_at ? files->postponed : 0;
     files->is_rolled_back &= now == files->failed_at;
     files->failed_at = now;
-    if (tracer->is_refused || tracer->has_async_io || tracer->stops == 0 || files->is_rolled_back) {
+    bool is_modelled = !tracer->is_refused && !tracer->has_async_io && !tracer->swaps_outside;
+    if (!is_modelled || tracer->stops == 0 || files->is_rolled_back) {
         return;
     }
     if (has_open_instances(files) || sim_tracer_is_in_use(tracer)) {

@@ -27,7 +27,7 @@ struct sim_files_report {
     uint8_t keeps_all; /* sink.powerLoss is `keep` */
     uint8_t is_disturbed;    /* a fault has left the files in a state that may need repair */
     uint8_t is_inconclusive; /* the last output of `contents` (crash_contents.h) */
-    uint8_t reserved;
+    uint8_t swaps_outside;   /* RENAME_EXCHANGE with a path outside the folder */
 };
 
 struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port);

@@ -344,6 +344,8 @@ static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct si
         return false;
     default:
         note_writer(task);
+        tracer->swaps_outside |= operation->kind == SIM_FILE_RENAME && operation->exchanges &&
+                                 operation->from[0] == '\0';
         stop->id = task->waits_at = ++tracer->stops;
         stop->owner = task->owner;
         return true;

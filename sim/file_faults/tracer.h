@@ -27,6 +27,7 @@ struct sim_tracer {
     bool is_refused;     /* the system does not allow tracing */
     bool has_mapping;    /* a file was mapped for writing */
     bool has_async_io;   /* io_submit was called */
+    bool swaps_outside;  /* a name was exchanged with one outside the folder */
     bool has_more;       /* there may be work although `fd` is not readable */
     bool blocked_signal; /* SIGCHLD, which is unblocked at the end */
 };

@@ -91,4 +91,6 @@ void sim_file_checks_finish(struct sim_cluster *c) {
     note(c, NOT_TESTED "writes to a memory-mapped file cannot be failed or interrupted",
          is_wanted && report->has_mapping);
     note(c, NOT_TESTED "the exporter uses asynchronous I/O", is_wanted && report->has_async_io);
+    note(c, NOT_TESTED "a RENAME_EXCHANGE with a path outside ${run.folder} cannot be undone",
+         report->power_failures > 0 && report->swaps_outside);
 }

@@ -147,6 +147,21 @@ class Batches(Exporter):
         os.rename(name + ".new", name)
 
 
+class Swapping(Batches):
+    """Replaces an empty file by exchanging it with one outside the folder."""
+
+    def publish(self, name):
+        import ctypes
+
+        current_folder, exchange = -100, 2
+        with tempfile.NamedTemporaryFile(dir=self.args["stage"]) as file, open(name, "a"):
+            self.write(file.fileno(), self.lines())
+            os.fsync(file.fileno())
+            names = (current_folder, file.name.encode(), current_folder, name.encode())
+            if ctypes.CDLL(None).renameat2(*names, exchange) != 0:
+                raise OSError("cannot exchange the files")
+
+
 class Staged(Batches):
     """Writes its file outside the folder. `way` names the method that brings it in."""
 

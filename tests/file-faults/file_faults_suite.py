@@ -279,6 +279,11 @@ class NotTested(Case):
         self.says(run, "ptrace was not permitted")
         self.assertEqual(run.count("file.powerLosses"), 0)
 
+    def test_an_exchange_with_a_file_outside(self):
+        run = Run(python("Swapping", stage=str(new_folder())), [LATE_POWER_LOSS])
+        self.says(run, "RENAME_EXCHANGE")
+        self.assertEqual(run.count("file.powerLosses"), 0)
+
     def test_tracing_is_off(self):
         exporter = python("Append", defect="no-sync", sink={"fileTracing": "off"})
         self.says(Run(exporter, [LATE_POWER_LOSS]), "fileTracing is off")

@@ -12,6 +12,7 @@
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
 
+#include <errno.h>
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_http.h"
 #include "sim/secrets/secrets.h"
@@ -376,10 +377,18 @@ static bool has_service(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].sink == SIM_SINK_SERVICE;
 }
 
+/* If the sink fails a call, an earlier ENOMEM is not the reason (end_if_memory_was_denied). */
+static int32_t sink_result(int32_t result) {
+    if (result != WG_EXPORTER_OK) {
+        errno = 0;
+    }
+    return result;
+}
+
 static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
                    struct wg_exporter_str document) {
     if (has_service(ctx)) {
-        return sim_plugin_http_put(ctx, position, document);
+        return sink_result(sim_plugin_http_put(ctx, position, document));
     }
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
@@ -388,7 +397,7 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
     if (taken && options->document != NULL && options->exporters[ctx->exporter].path != NULL) {
         options->document(options->ctx, ctx->exporter, ctx->partition, position, document);
     }
-    return taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+    return sink_result(taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);
 }
 
 static void wait_for_sink(struct wg_exporter_ctx *ctx, wg_time waited) {
@@ -398,13 +407,13 @@ static void wait_for_sink(struct wg_exporter_ctx *ctx, wg_time waited) {
 
 static int32_t flush(struct wg_exporter_ctx *ctx) {
     if (has_service(ctx)) {
-        return sim_plugin_http_flush(ctx);
+        return sink_result(sim_plugin_http_flush(ctx));
     }
     wg_time waited = 0;
     bool done = allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush") &&
                 sim_sink_flush(&ctx->session, ctx->now, &waited);
     wait_for_sink(ctx, waited);
-    return done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+    return sink_result(done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);
 }
 
 static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str name,
@@ -421,7 +430,7 @@ static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str n
         sim_plugin_file_get(&ctx->files, name.ptr, (size_t)name.len, &ctx->session);
     bool taken = sim_plugin_file_append(file, ctx->port->options.output_dir, ctx->now, position,
                                         bytes.ptr, (size_t)bytes.len);
-    return taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+    return sink_result(taken ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);
 }
 
 static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str name) {
@@ -438,7 +447,7 @@ static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str nam
     wg_time waited = 0;
     bool done = sim_plugin_file_sync(file, ctx->port->options.output_dir, ctx->now, &waited);
     wait_for_sink(ctx, waited);
-    return done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY;
+    return sink_result(done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);
 }
 
 const struct wg_exporter_host *sim_plugin_host(void) {

@@ -3,6 +3,8 @@
 #include "sim/exporter_host/call_stack.h"
 #include "sim/exporter_host/plugin_internal.h"
 
+#include <errno.h>
+
 enum { VAIN_ASKS_MAX = 1000 };
 
 static bool is_isolated(const struct wg_exporter_ctx *ctx) {
@@ -31,6 +33,7 @@ void sim_wait_until(struct wg_exporter_ctx *ctx, wg_time latest) {
     sim_call_stack_wait(ctx->wait.stack);
     swap_json(ctx);
     ctx->phase = phase;
+    errno = 0; /* other calls have run meanwhile, and their ENOMEM says nothing about this one */
 }
 
 void sim_wait_wake(struct wg_exporter_ctx *ctx) {

@@ -43,6 +43,13 @@ class Truncation(Runs):
         self.assertGreater(run["counters"]["service.it.storedTwice"], 0)
 
 
+class LeftoverErrno(Runs):
+    def test_a_failure_of_the_sink_is_no_lack_of_memory(self):
+        exporter = f'path: "{built(SEGMENTS)}", args: {{ defect: leaves-errno }}'
+        more = "verify: brief\nfaults: [{ at: 2s, fault: sink.down, for: 4s }]"
+        self.run_of(0, self.scenario(exporter, more))
+
+
 class CloseLimit(Runs):
     def closing(self, exporter, *faults, cluster=ONE_BROKER):
         faults += ("{ at: 8600ms, fault: broker.stop, target: all }",)

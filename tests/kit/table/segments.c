@@ -2,6 +2,7 @@
  * The argument `defect` switches on one mistake; `filter: only-incidents` narrows its filter. */
 #include <waggle/exporter.h>
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -83,6 +84,9 @@ static bool put(const struct segments *self, const struct wg_exporter_record *re
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct segments *self = instance;
+    if (has(self, "leaves-errno")) {
+        errno = ENOMEM; /* as after an allocation that succeeded at its second attempt */
+    }
     if ((self->count == BATCH && !flush(self)) || !put(self, record)) {
         return WG_EXPORTER_RETRY;
     }

@@ -62,14 +62,18 @@ static char *exception_of(const struct cli_job *job, const struct cli_bench *ben
     return line;
 }
 
-/* The C library and sanitizers explain on standard error why they end a process. */
+/* The C library and sanitizers explain on standard error why they end a process. All workers
+ * share that stream, so the line may belong to another case. */
 static char *last_words_of(const struct cli_job *job, const struct cli_bench *bench) {
     static const char death[] = "the process ";
     char path[PATH_MAX];
     cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
     bool has_died =
         job->result.error != NULL && strncmp(job->result.error, death, sizeof death - 1) == 0;
-    return has_died ? find_line(path, last_line_of) : NULL;
+    char *line = has_died ? find_line(path, last_line_of) : NULL;
+    char *words = line == NULL ? NULL : cli_text("%s (the last line of all cases' output)", line);
+    free(line);
+    return words;
 }
 
 /* --- advice ----------------------------------------------------------------------------------- */

@@ -55,7 +55,7 @@ class InternalErrors(Card):
         """The command's parent is the worker, which dies as if one of its libraries had aborted."""
         abort = "echo 'a library gives up' >> /proc/$PPID/fd/2; kill -ABRT $PPID"
         case = self.case(3, "steady", self.rows("correct", state=abort))
-        self.assertEqual(case["printed"], "a library gives up")
+        self.assertEqual(case["printed"], "a library gives up (the last line of all cases' output)")
 
 
 class Losses(Card):

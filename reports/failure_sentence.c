@@ -16,6 +16,7 @@ static const struct deed {
     {"export-committed", NULL, "stored different contents for the same record"},
     {"exporter-filter", NULL, "accepted a record at one time and filtered it out at another"},
     {"exporter-purge", NULL, "did not delete all its records when it was purged"},
+    {"liveness", WG_REASON_NO_TIMEOUT, "waited for a response without a timeout"},
     {"liveness", NULL, "got stuck, and did not catch up although no fault was active"},
     {"plugin-contract", "backlog-unbounded", "kept accepting records that it could not store"},
     {"plugin-contract", "close-blocks", "did not return from close in time"},

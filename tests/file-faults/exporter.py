@@ -1,6 +1,7 @@
 """Stores positions in files, in one of several ways. `design` names the class; `defect` plants a
 mistake. Without a defect, every design survives every file fault."""
 
+import ctypes
 import fcntl
 import json
 import mmap
@@ -151,8 +152,6 @@ class Swapping(Batches):
     """Replaces an empty file by exchanging it with one outside the folder."""
 
     def publish(self, name):
-        import ctypes
-
         current_folder, exchange = -100, 2
         with tempfile.NamedTemporaryFile(dir=self.args["stage"]) as file, open(name, "a"):
             self.write(file.fileno(), self.lines())

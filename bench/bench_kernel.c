@@ -1,11 +1,11 @@
 /* What the simulator's own parts cost, in ns per operation: event queue (hold model: pop the next
  * item, push it back 20 us to 5 s later), choices, pool, hash, network and disk. Wall clock on
  * purpose: this program is no part of a run. */
-#include "sim/kernel/choice.h"
-#include "sim/kernel/pool.h"
-#include "sim/kernel/queue.h"
-#include "sim/kernel/run_hash.h"
 #include "sim/world/fact_hash.h"
+#include "sim/world/kernel/choice.h"
+#include "sim/world/kernel/pool.h"
+#include "sim/world/kernel/queue.h"
+#include "sim/world/kernel/run_hash.h"
 #include "sim/world/sim_disk.h"
 #include "sim/world/sim_net.h"
 

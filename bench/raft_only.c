@@ -2,10 +2,10 @@
 
 #include "raft/raft.h"
 #include "sim/judges/judge.h"
-#include "sim/kernel/pool.h"
-#include "sim/kernel/queue.h"
-#include "sim/kernel/run_hash.h"
 #include "sim/world/fact_hash.h"
+#include "sim/world/kernel/pool.h"
+#include "sim/world/kernel/queue.h"
+#include "sim/world/kernel/run_hash.h"
 #include "sim/world/sim_disk.h"
 #include "sim/world/sim_net.h"
 #include "waggle/seams/log_writer.h"

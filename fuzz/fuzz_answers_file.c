@@ -2,7 +2,7 @@
  * the file, and a recording of them gives the same entries again. */
 #include "fuzz/memory_file.h"
 
-#include "sim/exporter_host/plugin_tape.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "waggle/base/hash.h"
 
 #include <string.h>

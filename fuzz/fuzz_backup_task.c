@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "sim/store/unpack.h"
+#include "sim/zeebe/store/unpack.h"
 #include "tests/lib/mem_disk.h"
 #include "waggle/backup/backup_task.h"
 

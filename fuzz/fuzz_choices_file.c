@@ -2,7 +2,7 @@
  * within its bound, and the recording of that replay gives the same choices again. */
 #include "fuzz/memory_file.h"
 
-#include "sim/kernel/choice.h"
+#include "sim/world/kernel/choice.h"
 
 #include <string.h>
 

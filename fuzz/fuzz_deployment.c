@@ -2,9 +2,9 @@
  * The input is also read as a .env file. */
 #include "fuzz/fuzz.h"
 
-#include "sim/deployment/compose_variables.h"
 #include "sim/scenario/deployment_scenario.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/zeebe/deployment/compose_variables.h"
 
 #include <string.h>
 

@@ -2,8 +2,8 @@
  * asked from, and leads on if there is more; written anew it reads back as the same. */
 #include "fuzz/fuzz.h"
 
-#include "sim/store/aws_sign.h"
-#include "sim/store/s3_xml.h"
+#include "sim/zeebe/store/aws_sign.h"
+#include "sim/zeebe/store/s3_xml.h"
 
 static void check_page(const struct s3_page *page, const char *after) {
     for (uint32_t i = 0; i < page->count; i++) {

@@ -1,9 +1,9 @@
 /* A scenario file: accepted, or refused with at least one reason. */
 #include "fuzz/fuzz.h"
 
+#include "sim/os/secrets/secrets.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/secrets/secrets.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct sim_scenario *scenario = NULL;

@@ -1,8 +1,8 @@
 /* The body of a request to a table, topic, ring or receiver: its documents lie within it, or it is
  * refused with an answer that is JSON. */
 #include "fuzz/fuzz.h"
-#include "sim/services/documents.h"
-#include "sim/services/services.h"
+#include "sim/sinks/services/documents.h"
+#include "sim/sinks/services/services.h"
 
 #include <jansson.h>
 

@@ -3,8 +3,8 @@
  * settings itself. A placement that is accepted has only partitions that exist. */
 #include "fuzz/fuzz.h"
 
-#include "sim/spring/spring.h"
-#include "sim/store/placement.h"
+#include "sim/zeebe/spring/spring.h"
+#include "sim/zeebe/store/placement.h"
 
 static void check_no_lists(json_t *tree) {
     const char *key;

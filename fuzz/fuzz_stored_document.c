@@ -1,8 +1,8 @@
 /* A record and a stored document, one on each side of the first line break: a document agrees with
  * itself, and a difference is described in valid UTF-8. */
 #include "fuzz/fuzz.h"
-#include "sim/exporter_host/lenient_json.h"
-#include "sim/storage_checks/document_compare.h"
+#include "sim/exporter_host/isolation/lenient_json.h"
+#include "sim/exporter_host/storage_checks/document_compare.h"
 
 static void check_description(struct text *description) {
     json_t *string = json_stringn(text_terminate(description), description->len);

@@ -2,7 +2,7 @@
  * and a port, and a description is printable. */
 #include "fuzz/fuzz.h"
 
-#include "sim/tcp_proxy/describe.h"
+#include "sim/sinks/tcp_proxy/describe.h"
 
 #include <string.h>
 

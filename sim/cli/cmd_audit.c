@@ -6,7 +6,7 @@
 #include "sim/os/input_files.h"
 #include "sim/os/scratch.h"
 #include "sim/sweep/report_page.h"
-#include "sim/tools/formats/audit_files.h"
+#include "sim/zeebe/formats/audit_files.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,11 +2,11 @@
  * changes nothing in it. */
 #include "sim/cli/cli.h"
 #include "sim/os/host_env.h"
-#include "sim/store/catalog.h"
-#include "sim/store/settings.h"
-#include "sim/store/unpack.h"
-#include "sim/tools/backup/backup_states.h"
-#include "sim/tools/backup/backup_verify.h"
+#include "sim/zeebe/backup/backup_states.h"
+#include "sim/zeebe/backup/backup_verify.h"
+#include "sim/zeebe/store/catalog.h"
+#include "sim/zeebe/store/settings.h"
+#include "sim/zeebe/store/unpack.h"
 
 #include "reports/text.h"
 

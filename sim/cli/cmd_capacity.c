@@ -1,10 +1,10 @@
 /* `waggle capacity`: disk sizes and outage times, extrapolated from short runs. */
 #include "sim/base/memory.h"
-#include "sim/capacity/answer.h"
-#include "sim/capacity/variant.h"
 #include "sim/cli/cli.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/sweep/capacity/answer.h"
+#include "sim/sweep/capacity/variant.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
 

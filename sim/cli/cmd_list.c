@@ -2,13 +2,13 @@
 #include "reports/text.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/reference/schema.h"
-#include "sim/faults/fault.h"
 #include "sim/judges/invariants.h"
-#include "sim/observers/situations.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/trigger_table.h"
 #include "sim/sweep/selection.h"
+#include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
 #include <string.h>

@@ -3,12 +3,12 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/os/files.h"
 #include "sim/scenario/move_copy.h"
-#include "sim/shrink/sweep_shrink.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/reached_names.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shards.h"
+#include "sim/sweep/shrink/sweep_shrink.h"
 #include "sim/sweep/sweep_ledger.h"
 #include "sim/sweep/sweep_report.h"
 

@@ -1,17 +1,17 @@
 /* `waggle replay`: one run again, with everything that is known about it. */
 #include "reports/replay_line.h"
 #include "sim/cli/cli.h"
-#include "sim/cluster/run_folder.h"
-#include "sim/cluster/until.h"
-#include "sim/exporter_host/plugin_tape.h"
-#include "sim/kernel/choice.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/os/files.h"
+#include "sim/run/cluster/run_folder.h"
+#include "sim/run/cluster/until.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/reached_names.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_here.h"
+#include "sim/world/kernel/choice.h"
 #include "sim/world/shortcuts.h"
 
 #include <glob.h>

@@ -4,10 +4,10 @@
 #include "sim/os/files.h"
 #include "sim/os/host_env.h"
 #include "sim/os/tree_disk.h"
-#include "sim/store/run_task.h"
-#include "sim/tools/backup/backup_verify.h"
-#include "sim/tools/backup/restore_plan.h"
-#include "sim/tools/backup/restore_stage.h"
+#include "sim/zeebe/backup/backup_verify.h"
+#include "sim/zeebe/backup/restore_plan.h"
+#include "sim/zeebe/backup/restore_stage.h"
+#include "sim/zeebe/store/run_task.h"
 
 #include "reports/text.h"
 

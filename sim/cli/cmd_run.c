@@ -2,7 +2,7 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/base/memory.h"
 #include "sim/run/run.h"
-#include "sim/shrink/sweep_shrink.h"
+#include "sim/sweep/shrink/sweep_shrink.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"

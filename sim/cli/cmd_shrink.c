@@ -5,11 +5,11 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
-#include "sim/shrink/shrinking.h"
-#include "sim/shrink/sweep_shrink.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/shrink/shrinking.h"
+#include "sim/sweep/shrink/sweep_shrink.h"
 
 #include <errno.h>
 #include <inttypes.h>

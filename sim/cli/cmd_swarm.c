@@ -4,9 +4,9 @@
 #include "sim/cli/cmd_run.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
-#include "sim/cluster/run_folder.h"
+#include "sim/run/cluster/run_folder.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/swarm/swarm.h"
+#include "sim/sweep/swarm/swarm.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -3,9 +3,9 @@
 #include "sim/cli/words.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
-#include "sim/observers/situations.h"
+#include "sim/run/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
 struct walk {

@@ -1,2 +1,3 @@
-wg_folder_library(sim_exporter_host DEPS sim_os sim_secrets sim_services wg_exporter_process wg_exporter_stdio
+wg_folder_library(sim_exporter_host SUBFOLDERS isolation sink_access
+                  DEPS sim_os sim_secrets sim_services wg_exporter_process wg_exporter_stdio
                   sim_file_faults sim_tcp_proxy wg_reports wg_dumps)

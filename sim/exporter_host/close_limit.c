@@ -2,8 +2,8 @@
 #include "sim/exporter_host/close_limit.h"
 
 #include "exporters/loader/debugger.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/exporter_host/plugin_tape.h"
 #include "sim/os/real_time.h"
 
 #define GRACE_MS 2000 /* the exporter's own limit may equal ours */

@@ -6,7 +6,7 @@
 #include "sim/base/capabilities.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/services/services.h"
+#include "sim/sinks/services/services.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,8 +4,8 @@
 #include "sim/base/epoch.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/exporter_host/plugin_proxy.h"
-#include "sim/services/services.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/sinks/services/services.h"
 
 #include <stdlib.h>
 #include <string.h>

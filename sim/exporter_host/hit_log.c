@@ -3,7 +3,7 @@
 
 #include "reports/failure.h"
 #include "sim/base/memory.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef SIM_EXPORTER_HOST_INSTANCE_CHECKS_H
 #define SIM_EXPORTER_HOST_INSTANCE_CHECKS_H
 
-#include "sim/exporter_host/resources.h"
+#include "sim/exporter_host/isolation/resources.h"
 #include "waggle/exporter.h"
 
 /* Of one exporter in one broker process. */

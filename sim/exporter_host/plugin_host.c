@@ -8,14 +8,14 @@
  *  4. What a plugin must not do is refused, or bent into what exporter.h says, and told as a
  *     breach: nobody has to guess why nothing happened. */
 #include "sim/base/text.h"
-#include "sim/exporter_host/crash_contents.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/plugin_metrics.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
 
 #include <errno.h>
 #include "sim/base/memory.h"
-#include "sim/exporter_host/plugin_http.h"
-#include "sim/secrets/secrets.h"
+#include "sim/exporter_host/sink_access/plugin_http.h"
+#include "sim/os/secrets/secrets.h"
 #include "waggle/base/hash.h"
 
 #include <stdarg.h>

@@ -3,17 +3,17 @@
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
 #include "sim/exporter_host/close_limit.h"
-#include "sim/exporter_host/plugin_door.h"
+#include "sim/exporter_host/sink_access/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
-#include "sim/exporter_host/operation_kinds.h"
-#include "sim/exporter_host/plugin_file.h"
+#include "sim/exporter_host/sink_access/operation_kinds.h"
+#include "sim/exporter_host/sink_access/plugin_file.h"
 #include "sim/exporter_host/plugin_port.h"
-#include "sim/exporter_host/plugin_process.h"
-#include "sim/exporter_host/plugin_proxy.h"
+#include "sim/exporter_host/isolation/plugin_process.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/exporter_host/plugin_wait.h"
-#include "sim/exporter_host/sink_operations.h"
-#include "sim/exporter_host/traced_files.h"
-#include "sim/exporter_host/watchers.h"
+#include "sim/exporter_host/sink_access/sink_operations.h"
+#include "sim/exporter_host/sink_access/traced_files.h"
+#include "sim/exporter_host/sink_access/watchers.h"
 #include "waggle/codec/record_json.h"
 
 #define SIM_SPARE_STACKS 16

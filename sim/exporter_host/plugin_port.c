@@ -16,8 +16,8 @@
 #include "sim/base/fatal.h"
 #include "sim/base/limit.h"
 #include "sim/base/memory.h"
-#include "sim/exporter_host/crash_contents.h"
-#include "sim/exporter_host/plugin_http.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
+#include "sim/exporter_host/sink_access/plugin_http.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>

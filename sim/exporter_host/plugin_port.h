@@ -6,7 +6,7 @@
 #include "exporters/loader/loader.h"
 #include "sim/base/facts.h"
 #include "sim/exporter_host/contract.h"
-#include "sim/kernel/choice.h"
+#include "sim/world/kernel/choice.h"
 #include "waggle/node.h"
 
 /* Where an exporter's HTTP requests go. */

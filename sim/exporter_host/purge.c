@@ -2,7 +2,7 @@
 #include "sim/exporter_host/purge.h"
 
 #include "sim/exporter_host/plugin_internal.h"
-#include "sim/services/services.h"
+#include "sim/sinks/services/services.h"
 
 #include <stdio.h>
 #include <string.h>

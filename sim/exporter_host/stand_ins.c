@@ -8,7 +8,7 @@
 #include "sim/exporter_host/stand_ins.h"
 
 #include "sim/base/memory.h"
-#include "sim/spec/stand_in.h"
+#include "sim/world/spec/stand_in.h"
 
 #include <stdlib.h>
 #include <string.h>

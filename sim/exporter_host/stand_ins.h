@@ -3,7 +3,7 @@
 #define SIM_RUN_STAND_INS_H
 
 #include "sim/base/facts.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 #include "waggle/node.h"
 
 struct sim_stand_ins;

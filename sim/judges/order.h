@@ -114,7 +114,7 @@
     X(USER_TASKS, user_tasks, __VA_ARGS__)                                                         \
     X(COMPENSATION, compensation, __VA_ARGS__)                                                     \
     X(AD_HOC_SUB_PROCESSES, ad_hoc_sub_processes, __VA_ARGS__)                                     \
-    /* in sim/search_checks; their entries are in rules/search_checks.c */                         \
+    /* in sim/sinks/search_checks; their entries are in rules/exporting/search_checks.c */         \
     X(OPERATOR_VIEW, operator_view, __VA_ARGS__)                                                   \
     X(SEARCH_LAYOUT, search_layout, __VA_ARGS__)                                                   \
     X(RECORD_SEQUENCE, record_sequence, __VA_ARGS__)

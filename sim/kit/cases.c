@@ -3,10 +3,10 @@
 
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
-#include "sim/faults/fault.h"
 #include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
+#include "sim/run/faults/fault.h"
 
 #include <inttypes.h>
 

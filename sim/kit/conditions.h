@@ -23,7 +23,7 @@ struct kit_condition {
 #define KIT_NEEDS(name, reason) KIT_AT_LEAST(1, name, reason)
 #define KIT_ONLY_IF(name, reason) {(name), (reason), 1, true}
 #define KIT_HIT(fault) KIT_NEEDS("fault.effect." fault, NULL)
-/* `name`: see sim/observers/exposure.h. */
+/* `name`: see sim/run/observers/exposure.h. */
 #define KIT_EXPOSED(name, reason) KIT_NEEDS("exposed." name, reason)
 #define KIT_CONTINUED KIT_EXPOSED("recordsAfterFault", "the exporter got no record after the fault")
 #define KIT_OVERLAPPED                                                                             \

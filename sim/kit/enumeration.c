@@ -1,12 +1,12 @@
 /* Runs the enumerated test cases: first each log without faults, then each family's fault points
  * until one fails. */
 #include "sim/base/memory.h"
-#include "sim/faults/fault.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
+#include "sim/run/faults/fault.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

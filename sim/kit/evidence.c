@@ -2,7 +2,7 @@
 #include "sim/kit/evidence.h"
 
 #include "sim/base/memory.h"
-#include "sim/exporter_host/stack_trace.h"
+#include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/kit/advice.h"
 #include "sim/os/files.h"
 

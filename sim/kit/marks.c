@@ -3,11 +3,11 @@
 
 #include "reports/figures.h"
 #include "sim/exporter_host/purge.h"
+#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
-#include "sim/spec/storage.h"
-#include "sim/storage_checks/reference.h"
+#include "sim/world/spec/storage.h"
 
 #include <inttypes.h>
 

@@ -7,7 +7,7 @@
 #include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/stand_in.h"
+#include "sim/world/spec/stand_in.h"
 
 #define FAULTS_MAX 5u
 #define LARGE_EVERY 32u

@@ -7,7 +7,6 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/storage.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/outcome.h"
@@ -15,6 +14,7 @@
 #include "sim/sweep/progress.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -9,13 +9,13 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/marks.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/shrink/shrinking.h"
-#include "sim/storage_checks/reference.h"
 #include "sim/sweep/progress.h"
+#include "sim/sweep/shrink/shrinking.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

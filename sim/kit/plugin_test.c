@@ -11,8 +11,8 @@
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
-#include "sim/spec/storage.h"
 #include "sim/sweep/outcome.h"
+#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <fcntl.h>

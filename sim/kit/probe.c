@@ -2,11 +2,11 @@
  * own process, so a child asks. */
 #include "sim/kit/target.h"
 
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/run_folder.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/os/secrets/masked_pipe.h"
 #include "sim/run/assembly.h"
-#include "sim/secrets/masked_pipe.h"
+#include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/run_folder.h"
 
 #include <string.h>
 #include <sys/mman.h>

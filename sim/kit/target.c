@@ -3,15 +3,15 @@
 #include "sim/kit/target.h"
 
 #include "reports/result_json.h"
-#include "sim/faults/fault.h"
 #include "sim/kit/text_stream.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/secrets/environment.h"
-#include "sim/spec/storage.h"
+#include "sim/world/spec/storage.h"
 
 #include <jansson.h>
 #include <limits.h>

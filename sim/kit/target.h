@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_TARGET_H
 #define SIM_KIT_TARGET_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 #include "waggle/node.h"
 
 /* From the command line; NULL = not given. */

@@ -1,14 +1,14 @@
 /* Registers faults, the operator and the recorders for reports with the cluster. */
 #include "sim/run/assembly.h"
 
-#include "sim/faults/active.h"
-#include "sim/operator/operator.h"
-#include "sim/story/delays.h"
-#include "sim/story/log_sizes.h"
-#include "sim/story/sentences.h"
-#include "sim/story/story.h"
-#include "sim/story/timeline.h"
-#include "sim/story/usage.h"
+#include "sim/run/faults/active.h"
+#include "sim/run/operator/operator.h"
+#include "sim/run/story/delays.h"
+#include "sim/run/story/log_sizes.h"
+#include "sim/run/story/sentences.h"
+#include "sim/run/story/story.h"
+#include "sim/run/story/timeline.h"
+#include "sim/run/story/usage.h"
 
 #include <stdlib.h>
 

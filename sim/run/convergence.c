@@ -5,11 +5,11 @@
  * waits for what. */
 #include "sim/run/convergence.h"
 
-#include "sim/exporter_host/plugin_proxy.h"
 #include "sim/exporter_host/refusals.h"
-#include "sim/operator/operator.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
-#include "sim/services/services.h"
+#include "sim/sinks/services/services.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef SIM_RUN_CONVERGENCE_H
 #define SIM_RUN_CONVERGENCE_H
 
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 /* Who waits for what. */
 struct sim_wait_reason {

@@ -5,10 +5,10 @@
 
 #include "reports/figures.h"
 #include "reports/text.h"
-#include "sim/operator/operator.h"
-#include "sim/services/services.h"
-#include "sim/spec/step_table.h"
-#include "sim/spec/verdict_rules.h"
+#include "sim/run/operator/operator.h"
+#include "sim/sinks/services/services.h"
+#include "sim/world/spec/step_table.h"
+#include "sim/world/spec/verdict_rules.h"
 
 #include <stdarg.h>
 #include <string.h>

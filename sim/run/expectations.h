@@ -3,7 +3,7 @@
 #define SIM_RUN_EXPECTATIONS_H
 
 #include "reports/result.h"
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 /* Marks expected violations, and adds one for each expectation that is not met. */
 void sim_expectations_check(const struct sim_cluster *c, struct wg_run_result *r);

@@ -2,10 +2,10 @@
  * entries belong to ack-soundness. */
 #include "sim/run/file_checks.h"
 
-#include "sim/cluster/cluster.h"
-#include "sim/exporter_host/traced_files.h"
-#include "sim/faults/plan.h"
-#include "sim/spec/storage.h"
+#include "sim/exporter_host/sink_access/traced_files.h"
+#include "sim/run/cluster/cluster.h"
+#include "sim/run/faults/plan.h"
+#include "sim/world/spec/storage.h"
 
 #define NOT_TESTED SIM_FILES_NOT_TESTED
 

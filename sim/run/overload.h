@@ -3,7 +3,7 @@
 #ifndef SIM_RUN_OVERLOAD_H
 #define SIM_RUN_OVERLOAD_H
 
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 /* Whether partition `p` cannot go on because disks are full, and the engine could not have made
  * room on them: what is cut from a log must be processed, acknowledged and in a snapshot, and a

@@ -6,20 +6,20 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
-#include "sim/cluster/contract_checks.h"
+#include "sim/run/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
 #include "sim/exporter_host/close_limit.h"
-#include "sim/faults/active.h"
 #include "sim/judges/stored.h"
-#include "sim/operator/operator.h"
 #include "sim/run/convergence.h"
+#include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
+#include "sim/run/operator/operator.h"
 #include "sim/run/sanitizer.h"
-#include "sim/story/delays.h"
-#include "sim/story/log_sizes.h"
-#include "sim/story/story.h"
-#include "sim/story/usage.h"
+#include "sim/run/story/delays.h"
+#include "sim/run/story/log_sizes.h"
+#include "sim/run/story/story.h"
+#include "sim/run/story/usage.h"
 
 #include <string.h>
 

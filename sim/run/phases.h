@@ -2,7 +2,7 @@
 #ifndef SIM_RUN_PHASES_H
 #define SIM_RUN_PHASES_H
 
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 /* Runs all phases. Leaves the cluster as it is at the end; violations are with the judges. */
 void sim_phases_run(struct sim_cluster *c);

@@ -4,7 +4,7 @@
  * needs a row in the table below. Update docs/reference/results.md with it. */
 #include "sim/run/repeats.h"
 
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,14 +2,14 @@
 #include "sim/run/run.h"
 
 #include "sim/base/scratch.h"
-#include "sim/cluster/plugins.h"
-#include "sim/cluster/run_folder.h"
 #include "sim/os/full_disk.h"
 #include "sim/run/assembly.h"
+#include "sim/run/cluster/plugins.h"
+#include "sim/run/cluster/run_folder.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
-#include "sim/story/story.h"
-#include "sim/story/timeline.h"
+#include "sim/run/story/story.h"
+#include "sim/run/story/timeline.h"
 #include "sim/world/shortcuts.h"
 
 #include <inttypes.h>

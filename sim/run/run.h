@@ -2,7 +2,7 @@
 #ifndef SIM_RUN_RUN_H
 #define SIM_RUN_RUN_H
 
-#include "sim/cluster/run_options.h"
+#include "sim/run/cluster/run_options.h"
 
 /* Runs it. 0 (SIM_RUN_OK) = ran, the verdict is inside. The caller owns and frees *ret_result,
  * which is filled as far as known in any case. */

@@ -2,7 +2,7 @@
  * nothing points to then, a plugin has lost. */
 #include "sim/run/sanitizer.h"
 
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 void sim_sanitizer_judge(struct sim_cluster *c) {
     struct sim_violation violation = {

@@ -3,9 +3,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/builtin_args.h"
-#include "sim/spec/word_list.h"
-#include "sim/spring/spring.h"
-#include "sim/spring/spring_names.h"
+#include "sim/world/spec/word_list.h"
+#include "sim/zeebe/spring/spring.h"
+#include "sim/zeebe/spring/spring_names.h"
 
 #include <stdlib.h>
 #include <string.h>

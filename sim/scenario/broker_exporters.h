@@ -3,7 +3,7 @@
 #ifndef SIM_SCENARIO_BROKER_EXPORTERS_H
 #define SIM_SCENARIO_BROKER_EXPORTERS_H
 
-#include "sim/deployment/deployment.h"
+#include "sim/zeebe/deployment/deployment.h"
 
 struct sim_broker_exporter {
     const char *id;

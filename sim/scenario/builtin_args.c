@@ -6,10 +6,10 @@
 #include "exporters/elasticsearch/elasticsearch.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "sim/deployment/deployment.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/search_versions.h"
-#include "sim/spring/spring_names.h"
+#include "sim/zeebe/deployment/deployment.h"
+#include "sim/zeebe/spring/spring_names.h"
 
 #include <stdlib.h>
 

@@ -3,11 +3,11 @@
 #include "sim/scenario/deployment_scenario.h"
 
 #include "sim/base/memory.h"
-#include "sim/deployment/cluster_settings.h"
 #include "sim/scenario/broker_exporters.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/zeebe/deployment/cluster_settings.h"
 
 #include <ctype.h>
 #include <stdlib.h>

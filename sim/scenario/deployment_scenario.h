@@ -2,7 +2,7 @@
 #ifndef SIM_SCENARIO_DEPLOYMENT_SCENARIO_H
 #define SIM_SCENARIO_DEPLOYMENT_SCENARIO_H
 
-#include "sim/deployment/deployment.h"
+#include "sim/zeebe/deployment/deployment.h"
 
 #include <stdio.h>
 

@@ -1,9 +1,9 @@
 /* Collects and prints the errors of a scenario file. */
 #include "sim/scenario/diagnostics.h"
 
+#include "sim/os/secrets/secrets.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/yaml_characters.h"
-#include "sim/secrets/secrets.h"
 
 #include <stdarg.h>
 #include <stdbool.h>

@@ -3,7 +3,7 @@
 #include "sim/judges/invariants.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <string.h>
 

@@ -6,14 +6,14 @@
 #define _GNU_SOURCE /* environ */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
-#include "sim/deployment/cluster_settings.h"
+#include "sim/os/secrets/detect.h"
 #include "sim/scenario/broker_exporters.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/search_versions.h"
-#include "sim/secrets/detect.h"
-#include "sim/spring/spring.h"
+#include "sim/zeebe/deployment/cluster_settings.h"
+#include "sim/zeebe/spring/spring.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
-/* Faults and the nemesis. Names, targets and parameters come from the rows of sim/faults. */
-#include "sim/faults/fault.h"
+/* Faults and the nemesis. Names, targets and parameters come from the rows of sim/run/faults. */
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/spring/spring.h"
+#include "sim/zeebe/spring/spring.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
-#include "sim/faults/fault.h"
-#include "sim/tcp_proxy/address.h"
+#include "sim/run/faults/fault.h"
+#include "sim/sinks/tcp_proxy/address.h"
 
 #include <string.h>
 

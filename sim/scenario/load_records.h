@@ -3,8 +3,8 @@
 #define SIM_SCENARIO_LOAD_RECORDS_H
 
 #include "reports/import/import_record.h"
-#include "sim/spec/scenario.h"
-#include "sim/spec/stand_in.h"
+#include "sim/world/spec/scenario.h"
+#include "sim/world/spec/stand_in.h"
 
 /* Adds the defaults of the cluster's version to `object`, and fills all of `stand_in` but `json`
  * and `from`. */

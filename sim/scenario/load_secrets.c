@@ -4,12 +4,12 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
+#include "sim/os/secrets/detect.h"
+#include "sim/os/secrets/environment.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/secrets/detect.h"
-#include "sim/secrets/environment.h"
-#include "sim/spec/upgrades.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <ctype.h>
 #include <stdlib.h>

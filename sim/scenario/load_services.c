@@ -2,10 +2,10 @@
 #include "sim/scenario/load_services.h"
 
 #include "sim/base/memory.h"
-#include "sim/faults/fault.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/secrets/environment.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* `steps:` what an operator asks of the brokers at given times. */
 #include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
-#include "sim/spec/step_table.h"
+#include "sim/world/spec/step_table.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_errors.h"
-#include "sim/spec/storage.h"
+#include "sim/world/spec/storage.h"
 
 #include <regex.h>
 #include <stdlib.h>

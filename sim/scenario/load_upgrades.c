@@ -4,8 +4,8 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/load_program.h"
-#include "sim/spec/step_table.h"
-#include "sim/spec/upgrades.h"
+#include "sim/world/spec/step_table.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
 #include <string.h>

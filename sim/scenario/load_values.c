@@ -2,7 +2,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/units.h"
 #include "sim/scenario/loader.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <inttypes.h>
 #include <string.h>

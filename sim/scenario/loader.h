@@ -7,8 +7,8 @@
 #define SIM_SCENARIO_LOADER_H
 
 #include "sim/scenario/yaml_tree.h"
-#include "sim/spec/scenario.h"
-#include "sim/spec/word_list.h"
+#include "sim/world/spec/scenario.h"
+#include "sim/world/spec/word_list.h"
 
 #define SIM_PATH_MAX 120
 

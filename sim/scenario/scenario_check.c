@@ -1,9 +1,9 @@
 /* Rules that join several parts of a scenario. They run only when each part is right by itself, so
  * that one mistake gives one message. */
-#include "sim/faults/fault.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/search_versions.h"
-#include "sim/spec/step_table.h"
+#include "sim/world/spec/step_table.h"
 
 #include <inttypes.h>
 #include <string.h>

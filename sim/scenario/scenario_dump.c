@@ -4,16 +4,16 @@
 #include "sim/scenario/scenario_dump.h"
 
 #include "sim/base/memory.h"
-#include "sim/faults/fault.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/writer.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/spec/stand_in.h"
-#include "sim/spec/step_table.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/stand_in.h"
+#include "sim/world/spec/step_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

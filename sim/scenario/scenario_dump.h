@@ -2,7 +2,7 @@
 #ifndef SIM_SCENARIO_SCENARIO_DUMP_H
 #define SIM_SCENARIO_SCENARIO_DUMP_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #include <stdio.h>
 

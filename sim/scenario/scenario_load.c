@@ -10,8 +10,8 @@
 #include "sim/scenario/load_storage.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/origin.h"
-#include "sim/secrets/secrets.h"
-#include "sim/spec/stand_in.h"
+#include "sim/os/secrets/secrets.h"
+#include "sim/world/spec/stand_in.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #define SIM_SCENARIO_SCENARIO_LOAD_H
 
 #include "sim/scenario/diagnostics.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #define SIM_SCENARIO_API "waggle/v1alpha1"
 

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_SCHEMA_FIELDS_H
 #define SIM_CLI_SCHEMA_FIELDS_H
 
-#include "sim/faults/fault.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/loader.h"
 
 #include <stdio.h>

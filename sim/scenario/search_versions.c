@@ -3,8 +3,8 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/exporter_table.h"
-#include "sim/spec/upgrades.h"
-#include "sim/spring/spring_names.h"
+#include "sim/world/spec/upgrades.h"
+#include "sim/zeebe/spring/spring_names.h"
 
 #include <jansson.h>
 #include <stdlib.h>

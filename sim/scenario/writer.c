@@ -7,7 +7,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/load_storage.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <ctype.h>
 #include <inttypes.h>

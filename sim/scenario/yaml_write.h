@@ -2,7 +2,7 @@
 #ifndef SIM_SCENARIO_YAML_WRITE_H
 #define SIM_SCENARIO_YAML_WRITE_H
 
-#include "sim/secrets/secrets.h"
+#include "sim/os/secrets/secrets.h"
 
 #include <stdio.h>
 

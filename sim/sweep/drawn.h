@@ -2,7 +2,7 @@
 #ifndef SIM_SWEEP_DRAWN_H
 #define SIM_SWEEP_DRAWN_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 struct cli_job;
 

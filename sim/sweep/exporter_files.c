@@ -5,7 +5,7 @@
 
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
-#include "sim/spec/upgrades.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <ctype.h>
 #include <jansson.h>

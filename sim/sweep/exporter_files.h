@@ -3,7 +3,7 @@
 #ifndef SIM_CLI_EXPORTER_FILES_H
 #define SIM_CLI_EXPORTER_FILES_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 /* Calls `visit` once for each, in an order that does not depend on where the project lies: shared
  * objects, JARs, files that a command or `sink.contents` names, and the modules of scripts. */

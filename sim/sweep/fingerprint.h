@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_FINGERPRINT_H
 #define SIM_CLI_FINGERPRINT_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 uint64_t cli_fingerprint_file(const char *path);
 /* Of the files that a scenario names: models and the code of exporters. */

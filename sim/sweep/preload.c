@@ -8,7 +8,7 @@
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
-#include "sim/spec/upgrades.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 #define SIM_CLI_PROGRESS_H
 
 #include "sim/os/real_time.h"
-#include "sim/secrets/masked_pipe.h"
+#include "sim/os/secrets/masked_pipe.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -3,7 +3,7 @@
 #ifndef SIM_CLI_PROVENANCE_H
 #define SIM_CLI_PROVENANCE_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #include <stdio.h>
 

@@ -1,9 +1,9 @@
 /* Faults, situations and judges by number, as runs count them. */
 #include "sim/sweep/reached_names.h"
 
-#include "sim/faults/fault.h"
 #include "sim/judges/judge.h"
-#include "sim/observers/situations.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/observers/situations.h"
 
 void cli_reached_init(struct wg_reached *ret_reached) {
     *ret_reached = (struct wg_reached){0};

@@ -2,7 +2,7 @@
 #ifndef SIM_CLI_REFUSED_ARGS_H
 #define SIM_CLI_REFUSED_ARGS_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #include <stdio.h>
 

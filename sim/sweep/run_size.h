@@ -2,7 +2,7 @@
 #ifndef SIM_SWEEP_RUN_SIZE_H
 #define SIM_SWEEP_RUN_SIZE_H
 
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 #define SIM_CLI_SELECTION_H
 
 #include "reports/result.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 struct cli_selection {
     struct sim_scenario **scenarios; /* in the order given; folders in byte order of the paths */

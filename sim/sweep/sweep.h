@@ -4,10 +4,10 @@
 #define SIM_CLI_SWEEP_H
 
 #include "reports/reached.h"
-#include "sim/spec/scenario.h"
 #include "sim/sweep/drawn.h"
 #include "sim/sweep/time_limit.h"
 #include "sim/sweep/worker_process.h"
+#include "sim/world/spec/scenario.h"
 
 /* How long runs may go on after a time budget is used up. */
 #define CLI_BUDGET_GRACE_NS INT64_C(8000000000)

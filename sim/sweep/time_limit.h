@@ -4,7 +4,7 @@
 
 #include "reports/result.h"
 #include "sim/exporter_host/black_box.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/spec/scenario.h"
 
 enum cli_time_verdict {
     CLI_IN_TIME,

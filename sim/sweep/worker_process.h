@@ -4,7 +4,7 @@
 
 #include "sim/exporter_host/black_box.h"
 #include "sim/os/scratch.h"
-#include "sim/secrets/masked_pipe.h"
+#include "sim/os/secrets/masked_pipe.h"
 
 #include <stdbool.h>
 #include <stddef.h>

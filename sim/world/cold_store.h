@@ -4,7 +4,7 @@
 #ifndef SIM_WORLD_COLD_STORE_H
 #define SIM_WORLD_COLD_STORE_H
 
-#include "sim/kernel/pool.h"
+#include "sim/world/kernel/pool.h"
 #include "waggle/cold.h"
 
 /* NULL if spilling is off. `env_flags` are those of the run. */

@@ -6,8 +6,8 @@
 #ifndef SIM_WORLD_DISK_MODEL_H
 #define SIM_WORLD_DISK_MODEL_H
 
-#include "sim/kernel/assert.h"
 #include "sim/world/disk_extents.h"
+#include "sim/world/kernel/assert.h"
 #include "sim/world/sim_disk.h"
 
 /* A write (buf != NULL: bytes at `offset`) or a resize (buf == NULL: to `offset`). */

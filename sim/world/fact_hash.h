@@ -4,7 +4,7 @@
 #define SIM_WORLD_FACT_HASH_H
 
 #include "sim/base/facts.h"
-#include "sim/kernel/run_hash.h"
+#include "sim/world/kernel/run_hash.h"
 #include "waggle/trace.h"
 
 #define SIM_FACT_HASH_HEAD 48u

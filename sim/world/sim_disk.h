@@ -5,8 +5,8 @@
 #define SIM_WORLD_SIM_DISK_H
 
 #include "sim/base/facts.h"
-#include "sim/kernel/choice.h"
-#include "sim/kernel/pool.h"
+#include "sim/world/kernel/choice.h"
+#include "sim/world/kernel/pool.h"
 #include "waggle/env.h"
 
 /* Virtual time that operations cost the job that makes them, ns; all 0 is allowed. */

@@ -16,7 +16,7 @@
 #include "sim/world/sim_net.h"
 
 #include "sim/base/memory.h"
-#include "sim/kernel/assert.h"
+#include "sim/world/kernel/assert.h"
 
 #include <stdlib.h>
 

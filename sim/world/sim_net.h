@@ -6,8 +6,8 @@
 #define SIM_WORLD_SIM_NET_H
 
 #include "sim/base/facts.h"
-#include "sim/kernel/choice.h"
-#include "sim/kernel/node_set.h"
+#include "sim/world/kernel/choice.h"
+#include "sim/world/kernel/node_set.h"
 #include "waggle/node.h"
 
 #define SIM_NET_DELIVERIES 2u

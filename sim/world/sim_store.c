@@ -7,9 +7,9 @@
 #include "sim/world/sim_store.h"
 
 #include "sim/base/memory.h"
-#include "sim/kernel/assert.h"
 #include "sim/world/cold_store.h"
 #include "sim/world/fact_hash.h"
+#include "sim/world/kernel/assert.h"
 
 #include <stdio.h>
 #include <stdlib.h>

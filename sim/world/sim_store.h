@@ -5,8 +5,8 @@
 #define SIM_WORLD_SIM_STORE_H
 
 #include "sim/base/facts.h"
-#include "sim/kernel/choice.h"
-#include "sim/spec/scenario.h"
+#include "sim/world/kernel/choice.h"
+#include "sim/world/spec/scenario.h"
 #include "sim/world/store_faults.h"
 
 struct sim_store;

@@ -2,7 +2,7 @@
 #ifndef SIM_WORLD_STORE_FAULTS_H
 #define SIM_WORLD_STORE_FAULTS_H
 
-#include "sim/kernel/choice.h"
+#include "sim/world/kernel/choice.h"
 #include "waggle/store.h"
 
 /* What holds now. Chances are per million calls. */

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "sim/scenario/scenario_load.h"
-#include "sim/shrink/document.h"
+#include "sim/sweep/shrink/document.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,9 +6,9 @@
 
 #include <cmocka.h>
 
-#include "sim/secrets/detect.h"
-#include "sim/secrets/encodings.h"
-#include "sim/secrets/masked_pipe.h"
+#include "sim/os/secrets/detect.h"
+#include "sim/os/secrets/encodings.h"
+#include "sim/os/secrets/masked_pipe.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* The crash model on real files, without a traced process. */
 #include "sim/base/memory.h"
-#include "sim/file_faults/crash_model.h"
-#include "sim/file_faults/folder_image.h"
-#include "sim/file_faults/tracee.h"
 #include "sim/os/files.h"
+#include "sim/sinks/file_faults/crash_model.h"
+#include "sim/sinks/file_faults/folder_image.h"
+#include "sim/sinks/file_faults/tracee.h"
 #include "waggle/base/hash.h"
 
 #include <fcntl.h>

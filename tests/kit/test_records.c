@@ -11,7 +11,7 @@
 #include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/stand_in.h"
+#include "sim/world/spec/stand_in.h"
 #include "waggle/codec/value_tables.h"
 #include "waggle/codec/values.h"
 

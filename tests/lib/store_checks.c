@@ -1,5 +1,5 @@
 /* See store_checks.h. */
-#include "sim/store/run_task.h"
+#include "sim/zeebe/store/run_task.h"
 #include "tests/lib/mem_disk.h"
 #include "tests/lib/store_checks.h"
 #include "tests/lib/test_env.h"

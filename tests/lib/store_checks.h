@@ -1,9 +1,9 @@
-/* What any store of sim/store has to do, whoever serves it: for unit tests of a folder, and for
- * tests with real servers. Each check aborts with a line that says what was wrong. */
+/* What any store of sim/zeebe/store has to do, whoever serves it: for unit tests of a folder, and
+ * for tests with real servers. Each check aborts with a line that says what was wrong. */
 #ifndef TESTS_LIB_STORE_CHECKS_H
 #define TESTS_LIB_STORE_CHECKS_H
 
-#include "sim/store/store.h"
+#include "sim/zeebe/store/store.h"
 #include "waggle/codec/backup_manifest.h"
 
 enum store_checks {

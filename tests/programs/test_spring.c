@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "sim/spring/spring.h"
+#include "sim/zeebe/spring/spring.h"
 
 #define HEAD "zeebe.broker.exporters.a.args:"
 

@@ -4,8 +4,8 @@
  *
  * The words say what the server cares for: conditions of a PUT, the region in a signature. */
 #include "sim/os/http.h"
-#include "sim/store/aws_sign.h"
-#include "sim/store/settings.h"
+#include "sim/zeebe/store/aws_sign.h"
+#include "sim/zeebe/store/settings.h"
 #include "tests/lib/store_checks.h"
 #include "tests/lib/test_env.h"
 

@@ -1,5 +1,5 @@
 wg_library(search_small_world
-           SOURCES small_world.c small_host.c ${PROJECT_SOURCE_DIR}/sim/services/answer.c
+           SOURCES small_world.c small_host.c ${PROJECT_SOURCE_DIR}/sim/sinks/services/answer.c
            DEPS sim_search_engine sim_judges wg_codec wg_exporter_elasticsearch wg_exporter_camunda)
 wg_test(search_texts SOURCES test_texts.c DEPS wg_exporter_common)
 wg_test(search_checks SOURCES test_checks.c DEPS sim_search_checks)

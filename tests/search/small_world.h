@@ -2,7 +2,7 @@
 #ifndef TESTS_SEARCH_SMALL_WORLD_H
 #define TESTS_SEARCH_SMALL_WORLD_H
 
-#include "sim/services/search/engine.h"
+#include "sim/sinks/search/engine.h"
 
 struct sim_service {
     struct search_engine engine;

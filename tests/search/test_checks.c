@@ -1,6 +1,6 @@
 /* The search checkers' own JSON reader and calendar, against jansson and the C library. */
-#include "sim/search_checks/calendar.h"
-#include "sim/search_checks/json_walk.h"
+#include "sim/sinks/search_checks/calendar.h"
+#include "sim/sinks/search_checks/json_walk.h"
 #include "waggle/base/hash.h"
 
 #include <jansson.h>

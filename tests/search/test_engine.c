@@ -1,7 +1,7 @@
 /* The simulated search engine: the requests that a real one answers alike, then time and faults. */
 #include "exporters/common/dates.h"
 #include "exporters/common/json_scan.h"
-#include "sim/services/search/date_formats.h"
+#include "sim/sinks/search/date_formats.h"
 #include "tests/search/small_world.h"
 #include "waggle/base/hash.h"
 

@@ -1,7 +1,7 @@
 /* The documents of a request are found however they are laid out, and never in half a body. */
 #include "sim/base/text.h"
-#include "sim/kernel/choice.h"
-#include "sim/services/documents.h"
+#include "sim/sinks/services/documents.h"
+#include "sim/world/kernel/choice.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* Damaged values in stored documents are found, and harmless encodings are not reported. */
-#include "sim/exporter_host/lenient_json.h"
-#include "sim/kernel/choice.h"
-#include "sim/storage_checks/document_compare.h"
+#include "sim/exporter_host/isolation/lenient_json.h"
+#include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/world/kernel/choice.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* The regular expressions of `stateIgnore` and `contentIgnore`. */
-#include "sim/spec/storage.h"
+#include "sim/world/spec/storage.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -43,13 +43,13 @@ def unmarked(numbers: set[str], folder: Path, prefix: str) -> list[str]:
 def check_tables(root: Path) -> list[str]:
     """Complaints about the source."""
     engine = rows(root / "engine/include/waggle/situations.h")
-    world = rows(root / "sim/observers/situation_table.h")
+    world = rows(root / "sim/run/observers/situation_table.h")
     names = [*engine.values(), *world.values()]
     found = [f"no mark for {n}" for n in unmarked(set(engine), root / "engine", "WG_MET_")]
-    found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/observers", "SIM_MET_")]
+    found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/run/observers", "SIM_MET_")]
     found += [f"two rows are called {n}" for n in set(names) if names.count(n) > 1]
-    search = "".join(path.read_text() for path in (root / "sim/search_checks").glob("*.c"))
-    for path in (root / "sim/judges/rules").glob("*.c"):
+    search = "".join(path.read_text() for path in (root / "sim/sinks/search_checks").glob("*.c"))
+    for path in (root / "sim/judges/rules").rglob("*.c"):
         text = path.read_text()
         found += [
             f"{rule} does not say when it judges"

@@ -1,10 +1,10 @@
 /* The shrinker against made-up bugs, whose smallest scenario is known; no run is simulated. */
 #include "reports/failure.h"
 #include "sim/base/memory.h"
-#include "sim/faults/fault.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/shrink/document.h"
-#include "sim/shrink/shrink.h"
+#include "sim/sweep/shrink/document.h"
+#include "sim/sweep/shrink/shrink.h"
 
 #include <glob.h>
 #include <setjmp.h>

@@ -1,10 +1,10 @@
 /* Drawn scenarios are valid, and can contain every fault and every operator action during it. */
-#include "sim/faults/fault.h"
 #include "sim/os/files.h"
+#include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/step_table.h"
-#include "sim/swarm/bpmn.h"
-#include "sim/swarm/swarm.h"
+#include "sim/sweep/swarm/bpmn.h"
+#include "sim/sweep/swarm/swarm.h"
+#include "sim/world/spec/step_table.h"
 
 #include <stdio.h>
 #include <stdlib.h>

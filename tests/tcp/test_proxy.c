@@ -1,6 +1,6 @@
 /* The proxy between a client and a server that are both sockets of this test. */
-#include "sim/tcp_proxy/proxy.h"
-#include "sim/tcp_proxy/sockets.h"
+#include "sim/sinks/tcp_proxy/proxy.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
 
 #include <errno.h>
 #include <poll.h>

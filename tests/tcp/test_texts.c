@@ -1,5 +1,5 @@
 /* Addresses as people write them, and descriptions of operations. */
-#include "sim/tcp_proxy/describe.h"
+#include "sim/sinks/tcp_proxy/describe.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -25,11 +25,12 @@ BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "g
           "sleep", "usleep", "nanosleep", "pthread_create", "getenv", "secure_getenv", "qsort",
           "setlocale", "strtok", "gmtime", "localtime"]
 # where the outside world is the job: the command itself and what it starts
-BAN_EXEMPT = ["sim/os/", "sim/secrets/", "sim/real_sink/", "sim/store/", "sim/live/", "sim/sweep/",
-              "sim/shrink/", "sim/kit/", "sim/tools/", "sim/cli/", "exporters/faulty/",
-              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/tcp_proxy/sockets.c",
+BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/formats/",
+              "sim/zeebe/backup/", "sim/sweep/", "sim/kit/", "sim/cli/", "exporters/faulty/",
+              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
               # these read where scratch files go and how much memory a worker gets
               "sim/base/scratch_file.c", "sim/base/limit.c"]
+BAN_STILL = ("sim/sweep/swarm/", "sim/sweep/capacity/")  # they must be deterministic
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
 DLOPEN_HOME = ("exporters/loader/", "sim/os/", "sim/base/scratch.c")  # the checkers use the last
@@ -53,7 +54,7 @@ STRING = re.compile(r'"(?:\\.|[^"\\\n])*"')
 
 
 def check_bans(path, code, out):
-    if any(path.startswith(p) for p in BAN_EXEMPT):
+    if any(path.startswith(p) for p in BAN_EXEMPT) and not path.startswith(BAN_STILL):
         return
     banned = ENGINE_BANNED if path.startswith("engine/") else BANNED
     pattern = re.compile(r"(?<![\w.>])(" + "|".join(banned) + r")\s*\(")

@@ -1,6 +1,6 @@
 /* Engine claims: small typed records of what the engine believes it did. Judges use them to
  * cross-check world facts, golden tests compare them, and their hash locates a divergence. Nothing
- * is formatted here; sim/observers/trace_text.c renders them. */
+ * is formatted here; sim/run/observers/trace_text.c renders them. */
 #ifndef WAGGLE_TRACE_H
 #define WAGGLE_TRACE_H
 

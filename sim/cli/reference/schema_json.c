@@ -5,7 +5,7 @@
 #include "sim/judges/invariants.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <jansson.h>
 #include <stdlib.h>

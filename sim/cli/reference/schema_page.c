@@ -2,7 +2,7 @@
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 #include "sim/scenario/exporter_table.h"
-#include "sim/spec/trigger_table.h"
+#include "sim/world/spec/trigger_table.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Tasks, sub-processes and calls of a BPMN file, and the multi-instance bodies around them. */
 #include "sim/scenario/bpmn/bpmn_reader.h"
-#include "sim/spec/process.h"
+#include "sim/world/spec/process.h"
 
 void bpmn_read_job(struct bpmn_reader *r, uint32_t element, const char *otherwise) {
     const xmlNode *definition = sim_bpmn_extension(r->nodes[element], "taskDefinition");

@@ -3,7 +3,7 @@
 
 #include "exporters/faulty/faulty.h"
 #include "sim/base/epoch.h"
-#include "sim/exporter_host/plugin_file.h"
+#include "sim/exporter_host/sink_access/plugin_file.h"
 
 #include <setjmp.h>
 #include <signal.h>

@@ -1,8 +1,8 @@
 /* See run_world.h. */
 #include "run_world.h"
 
-#include "sim/faults/active.h"
 #include "sim/run/assembly.h"
+#include "sim/run/faults/active.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <stdlib.h>

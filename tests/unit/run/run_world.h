@@ -4,7 +4,7 @@
 #define TESTS_RUN_WORLD_H
 
 #include "lib/fault_kinds.h"
-#include "sim/cluster/cluster.h"
+#include "sim/run/cluster/cluster.h"
 
 #include <stdarg.h>
 #include <stddef.h>

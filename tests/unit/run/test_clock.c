@@ -1,4 +1,4 @@
-/* Clocks of a broker that jump, drift, overlap and are put right (sim/faults/clock.c). */
+/* Clocks of a broker that jump, drift, overlap and are put right (sim/run/faults/clock.c). */
 #include "run_world.h"
 
 #include "sim/base/epoch.h"

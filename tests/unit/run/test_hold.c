@@ -1,6 +1,6 @@
 /* What waits for a process that stands still or behind a clogged link (held_items.c). */
 #include "run_world.h"
-#include "sim/faults/active.h"
+#include "sim/run/faults/active.h"
 
 #include <string.h>
 

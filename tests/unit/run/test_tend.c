@@ -1,8 +1,8 @@
-/* What the operator does about replicas that have given up (sim/operator/repair.c). */
+/* What the operator does about replicas that have given up (sim/run/operator/repair.c). */
 #include "run_world.h"
 
-#include "sim/faults/active.h"
-#include "sim/operator/parts.h"
+#include "sim/run/faults/active.h"
+#include "sim/run/operator/parts.h"
 
 #define LOG_FILE "partitions/1/raft-1.log"
 #define COVERED 100u /* an offset that the first frame's checksum covers */

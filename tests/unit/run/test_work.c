@@ -1,6 +1,6 @@
 /* Jobs that store something: an event at their beginning, and power that fails in the middle (work.c). */
 #include "run_world.h"
-#include "sim/faults/active.h"
+#include "sim/run/faults/active.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "sim/observers/history.h"
+#include "sim/run/observers/history.h"
 #include "waggle/node.h"
 
 #include <stdlib.h>

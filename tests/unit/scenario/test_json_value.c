@@ -1,6 +1,6 @@
-/* The quick reader of JSON values (sim/tools/formats/json_value.c) against the library that it
+/* The quick reader of JSON values (sim/zeebe/formats/json_value.c) against the library that it
  * spares: each text gives the same tree, in the same order, or both reject it. */
-#include "sim/tools/formats/json_value.h"
+#include "sim/zeebe/formats/json_value.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -12,7 +12,7 @@
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/scenario_locate.h"
-#include "sim/spec/verdict_rules.h"
+#include "sim/world/spec/verdict_rules.h"
 
 #include <stdio.h>
 #include <stdlib.h>

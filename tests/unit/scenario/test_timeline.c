@@ -7,7 +7,7 @@
 #include <cmocka.h>
 
 #include "lib/fault_kinds.h"
-#include "sim/story/timeline.h"
+#include "sim/run/story/timeline.h"
 
 #include <stdlib.h>
 #include <string.h>

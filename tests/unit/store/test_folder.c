@@ -1,5 +1,5 @@
 /* A folder as a store: what all stores do, and what only a folder can do wrong. */
-#include "sim/store/folder.h"
+#include "sim/zeebe/store/folder.h"
 #include "tests/lib/store_checks.h"
 #include "tests/lib/test_env.h"
 

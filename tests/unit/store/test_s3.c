@@ -1,8 +1,8 @@
 /* What speaks to S3, without a server: signatures, settings, and answers as XML. */
 #include "sim/os/late.h"
-#include "sim/store/aws_sign.h"
-#include "sim/store/s3_xml.h"
-#include "sim/store/settings.h"
+#include "sim/zeebe/store/aws_sign.h"
+#include "sim/zeebe/store/s3_xml.h"
+#include "sim/zeebe/store/settings.h"
 #include "tests/lib/test_env.h"
 
 #include <setjmp.h>

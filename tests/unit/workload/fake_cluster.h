@@ -9,7 +9,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 
-#include "sim/workload/workload.h"
+#include "sim/run/workload/workload.h"
 
 #define FAKE_PARTITIONS 3
 #define FAKE_JOBS 4096

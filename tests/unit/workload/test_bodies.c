@@ -1,7 +1,7 @@
 /* Multi-instance bodies as judges hear of them: the same from steps and from a compact form. */
-#include "sim/workload/bodies.h"
+#include "sim/run/workload/bodies.h"
 
-#include "sim/workload/workload_internal.h"
+#include "sim/run/workload/workload_internal.h"
 #include "waggle/codec/process_model.h"
 
 #include <setjmp.h>

@@ -6,7 +6,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 
-#include "sim/workload/workload_internal.h"
+#include "sim/run/workload/workload_internal.h"
 #include "waggle/base/bytes.h"
 #include "waggle/codec/values.h"
 

@@ -1,6 +1,6 @@
 /* Seeded recordings of responses: a truncated one gives the entries that it has in full, with
  * their secrets restored, and damaged ones satisfy the fuzz target. */
-#include "sim/exporter_host/plugin_tape.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "tests/unit/world/seeded_damage.h"
 
 #include <setjmp.h>

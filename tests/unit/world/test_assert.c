@@ -1,5 +1,5 @@
 /* What is left when the simulator catches itself in a mistake. */
-#include "sim/kernel/assert.h"
+#include "sim/world/kernel/assert.h"
 
 #include <signal.h>
 #include <stdarg.h>

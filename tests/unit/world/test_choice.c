@@ -1,7 +1,7 @@
 /* Streams of choices: independence, distributions, recording, replay, refusal of bad files. */
 #include "world_env.h"
 
-#include "sim/kernel/choice.h"
+#include "sim/world/kernel/choice.h"
 
 static void test_bounds_and_determinism(void **state) {
     (void)state;

@@ -1,5 +1,5 @@
 /* Seeded recordings of choices: each replays exactly, and damaged ones satisfy the fuzz target. */
-#include "sim/kernel/choice.h"
+#include "sim/world/kernel/choice.h"
 #include "tests/unit/world/seeded_damage.h"
 
 #include <setjmp.h>

@@ -2,8 +2,8 @@
 #include "world_env.h"
 
 #include "lib/fault_kinds.h"
-#include "sim/faults/fault.h"
-#include "sim/faults/plan.h"
+#include "sim/run/faults/fault.h"
+#include "sim/run/faults/plan.h"
 
 #define BROKERS 5u
 #define TIMERS 4096u

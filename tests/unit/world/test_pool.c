@@ -1,7 +1,7 @@
 /* The pool: blocks never overlap, memory is used again, accounts balance. */
 #include "world_env.h"
 
-#include "sim/kernel/pool.h"
+#include "sim/world/kernel/pool.h"
 
 #define BLOCKS 500u
 

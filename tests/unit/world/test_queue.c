@@ -1,7 +1,7 @@
 /* Event queue against a list that is searched for its least (time, kind); kinds count up. */
 #include "world_env.h"
 
-#include "sim/kernel/queue.h"
+#include "sim/world/kernel/queue.h"
 
 #define MODEL_MAX 4096
 

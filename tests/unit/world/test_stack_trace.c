@@ -1,5 +1,5 @@
 /* The exception that a report quotes from what an exporter has printed. */
-#include "sim/exporter_host/stack_trace.h"
+#include "sim/exporter_host/isolation/stack_trace.h"
 
 #include <stdarg.h>
 #include <stddef.h>

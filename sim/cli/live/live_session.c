@@ -1,0 +1,194 @@
+/* A run as its HTTP clients see it. Takes requests from the HTTP door, makes steps of the scenario
+ * of them, and gives back what these are answered.
+ *
+ * Always: a request is a step in the scenario's file before it is carried out, so that a run that
+ * dies of it can be repeated. What is carried out is what the file says, not what came in. */
+#include "sim/cli/live/live_session.h"
+
+#include "sim/base/memory.h"
+#include "sim/os/http_door.h"
+#include "sim/scenario/scenario_dump.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/world/spec/step_table.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#define LOOK_EVERY_MS 100
+#define PREFIX "/actuator"
+/* What still loads, with the largest request on top. */
+#define FILE_MAX ((long)(SIM_YAML_MAX_BYTES - 8 * HTTP_BODY_MAX))
+
+struct live {
+    struct sim_session session; /* first */
+    struct live_options options;
+    struct http_door *door;
+    FILE *file;
+    int64_t answered_ns; /* real time of the last answer */
+};
+
+static int64_t real_ns(void) {
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * WG_SECOND + now.tv_nsec;
+}
+
+/* --- texts ------------------------------------------------------------------------------------ */
+
+static int digit_of(char c) {
+    static const char digits[] = "0123456789abcdef";
+    const char *at = c == '\0' ? NULL : strchr(digits, c >= 'A' && c <= 'F' ? c + 32 : c);
+    return at == NULL ? -1 : (int)(at - digits);
+}
+
+/* %2E and the like become what they stand for. */
+static void decode(char *text) {
+    char *out = text;
+    for (; *text != '\0'; text++) {
+        int high = text[0] == '%' ? digit_of(text[1]) : -1;
+        int low = high < 0 ? -1 : digit_of(text[2]);
+        if (low < 0) {
+            *out++ = *text;
+            continue;
+        }
+        *out++ = (char)(high * 16 + low);
+        text += 2;
+    }
+    *out = '\0';
+}
+
+/* YAML cannot hold every byte, and no call needs others than these: white space becomes blanks, the
+ * rest something that is in no name. */
+static char *plain(const char *text) {
+    char *copy = sim_must_copy(text);
+    for (char *c = copy; *c != '\0'; c++) {
+        if (*c == '\t' || *c == '\n' || *c == '\r') {
+            *c = ' ';
+        } else if (*c < ' ' || *c > '~') {
+            *c = '*';
+        }
+    }
+    return copy;
+}
+
+/* "GET /backups/7", or NULL: no call looks like that. */
+static char *name_request(const struct http_request *request) {
+    const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
+    size_t skip = strncmp(request->uri, PREFIX "/", sizeof PREFIX) == 0 ? sizeof PREFIX - 1 : 0;
+    char text[SIM_REQUEST_MAX + 2];
+    snprintf(text, sizeof text, "%s %s", method, request->uri + skip);
+    if (!sim_step_is_request(text)) {
+        return NULL;
+    }
+    decode(text);
+    return plain(text);
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+static void record(struct live *live, char *request, const char *body, wg_time now) {
+    struct sim_scenario *scenario = live->options.scenario;
+    wg_time pause = live->options.step;
+    if (pause == 0) {
+        pause = real_ns() - live->answered_ns;
+    }
+    wg_time at = (now + pause + WG_MS - 1) / WG_MS * WG_MS;
+    scenario->steps =
+        sim_must_realloc(scenario->steps, (scenario->step_count + 1) * sizeof *scenario->steps);
+    struct sim_step_options *step = &scenario->steps[scenario->step_count++];
+    *step = (struct sim_step_options){.at = at,
+                                      .action = SIM_STEP_REQUEST,
+                                      .target_kind = SIM_TARGET_ALL,
+                                      .exporter = -1,
+                                      .source = -1};
+    step->request = request;
+    step->body = body[0] == '\0' ? NULL : plain(body);
+    sim_scenario_dump_step(scenario, scenario->step_count - 1, live->file);
+    fflush(live->file);
+}
+
+static bool is_shutdown(const struct http_request *request) {
+    return strcmp(request->method, "POST") == 0 &&
+           strcmp(request->uri, PREFIX "/shutdown") == 0;
+}
+
+/* Whether it goes on to the cluster; else it has been answered here. */
+static bool take(struct live *live, const struct http_request *request, wg_time now) {
+    char *name = name_request(request);
+    if (name == NULL) {
+        http_door_answer(live->door, 404, "");
+        return false;
+    }
+    bool full = live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
+    if (full) {
+        free(name);
+        http_door_answer(live->door, 503,
+                         "{\"message\":\"the run has reached its limit of requests\"}");
+        return false;
+    }
+    record(live, name, request->body, now);
+    return true;
+}
+
+static void hang_up(struct live *live) {
+    if (live->door != NULL) {
+        http_door_close(live->door);
+        live->door = NULL;
+    }
+}
+
+static bool next(void *ctx, wg_time now) {
+    struct live *live = ctx;
+    bool found = false;
+    bool over = live->door == NULL;
+    live->options.box->waits = 1;
+    while (!found && !over) {
+        const struct http_request *request = http_door_next(live->door, LOOK_EVERY_MS);
+        over = __atomic_load_n(&live->options.box->stop, __ATOMIC_RELAXED) != 0;
+        if (request != NULL && is_shutdown(request)) {
+            http_door_answer(live->door, 200, "{\"message\":\"the run will continue to its end\"}");
+            over = true;
+        } else if (request != NULL && !over) {
+            found = take(live, request, now);
+        }
+    }
+    live->options.box->waits = 0;
+    if (!found) {
+        hang_up(live);
+    }
+    return found;
+}
+
+static void answer(void *ctx, uint32_t status, const char *body) {
+    struct live *live = ctx;
+    http_door_answer(live->door, status, body);
+    live->answered_ns = real_ns();
+}
+
+/* --- the session ------------------------------------------------------------------------------ */
+
+const struct sim_session *live_session_new(const struct live_options *options) {
+    struct live *live = sim_must_zeros(sizeof *live);
+    const char *why = "cannot start the HTTP server";
+    live->options = *options;
+    live->session = (struct sim_session){.ctx = live, .next = next, .answer = answer};
+    live->file = fopen(options->file, "a");
+    live->door = http_door_is_there(&why) ? http_door_open(options->socket) : NULL;
+    live->answered_ns = real_ns();
+    if (live->file == NULL || live->door == NULL) {
+        fprintf(stderr, "waggle: %s\n", live->file == NULL ? "cannot record the requests" : why);
+        live_session_free(&live->session);
+        return NULL;
+    }
+    return &live->session;
+}
+
+void live_session_free(const struct sim_session *session) {
+    struct live *live = session->ctx;
+    hang_up(live);
+    if (live->file != NULL) {
+        fclose(live->file);
+    }
+    free(live);
+}

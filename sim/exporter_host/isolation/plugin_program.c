@@ -1,0 +1,506 @@
+/* Turns the calls of a plugin into calls of the line protocol, and the actions of answers into
+ * calls of the host, whose rules hold as for any plugin.
+ *
+ * A process serves one instance and ends with it, unless it has asked for all of its broker. */
+#include "sim/exporter_host/isolation/plugin_program.h"
+
+#include "exporters/loader/launch.h"
+#include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/isolation/program_talk.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "waggle/codec/base64.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define IDLE_TIMER UINT32_MAX /* not the program's own if it has asked for `idle` */
+#define IDLE_EVERY WG_SECOND
+
+struct process {
+    struct process *next;
+    const json_t *program;
+    struct sim_program_talk talk;
+    int64_t instances; /* made so far */
+    struct instance *living;
+    bool is_shared;
+};
+
+struct sim_programs {
+    const struct sim_plugin_port_options *port;
+    json_t **described; /* by exporter: its program_json */
+    struct process *processes;
+    pid_t awaited;
+    bool over;
+};
+
+struct instance {
+    struct instance *next; /* of its process */
+    struct wg_exporter_ctx *ctx;
+    struct sim_programs *programs;
+    struct process *process;
+    int64_t number;
+    wg_position accepted, acknowledged;
+    bool wants_idle, idle_is_scheduled, is_open;
+};
+
+static struct wg_exporter_str view_of(const char *text) {
+    return (struct wg_exporter_str){text, text == NULL ? 0 : strlen(text)};
+}
+
+/* --- processes -------------------------------------------------------------------------------- */
+
+/* One that takes another instance of that exporter. */
+static struct process *process_for(struct sim_programs *programs, uint32_t exporter, char *message,
+                                   size_t size) {
+    const json_t *program = programs->described[exporter];
+    char why[400];
+    for (struct process *each = programs->processes; each != NULL; each = each->next) {
+        if ((each->is_shared || each->instances == 0) &&
+            wg_launch_is_same(each->program, program)) {
+            return each;
+        }
+    }
+    struct process *process = sim_must(malloc(sizeof *process));
+    *process = (struct process){
+        .next = programs->processes, .program = program, .talk.port = programs->port};
+    process->talk.pipe = (struct sim_program_pipe){
+        .files = programs->port->files, .programs = programs, .exporter = exporter};
+    process->is_shared = sim_program_pool_take(&process->talk, program, &process->instances);
+    if (!process->is_shared && !sim_program_talk_start(&process->talk, program, why, sizeof why)) {
+        snprintf(message, size, "exporter \"%s\": %s", programs->port->exporters[exporter].id, why);
+        free(process);
+        return NULL;
+    }
+    programs->processes = process;
+    return process;
+}
+
+static void end_process(struct sim_programs *programs, struct process *process) {
+    struct process **link = &programs->processes;
+    while (*link != process) {
+        link = &(*link)->next;
+    }
+    *link = process->next;
+    sim_program_pipe_end(&process->talk.pipe);
+    free(process);
+}
+
+/* --- actions ---------------------------------------------------------------------------------- */
+
+static int32_t acknowledge(struct instance *instance, const struct stdio_action *action) {
+    struct wg_exporter_str metadata = action->text;
+    uint8_t *decoded = NULL;
+    if (action->is_base64) { /* validated when the line was parsed */
+        decoded = sim_must_alloc(metadata.len);
+        int64_t len = wg_base64_decode(decoded, metadata.ptr, metadata.len, WG_BASE64_STANDARD);
+        metadata = (struct wg_exporter_str){(const char *)decoded, (uint64_t)len};
+    }
+    int32_t result = sim_plugin_host()->acknowledge(instance->ctx, action->number, metadata);
+    free(decoded);
+    if (result == WG_EXPORTER_OK && action->number > instance->acknowledged) {
+        instance->acknowledged = action->number;
+    }
+    return result;
+}
+
+static int32_t set_filter(struct wg_exporter_ctx *ctx, const struct stdio_action *action) {
+    uint64_t intents[STDIO_VALUE_TYPES];
+    int32_t result = sim_plugin_host()->set_filter(ctx, &action->filter);
+    stdio_filter_intents(action, intents);
+    for (uint32_t type = 0; type < STDIO_VALUE_TYPES && result == WG_EXPORTER_OK; type++) {
+        if (intents[type] != UINT64_MAX) {
+            result = sim_plugin_host()->accept_intents(ctx, type, intents[type]);
+        }
+    }
+    return result;
+}
+
+static int32_t declare_strict(struct wg_exporter_ctx *ctx, const json_t *unknown) {
+    struct text names = {0};
+    for (size_t i = 0; i < json_array_size(unknown); i++) {
+        text_put(&names, view_of(i == 0 ? "" : ", "));
+        text_put(&names, view_of(json_string_value(json_array_get(unknown, i))));
+    }
+    int32_t result = sim_plugin_host()->strict_args(ctx, text_all(&names));
+    text_free(&names);
+    return result;
+}
+
+/* What the host's function returns. */
+static int64_t act(struct instance *instance, const struct stdio_action *action) {
+    const struct wg_exporter_host *host = sim_plugin_host();
+    struct wg_exporter_ctx *ctx = instance->ctx;
+    switch (action->kind) {
+    case STDIO_ACK:
+        return acknowledge(instance, action);
+    case STDIO_SCHEDULE:
+        return host->schedule(ctx, (uint32_t)action->number, action->more);
+    case STDIO_CANCEL:
+        return host->cancel(ctx, (uint32_t)action->number);
+    case STDIO_FILTER:
+        return set_filter(ctx, action);
+    case STDIO_REPLAY:
+        return host->request_replay(ctx, action->number);
+    case STDIO_STRICT:
+        return declare_strict(ctx, action->list);
+    case STDIO_CLEAR:
+        return host->sink_clear(ctx);
+    case STDIO_USES:
+        host->uses(ctx, 1u << action->number);
+        break;
+    case STDIO_PUT:
+        return host->sink_put(ctx, action->number, action->text);
+    case STDIO_FLUSH:
+        return host->sink_flush(ctx);
+    case STDIO_SKIP:
+        return host->skip(ctx, action->number);
+    case STDIO_CHOOSE:
+        return host->choose(ctx, action->text, (uint32_t)action->number);
+    case STDIO_SPEND:
+        host->spend(ctx, action->number);
+        break;
+    case STDIO_LOG:
+        host->log(ctx, (int32_t)action->number, action->text);
+        break;
+    case STDIO_ACTION_KINDS:
+        break;
+    }
+    return WG_EXPORTER_OK;
+}
+
+static json_t *result_value(enum stdio_action_kind kind, int64_t result) {
+    if (kind == STDIO_CHOOSE) {
+        return json_integer(result);
+    }
+    return json_string(result == WG_EXPORTER_OK      ? "ok"
+                       : result == WG_EXPORTER_RETRY ? "retry"
+                                                     : "fatal");
+}
+
+/* False: the sink has refused. The program wrote the rest of the line without knowing that, so what
+ * builds on the sink there is left undone. `results` may be NULL. */
+static bool act_on(struct instance *instance, const struct stdio_answer *answer, json_t *results) {
+    bool refused = false;
+    for (uint32_t i = 0; i < answer->action_count; i++) {
+        const struct stdio_action *action = &answer->actions[i];
+        bool stores = action->kind == STDIO_PUT || action->kind == STDIO_FLUSH ||
+                      action->kind == STDIO_CLEAR;
+        bool is_void = refused && (stores || action->kind == STDIO_ACK);
+        int64_t result = is_void ? WG_EXPORTER_RETRY : act(instance, action);
+        refused = refused || (stores && result != WG_EXPORTER_OK);
+        if (results != NULL) {
+            json_array_append_new(results, result_value(action->kind, result));
+        }
+    }
+    return !refused;
+}
+
+/* --- calls ------------------------------------------------------------------------------------ */
+
+static bool ask(struct instance *instance, struct stdio_call call,
+                struct stdio_answer *ret_answer) {
+    call.instance = instance->number;
+    call.now_ms = instance->ctx->wall_ms + instance->ctx->spent / WG_MS;
+    instance->process->talk.pipe.caller = instance->ctx;
+    if (instance->ctx->wait.is_cut_off ||
+        !sim_program_talk_prepare(&instance->process->talk, &call)) {
+        return false;
+    }
+    instance->programs->awaited = instance->ctx->pid = instance->process->talk.pipe.pid;
+    return sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
+}
+
+static int32_t conclude(struct instance *instance, const struct stdio_answer *answer) {
+    bool stored = act_on(instance, answer, NULL);
+    if (answer->is_misconfigured && answer->result != WG_EXPORTER_OK) {
+        sim_plugin_breach(instance->ctx, SIM_BREACH_MISCONFIGURED, 0, "cannot run: %.*s",
+                          (int)answer->reason.len,
+                          answer->reason.len == 0 ? "" : answer->reason.ptr);
+    }
+    if (answer->result != WG_EXPORTER_OK && answer->reason.len > 0) {
+        sim_plugin_host()->log(instance->ctx, 0, answer->reason);
+    }
+    return stored || answer->result != WG_EXPORTER_OK ? answer->result : WG_EXPORTER_RETRY;
+}
+
+static void take_features(struct instance *instance, uint32_t features) {
+    instance->process->is_shared |= (features & STDIO_FEATURE_INSTANCES) != 0;
+    instance->wants_idle = (features & STDIO_FEATURE_IDLE) != 0;
+    /* The table of functions is the same for all programs. */
+    instance->ctx->contract.offered =
+        ((features & STDIO_FEATURE_PURGE) != 0 ? WG_EXPORTER_CAN_PURGE : 0) |
+        ((features & STDIO_FEATURE_ACCEPT_RECORD) != 0 ? WG_EXPORTER_CAN_ACCEPT_RECORD : 0);
+}
+
+static int32_t converse(struct instance *instance, struct stdio_call call) {
+    struct stdio_answer answer;
+    bool answered = ask(instance, call, &answer);
+    while (answered && answer.goes_on) {
+        json_t *results = sim_must(json_array());
+        act_on(instance, &answer, results);
+        stdio_answer_done(&answer);
+        answered =
+            ask(instance, (struct stdio_call){.kind = STDIO_RESULTS, .results = results}, &answer);
+        json_decref(results);
+    }
+    if (!answered) {
+        return WG_EXPORTER_RETRY;
+    }
+    if (call.kind == STDIO_CONFIGURE) {
+        take_features(instance, answer.features);
+    }
+    int32_t result = conclude(instance, &answer);
+    stdio_answer_done(&answer);
+    return result;
+}
+
+/* What its threads acknowledge behind the last record needs a call to be told in. */
+static void schedule_idle(struct instance *instance) {
+    if (instance->wants_idle && !instance->idle_is_scheduled &&
+        instance->accepted > instance->acknowledged) {
+        instance->idle_is_scheduled = true;
+        sim_plugin_host()->schedule(instance->ctx, IDLE_TIMER, IDLE_EVERY);
+    }
+}
+
+static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx *ctx) {
+    struct sim_programs *programs = sim_plugin_process_programs(ctx->process);
+    char message[512];
+    struct process *process = process_for(programs, ctx->exporter, message, sizeof message);
+    (void)host;
+    if (process == NULL) {
+        programs->port->fail(programs->port->ctx, message);
+        return NULL;
+    }
+    ctx->pid = process->talk.pipe.pid;
+    struct instance *instance = sim_must(malloc(sizeof *instance));
+    *instance = (struct instance){.next = process->living,
+                                  .ctx = ctx,
+                                  .programs = programs,
+                                  .process = process,
+                                  .number = ++process->instances,
+                                  .accepted = WG_POSITION_NONE,
+                                  .acknowledged = WG_POSITION_NONE};
+    process->living = instance;
+    ctx->contract.offered = 0; /* until it names its features */
+    return instance;
+}
+
+static void destroy(void *self) {
+    struct instance *instance = self;
+    if (!instance->programs->over && instance->process->is_shared) {
+        struct instance **link = &instance->process->living;
+        while (*link != instance) {
+            link = &(*link)->next;
+        }
+        *link = instance->next;
+        converse(instance, (struct stdio_call){.kind = STDIO_DESTROY});
+    } else if (!instance->programs->over) {
+        end_process(instance->programs, instance->process);
+    }
+    free(instance);
+}
+
+static int32_t configure(void *self) {
+    struct instance *instance = self;
+    struct wg_exporter_ctx *ctx = instance->ctx;
+    const json_t *program = instance->programs->described[ctx->exporter];
+    struct wg_exporter_str text = sim_plugin_host()->args_json(ctx);
+    json_error_t error;
+    json_t *args = json_loadb(text.ptr, text.len, JSON_ALLOW_NUL, &error);
+    if (args == NULL) { /* a number beyond what a double holds */
+        sim_plugin_host()->log(ctx, 0, view_of(error.text));
+        return WG_EXPORTER_RETRY;
+    }
+    struct stdio_call call = {
+        .kind = STDIO_CONFIGURE,
+        .exporter = sim_plugin_host()->id(ctx),
+        .jar_path = view_of(json_string_value(json_object_get(program, "jarPath"))),
+        .class_name = view_of(json_string_value(json_object_get(program, "className"))),
+        .zeebe_version = sim_contract_text(ctx, WG_EXPORTER_ZEEBE_VERSION),
+        .capabilities = ctx->contract.available,
+        .cluster_id = sim_contract_text(ctx, WG_EXPORTER_CLUSTER_ID),
+        .physical_tenant_id = sim_contract_text(ctx, WG_EXPORTER_PHYSICAL_TENANT_ID),
+        .license_key = sim_contract_text(ctx, WG_EXPORTER_LICENSE_KEY),
+        .partition = ctx->partition,
+        .args = args};
+    int32_t result = converse(instance, call);
+    json_decref(args);
+    return result;
+}
+
+static int32_t open_it(void *self) {
+    struct instance *instance = self;
+    struct wg_exporter_str metadata = sim_plugin_host()->metadata(instance->ctx);
+    char *encoded = sim_must_zeros(wg_base64_length(metadata.len, WG_BASE64_STANDARD) + 1);
+    wg_base64_encode(encoded, metadata.ptr, metadata.len, WG_BASE64_STANDARD);
+    struct stdio_call call = {.kind = STDIO_OPEN,
+                              .position = sim_plugin_host()->last_position(instance->ctx),
+                              .has_metadata = metadata.len > 0,
+                              .metadata = metadata,
+                              .metadata_base64 = view_of(encoded)};
+    int32_t result = converse(instance, call);
+    instance->is_open = true;
+    instance->idle_is_scheduled = false; /* a reopened instance has lost its timers */
+    if (result == WG_EXPORTER_OK) {
+        schedule_idle(instance);
+    }
+    free(encoded);
+    return result;
+}
+
+static int32_t export_record(void *self, const struct wg_exporter_record *record) {
+    struct instance *instance = self;
+    struct stdio_call call = {.kind = STDIO_EXPORT,
+                              .record_text = sim_plugin_host()->record_json(instance->ctx, record)};
+    int32_t result = converse(instance, call);
+    if (result == WG_EXPORTER_OK) {
+        instance->accepted =
+            record->position > instance->accepted ? record->position : instance->accepted;
+        schedule_idle(instance);
+    }
+    return result;
+}
+
+static int32_t accept_record(void *self, const struct wg_exporter_record *record) {
+    struct instance *instance = self;
+    struct stdio_call call = {.kind = STDIO_ACCEPT,
+                              .record_text = sim_plugin_host()->record_json(instance->ctx, record)};
+    return converse(instance, call);
+}
+
+static int32_t purge(void *self) {
+    return converse(self, (struct stdio_call){.kind = STDIO_PURGE});
+}
+
+static int32_t on_timer(void *self, uint32_t timer) {
+    struct instance *instance = self;
+    if (timer != IDLE_TIMER || !instance->wants_idle) {
+        return converse(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
+    }
+    int32_t result = WG_EXPORTER_OK;
+    if (instance->accepted > instance->acknowledged) {
+        result = converse(instance, (struct stdio_call){.kind = STDIO_IDLE});
+    }
+    instance->idle_is_scheduled = false;
+    schedule_idle(instance);
+    return result;
+}
+
+static int32_t close_it(void *self) {
+    ((struct instance *)self)->is_open = false;
+    return converse(self, (struct stdio_call){.kind = STDIO_CLOSE});
+}
+
+/* --- back to the pool ------------------------------------------------------------------------- */
+
+/* A call after the end of the run: its actions are not carried out. */
+static bool call_afterwards(struct instance *instance, enum stdio_call_kind kind) {
+    struct stdio_answer answer;
+    bool answered = ask(instance, (struct stdio_call){.kind = kind}, &answer);
+    while (answered && answer.goes_on) {
+        json_t *results = sim_must(json_array());
+        for (uint32_t i = 0; i < answer.action_count; i++) {
+            json_array_append_new(results, result_value(answer.actions[i].kind, WG_EXPORTER_OK));
+        }
+        stdio_answer_done(&answer);
+        answered =
+            ask(instance, (struct stdio_call){.kind = STDIO_RESULTS, .results = results}, &answer);
+        json_decref(results);
+    }
+    if (answered) {
+        stdio_answer_done(&answer);
+    }
+    return answered;
+}
+
+/* Only if closing has nothing left to store, so that it cannot hide a loss that a kill would show.
+ */
+static bool empty_out(struct process *process) {
+    bool is_idle = process->is_shared;
+    for (const struct instance *each = process->living; each != NULL; each = each->next) {
+        is_idle = is_idle && each->accepted <= each->acknowledged && each->ctx->wait.stack == NULL;
+    }
+    for (struct instance *each = process->living; is_idle && each != NULL; each = each->next) {
+        is_idle = (!each->is_open || call_afterwards(each, STDIO_CLOSE)) &&
+                  call_afterwards(each, STDIO_DESTROY);
+    }
+    return is_idle;
+}
+
+void sim_programs_retire(struct sim_programs *programs) {
+    struct process **link = &programs->processes;
+    while (*link != NULL && sim_program_pool_serves(programs->port)) {
+        struct process *process = *link;
+        if (empty_out(process) &&
+            sim_program_pool_put(&process->talk, process->program, process->instances)) {
+            *link = process->next;
+            free(process);
+        } else {
+            link = &process->next;
+        }
+    }
+}
+
+/* --- a broker's programs ---------------------------------------------------------------------- */
+
+struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port) {
+    struct sim_programs *programs = sim_must(calloc(1, sizeof *programs));
+    programs->port = port;
+    programs->described = sim_must(calloc(port->exporter_count + 1u, sizeof(json_t *)));
+    return programs;
+}
+
+pid_t sim_programs_awaited(const struct sim_programs *programs) { return programs->awaited; }
+
+void sim_programs_kill(struct sim_programs *programs) {
+    while (programs->processes != NULL) {
+        end_process(programs, programs->processes);
+    }
+    programs->over = true;
+}
+
+void sim_programs_free(struct sim_programs *programs) {
+    sim_programs_kill(programs);
+    for (uint32_t i = 0; i < programs->port->exporter_count; i++) {
+        json_decref(programs->described[i]);
+    }
+    free(programs->described);
+    free(programs);
+}
+
+enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t exporter,
+                                      const char *program_json,
+                                      const struct wg_exporter_plugin **ret_plugin, char *message,
+                                      size_t size) {
+    static const struct wg_exporter_plugin plugin = {.struct_size = sizeof plugin,
+                                                     .abi_major = WG_EXPORTER_ABI_MAJOR,
+                                                     .abi_minor = WG_EXPORTER_ABI_MINOR,
+                                                     .name = "stdio",
+                                                     .version = "",
+                                                     .create = create,
+                                                     .destroy = destroy,
+                                                     .configure = configure,
+                                                     .open = open_it,
+                                                     .export_record = export_record,
+                                                     .on_timer = on_timer,
+                                                     .close = close_it,
+                                                     .accept_record = accept_record,
+                                                     .purge = purge};
+    const struct sim_plugin_exporter *options = &programs->port->exporters[exporter];
+    programs->described[exporter] = json_loads(program_json, 0, NULL);
+    if (programs->described[exporter] == NULL) {
+        snprintf(message, size, "exporter \"%s\": the folder of the run is not valid UTF-8",
+                 options->id);
+        return WG_LOADER_MISSING;
+    }
+    if (wg_launch_is_java(programs->described[exporter])) {
+        json_object_set_new(programs->described[exporter], WG_LAUNCH_ZEEBE_VERSION,
+                            json_string(wg_zeebe_version_names[programs->port->zeebe_version]));
+    }
+    *ret_plugin = &plugin;
+    return process_for(programs, exporter, message, size) != NULL ? WG_LOADER_OK
+                                                                  : WG_LOADER_MISSING;
+}

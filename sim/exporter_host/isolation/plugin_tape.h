@@ -1,0 +1,56 @@
+/* What exporters in processes of their own answered in a run, in order. A run that takes its
+ * answers from there repeats another one without calling anybody: what exporters did outside is not
+ * done twice. */
+#ifndef SIM_WORLD_PLUGIN_TAPE_H
+#define SIM_WORLD_PLUGIN_TAPE_H
+
+#include "sim/os/secrets/secrets.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct sim_plugin_tape;
+
+/* `seed`: of the run, 0 = unknown. NULL, and a sentence in `message`, when the file cannot be used.
+ */
+struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint64_t seed,
+                                            char *message, size_t size);
+void sim_plugin_tape_free(struct sim_plugin_tape *tape);
+/* They are masked in the file, and restored in a replay as far as they are known there. */
+void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets);
+bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
+
+#define SIM_TAPE_STRAY "the recorded responses belong to a different run"
+
+/* What an entry is about: the same call must ask for it. */
+enum sim_tape_kind {
+    SIM_TAPE_ANSWER,
+    SIM_TAPE_DEATH,
+    SIM_TAPE_CONTENTS,
+    SIM_TAPE_RESPONSE, /* of a real sink */
+    SIM_TAPE_REQUEST,  /* that came in at a loopback port */
+    SIM_TAPE_OPERATION, /* on external storage */
+    SIM_TAPE_HIT,       /* the question whether a fault hits that operation */
+    SIM_TAPE_FILES,     /* struct sim_files_report */
+    SIM_TAPE_PROXY,     /* what else a TCP proxy tells the run */
+    SIM_TAPE_NO_TIMEOUT, /* a client at a loopback port never gave up */
+    SIM_TAPE_FINDINGS,   /* of the storage checks, at the end of the run */
+    SIM_TAPE_LEAK,      /* a thread or descriptor that outlives close */
+    SIM_TAPE_HOLD,      /* a call was held at an acknowledgement */
+    SIM_TAPE_ABANDONED_REQUEST, /* SIM_TAPE_REQUEST of a client that had already hung up */
+    SIM_TAPE_CLOSE_OVERDUE      /* close has exceeded its limit in real time */
+};
+
+void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
+                         size_t len);
+/* All that was put so far is in the file, whatever comes now. */
+void sim_plugin_tape_flush(struct sim_plugin_tape *tape);
+bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind);
+/* The next entry, valid until the next call; false: there is none, or the file is damaged. */
+bool sim_plugin_tape_take(struct sim_plugin_tape *tape, enum sim_tape_kind *ret_kind,
+                          const uint8_t **ret_bytes, size_t *ret_len);
+/* Whether the last entry of that file is a SIM_TAPE_DEATH. */
+bool sim_plugin_tape_ends_in_death(const char *path);
+
+#endif

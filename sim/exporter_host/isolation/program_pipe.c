@@ -1,0 +1,155 @@
+/* See program_pipe.h. Nothing here gives up on a silent program: virtual time stands still, and
+ * whoever runs the simulator calls that a hang. */
+#define _GNU_SOURCE /* pipe2, prlimit, F_SETSIG */
+#include "sim/exporter_host/isolation/program_pipe.h"
+
+#include "exporters/stdio/protocol.h"
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#define LOOK_EVERY_MS 50 /* whether it has died while a child of its own keeps the pipes open */
+#define EXIT_MS 5000     /* from the end of its output to its own */
+
+enum { READ_END, WRITE_END };
+
+/* Java, Node.js and Go reserve far more address space than they use: our limit for it becomes one
+ * for the memory that the program can write to. */
+static pid_t start_with_room(const struct sim_program_pipe *pipe,
+                             const struct sim_child_options *options) {
+    struct rlimit ours = {RLIM_INFINITY, RLIM_INFINITY};
+    getrlimit(RLIMIT_AS, &ours);
+    setrlimit(RLIMIT_AS, &(struct rlimit){ours.rlim_max, ours.rlim_max});
+    pid_t pid = sim_traced_files_start(pipe->files, options, pipe->programs, pipe->exporter);
+    int error = errno;
+    setrlimit(RLIMIT_AS, &ours);
+    if (pid > 0) {
+        prlimit(pid, RLIMIT_DATA, &ours, NULL);
+    }
+    errno = error;
+    return pid;
+}
+
+static void close_all(int a, int b, int c) {
+    int error = errno;
+    close(a);
+    close(b);
+    close(c);
+    errno = error;
+}
+
+bool sim_program_pipe_start(struct sim_program_pipe *pipe, struct sim_child_options options) {
+    int in[2] = {-1, -1}, out[2] = {-1, -1}, life[2] = {-1, -1};
+    pid_t pid = -1;
+    if (pipe2(in, O_CLOEXEC) == 0 && pipe2(out, O_CLOEXEC) == 0 && pipe2(life, O_CLOEXEC) == 0) {
+        options.in = in[READ_END];
+        options.out = out[WRITE_END];
+        options.extra = life[READ_END];
+        pid = start_with_room(pipe, &options);
+    }
+    if (pid > 0) {
+        sim_child_tie(pid, life[READ_END]);
+        signal(SIGPIPE, SIG_IGN);
+        fcntl(in[WRITE_END], F_SETFL, O_NONBLOCK);
+        pipe->pid = pid;
+        pipe->to = in[WRITE_END];
+        pipe->from = out[READ_END];
+        pipe->lifeline = life[WRITE_END];
+        stdio_lines_init(&pipe->lines, STDIO_MAX_LINE_BYTES);
+    } else {
+        close_all(in[WRITE_END], out[READ_END], life[WRITE_END]);
+    }
+    close_all(in[READ_END], out[WRITE_END], life[READ_END]);
+    return pid > 0;
+}
+
+int sim_program_pipe_end(struct sim_program_pipe *pipe) {
+    if (pipe->pid == 0) {
+        return 0;
+    }
+    int status = sim_traced_files_end(pipe->files, pipe->pid);
+    close_all(pipe->to, pipe->from, pipe->lifeline);
+    stdio_lines_done(&pipe->lines);
+    json_decref(pipe->history);
+    pipe->history = NULL;
+    pipe->pid = 0;
+    return status;
+}
+
+/* The one place where the simulator waits for a program. False: it or its broker has died. */
+static bool wait_for(const struct sim_program_pipe *pipe, int fd, short events) {
+    struct pollfd wanted = {.fd = fd, .events = events};
+    struct wg_exporter_ctx *caller = pipe->caller;
+    while (!sim_watchers_wait(&caller->port->watchers, caller, fd, events, LOOK_EVERY_MS)) {
+        if (caller->wait.is_cut_off || !sim_door_serve(caller)) {
+            return false;
+        }
+        if (sim_child_is_dead(pipe->pid)) {
+            return poll(&wanted, 1, 0) > 0; /* its last word may have come meanwhile */
+        }
+    }
+    return true;
+}
+
+/* If it takes no more, reading will tell why. */
+static void send_line(const struct sim_program_pipe *pipe, struct wg_exporter_str line) {
+    while (line.len > 0) {
+        ssize_t sent = write(pipe->to, line.ptr, line.len);
+        if (sent >= 0) {
+            line.ptr += sent;
+            line.len -= (uint64_t)sent;
+        } else if (errno != EAGAIN || !wait_for(pipe, pipe->to, POLLOUT)) {
+            return;
+        }
+    }
+}
+
+/* Without the byte order mark with which some runtimes begin their output. */
+static bool next_line(struct sim_program_pipe *pipe, struct wg_exporter_str *ret_line) {
+    const char *line;
+    size_t len;
+    while (stdio_lines_is_cut(&pipe->lines) && stdio_lines_next(&pipe->lines, &line, &len)) {
+        size_t mark = len >= 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+        if (mark + strspn(line + mark, " \t\r") < len) { /* the line feed is still behind it */
+            *ret_line = (struct wg_exporter_str){line + mark, len - mark};
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A traced program needs the watchers even to exit. */
+static bool dies_soon(const struct sim_program_pipe *pipe) {
+    for (int ms = 0; ms < EXIT_MS && !sim_child_is_dead(pipe->pid); ms++) {
+        sim_watchers_wait(&pipe->caller->port->watchers, NULL, -1, 0, 0);
+        poll(NULL, 0, 1);
+    }
+    return sim_child_is_dead(pipe->pid);
+}
+
+enum sim_pipe_outcome sim_program_pipe_ask(struct sim_program_pipe *pipe,
+                                           struct wg_exporter_str line,
+                                           struct wg_exporter_str *ret_answer) {
+    char bytes[16 << 10];
+    send_line(pipe, line);
+    while (!next_line(pipe, ret_answer)) {
+        ssize_t got =
+            wait_for(pipe, pipe->from, POLLIN) ? read(pipe->from, bytes, sizeof bytes) : 0;
+        if (pipe->caller->wait.is_cut_off) {
+            return SIM_PIPE_CUT_OFF;
+        }
+        if (got <= 0) {
+            return dies_soon(pipe) ? SIM_PIPE_DIED : SIM_PIPE_CLOSED;
+        }
+        if (!stdio_lines_feed(&pipe->lines, bytes, (size_t)got)) {
+            return SIM_PIPE_TOO_LONG;
+        }
+    }
+    return SIM_PIPE_LINE;
+}

@@ -1,0 +1,22 @@
+/* Idle processes of programs, kept from one run of a worker to its next. Starting a JVM or an
+ * interpreter costs more than a short run does.
+ *
+ * Only `waggle plugin` switches this on. Its findings are confirmed in new processes, because a
+ * reused one keeps its globals and its environment. */
+#ifndef SIM_EXPORTER_HOST_PROGRAM_POOL_H
+#define SIM_EXPORTER_HOST_PROGRAM_POOL_H
+
+#include "sim/exporter_host/isolation/program_talk.h"
+
+/* For the rest of this process's life. The kernel ends the programs with it. */
+void sim_program_pool_enable(void);
+/* Whether processes of this port can come from the pool and return to it. */
+bool sim_program_pool_serves(const struct sim_plugin_port_options *port);
+/* Takes over a process that has no instances. false: it is still the caller's. */
+bool sim_program_pool_put(const struct sim_program_talk *talk, const json_t *program,
+                          int64_t instances);
+/* In place of sim_program_talk_start. *ret_instances: how many the process has had. */
+bool sim_program_pool_take(struct sim_program_talk *talk, const json_t *program,
+                           int64_t *ret_instances);
+
+#endif

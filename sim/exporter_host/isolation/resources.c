@@ -1,0 +1,129 @@
+/* Reads threads and descriptors from /proc (resources.h). */
+#include "sim/exporter_host/isolation/resources.h"
+
+#include "sim/base/memory.h"
+#include "sim/os/files.h"
+
+#include <ctype.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define SETTLE_MS 3000 /* for threads that were told to stop */
+#define SETTLE_STEP_MS 20
+#define PROC_FILE_MAX 65536
+
+static struct sim_resource_kind *find(const struct sim_resources *sample, const char *name) {
+    for (uint32_t i = 0; i < sample->count; i++) {
+        if (strcmp(sample->kinds[i].name, name) == 0) {
+            return &sample->kinds[i];
+        }
+    }
+    return NULL;
+}
+
+static void add(struct sim_resources *sample, const char *what, const char *name) {
+    struct sim_resource_kind kind = {.count = 1};
+    size_t len = (size_t)snprintf(kind.name, sizeof kind.name, "%s `", what);
+    for (const char *at = name; *at != '\0' && *at != '\n' && len + 2 < sizeof kind.name; at++) {
+        if (!isdigit((unsigned char)*at)) {
+            kind.name[len++] = isprint((unsigned char)*at) ? *at : '?';
+        } else if (!isdigit((unsigned char)at[1])) {
+            kind.name[len++] = 'N';
+        }
+    }
+    kind.name[len] = '`';
+    struct sim_resource_kind *known = find(sample, kind.name);
+    if (known != NULL) {
+        known->count++;
+        return;
+    }
+    sample->kinds = sim_must_realloc(sample->kinds, (sample->count + 1) * sizeof kind);
+    sample->kinds[sample->count++] = kind;
+}
+
+static struct sim_listing list_of(pid_t pid, const char *folder) {
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%ld/%s", (long)pid, folder);
+    return sim_list_folder(path, SIM_BY_VERSION);
+}
+
+static void add_descriptors(struct sim_resources *sample, pid_t pid) {
+    struct sim_listing fds = list_of(pid, "fd");
+    for (size_t i = 0; i < fds.count; i++) {
+        char path[96], target[4096];
+        snprintf(path, sizeof path, "/proc/%ld/fd/%s", (long)pid, fds.names[i]);
+        ssize_t len = readlink(path, target, sizeof target - 1);
+        if (len > 0) {
+            target[len] = '\0';
+            add(sample, "descriptor", target[0] == '/' ? strrchr(target, '/') + 1 : target);
+        }
+    }
+    free(fds.names);
+}
+
+static char *read_of_thread(pid_t pid, const char *thread, const char *file) {
+    char path[96];
+    size_t len;
+    snprintf(path, sizeof path, "/proc/%ld/task/%s/%s", (long)pid, thread, file);
+    return sim_read_file(path, PROC_FILE_MAX, &len);
+}
+
+static void add_process(struct sim_resources *sample, pid_t pid, bool with_children) {
+    struct sim_listing threads = list_of(pid, "task");
+    for (size_t i = 0; i < threads.count; i++) {
+        char *name = read_of_thread(pid, threads.names[i], "comm");
+        char *children = with_children ? read_of_thread(pid, threads.names[i], "children") : NULL;
+        if (name != NULL) {
+            add(sample, "thread", name);
+        }
+        for (char *at = children; at != NULL && isdigit((unsigned char)*at); at += *at == ' ') {
+            add_process(sample, (pid_t)strtol(at, &at, 10), true);
+        }
+        free(children);
+        free(name);
+    }
+    free(threads.names);
+    add_descriptors(sample, pid);
+}
+
+/* Returns a kind that has leaked, or NULL. */
+static const struct sim_resource_kind *take_sample(struct sim_resources *sample, pid_t pid,
+                                                   const struct sim_resources *history) {
+    const struct sim_resource_kind *leaked = NULL;
+    add_process(sample, pid == 0 ? getpid() : pid, pid != 0);
+    for (struct sim_resource_kind *kind = sample->kinds; kind < sample->kinds + sample->count;
+         kind++) {
+        const struct sim_resource_kind *before = find(history, kind->name);
+        bool has_fallen = before == NULL || kind->count < before->count;
+        bool has_risen = !has_fallen && kind->count > before->count;
+        kind->rises = has_fallen ? 0 : before->rises + has_risen;
+        if (leaked == NULL && has_risen && kind->rises == SIM_RESOURCE_SAMPLES - 1) {
+            leaked = kind;
+        }
+    }
+    return leaked;
+}
+
+bool sim_resources_sample(struct sim_resources *history, pid_t pid, char *what, size_t size) {
+    struct sim_resources sample = {0};
+    const struct sim_resource_kind *leaked = take_sample(&sample, pid, history);
+    for (int waited = 0; leaked != NULL && waited < SETTLE_MS; waited += SETTLE_STEP_MS) {
+        poll(NULL, 0, SETTLE_STEP_MS);
+        sim_resources_done(&sample);
+        leaked = take_sample(&sample, pid, history);
+    }
+    if (leaked != NULL) {
+        snprintf(what, size, "%s", leaked->name);
+    }
+    sim_resources_done(history);
+    *history = sample;
+    return leaked != NULL;
+}
+
+void sim_resources_done(struct sim_resources *history) {
+    free(history->kinds);
+    *history = (struct sim_resources){0};
+}

@@ -1,0 +1,210 @@
+/* The command gets a copy of the folder: `sqlite3`, for one, checkpoints a write-ahead log, which
+ * the crash model would not see.
+ *
+ * After a fault has disturbed the files, a correct exporter may need its `open` to recover them. So
+ * a partition is checked after that, but before its first export could store lost records again.
+ *
+ * A torn line may be repaired even later, and may hide the lines behind it from the command. So the
+ * command also gets a copy without unfinished appends, and a record counts as stored if either copy
+ * has it. Neither can have a record that was lost. */
+#include "sim/exporter_host/sink_access/crash_contents.h"
+
+#include "sim/base/memory.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/traced_files_internal.h"
+#include "sim/os/full_disk.h"
+#include "sim/os/scratch.h"
+#include "sim/sinks/file_faults/folder_image.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum image { IN_PLACE, EXACT_COPY, TRIMMED_COPY };
+
+struct listing {
+    struct sim_stored *entries;
+    size_t count;
+    struct sim_contents_flaws flaws;
+};
+
+struct reading {
+    struct sim_traced_files *files;
+    struct sim_contents_options options;
+    bool is_lenient;
+    char *message;
+    size_t size;
+};
+
+static bool exchange(const char *one, const char *other) {
+    return renameat2(AT_FDCWD, one, AT_FDCWD, other, RENAME_EXCHANGE) == 0;
+}
+
+/* While no process uses the folder, the copy takes its place, so that absolute paths stay valid. */
+static bool read_image(const struct reading *reading, enum image image, struct listing *listing) {
+    const struct sim_tracer *tracer = &reading->files->tracer;
+    struct sim_contents_options options = reading->options;
+    char *copy = NULL;
+    if (image != IN_PLACE) {
+        copy = sim_image_copy(tracer->folder, image == TRIMMED_COPY ? &tracer->model.data : NULL);
+        if (copy == NULL) {
+            sim_stop_if_no_space(errno, tracer->folder);
+            snprintf(reading->message, reading->size, "cannot copy %s for sink.contents: %s",
+                     tracer->folder, strerror(errno));
+            return false;
+        }
+    }
+    bool is_exchanged = copy != NULL && tracer->processes == 0 && exchange(copy, tracer->folder);
+    options.command.folder = copy != NULL && !is_exchanged ? copy : options.command.folder;
+    options.document = image == IN_PLACE ? options.document : NULL;
+    options.flaws = reading->is_lenient ? &listing->flaws : NULL;
+    bool good = sim_contents_read(&options, &listing->entries, &listing->count, reading->message,
+                                  reading->size);
+    if (is_exchanged) {
+        exchange(copy, tracer->folder);
+    }
+    if (copy != NULL) {
+        cli_remove_folder(copy);
+    }
+    free(copy);
+    return good;
+}
+
+/* Adds what only `exact` has, except for positions that two joined lines have made up. */
+static void unite(const struct sim_traced_files *files, struct listing *trimmed,
+                  const struct listing *exact) {
+    struct sim_stored *all = sim_must_alloc((trimmed->count + exact->count) * sizeof *all);
+    size_t count = 0, at = 0;
+    for (size_t i = 0; i < exact->count; i++) {
+        const struct sim_stored *entry = &exact->entries[i];
+        while (at < trimmed->count && sim_stored_compare(&trimmed->entries[at], entry) <= 0) {
+            all[count++] = trimmed->entries[at++];
+        }
+        if ((at == 0 || sim_stored_compare(&trimmed->entries[at - 1], entry) != 0) &&
+            entry->position <= files->exported[entry->partition]) {
+            all[count++] = *entry;
+        }
+    }
+    while (at < trimmed->count) {
+        all[count++] = trimmed->entries[at++];
+    }
+    free(trimmed->entries);
+    *trimmed = (struct listing){all, count, trimmed->flaws};
+    trimmed->flaws.has_failed &= exact->flaws.has_failed;
+    trimmed->flaws.has_wrong_line &= exact->flaws.has_wrong_line;
+}
+
+static bool read_both(const struct reading *reading, bool is_final,
+                      struct sim_image_summary summary, struct listing *listing) {
+    struct listing exact = {NULL, 0, {false, false}};
+    bool good = read_image(reading, is_final ? IN_PLACE : EXACT_COPY, &exact);
+    bool has_flaw = exact.flaws.has_failed || exact.flaws.has_wrong_line;
+    if (!good || !reading->is_lenient ||
+        !(summary.has_unfinished_text || (summary.has_unfinished && has_flaw))) {
+        *listing = exact;
+        return good;
+    }
+    good = read_image(reading, TRIMMED_COPY, listing);
+    if (good) {
+        unite(reading->files, listing, &exact);
+    }
+    free(exact.entries);
+    return good;
+}
+
+bool sim_crash_contents_read(struct sim_traced_files *files,
+                             const struct sim_contents_options *options, bool is_final,
+                             struct sim_stored **ret_list, size_t *ret_count, char *message,
+                             size_t size) {
+    if (files == NULL || files->tracer.stops == 0) {
+        return sim_contents_read(options, ret_list, ret_count, message, size);
+    }
+    struct sim_image_summary summary =
+        sim_image_summarize(files->tracer.folder, &files->tracer.model.data);
+    files->report.is_disturbed |= !is_final && summary.has_unfinished_text; /* by a kill */
+    const struct reading reading = {files, *options, files->report.is_disturbed, message, size};
+    struct listing listing = {NULL, 0, {false, false}};
+    if (!read_both(&reading, is_final, summary, &listing)) {
+        return false;
+    }
+    files->has_listed |= listing.count > 0;
+    /* A command that has never listed a record may simply be wrong, which the end will show. */
+    bool is_doubtful =
+        !files->has_listed && (listing.flaws.has_failed || listing.flaws.has_wrong_line);
+    if (is_final && is_doubtful) {
+        free(listing.entries);
+        return sim_contents_read(options, ret_list, ret_count, message, size);
+    }
+    /* However the command fails on empty files, they hold no record. */
+    files->report.is_inconclusive =
+        !is_final && summary.has_bytes && (listing.flaws.has_failed || is_doubtful);
+    *ret_list = listing.entries;
+    *ret_count = listing.count;
+    return true;
+}
+
+/* --- when it runs ----------------------------------------------------------------------------- */
+
+static struct sim_stored_partition *partition_of(const struct sim_traced_files *files,
+                                                 uint32_t exporter, wg_partition_id partition) {
+    return &files->partitions[exporter * files->port->options.partition_count + partition - 1];
+}
+
+static void set_awaiting_repair(struct sim_traced_files *files, uint32_t exporter, bool awaits) {
+    for (wg_partition_id p = 1; p <= files->port->options.partition_count; p++) {
+        partition_of(files, exporter, p)->awaits_repair = awaits;
+    }
+}
+
+bool sim_crash_contents_are_due(struct sim_traced_files *files, uint32_t exporter, bool is_final) {
+    if (files == NULL) {
+        return true;
+    }
+    if (files->resuming != NULL) {
+        return files->resuming->exporter == exporter;
+    }
+    bool awaits_repair = !is_final && sim_plugin_port_files(files->port)->is_disturbed;
+    set_awaiting_repair(files, exporter, awaits_repair);
+    return !awaits_repair;
+}
+
+bool sim_crash_contents_are_conclusive(struct sim_traced_files *files, uint32_t exporter) {
+    if (files == NULL || !sim_plugin_port_files(files->port)->is_inconclusive) {
+        return true;
+    }
+    if (files->resuming == NULL) {
+        set_awaiting_repair(files, exporter, true);
+    } else {
+        files->report.unread++;
+    }
+    return false;
+}
+
+bool sim_crash_contents_cover(const struct sim_traced_files *files, uint32_t exporter,
+                              wg_partition_id partition) {
+    return files == NULL || !partition_of(files, exporter, partition)->awaits_repair;
+}
+
+void sim_crash_contents_note_ack(struct sim_traced_files *files,
+                                 const struct wg_exporter_ctx *ctx) {
+    if (files != NULL) {
+        partition_of(files, ctx->exporter, (wg_partition_id)ctx->partition)->has_ack = true;
+    }
+}
+
+void sim_crash_contents_before_export(struct sim_traced_files *files,
+                                      const struct wg_exporter_ctx *ctx, wg_position position) {
+    struct sim_stored_partition *partition =
+        partition_of(files, ctx->exporter, (wg_partition_id)ctx->partition);
+    wg_position *exported = &files->exported[ctx->partition];
+    *exported = position > *exported ? position : *exported;
+    bool is_due = partition->awaits_repair && partition->has_ack;
+    partition->awaits_repair = false;
+    if (is_due) {
+        files->resuming = ctx;
+        sim_plugin_look_at_storage(files->port, ctx->node);
+        files->resuming = NULL;
+    }
+}

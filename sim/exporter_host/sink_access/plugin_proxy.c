@@ -1,0 +1,242 @@
+/* Starts and ends the proxies of a run, and grants real time (plugin_proxy.h). */
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/references.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SHORTEST_SLICE (20 * WG_MS)
+#define LONGEST_SLICE (500 * WG_MS)
+#define LOCK_TIMEOUT (30 * WG_MINUTE)
+
+enum { LOCK_RETRY_MS = 10 };
+
+static uint32_t count_of(const struct sim_plugin_port *port) {
+    return port->proxies == NULL ? 0 : port->options.exporter_count;
+}
+
+static const struct sim_plugin_exporter *options_of(const struct sim_plugin_proxy *proxy) {
+    return &proxy->port->options.exporters[proxy->exporter];
+}
+
+bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        sim_plugin_tape_put(tape, SIM_TAPE_PROXY, note, sizeof *note);
+        return true;
+    }
+    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_PROXY) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len) || len != sizeof *note) {
+        return false;
+    }
+    memcpy(note, bytes, len);
+    return true;
+}
+
+/* --- starting --------------------------------------------------------------------------------- */
+
+/* Runs in other processes that want the same port take turns. */
+static bool listen_on_fixed_port(struct sim_plugin_proxy *proxy, char *why, size_t size) {
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    uint16_t number = options_of(proxy)->proxy_port;
+    for (uint32_t i = 0; i < proxy->exporter; i++) {
+        if (run->exporters[i].proxy_port == number) {
+            snprintf(why, size, "exporter \"%s\" has the same proxyPort", run->exporters[i].id);
+            return false;
+        }
+    }
+    int64_t deadline = cli_monotonic_ns() + LOCK_TIMEOUT;
+    run->proxy_hooks->expect_delay(run->ctx, true);
+    while ((proxy->port_lock = sim_tcp_lock_port(number)) < 0 && errno == EADDRINUSE &&
+           cli_monotonic_ns() < deadline) {
+        poll(NULL, 0, LOCK_RETRY_MS);
+    }
+    run->proxy_hooks->expect_delay(run->ctx, false);
+    if (sim_tcp_proxy_listen(proxy->tcp, SIM_TCP_SHARED, number) == 0) {
+        snprintf(why, size, "cannot listen on proxyPort %u: %s", number, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+static bool parse_address(const char *written, struct sim_tcp_address *ret_address, char *why,
+                          size_t size) {
+    char name[SIM_SECRET_NAME_BYTES];
+    if (sim_env_find_unset(written, name)) {
+        snprintf(why, size, "sink.proxy needs the environment variable %s, which is not set", name);
+        return false;
+    }
+    char *expanded = sim_env_expand(written, SIM_ENV_PLAIN);
+    const char *problem = sim_tcp_address_parse(expanded, ret_address);
+    free(expanded);
+    if (problem != NULL) {
+        snprintf(why, size, "sink.proxy, %s, is not HOST:PORT: %s", written, problem);
+    }
+    return problem == NULL;
+}
+
+static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
+    const struct sim_plugin_exporter *options = options_of(proxy);
+    struct sim_tcp_address address;
+    char cause[128];
+    if (!parse_address(options->proxy, &address, why, size)) {
+        return false;
+    }
+    /* With a margin for clients whose timeout equals the limit. */
+    int64_t limit = options->stall_limit + options->stall_limit / 30;
+    proxy->server_port = address.port;
+    proxy->tcp = sim_tcp_proxy_new(&address, limit, cause, sizeof cause);
+    if (proxy->tcp == NULL) {
+        snprintf(why, size, "cannot connect to %s (sink.proxy): %s; is the server running?",
+                 options->proxy, cause);
+        return false;
+    }
+    proxy->watcher = (struct sim_watcher){
+        .fd = sim_tcp_proxy_fd(proxy->tcp), .serve = sim_proxy_serve, .self = proxy};
+    sim_watchers_add(&proxy->port->watchers, &proxy->watcher);
+    return options->proxy_port == 0 || listen_on_fixed_port(proxy, why, size);
+}
+
+static bool listen_for(struct sim_plugin_proxy *proxy, wg_node_id process, uint16_t *number,
+                       char *why, size_t size) {
+    if (proxy->tcp == NULL && !start(proxy, why, size)) {
+        return false;
+    }
+    if (*number == 0 && (*number = sim_tcp_proxy_listen(proxy->tcp, process, 0)) == 0) {
+        snprintf(why, size, "cannot open a port for the proxy: %s", strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+static void insert_address(char **text, uint16_t number) {
+    char digits[8];
+    if (*text != NULL) {
+        snprintf(digits, sizeof digits, "%u", number);
+        char *with_host = wg_references_replace(*text, SIM_SINK_HOST, "127.0.0.1");
+        free(*text);
+        *text = wg_references_replace(with_host, SIM_SINK_PORT, digits);
+        free(with_host);
+    }
+}
+
+bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, uint32_t exporter,
+                            char *message, size_t size) {
+    const struct sim_plugin_exporter *options = &port->options.exporters[exporter];
+    uint16_t number = options->proxy_port;
+    char why[512];
+    if (options->proxy == NULL) {
+        return true;
+    }
+    if (port->proxies == NULL) {
+        port->proxies = sim_must_alloc(port->options.exporter_count * sizeof *port->proxies);
+        for (uint32_t i = 0; i < count_of(port); i++) {
+            port->proxies[i] =
+                (struct sim_plugin_proxy){.port = port, .exporter = i, .port_lock = -1};
+        }
+    }
+    if (!sim_plugin_tape_replays(port->options.tape) &&
+        !listen_for(&port->proxies[exporter], process, &number, why, sizeof why)) {
+        snprintf(message, size, "exporter \"%s\": %s", options->id, why);
+        return false;
+    }
+    insert_address(&port->brokers[process].doors[exporter].args_json, number);
+    insert_address(&port->brokers[process].doors[exporter].program_json, number);
+    return true;
+}
+
+void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter) {
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        if (port->proxies[i].tcp != NULL && (exporter < 0 || (uint32_t)exporter == i)) {
+            port->proxies[i].last_old = sim_tcp_proxy_accepted(port->proxies[i].tcp);
+        }
+    }
+}
+
+/* --- real time -------------------------------------------------------------------------------- */
+
+/* Slices grow, so that a client that needs little time does not get much. While a connection is
+ * silent the client waits for its timeout: that is bounded by the stall limit instead. */
+static bool wait_for_client(struct sim_plugin_proxy *proxy) {
+    wg_time left = options_of(proxy)->reconnect_limit - proxy->granted;
+    wg_time slice = proxy->granted / 2 + SHORTEST_SLICE;
+    slice = slice < LONGEST_SLICE ? slice : LONGEST_SLICE;
+    if (proxy->is_silent) {
+        slice = LONGEST_SLICE / 2;
+    } else if (left > 0) {
+        slice = slice < left ? slice : left;
+        proxy->granted += slice;
+    } else {
+        return false;
+    }
+    proxy->is_stuck = true;
+    for (int64_t now = cli_monotonic_ns(), end = now + slice; now < end; now = cli_monotonic_ns()) {
+        sim_watchers_wait(&proxy->port->watchers, NULL, -1, 0, (int)((end - now) / WG_MS) + 1);
+    }
+    proxy->is_stuck = false;
+    return true;
+}
+
+bool sim_proxies_grant_time(struct sim_plugin_port *port) {
+    bool is_granted = false;
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        struct sim_plugin_proxy *proxy = &port->proxies[i];
+        struct sim_proxy_note note = {0};
+        if (proxy->tcp != NULL && wait_for_client(proxy)) {
+            note.flags = SIM_PROXY_GRANTED | (proxy->ignored_silence ? SIM_PROXY_NO_TIMEOUT : 0);
+            proxy->ignored_silence = false;
+        }
+        sim_proxy_exchange_note(port, &note);
+        if ((note.flags & SIM_PROXY_NO_TIMEOUT) != 0) {
+            port->options.proxy_hooks->no_timeout(port->options.ctx, i, NULL);
+        }
+        is_granted = is_granted || (note.flags & SIM_PROXY_GRANTED) != 0;
+    }
+    return is_granted;
+}
+
+/* --- ending ----------------------------------------------------------------------------------- */
+
+void sim_proxies_end_broker(struct sim_plugin_port *port, wg_node_id process) {
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        if (port->proxies[i].tcp != NULL) {
+            sim_tcp_proxy_end_owner(port->proxies[i].tcp, process);
+        }
+    }
+}
+
+void sim_proxies_finish(struct sim_plugin_port *port) {
+    for (wg_node_id process = 0; process < port->broker_count; process++) {
+        sim_proxies_end_broker(port, process);
+    }
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        if (port->proxies[i].tcp != NULL) {
+            sim_tcp_proxy_deliver_delayed(port->proxies[i].tcp);
+        }
+    }
+}
+
+void sim_proxies_free(struct sim_plugin_port *port) {
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        struct sim_plugin_proxy *proxy = &port->proxies[i];
+        if (proxy->is_silent) {
+            port->options.proxy_hooks->expect_delay(port->options.ctx, false);
+        }
+        sim_watchers_remove(&port->watchers, &proxy->watcher);
+        sim_tcp_proxy_free(proxy->tcp);
+        sim_tcp_close(&proxy->port_lock, false);
+        free(proxy->offers);
+    }
+    free(port->proxies);
+    port->proxies = NULL;
+}

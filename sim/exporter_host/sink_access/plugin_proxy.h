@@ -1,0 +1,71 @@
+/* The TCP proxies of a run, one for each exporter with `sink.proxy` (docs/reference/tcp-faults.md).
+ *
+ * Invariants
+ *  1. All that a run learns from a proxy is recorded, and a replay opens no socket.
+ *  2. The number of a port reaches no fact. */
+#ifndef SIM_EXPORTER_HOST_PLUGIN_PROXY_H
+#define SIM_EXPORTER_HOST_PLUGIN_PROXY_H
+
+#include "sim/exporter_host/plugin_port.h"
+
+/* The faults that act through a proxy, by their numbers (sim/run/faults/fault.h). */
+enum sim_proxy_fault {
+    SIM_PROXY_SINK_DOWN = 11,
+    SIM_PROXY_SINK_SLOW = 12,
+    SIM_PROXY_REFUSE = 73,
+    SIM_PROXY_RESET,
+    SIM_PROXY_RESPONSE_LOSS,
+    SIM_PROXY_STALL,
+    SIM_PROXY_LATE_REQUEST,
+    SIM_PROXY_HALF_OPEN
+};
+
+/* What the proxies need of the run. Their context is that of the port. */
+struct sim_proxy_hooks {
+    /* While it is true, a virtual clock that stands still is no hang. */
+    void (*expect_delay)(void *ctx, bool is_expected);
+    /* The exporter has not given up on a silent connection. `call` may be NULL. */
+    void (*no_timeout)(void *ctx, uint32_t exporter, const struct wg_plugin_call *call);
+    /* `reason` is a literal. */
+    void (*not_checked)(void *ctx, uint32_t exporter, const char *reason);
+};
+
+/* What the proxy has seen of one call of an instance. */
+struct sim_proxy_call {
+    uint64_t id;
+    bool has_begun, was_slowed, had_response;
+    uint32_t hits;
+    int64_t began_at; /* real time */
+};
+
+/* ... and of its earlier calls (proxy_pacing.c). */
+struct sim_proxy_progress {
+    wg_position offered, acknowledged;
+    uint32_t idle_timers; /* timer calls since the last operation or acknowledgement */
+};
+
+/* Before a broker process loads the exporter: listens for it, and puts the address into its args
+ * and command. False: a configuration error, which `message` explains. */
+bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, uint32_t exporter,
+                            char *message, size_t size);
+/* After its exporters were killed. */
+void sim_proxies_end_broker(struct sim_plugin_port *port, wg_node_id process);
+/* Before the proxies forward requests again: looks for records that were stored without them. */
+void sim_proxies_end_outage(struct sim_plugin_port *port);
+/* At the end of a run: before the exporters are killed, and after it. */
+void sim_proxies_check_use(struct sim_plugin_port *port);
+void sim_proxies_finish(struct sim_plugin_port *port);
+void sim_proxies_free(struct sim_plugin_port *port);
+
+/* Before anything of a call is sent to the exporter, and at any later time in it. */
+void sim_proxy_begin_call(struct wg_exporter_ctx *ctx);
+/* In a replay: repeats the next recorded entry if it is one of a proxy. */
+bool sim_proxy_replay_next(struct wg_exporter_ctx *ctx);
+
+/* The exporters seem stuck. Gives their client libraries a slice of real time, unless the total has
+ * been used up or there is no proxy: then the result is false. */
+bool sim_proxies_grant_time(struct sim_plugin_port *port);
+/* The connections that are open now are those that `tcp.halfOpen` can hit. `exporter` -1 = all. */
+void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter);
+
+#endif

@@ -1,0 +1,119 @@
+/* What exporters with storage of their own have stored, as facts: after each death of their
+ * process, and at the end of the run. A replayed run takes it from its tape. */
+#include "sim/base/memory.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/crash_contents.h"
+#include "waggle/base/hash.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct listing {
+    const struct sim_plugin_port_options *port;
+    uint32_t exporter;
+};
+
+static void pass_document(void *ctx, const struct sim_stored *record, text_view text) {
+    const struct listing *listing = ctx;
+    listing->port->document(listing->port->ctx, listing->exporter, record->partition,
+                            record->position, text);
+}
+
+static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_last,
+                          struct sim_stored **ret_list, size_t *ret_count, char *message,
+                          size_t size) {
+    const struct sim_plugin_exporter *exporter = &port->options.exporters[index];
+    struct listing listing = {&port->options, index};
+    const struct sim_contents_options options = {
+        .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
+                    port->options.secrets},
+        .partitions = port->options.partition_count,
+        .document = is_last && port->options.document != NULL ? pass_document : NULL,
+        .ctx = &listing};
+    struct sim_plugin_tape *tape = port->options.tape;
+    if (!sim_plugin_tape_replays(tape)) {
+        bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
+                                            ret_count, message, size);
+        /* At the end, a missing table after an acknowledgement is more likely a wrong command. */
+        if (!good && sim_sink_is_absent(message) && (!is_last || !port->acknowledged[index])) {
+            *ret_list = sim_must_alloc(1);
+            *ret_count = 0;
+            good = true;
+        }
+        if (good) {
+            sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
+        }
+        return good;
+    }
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_take(tape, &kind, &bytes, &len) || kind != SIM_TAPE_CONTENTS) {
+        snprintf(message, size, SIM_TAPE_STRAY);
+        return false;
+    }
+    *ret_list = sim_must_alloc(len + 1);
+    memcpy(*ret_list, bytes, len);
+    *ret_count = len / sizeof **ret_list;
+    return true;
+}
+
+static void tell(const struct sim_plugin_port *port, wg_node_id node, uint32_t exporter,
+                 const struct sim_stored *list, size_t count) {
+    size_t at = 0;
+    for (wg_partition_id p = 1; p <= port->options.partition_count; p++) {
+        size_t from = at;
+        while (at < count && list[at].partition == (int64_t)p) {
+            at++;
+        }
+        uint32_t len = (uint32_t)((at - from) * sizeof *list);
+        struct sim_fact fact = {.kind = SIM_FACT_STORAGE,
+                                .node = node,
+                                .partition = p,
+                                .a = exporter,
+                                .b = at - from,
+                                .c = wg_hash_bytes(list + from, len, 0),
+                                .ptr = list + from};
+        if (sim_crash_contents_cover(port->options.files, exporter, p)) {
+            port->options.fact(port->options.ctx, &fact);
+        }
+    }
+}
+
+uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t exporter) {
+    char message[512];
+    struct sim_stored *list = NULL;
+    size_t count = 0;
+    if (port->options.exporters[exporter].contents != NULL &&
+        !read_contents(port, exporter, false, &list, &count, message, sizeof message)) {
+        port->options.fail(port->options.ctx, message);
+        count = 0;
+    }
+    free(list);
+    return count;
+}
+
+__attribute__((noinline))
+void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
+    char message[512];
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        const struct sim_plugin_exporter *exporter = &port->options.exporters[i];
+        struct sim_stored *list = NULL;
+        size_t count = 0;
+        /* Before its first record there may be no storage to look at. */
+        if (exporter->contents == NULL || !port->accepted[i] || port->over ||
+            !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
+            continue;
+        }
+        if (read_contents(port, i, node == WG_NODE_NONE, &list, &count, message, sizeof message)) {
+            if (sim_crash_contents_are_conclusive(port->options.files, i)) {
+                tell(port, node, i, list, count);
+            }
+        } else {
+            port->over = true;
+            port->options.fail(port->options.ctx, message);
+        }
+        free(list);
+    }
+}

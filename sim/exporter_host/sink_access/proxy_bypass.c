@@ -1,0 +1,121 @@
+/* Finds out whether an exporter reaches its sink without the proxy (plugin_proxy.h).
+ *
+ * A record that the exporter first received after the proxy had forwarded its last byte cannot have
+ * passed through the proxy. If it is stored, it has taken another route. A request that was
+ * forwarded before an outage may take effect at any later time, but it holds only older records. */
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+
+#include "sim/base/memory.h"
+#include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/sinks/tcp_proxy/bypass.h"
+#include "sim/world/spec/storage.h"
+
+#include <stdlib.h>
+
+static void note_forwarding(struct sim_plugin_proxy *proxy) {
+    uint64_t forwarded = sim_tcp_proxy_forwarded(proxy->tcp);
+    if (forwarded != proxy->forwarded) {
+        proxy->forwarded = forwarded;
+        for (wg_partition_id p = 1; p <= proxy->port->options.partition_count; p++) {
+            proxy->offers[p].forwardable = proxy->offers[p].highest;
+        }
+    }
+}
+
+void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call) {
+    if (proxy->offers == NULL) {
+        proxy->offers =
+            sim_must_zeros((proxy->port->options.partition_count + 1u) * sizeof *proxy->offers);
+    }
+    note_forwarding(proxy);
+    struct sim_proxy_offers *offers = &proxy->offers[call->partition];
+    if (call->record->position > offers->highest) {
+        offers->highest = call->record->position;
+    }
+}
+
+static bool has_unforwarded(const struct sim_plugin_proxy *proxy) {
+    bool any = false;
+    for (wg_partition_id p = 1; p <= proxy->port->options.partition_count; p++) {
+        any = any || proxy->offers[p].highest > proxy->offers[p].forwardable;
+    }
+    return any;
+}
+
+/* A command that fails is reported where its output is needed. */
+static bool lists_unforwarded(const struct sim_plugin_proxy *proxy) {
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    const struct sim_plugin_exporter *exporter = &run->exporters[proxy->exporter];
+    struct sim_contents_flaws flaws = {false, false};
+    const struct sim_contents_options options = {
+        .command = {exporter->contents, exporter->place, run->folder, run->run_id, run->secrets},
+        .partitions = run->partition_count,
+        .flaws = &flaws};
+    struct sim_stored *list = NULL;
+    size_t count = 0;
+    char message[512];
+    bool is_found = false;
+    sim_contents_read(&options, &list, &count, message, sizeof message);
+    for (size_t i = 0; i < count && !is_found; i++) {
+        const struct sim_proxy_offers *offers = &proxy->offers[list[i].partition];
+        is_found = list[i].position > offers->forwardable && list[i].position <= offers->highest;
+    }
+    free(list);
+    return is_found;
+}
+
+/* A command that reads the run's folder may list records that wait in a local spool. */
+static bool lists_only_server(const char *contents) {
+    return contents != NULL && !sim_names_run_folder(contents);
+}
+
+void sim_proxies_end_outage(struct sim_plugin_port *port) {
+    for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
+        struct sim_plugin_proxy *proxy = &port->proxies[i];
+        if (proxy->offers != NULL && !proxy->stored_unforwarded &&
+            lists_only_server(port->options.exporters[i].contents)) {
+            note_forwarding(proxy);
+            proxy->stored_unforwarded = has_unforwarded(proxy) && lists_unforwarded(proxy);
+        }
+    }
+}
+
+static bool has_direct_connection(const struct sim_plugin_proxy *proxy) {
+    uint16_t own_port = proxy->port->options.exporters[proxy->exporter].proxy_port;
+    uint32_t open = sim_tcp_proxy_open(proxy->tcp);
+    uint32_t to_server_port = sim_tcp_connections_of_children(proxy->server_port, open);
+    return to_server_port > (own_port == proxy->server_port ? open : 0);
+}
+
+static uint64_t finding_of(const struct sim_plugin_proxy *proxy) {
+    return proxy->tcp == NULL                        ? 0
+           : sim_tcp_proxy_accepted(proxy->tcp) == 0 ? SIM_PROXY_UNUSED
+           : has_direct_connection(proxy)            ? SIM_PROXY_BYPASSED
+           : proxy->stored_unforwarded               ? SIM_PROXY_STORED_UNFORWARDED
+                                                     : 0;
+}
+
+static const char *reason_for(uint64_t flags) {
+    if ((flags & SIM_PROXY_UNUSED) != 0) {
+        return "the exporter never connected to the proxy at " SIM_SINK_HOST " and " SIM_SINK_PORT;
+    }
+    if ((flags & SIM_PROXY_BYPASSED) != 0) {
+        return "a connection to the server bypasses the proxy (see sink.proxyPort)";
+    }
+    if ((flags & SIM_PROXY_STORED_UNFORWARDED) != 0) {
+        return "the exporter bypasses the proxy: it stored records during an outage, perhaps at an "
+               "address that the server advertises (see sink.proxyPort)";
+    }
+    return NULL;
+}
+
+void sim_proxies_check_use(struct sim_plugin_port *port) {
+    const struct sim_plugin_port_options *run = &port->options;
+    for (uint32_t i = 0; port->proxies != NULL && i < run->exporter_count; i++) {
+        struct sim_proxy_note note = {.flags = finding_of(&port->proxies[i])};
+        sim_proxy_exchange_note(port, &note);
+        if (reason_for(note.flags) != NULL) {
+            run->proxy_hooks->not_checked(run->ctx, i, reason_for(note.flags));
+        }
+    }
+}

@@ -1,0 +1,250 @@
+/* Announces the operations of a proxy and applies the faults that hit them (plugin_proxy.h). */
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+
+#include "sim/sinks/tcp_proxy/describe.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* Virtual time that passes in a call after a hit. Without it, a fault would never end for a client
+ * that retries inside one call, and no backlog would build up behind a stall. */
+#define SILENCE_TAKES (5 * WG_SECOND)
+#define FIRST_RETRY_TAKES (100 * WG_MS)
+#define LONGEST_DELAY (60 * WG_MINUTE) /* a recording with more is damaged */
+
+enum { DOUBLINGS_MAX = 7, EXPIRIES_MAX = 100 };
+
+/* --- notes ------------------------------------------------------------------------------------ */
+
+static void apply_note(struct wg_exporter_ctx *ctx, struct sim_proxy_note note) {
+    const struct sim_plugin_port_options *run = &ctx->port->options;
+    if ((note.flags & SIM_PROXY_NO_TIMEOUT) != 0) {
+        run->proxy_hooks->no_timeout(run->ctx, ctx->exporter, ctx->call);
+    }
+    if (note.delay > 0 && note.delay <= LONGEST_DELAY && ctx->wait.stack != NULL) {
+        wg_time until = ctx->now + ctx->spent + note.delay;
+        run->hooks->resume_at(run->ctx, ctx->node, ctx->broker, ctx->call, until);
+        sim_wait_until(ctx, until);
+    }
+}
+
+static void record_and_apply(struct wg_exporter_ctx *ctx, struct sim_proxy_note note) {
+    sim_proxy_exchange_note(ctx->port, &note);
+    apply_note(ctx, note);
+}
+
+bool sim_proxy_replay_next(struct wg_exporter_ctx *ctx) {
+    struct sim_proxy_note note;
+    if (ctx->port->proxies == NULL || !sim_proxy_exchange_note(ctx->port, &note)) {
+        return false;
+    }
+    apply_note(ctx, note);
+    return true;
+}
+
+/* --- which fault hits ------------------------------------------------------------------------- */
+
+static bool hits(struct wg_exporter_ctx *ctx, enum sim_proxy_fault fault) {
+    return sim_sink_fault_hits(ctx, fault) != NULL;
+}
+
+static bool is_refused(struct wg_exporter_ctx *ctx) {
+    return hits(ctx, SIM_PROXY_REFUSE) || hits(ctx, SIM_PROXY_SINK_DOWN);
+}
+
+static enum sim_tcp_action action_for_request(struct sim_plugin_proxy *proxy,
+                                              struct wg_exporter_ctx *ctx, uint32_t connection) {
+    if (is_refused(ctx)) {
+        return SIM_TCP_RESET;
+    }
+    const uint64_t *params = sim_sink_fault_hits(ctx, SIM_PROXY_RESET);
+    if (params != NULL) {
+        return params[0] == 0 ? SIM_TCP_RESET : SIM_TCP_RESET_INSIDE;
+    }
+    if (connection <= proxy->last_old && hits(ctx, SIM_PROXY_HALF_OPEN)) {
+        return proxy->has_no_timeout ? SIM_TCP_RESET : SIM_TCP_HALF_OPEN;
+    }
+    params = sim_sink_fault_hits(ctx, SIM_PROXY_LATE_REQUEST);
+    if (params != NULL) {
+        proxy->has_delayed = true;
+        proxy->calls_until_late = params[0];
+        ctx->proxy_call.had_response = true; /* this call does not count */
+        return SIM_TCP_DELAY;
+    }
+    return SIM_TCP_PASS;
+}
+
+static enum sim_tcp_action action_for(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                                      const struct sim_tcp_operation *operation) {
+    if (operation->kind == SIM_TCP_CONNECT) {
+        return is_refused(ctx) ? SIM_TCP_RESET : SIM_TCP_PASS;
+    }
+    if (operation->kind == SIM_TCP_REQUEST) {
+        return action_for_request(proxy, ctx, operation->connection);
+    }
+    if (hits(ctx, SIM_PROXY_RESPONSE_LOSS)) {
+        return SIM_TCP_RESET;
+    }
+    if (hits(ctx, SIM_PROXY_STALL)) {
+        return proxy->has_no_timeout ? SIM_TCP_RESET : SIM_TCP_STALL;
+    }
+    if (proxy->calls_until_late > 0 && !ctx->proxy_call.had_response) {
+        proxy->calls_until_late--;
+    }
+    ctx->proxy_call.had_response = true;
+    return SIM_TCP_PASS;
+}
+
+/* The virtual time that the call loses. `sink.slow` counts once in a call, as for a flush. */
+static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_kind kind,
+                           enum sim_tcp_action action) {
+    struct sim_proxy_call *call = &ctx->proxy_call;
+    if (action == SIM_TCP_PASS) {
+        bool can_slow = kind == SIM_TCP_REQUEST && !call->was_slowed;
+        const uint64_t *params = can_slow ? sim_sink_fault_hits(ctx, SIM_PROXY_SINK_SLOW) : NULL;
+        call->was_slowed = call->was_slowed || params != NULL;
+        return params == NULL ? 0 : (wg_time)params[0];
+    }
+    if (action == SIM_TCP_STALL || action == SIM_TCP_HALF_OPEN) {
+        return SILENCE_TAKES;
+    }
+    uint32_t earlier = call->hits++;
+    if (earlier == 0) {
+        return 0;
+    }
+    return FIRST_RETRY_TAKES << (earlier > DOUBLINGS_MAX ? DOUBLINGS_MAX : earlier - 1);
+}
+
+/* --- serving ---------------------------------------------------------------------------------- */
+
+static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                   struct sim_tcp_operation *operation) {
+    static const uint32_t events[] = {[SIM_TCP_CONNECT] = SIM_TRIGGER_TCP_CONNECT,
+                                      [SIM_TCP_REQUEST] = SIM_TRIGGER_TCP_REQUEST,
+                                      [SIM_TCP_RESPONSE] = SIM_TRIGGER_TCP_RESPONSE};
+    char description[SIM_OPERATION_TEXT];
+    proxy->operations++;
+    ctx->proxy_progress.idle_timers = 0;
+    sim_secrets_mask(ctx->port->options.secrets, (char *)operation->head, operation->head_len);
+    sim_tcp_describe(operation, description, sizeof description);
+    if (!sim_sink_operation(ctx, events[operation->kind], description) ||
+        !sim_tcp_proxy_is_pending(proxy->tcp, operation->id)) {
+        return;
+    }
+    enum sim_tcp_action action = action_for(proxy, ctx, operation);
+    sim_tcp_proxy_decide(proxy->tcp, operation->id, action);
+    wg_time delay = delay_after(ctx, operation->kind, action);
+    if (delay > 0) {
+        record_and_apply(ctx, (struct sim_proxy_note){.delay = delay});
+    }
+}
+
+/* Whether the same call has been waiting since an earlier expiry, perhaps for a lock that the
+ * silent connection holds on the server. Several connections may expire within one short call. */
+static bool holds_up_a_call(struct sim_plugin_proxy *proxy, const struct wg_exporter_ctx *caller,
+                            wg_time limit) {
+    uint64_t call = caller != NULL && caller->call != NULL ? caller->call->call_id : 0;
+    if (caller == NULL || caller != proxy->last_caller || call != proxy->last_call) {
+        proxy->last_caller = caller;
+        proxy->last_call = call;
+        proxy->last_call_seen_at = cli_monotonic_ns();
+        return false;
+    }
+    return cli_monotonic_ns() - proxy->last_call_seen_at >= limit / 2;
+}
+
+/* A silent connection alone proves nothing: the client may have dropped it without closing it. The
+ * exporter must also be blocked in a call, or make no progress. Until the run shows which it is,
+ * the connection stays silent, because a reset would release a thread that has no timeout.
+ * `ctx`: the caller if it is a running instance of this exporter, else NULL. */
+static void check_expiry(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                         const struct wg_exporter_ctx *caller) {
+    wg_time limit = proxy->port->options.exporters[proxy->exporter].stall_limit;
+    struct sim_tcp_expiry expiry;
+    if (!sim_tcp_proxy_take_expiry(proxy->tcp, &expiry)) {
+        return;
+    }
+    bool is_in_the_way = holds_up_a_call(proxy, caller, limit);
+    bool is_undecided = !proxy->has_no_timeout && !expiry.was_replaced;
+    bool is_blocked = !proxy->has_no_timeout && ctx != NULL &&
+                      (expiry.owner == ctx->broker || expiry.owner == SIM_TCP_SHARED) &&
+                      cli_monotonic_ns() - ctx->proxy_call.began_at >= limit / 2;
+    if (is_undecided && !is_blocked && !proxy->is_stuck && !is_in_the_way &&
+        expiry.count < EXPIRIES_MAX) {
+        return;
+    }
+    sim_tcp_proxy_reset(proxy->tcp, expiry.connection);
+    if (is_blocked) {
+        proxy->has_no_timeout = true;
+        record_and_apply(ctx, (struct sim_proxy_note){.flags = SIM_PROXY_NO_TIMEOUT});
+    } else if (is_undecided && proxy->is_stuck) {
+        proxy->has_no_timeout = proxy->ignored_silence = true;
+    }
+}
+
+static void check_silence(struct sim_plugin_proxy *proxy) {
+    const struct sim_plugin_port *port = proxy->port;
+    bool is_any_silent = false;
+    if (proxy->is_silent != sim_tcp_proxy_is_silent(proxy->tcp)) {
+        proxy->is_silent = !proxy->is_silent;
+        for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+            is_any_silent = is_any_silent || port->proxies[i].is_silent;
+        }
+        port->options.proxy_hooks->expect_delay(port->options.ctx, is_any_silent);
+    }
+}
+
+static void check_server(const struct sim_plugin_proxy *proxy) {
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    const struct sim_plugin_exporter *options = &run->exporters[proxy->exporter];
+    char message[512];
+    if (sim_tcp_proxy_error(proxy->tcp) != 0) {
+        snprintf(message, sizeof message,
+                 "exporter \"%s\": cannot connect to %s (sink.proxy) any more: %s", options->id,
+                 options->proxy, strerror(sim_tcp_proxy_error(proxy->tcp)));
+        run->fail(run->ctx, message);
+    }
+}
+
+void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
+    struct sim_plugin_proxy *proxy = self;
+    struct sim_tcp_operation operation;
+    bool is_own = caller != NULL && caller->exporter == proxy->exporter;
+    bool is_running = is_own && caller->call != NULL && (caller->phase & SIM_IN_RUNNING) != 0;
+    while (sim_tcp_proxy_next(proxy->tcp, is_own ? caller->broker : SIM_TCP_NOBODY, &operation)) {
+        if (!is_running) {
+            sim_tcp_proxy_decide(proxy->tcp, operation.id, SIM_TCP_PASS);
+            continue;
+        }
+        handle(proxy, caller, &operation);
+        if (caller->wait.is_cut_off) {
+            return;
+        }
+    }
+    check_expiry(proxy, is_running ? caller : NULL, caller);
+    check_silence(proxy);
+    check_server(proxy);
+}
+
+void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_proxy *proxy = &ctx->port->proxies[ctx->exporter];
+    struct sim_proxy_call *call = &ctx->proxy_call;
+    if (proxy->tcp == NULL || ctx->call == NULL || (ctx->phase & SIM_IN_RUNNING) == 0 ||
+        ctx->wait.is_cut_off || (call->has_begun && call->id == ctx->call->call_id)) {
+        return;
+    }
+    bool had_response = call->had_response;
+    *call = (struct sim_proxy_call){
+        .id = ctx->call->call_id, .has_begun = true, .began_at = cli_monotonic_ns()};
+    if (proxy->has_delayed && proxy->calls_until_late == 0) {
+        proxy->has_delayed = false;
+        sim_tcp_proxy_deliver_delayed(proxy->tcp);
+    }
+    sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
+    sim_proxy_pace(proxy, ctx, had_response);
+    sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);
+    if (ctx->call->kind == WG_PLUGIN_EXPORT) {
+        sim_proxy_note_offer(proxy, ctx->call);
+    }
+}

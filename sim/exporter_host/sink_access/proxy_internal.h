@@ -1,0 +1,70 @@
+/* What plugin_proxy.c and the files proxy_*.c share. */
+#ifndef SIM_EXPORTER_HOST_PROXY_INTERNAL_H
+#define SIM_EXPORTER_HOST_PROXY_INTERNAL_H
+
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/sinks/tcp_proxy/proxy.h"
+
+struct sim_proxy_pacing {
+    bool uses_threads;    /* an operation came while no call was in the exporter */
+    bool is_synchronous;  /* it has acknowledged in the call that got the response */
+    wg_time total, unused; /* real time waited; the part since the last operation */
+};
+
+/* The positions that the exporter has been given of one partition. */
+struct sim_proxy_offers {
+    wg_position highest;
+    wg_position forwardable; /* the highest when the proxy last sent something to the server */
+};
+
+/* The port has one for each exporter. */
+struct sim_plugin_proxy {
+    struct sim_plugin_port *port;
+    uint32_t exporter;
+    struct sim_tcp_proxy *tcp; /* NULL: it has no proxy, or this is a replay */
+    struct sim_watcher watcher;
+    uint16_t server_port;
+    int port_lock;             /* held while a fixed port is in use, or -1 */
+    uint32_t last_old;         /* see sim_proxies_mark_connections */
+    uint64_t calls_until_late; /* calls with a response, before delayed requests are delivered */
+    bool has_delayed;
+    bool is_silent;      /* a connection is stalled or half-open */
+    bool has_no_timeout; /* that was reported; no further real time is spent on it */
+    bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
+    bool ignored_silence; /* an expiry while it was stuck; not reported yet */
+    const struct wg_exporter_ctx *last_caller; /* at the last expiry; only compared */
+    uint64_t last_call;
+    int64_t last_call_seen_at; /* first, in real time */
+    wg_time granted;      /* real time so far */
+    uint64_t operations;  /* announced so far */
+    struct sim_proxy_pacing pacing;
+    struct sim_proxy_offers *offers; /* by partition; NULL before the first record */
+    uint64_t forwarded;              /* bytes, when `offers` was last updated */
+    bool stored_unforwarded;
+};
+
+/* An entry of kind SIM_TAPE_PROXY. */
+struct sim_proxy_note {
+    wg_time delay;  /* virtual time that passes in the call */
+    uint64_t flags; /* enum sim_proxy_flag */
+};
+
+enum sim_proxy_flag {
+    SIM_PROXY_NO_TIMEOUT = 1,
+    SIM_PROXY_GRANTED = 2,
+    SIM_PROXY_UNUSED = 4,
+    SIM_PROXY_BYPASSED = 8,
+    SIM_PROXY_STORED_UNFORWARDED = 16
+};
+
+/* Records the note; in a replay, replaces it with the recorded one. False: none is next there. */
+bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
+/* Before the exporter gets the record of this call. */
+void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
+/* The function of the watcher. */
+void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
+/* At the start of a call: gives the exporter's own threads time to send what it has accepted.
+ * `had_response`: of the instance's previous call. */
+void sim_proxy_pace(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx, bool had_response);
+
+#endif

@@ -1,0 +1,125 @@
+/* See silence.h.
+ *
+ * A client that blocks its call is simply waited for. One that sends in the background may time out
+ * by the exporter's timers, so virtual time goes on for a while first; then it stands still, or the
+ * run would be over before a timeout in real time could fire. Real time that its calls spend
+ * waiting in the meantime counts towards the limit. */
+#include "sim/exporter_host/sink_access/silence.h"
+
+#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/os/http_door.h"
+#include "sim/os/real_time.h"
+
+#define GRACE_MS 2000 /* a timeout may equal the limit, and some clients check once a second */
+#define VIRTUAL_GRACE (30 * WG_SECOND)
+#define CHECK_EVERY_MS 20
+
+static uint32_t bit_of(const struct wg_exporter_ctx *ctx) {
+    return 1u << ctx->exporter;
+}
+
+static wg_time limit_of(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.exporters[ctx->exporter].stall_limit;
+}
+
+static bool is_decided(const struct wg_exporter_ctx *ctx) {
+    return (ctx->port->cuts_silences & bit_of(ctx)) != 0;
+}
+
+bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_door *door = sim_door_of(ctx);
+    if (is_decided(ctx)) {
+        return false;
+    }
+    http_door_withhold(door->server);
+    door->silence = (struct sim_silence){.is_on = true,
+                                         .began_at = ctx->now,
+                                         .call_at = ctx->now,
+                                         .waiting_since_ms = sim_real_time_ms()};
+    door->silence.watched_ms = door->silence.waiting_since_ms;
+    return true;
+}
+
+void sim_silence_note_request(struct wg_exporter_ctx *ctx) {
+    sim_door_of(ctx)->silence.has_sent_again = true;
+}
+
+static void report(struct wg_exporter_ctx *ctx) {
+    sim_plugin_breach(ctx, SIM_BREACH_NO_TIMEOUT, limit_of(ctx) / WG_SECOND,
+                      "was still waiting for an unresponsive service after %g s of real time "
+                      "(sink.stallLimit): no timeout seen",
+                      (double)limit_of(ctx) / (double)WG_SECOND);
+}
+
+bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_NO_TIMEOUT) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        return false;
+    }
+    report(ctx);
+    return true;
+}
+
+static void end(struct sim_plugin_door *door) {
+    http_door_drop_withheld(door->server);
+    door->silence = (struct sim_silence){.is_on = false};
+}
+
+/* Ends the silence if the client has given up, or if it has had its time. */
+static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    if (port->heartbeats != NULL) {
+        __atomic_fetch_add(port->heartbeats, 1, __ATOMIC_RELAXED);
+    }
+    if (!is_decided(ctx) && !http_door_has_hangup(door->server)) {
+        if (sim_real_time_ms() - door->silence.waiting_since_ms <
+            limit_of(ctx) / WG_MS + GRACE_MS) {
+            return;
+        }
+        sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", 0);
+        report(ctx);
+    }
+    ctx->port->cuts_silences |= bit_of(ctx);
+    end(door);
+}
+
+/* An exporter that abandons a request without closing its connection shows that by the next. */
+static void await_background(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
+    for (check(ctx, door); door->silence.is_on; check(ctx, door)) {
+        sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, CHECK_EVERY_MS);
+        if (ctx->wait.is_cut_off || http_door_next(door->server, 0) != NULL) {
+            end(door);
+            return;
+        }
+    }
+}
+
+void sim_silence_watch(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_door *door = sim_door_of(ctx);
+    struct sim_silence *silence = &door->silence;
+    if (!silence->is_on) {
+        return;
+    }
+    bool is_new_call = silence->call_at != ctx->now;
+    int64_t now_ms = sim_real_time_ms();
+    if (is_new_call) {
+        int64_t waited_ms = silence->watched_ms - silence->waiting_since_ms;
+        silence->call_at = ctx->now;
+        silence->waiting_since_ms = now_ms - (silence->has_sent_again ? 0 : waited_ms);
+    }
+    silence->watched_ms = now_ms;
+    check(ctx, door);
+    wg_time patience = limit_of(ctx) + VIRTUAL_GRACE;
+    if (silence->is_on && is_new_call && ctx->now - silence->began_at >= patience) {
+        if (silence->has_sent_again) {
+            end(door);
+        } else {
+            await_background(ctx, door);
+        }
+    }
+}

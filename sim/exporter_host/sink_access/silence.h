@@ -1,0 +1,30 @@
+/* Requests at a loopback port that a silent service never answers. Their connections stay open
+ * until the client's own timeout, which counts real time, closes one; a client that still waits
+ * after sink.stallLimit violates `plugin-contract`. Once either is known of an exporter, further
+ * silences of the run close the connection at once. */
+#ifndef SIM_EXPORTER_HOST_SILENCE_H
+#define SIM_EXPORTER_HOST_SILENCE_H
+
+#include "sim/world/spec/scenario.h"
+#include "waggle/exporter.h"
+
+/* Of one port. All zero: no response is withheld. */
+struct sim_silence {
+    bool is_on;
+    bool has_sent_again;      /* a request has come since the last response was withheld */
+    wg_time began_at;         /* virtual time of that */
+    wg_time call_at;          /* tells the current call from the next */
+    int64_t waiting_since_ms; /* real time, moved forward by what does not count as waiting */
+    int64_t watched_ms;       /* real time of the last check */
+};
+
+/* Withholds the response to the current request of the instance's port. false: it is not
+ * withheld, as nothing more can be learned from that. */
+bool sim_silence_begin(struct wg_exporter_ctx *ctx);
+void sim_silence_note_request(struct wg_exporter_ctx *ctx);
+/* To be called before and regularly during each call. May wait for the client's timeout. */
+void sim_silence_watch(struct wg_exporter_ctx *ctx);
+/* In a replay: repeats the violation if that is the next recorded entry. */
+bool sim_silence_replay_next(struct wg_exporter_ctx *ctx);
+
+#endif

@@ -1,0 +1,182 @@
+/* Runs a command of the user with a time limit and collects its output (sink_command.h). */
+#define _GNU_SOURCE /* pipe2 */
+#include "sim/exporter_host/sink_access/sink_command.h"
+
+#include "sim/base/references.h"
+#include "sim/exporter_host/sink_access/shell_folder.h"
+#include "sim/os/child_process.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/world/spec/storage.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define BLOCK 65536
+#define COMPLAINT 200 /* the end of what it wrote to its standard error */
+
+/* false = its end. Always leaves room for a NUL. */
+static bool read_more(int fd, struct text *output) {
+    ssize_t got = read(fd, text_room(output, BLOCK), BLOCK);
+    output->len += got > 0 ? (size_t)got : 0;
+    text_terminate(output);
+    return got > 0 || (got < 0 && errno == EINTR);
+}
+
+static bool is_too_long(const struct text *out, const struct text *err) {
+    return out->len + err->len > (size_t)SIM_SINK_OUTPUT_LIMIT_MIB << 20;
+}
+
+/* It may have closed its output long before. false: the timer has expired. */
+static bool await_end(pid_t pid, int timer) {
+    struct pollfd fds[] = {{timer, POLLIN, 0}, {(int)syscall(SYS_pidfd_open, pid, 0), POLLIN, 0}};
+    while (!sim_child_is_dead(pid) && fds[0].revents == 0) {
+        poll(fds, 2, fds[1].fd >= 0 ? -1 : 1); /* older kernels have no such descriptor */
+    }
+    if (fds[1].fd >= 0) {
+        close(fds[1].fd);
+    }
+    return sim_child_is_dead(pid);
+}
+
+/* Until the program has ended; false: it took too long, or printed too much. */
+static bool listen_to(pid_t pid, int out, int err, struct text *ret_out, struct text *ret_err) {
+    struct itimerspec limit = {.it_value = {.tv_sec = SIM_SINK_COMMAND_LIMIT_S}};
+    int timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
+    timerfd_settime(timer, 0, &limit, NULL);
+    struct pollfd fds[] = {{out, POLLIN, 0}, {err, POLLIN, 0}, {timer, POLLIN, 0}};
+    bool is_over_limit = false;
+    while (!is_over_limit && (fds[0].fd >= 0 || fds[1].fd >= 0)) {
+        if (poll(fds, 3, -1) < 0) {
+            continue;
+        }
+        if (fds[0].fd >= 0 && fds[0].revents != 0 && !read_more(out, ret_out)) {
+            fds[0].fd = -1;
+        }
+        if (fds[1].fd >= 0 && fds[1].revents != 0 && !read_more(err, ret_err)) {
+            fds[1].fd = -1;
+        }
+        is_over_limit = fds[2].revents != 0 || is_too_long(ret_out, ret_err);
+    }
+    is_over_limit = is_over_limit || !await_end(pid, timer);
+    close(timer);
+    return !is_over_limit;
+}
+
+/* Why the program's answer is no answer; NULL = it is one. */
+static const char *describe_end(int status, const struct text *err, char *text, size_t size) {
+    int used = 0;
+    if (WIFEXITED(status) && WEXITSTATUS(status) == 0) {
+        return NULL;
+    }
+    if (WIFEXITED(status)) {
+        used = snprintf(text, size, "ended with code %d", WEXITSTATUS(status));
+    } else {
+        used = snprintf(text, size, "died of signal %d", WTERMSIG(status));
+    }
+    size_t from = err->len > COMPLAINT ? err->len - COMPLAINT : 0;
+    if (err->len > 0) {
+        int len = (int)(err->len - from);
+        len -= err->ptr[err->len - 1] == '\n';
+        snprintf(text + used, size - (size_t)used, ": %.*s", len, err->ptr + from);
+    }
+    return text;
+}
+
+/* The id goes into the text, so that it also works between single quotes. */
+static char *script_of(const struct sim_sink_command *options) {
+    struct text script = {0};
+    char *named = wg_references_replace(options->command, SIM_RUN_ID, options->run_id);
+    char *expanded = sim_env_expand(named, SIM_ENV_SHELL);
+    text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; ", options->run_id);
+    sim_shell_expand_folder(&script, expanded, options->folder);
+    free(expanded);
+    free(named);
+    return text_terminate(&script);
+}
+
+static bool run(const struct sim_sink_command *options, struct text *out, char *why, size_t size) {
+    int to_us[2], complaints[2], life[2];
+    struct text err = {0};
+    if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0 ||
+        pipe2(life, O_CLOEXEC) != 0) {
+        snprintf(why, size, "cannot be started: %s", strerror(errno));
+        return false;
+    }
+    char *command = script_of(options);
+    const char *const argv[] = {"sh", "-c", command, NULL};
+    struct sim_child_options child = {.program = "sh",
+                                      .argv = argv,
+                                      .extra = life[0],
+                                      .out = to_us[1],
+                                      .err = complaints[1],
+                                      .place = options->place,
+                                      .folder = options->folder};
+    pid_t pid = sim_child_start(&child);
+    int error = errno;
+    if (pid > 0) {
+        sim_child_tie(pid, life[0]);
+    }
+    free(command);
+    close(life[0]);
+    close(to_us[1]);
+    close(complaints[1]);
+    bool good = pid > 0;
+    if (!good) {
+        snprintf(why, size, "cannot be started: %s", strerror(error));
+    } else if (!listen_to(pid, to_us[0], complaints[0], out, &err)) {
+        sim_child_end(pid);
+        if (is_too_long(out, &err)) {
+            snprintf(why, size, "printed more than %d MiB", SIM_SINK_OUTPUT_LIMIT_MIB);
+        } else {
+            snprintf(why, size, "has not ended within %d s", SIM_SINK_COMMAND_LIMIT_S);
+        }
+        good = false;
+    } else {
+        sim_secrets_mask(options->secrets, err.ptr, err.len);
+        good = describe_end(sim_child_wait(pid), &err, why, size) == NULL;
+    }
+    close(life[1]);
+    close(to_us[0]);
+    close(complaints[0]);
+    free(err.ptr);
+    return good;
+}
+
+void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
+                               char *message, size_t size) {
+    char *command = sim_must_copy(options->command);
+    sim_secrets_mask_text(options->secrets, command);
+    snprintf(message, size, "`%.100s`%s%s", command, why[0] == ':' ? "" : " ", why);
+    free(command);
+}
+
+bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
+                          char *message, size_t size) {
+    char why[COMPLAINT + 100];
+    bool good = run(options, ret_output, why, sizeof why);
+    text_terminate(ret_output);
+    if (!good) {
+        sim_sink_command_complain(options, why, message, size);
+    }
+    return good;
+}
+
+const char *sim_sink_command_error(const char *message) {
+    const char *end = strstr(message, "` ended with code ");
+    return end == NULL ? NULL : end + 1;
+}
+
+/* Code 127 is the shell's for a command that is missing. */
+bool sim_sink_is_absent(const char *message) {
+    const char *end = sim_sink_command_error(message);
+    return end != NULL && strstr(end, "code 127") == NULL &&
+           (strcasestr(end, "no such file") != NULL || strcasestr(end, "no such table") != NULL ||
+            strcasestr(end, "does not exist") != NULL);
+}

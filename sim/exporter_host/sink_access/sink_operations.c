@@ -1,0 +1,133 @@
+/* See sink_operations.h. */
+#include "sim/exporter_host/sink_access/sink_operations.h"
+
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* An entry of the recording. Only the used part of the description is written. */
+struct recorded {
+    uint32_t number; /* of the event, or of the fault */
+    char description[SIM_OPERATION_TEXT];
+};
+
+static void record(const struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, uint32_t number,
+                   const char *description) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    if (tape != NULL && !sim_plugin_tape_replays(tape)) {
+        struct recorded entry = {.number = number};
+        snprintf(entry.description, sizeof entry.description, "%s", description);
+        sim_plugin_tape_put(tape, kind, &entry, sizeof number + strlen(entry.description));
+    }
+}
+
+static bool can_hold(const struct wg_exporter_ctx *ctx) {
+    return ctx->process != NULL && ctx->wait.stack != NULL && !ctx->wait.is_cut_off;
+}
+
+static struct sim_operation operation_of(const struct wg_exporter_ctx *ctx) {
+    return (struct sim_operation){.exporter = ctx->exporter,
+                                  .node = ctx->node,
+                                  .call = ctx->call,
+                                  .description = ctx->operation};
+}
+
+static void hold(struct wg_exporter_ctx *ctx) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    wg_time until = ctx->now + ctx->spent + 1; /* after everything that is due now */
+    port->hooks->resume_at(port->ctx, ctx->node, ctx->broker, ctx->call, until);
+    sim_wait_until(ctx, until);
+    if (ctx->wait.is_cut_off) {
+        struct sim_operation operation = operation_of(ctx);
+        port->hooks->killed(port->ctx, &operation);
+    }
+}
+
+/* Version 0.2.0 never held a call there, and its recordings must replay as they ran. */
+static bool exchange_hold(struct sim_plugin_tape *tape) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        sim_plugin_tape_put(tape, SIM_TAPE_HOLD, "", 0);
+        return true;
+    }
+    return sim_plugin_tape_next_is(tape, SIM_TAPE_HOLD) &&
+           sim_plugin_tape_take(tape, &kind, &bytes, &len);
+}
+
+void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    if (can_hold(ctx) && port->holds_calls &&
+        port->hooks->is_awaited(port->ctx, SIM_TRIGGER_EXPORTER_ACK) && exchange_hold(port->tape)) {
+        snprintf(ctx->operation, sizeof ctx->operation, "acknowledgement of position %lld",
+                 (long long)position);
+        hold(ctx);
+    }
+}
+
+static bool report_event(struct wg_exporter_ctx *ctx, uint32_t event) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    port->hooks->event(port->ctx, event, ctx->exporter, ctx->node,
+                          (wg_partition_id)ctx->partition);
+    return port->hooks->is_awaited(port->ctx, event);
+}
+
+/* Not an instance that only validates the configuration, nor one that is being destroyed. */
+static bool is_at_work(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->options.hooks != NULL && ctx->partition != INT32_MIN &&
+           ctx->call != NULL && ctx->phase != SIM_IN_OFF && !ctx->wait.is_cut_off;
+}
+
+bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char *description) {
+    if (!is_at_work(ctx)) {
+        return !ctx->wait.is_cut_off;
+    }
+    snprintf(ctx->operation, sizeof ctx->operation, "%s", description);
+    sim_secrets_mask_text(ctx->port->options.secrets, ctx->operation);
+    record(ctx, SIM_TAPE_OPERATION, event, ctx->operation);
+    bool is_awaited = report_event(ctx, event);
+    if (event == SIM_TRIGGER_FILE_WRITE || event == SIM_TRIGGER_FILE_SYNC) {
+        event = SIM_TRIGGER_FILE_OPERATION;
+        is_awaited = report_event(ctx, event) || is_awaited;
+    }
+    if (event == SIM_TRIGGER_FILE_OPERATION &&
+        sim_operation_kinds_add(&ctx->port->file_kinds, &ctx->last_file_kind, ctx->operation)) {
+        is_awaited = report_event(ctx, SIM_TRIGGER_FILE_NEW_KIND) || is_awaited;
+    }
+    if (is_awaited && can_hold(ctx)) {
+        hold(ctx);
+    }
+    return !ctx->wait.is_cut_off;
+}
+
+const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_kind) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    if (!is_at_work(ctx)) {
+        return NULL;
+    }
+    record(ctx, SIM_TAPE_HIT, fault_kind, "");
+    struct sim_operation operation = operation_of(ctx);
+    return port->hooks->hits(port->ctx, fault_kind, &operation);
+}
+
+bool sim_sink_replay_next(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_tape *tape = ctx->port->options.tape;
+    struct recorded entry = {0};
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if ((!sim_plugin_tape_next_is(tape, SIM_TAPE_OPERATION) &&
+         !sim_plugin_tape_next_is(tape, SIM_TAPE_HIT)) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len) || len >= sizeof entry) {
+        return false;
+    }
+    memcpy(&entry, bytes, len);
+    if (kind == SIM_TAPE_HIT) {
+        sim_sink_fault_hits(ctx, entry.number);
+    } else if (entry.number < SIM_TRIGGER_COUNT) {
+        sim_sink_operation(ctx, entry.number, entry.description);
+    }
+    return true;
+}

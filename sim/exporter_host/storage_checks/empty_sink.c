@@ -1,0 +1,162 @@
+/* Runs `sink.clear` and looks for leftovers (empty_sink.h).
+ *
+ * Any record that `contents` lists is a leftover. The output of `state` is free text, so only lines
+ * that look like data count. Where the user has provided for an empty sink, a few of them are
+ * allowed, such as a schema version. */
+#include "sim/exporter_host/storage_checks/empty_sink.h"
+
+#include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/exporter_host/storage_checks/excerpt.h"
+#include "sim/os/files.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { FIXED_LINES = 3, LINE_WIDTH = 80 };
+
+bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
+                    size_t size) {
+    if (subject->options->clear == NULL) {
+        return true;
+    }
+    struct sim_sink_command command = sim_subject_command(subject, subject->options->clear, names);
+    struct text output = {0};
+    char why[400];
+    bool good = sim_sink_command_run(&command, &output, why, sizeof why);
+    if (!good) {
+        snprintf(message, size,
+                 "exporter \"%s\": sink.clear must succeed, also before the sink exists, but %s",
+                 subject->options->id, why);
+    }
+    text_free(&output);
+    return good;
+}
+
+static bool complain(const struct sim_subject *subject, const char *evidence, char *message,
+                     size_t size) {
+    bool is_cleared = subject->options->clear != NULL;
+    snprintf(message, size, "the sink of exporter \"%s\" is not empty %s: %s. %s",
+             subject->options->id, is_cleared ? "after sink.clear" : "at the start of the run",
+             evidence,
+             is_cleared ? "That command must remove everything that the exporter stores"
+                        : "Configure a command that empties it (sink.clear, --clear), or name the "
+                          "storage after ${run.id}");
+    return false;
+}
+
+static bool lists_nothing(const struct sim_subject *subject, struct sim_run_names names,
+                          char *message, size_t size) {
+    struct sim_contents_options options = {
+        .command = sim_subject_command(subject, subject->options->contents, names),
+        .partitions = subject->scenario->cluster.partitions};
+    struct sim_stored *list = NULL;
+    size_t count = 0;
+    char evidence[160];
+    if (!sim_contents_read(&options, &list, &count, message, size) || count == 0) {
+        free(list);
+        return true;
+    }
+    snprintf(evidence, sizeof evidence,
+             "sink.contents lists %zu record(s), such as position %" PRId64
+             " of partition %" PRId64,
+             count, list[0].position, list[0].partition);
+    free(list);
+    return complain(subject, evidence, message, size);
+}
+
+static bool shows_nothing(const struct sim_subject *subject, struct sim_run_names names,
+                          const struct sim_lines *after_run, struct sim_lines *ret_state,
+                          char *message, size_t size) {
+    struct sim_sink_command command = sim_subject_command(subject, subject->options->state, names);
+    const char *first = "";
+    if (!sim_lines_read(&command, &subject->state_ignore, ret_state, message, size)) {
+        return true;
+    }
+    bool is_suspect = sim_exporter_storage(subject->options) == SIM_STORAGE_SHARED ||
+                      (after_run != NULL && sim_lines_equal(after_run, ret_state));
+    size_t count = sim_lines_count_data(ret_state, &first);
+    if (count <= (is_suspect ? 0 : FIXED_LINES)) {
+        return true;
+    }
+    struct text evidence = {0};
+    text_format(&evidence, "sink.state prints %zu line(s) with data, such as `", count);
+    sim_excerpt(&evidence, text_of(first), TEXT_NONE, LINE_WIDTH);
+    text_add(&evidence, "` (sink.stateIgnore excludes lines that an empty sink has too)");
+    complain(subject, text_terminate(&evidence), message, size);
+    text_free(&evidence);
+    return false;
+}
+
+static bool names_file_in(const char *command, const char *folder) {
+    for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
+        const char *rest = at + strlen(folder);
+        if (rest[strspn(rest, "\"'")] == '/') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Nothing can be left in a new folder or under a new id, so the command need not run. The path of
+ * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
+static bool may_have_leftovers(const char *command) {
+    return command != NULL && strstr(command, SIM_RUN_ID) == NULL &&
+           !names_file_in(command, SIM_RUN_FOLDER) && !names_file_in(command, "WAGGLE_RUN_FOLDER");
+}
+
+bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {
+    struct sim_lines state = {0};
+    bool is_empty = (!may_have_leftovers(subject->options->contents) ||
+                     lists_nothing(subject, subject->run, message, size)) &&
+                    (!may_have_leftovers(subject->options->state) ||
+                     shows_nothing(subject, subject->run, NULL, &state, message, size));
+    sim_lines_done(&state);
+    return is_empty;
+}
+
+bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
+                                     const struct sim_lines *after_run, struct sim_lines *ret_state,
+                                     char *message, size_t size) {
+    *ret_state = (struct sim_lines){0};
+    /* A state that stays as it was is no sign of leftovers in a new folder or under a new id. */
+    const struct sim_lines *earlier =
+        may_have_leftovers(subject->options->state) ? after_run : NULL;
+    return (!may_have_leftovers(subject->options->contents) ||
+            lists_nothing(subject, names, message, size)) &&
+           (subject->options->state == NULL ||
+            shows_nothing(subject, names, earlier, ret_state, message, size));
+}
+
+/* Whether the error names a file whose last component also occurs in `command`. */
+static bool names_file_of(const char *error, const char *command) {
+    bool found = false;
+    for (size_t len = 0; *error != '\0' && !found; error += len + (error[len] != '\0')) {
+        len = strcspn(error, " \t\n'\"`:/");
+        bool is_file = (error[-1] == '/' || memchr(error, '.', len) != NULL) && error[len] != '/';
+        found = is_file && len > 1 && memmem(command, strlen(command), error, len) != NULL;
+    }
+    return found;
+}
+
+static bool names_table(const char *error) {
+    return strcasestr(error, "no such table") != NULL ||
+           (strcasestr(error, "does not exist") != NULL &&
+            (strcasestr(error, "relation ") != NULL || strcasestr(error, "table ") != NULL));
+}
+
+static bool is_empty_folder(const char *folder) {
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+    free(files.names);
+    return files.count == 0;
+}
+
+bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
+                           const char *why) {
+    const struct sim_exporter_options *e = subject->options;
+    const char *error = sim_sink_command_error(why);
+    return names_table(error) || strstr(error, names.folder) != NULL ||
+           strstr(error, names.id) != NULL ||
+           (e->clear != NULL && names_file_of(error, e->clear)) ||
+           (sim_names_run_folder(e->state) && is_empty_folder(names.folder));
+}

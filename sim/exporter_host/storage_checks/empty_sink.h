@@ -1,0 +1,24 @@
+/* Empties a sink before a run or a reference run, and makes sure that it is empty. */
+#ifndef SIM_STORAGE_CHECKS_EMPTY_SINK_H
+#define SIM_STORAGE_CHECKS_EMPTY_SINK_H
+
+#include "sim/exporter_host/storage_checks/state_lines.h"
+#include "sim/exporter_host/storage_checks/subject.h"
+
+/* These return false with a sentence in `message`. A listing command that fails is taken for a
+ * table or file that does not exist yet. */
+bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
+                    size_t size);
+bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size);
+/* `after_run` is what `state` printed at the end of the run. Sets *ret_state to what it prints for
+ * the empty sink; the caller frees that in any case. */
+bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
+                                     const struct sim_lines *after_run, struct sim_lines *ret_state,
+                                     char *message, size_t size);
+
+/* `why` is a failure of `state` that sim_sink_is_absent accepts. Whether what it misses can be a
+ * table or file that the exporter has yet to create, unlike a script with a mistyped name. */
+bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
+                           const char *why);
+
+#endif

@@ -1,0 +1,221 @@
+/* Prepares a sink for a reference run, reads it afterwards, and caches the result (reference.h). */
+#include "sim/exporter_host/storage_checks/reference.h"
+
+#include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/run_id.h"
+#include "sim/os/full_disk.h"
+#include "sim/os/scratch.h"
+#include "sim/os/secrets/encodings.h"
+#include "waggle/base/hash.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+struct cached {
+    uint64_t key; /* 0 = not to be used again */
+    uint64_t last_used;
+    struct sim_reference reference;
+};
+
+static struct cached cache[SIM_REFERENCES_KEPT];
+static uint64_t uses;
+
+static uint64_t mix_text(uint64_t hash, const char *text) {
+    return text == NULL ? hash + 1 : wg_hash_bytes(text, strlen(text) + 1, hash);
+}
+
+static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed *feed,
+                       enum sim_reference_variant variant) {
+    const struct sim_exporter_options *e = subject->options;
+    const char *const texts[] = {e->id,  e->path,  e->args_json, e->bound_args_json,
+                                 e->url, e->proxy, e->contents,  e->program_json,
+                                 e->state, e->clear, e->place};
+    uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
+                                (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        hash = mix_text(hash, texts[i]);
+    }
+    for (uint32_t i = 0; i < e->state_ignore.count; i++) {
+        hash = mix_text(hash, e->state_ignore.items[i]);
+    }
+    return hash | 1;
+}
+
+/* The same JSON with the folder and the id of the reference run. */
+static char *renamed(const char *json, struct sim_run_names from, struct sim_run_names to) {
+    if (json == NULL) {
+        return NULL;
+    }
+    char *old_folder = sim_encode(from.folder, SIM_ENCODING_JSON);
+    char *new_folder = sim_encode(to.folder, SIM_ENCODING_JSON);
+    char *moved = sim_replace_all(json, old_folder, new_folder);
+    char *text = sim_replace_all(moved, from.id, to.id);
+    free(moved);
+    free(new_folder);
+    free(old_folder);
+    return text;
+}
+
+static bool export_all(const struct sim_subject *subject, struct sim_run_names names,
+                       const struct sim_feed *feed, enum sim_reference_variant variant,
+                       struct sim_reference *reference) {
+    static const char *const problems[] = {
+        [SIM_FEED_CRASHED] = "crashed or hung",
+        [SIM_FEED_NOT_STARTED] = "did not start",
+        [SIM_FEED_REJECTED] = "kept failing",
+        [SIM_FEED_UNACKNOWLEDGED] = "did not acknowledge every record"};
+    struct sim_plugin_exporter hosted = *subject->hosted;
+    char *args = renamed(hosted.args_json, subject->run, names);
+    char *program = renamed(hosted.program_json, subject->run, names);
+    hosted.args_json = args;
+    hosted.program_json = program;
+    hosted.contents = NULL;
+    hosted.has_files = false; /* no fault will hit them, so they need no tracing */
+    struct sim_feed_options options = {subject->scenario, subject->index, &hosted, names.folder,
+                                       names.id,          feed,           variant};
+    char error[SIM_FEED_ERROR_BYTES];
+    enum sim_feed_end end = sim_reference_feed(&options, error);
+    free(args);
+    free(program);
+    if (end != SIM_FEED_ACKNOWLEDGED) {
+        snprintf(reference->problem, sizeof reference->problem,
+                 SIM_REFERENCE_FAILED "the exporter %s%s%s", problems[end],
+                 error[0] == '\0' ? "" : ": ", error);
+    }
+    return end == SIM_FEED_ACKNOWLEDGED;
+}
+
+static struct sim_contents_options contents_of(const struct sim_subject *subject,
+                                               struct sim_run_names names) {
+    return (struct sim_contents_options){
+        .command = sim_subject_command(subject, subject->options->contents, names),
+        .partitions = subject->scenario->cluster.partitions};
+}
+
+static bool lists_no_record(const struct sim_subject *subject, struct sim_run_names names) {
+    struct sim_contents_options contents = contents_of(subject, names);
+    struct sim_stored *stored = NULL;
+    size_t count = 0;
+    char why[400];
+    bool is_empty = sim_contents_read(&contents, &stored, &count, why, sizeof why)
+                        ? count == 0
+                        : sim_sink_is_absent(why);
+    free(stored);
+    return is_empty;
+}
+
+/* An exporter that stores none of the records may never create its table or file. */
+static bool may_have_stored_nothing(const struct sim_subject *subject, struct sim_run_names names,
+                                    const char *why) {
+    return sim_sink_is_absent(why) &&
+           (subject->options->contents != NULL ? lists_no_record(subject, names)
+                                               : sim_state_misses_sink(subject, names, why));
+}
+
+/* `must_exist`: without a sign that the sink is empty, a failure of `state` is an error in it. */
+static bool read_state(const struct sim_subject *subject, struct sim_run_names names,
+                       bool must_exist, struct sim_reference *reference) {
+    struct sim_sink_command state = sim_subject_command(subject, subject->options->state, names);
+    char why[400];
+    if (state.command == NULL ||
+        sim_lines_read(&state, &subject->state_ignore, &reference->state, why, sizeof why)) {
+        return true;
+    }
+    reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, why);
+    snprintf(reference->problem, sizeof reference->problem, "%s%s",
+             reference->is_misconfigured ? "sink.state must succeed after a fault-free run, but "
+                                         : SIM_REFERENCE_FAILED,
+             why);
+    return false;
+}
+
+static void read_contents(const struct sim_subject *subject, struct sim_run_names names,
+                          struct sim_reference *reference) {
+    struct sim_contents_options contents = contents_of(subject, names);
+    char why[400];
+    if (subject->options->contents != NULL &&
+        !sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
+                           sizeof why)) {
+        snprintf(reference->problem, sizeof reference->problem, SIM_REFERENCE_FAILED "%s", why);
+    }
+}
+
+static void perform(const struct sim_subject *subject, struct sim_run_names names,
+                    const struct sim_feed *feed, enum sim_reference_variant variant,
+                    const struct sim_lines *after_run, struct sim_reference *reference) {
+    struct sim_lines empty = {0};
+    char why[sizeof reference->problem];
+    bool has_clear = subject->options->clear != NULL;
+    if (!sim_sink_clear(subject, names, why, sizeof why) ||
+        !sim_sink_is_empty_for_reference(subject, names, after_run, &empty, why, sizeof why)) {
+        reference->is_misconfigured = has_clear;
+        snprintf(reference->problem, sizeof reference->problem, "%s",
+                 has_clear ? why : SIM_NEEDS_EMPTY_SINK);
+    } else {
+        if (!has_clear) { /* a listing command may have created a file */
+            cli_remove_folder(names.folder);
+            mkdir(names.folder, 0700);
+        }
+        if (export_all(subject, names, feed, variant, reference)) {
+            bool has_worked = after_run != NULL && after_run->count > 0;
+            bool must_exist = variant == SIM_REFERENCE_PLAIN && feed->count > 0 && !has_worked;
+            if (read_state(subject, names, must_exist, reference) &&
+                variant <= SIM_REFERENCE_VARIED) {
+                read_contents(subject, names, reference);
+            }
+            reference->state_changed = !sim_lines_equal(&empty, &reference->state);
+        }
+    }
+    sim_lines_done(&empty);
+}
+
+/* A column with the real time in seconds must not look the same in both fault-free runs. */
+static void let_real_clock_tick(const struct sim_lines *after_run) {
+    if (after_run != NULL && sim_lines_have_time(after_run)) {
+        poll(NULL, 0, 1000);
+    }
+}
+
+const struct sim_reference *sim_reference_run(struct sim_subject *subject,
+                                              const struct sim_feed *feed,
+                                              enum sim_reference_variant variant,
+                                              const struct sim_lines *after_run) {
+    uint64_t key = key_of(subject, feed, variant);
+    struct cached *entry = cache;
+    subject->reference_runs++;
+    for (struct cached *each = cache; each < cache + SIM_REFERENCES_KEPT; each++) {
+        if (each->key == key) {
+            each->last_used = ++uses;
+            return &each->reference;
+        }
+        entry = each->last_used < entry->last_used ? each : entry;
+    }
+    struct sim_reference *reference = &entry->reference;
+    sim_lines_done(&reference->state);
+    free(reference->stored);
+    *entry = (struct cached){.last_used = ++uses};
+    char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
+    if (folder == NULL && (errno == ENOSPC || errno == EDQUOT)) {
+        sim_stop_for_full_disk(sim_scratch_root());
+    }
+    if (folder == NULL) {
+        snprintf(reference->problem, sizeof reference->problem,
+                 "cannot create a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
+        reference->is_misconfigured = true;
+        return reference;
+    }
+    sim_run_id_make(id);
+    let_real_clock_tick(variant == SIM_REFERENCE_VARIED ? after_run : NULL);
+    perform(subject, (struct sim_run_names){folder, id}, feed, variant, after_run, reference);
+    if (reference->problem[0] != '\0') {
+        sim_stop_if_disk_full(folder);
+    }
+    cli_remove_folder(folder);
+    free(folder);
+    entry->key = reference->problem[0] == '\0' ? key : 0;
+    return reference;
+}

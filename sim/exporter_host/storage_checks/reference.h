@@ -1,0 +1,32 @@
+/* A reference run: what the sink holds after the records were exported once, without faults. */
+#ifndef SIM_STORAGE_CHECKS_REFERENCE_H
+#define SIM_STORAGE_CHECKS_REFERENCE_H
+
+#include "sim/exporter_host/storage_checks/reference_feed.h"
+#include "sim/exporter_host/storage_checks/state_lines.h"
+#include "sim/exporter_host/storage_checks/subject.h"
+
+#define SIM_NEEDS_EMPTY_SINK                                                                       \
+    "a reference run needs an empty sink: give sink.clear (--clear), or name the storage after "   \
+    "${run.id} or ${run.folder}"
+
+#define SIM_REFERENCE_FAILED "the fault-free reference run failed: "
+
+struct sim_reference {
+    char problem[512];    /* why there is no result; "" = there is one */
+    bool is_misconfigured; /* the problem is an error in the scenario */
+    struct sim_lines state;
+    bool state_changed; /* it is not that of the empty sink */
+    struct sim_stored *stored; /* what `contents` listed, sorted */
+    size_t stored_count;
+};
+
+/* `after_run`: the state at the end of the run, or NULL. Results are cached within the process, and
+ * each stays valid during the next SIM_REFERENCES_KEPT - 1 calls. */
+#define SIM_REFERENCES_KEPT 16
+const struct sim_reference *sim_reference_run(struct sim_subject *subject,
+                                              const struct sim_feed *feed,
+                                              enum sim_reference_variant variant,
+                                              const struct sim_lines *after_run);
+
+#endif

@@ -1,0 +1,45 @@
+/* Feeds records to a new instance of an exporter, once and without faults or a cluster. */
+#ifndef SIM_STORAGE_CHECKS_REFERENCE_FEED_H
+#define SIM_STORAGE_CHECKS_REFERENCE_FEED_H
+
+#include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/storage_checks/offered.h"
+#include "sim/world/spec/scenario.h"
+
+enum sim_reference_variant {
+    SIM_REFERENCE_PLAIN,
+    /* Another clock, order of partitions and random stream. */
+    SIM_REFERENCE_SAME_BATCHES,
+    /* The same, and another flush timing. */
+    SIM_REFERENCE_VARIED,
+    /* As PLAIN, with every position increased by one amount, or by one for each partition. */
+    SIM_REFERENCE_SHIFTED,
+    SIM_REFERENCE_DISJOINT
+};
+
+enum sim_feed_end {
+    SIM_FEED_ACKNOWLEDGED,
+    SIM_FEED_CRASHED, /* never returned: the process that fed the records died or was stopped */
+    SIM_FEED_NOT_STARTED,
+    SIM_FEED_REJECTED,
+    SIM_FEED_UNACKNOWLEDGED
+};
+
+struct sim_feed_options {
+    const struct sim_scenario *scenario;
+    uint32_t exporter;                        /* its index there */
+    const struct sim_plugin_exporter *hosted; /* with the reference run's folder and id */
+    const char *folder, *run_id;
+    const struct sim_feed *feed;
+    enum sim_reference_variant variant;
+};
+
+#define SIM_FEED_ERROR_BYTES 400
+
+/* Works in a child process, so that the run survives whatever the exporter does. At the end the
+ * exporter is killed without `close`, as at the end of a run. `ret_error` gets the last error or
+ * warning that it logged, which includes the exception of a failed call; "" = none. */
+enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
+                                     char ret_error[static SIM_FEED_ERROR_BYTES]);
+
+#endif

@@ -1,0 +1,13 @@
+/* Tells records that an exporter leaves out on purpose from records that it loses. */
+#ifndef SIM_STORAGE_CHECKS_SELECTION_H
+#define SIM_STORAGE_CHECKS_SELECTION_H
+
+#include "sim/exporter_host/storage_checks/subject.h"
+#include "sim/judges/judge.h"
+
+/* For an exporter whose `contents` lacks acknowledged records: adds findings for those of `feed`
+ * that it does not store by design. false: the scenario is at fault, and `message` says why. */
+bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
+                         const struct sim_feed *feed, char *message, size_t size);
+
+#endif

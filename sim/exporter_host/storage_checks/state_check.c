@@ -1,0 +1,293 @@
+/* Decides whether a difference from the reference run is the exporter's fault (state_check.h). */
+#include "sim/exporter_host/storage_checks/state_check.h"
+
+#include "sim/exporter_host/storage_checks/excerpt.h"
+#include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/world/spec/storage.h"
+
+#include <stdio.h>
+
+enum { EXAMPLES = 4, LINE_WIDTH = 70, MESSAGE_BYTES = 230, FILE_LINES = 1000 };
+
+struct comparison {
+    struct sim_subject *subject;
+    const struct sim_state_check *check;
+    struct sim_lines state; /* after the run */
+    const char *absence;    /* how the command failed on a missing table or file, or NULL */
+    const char *error;      /* in the scenario, or NULL */
+};
+
+static void find(const struct comparison *c, enum sim_finding_kind kind, const char *text) {
+    sim_findings_add(c->subject->findings,
+                     (struct sim_finding){.kind = kind, .exporter = c->subject->index}, text);
+}
+
+static const struct sim_reference *run(struct comparison *c, const struct sim_feed *feed,
+                                       enum sim_reference_variant variant) {
+    const struct sim_reference *reference = sim_reference_run(c->subject, feed, variant, &c->state);
+    c->error = reference->is_misconfigured ? reference->problem : c->error;
+    return reference;
+}
+
+static bool has_result(const struct sim_reference *reference) {
+    return reference->problem[0] == '\0';
+}
+
+static bool is_exact(const struct comparison *c) {
+    return c->subject->options->state_match == SIM_STATE_EQUAL;
+}
+
+static bool matches(const struct comparison *c, const struct sim_lines *expected) {
+    struct sim_lines missing = sim_lines_subtract(expected, &c->state);
+    bool result = missing.count == 0 && (!is_exact(c) || expected->count == c->state.count);
+    sim_lines_done(&missing);
+    return result;
+}
+
+/* --- messages --------------------------------------------------------------------------------- */
+
+/* A long line is cut to the place where it differs from its counterpart in `others`. */
+static void put_line(struct text *out, const char *line, const struct sim_lines *others) {
+    text_add(out, "`");
+    sim_excerpt(out, text_of(line), text_of(sim_lines_nearest(others, line)), LINE_WIDTH);
+    text_add(out, "`");
+}
+
+static void put_examples(struct text *out, const struct sim_lines *lines,
+                         const struct sim_lines *others, size_t room) {
+    size_t shown = 0, end = out->len + room;
+    for (; shown < lines->count && shown < EXAMPLES; shown++) {
+        size_t before = out->len;
+        text_add(out, shown == 0 ? "" : ", ");
+        put_line(out, lines->items[shown], others);
+        if (shown > 0 && out->len > end) {
+            out->len = before;
+            break;
+        }
+    }
+    text_add(out, shown < lines->count ? ", ..." : "");
+}
+
+static void write_lines(FILE *out, char sign, const struct sim_lines *lines) {
+    for (size_t i = 0; i < lines->count && i < FILE_LINES; i++) {
+        fprintf(out, "%c %s\n", sign, lines->items[i]);
+    }
+    if (lines->count > FILE_LINES) {
+        fprintf(out, "# and %zu more\n", lines->count - FILE_LINES);
+    }
+}
+
+static void write_difference(const struct comparison *c, const struct sim_lines *missing,
+                             const struct sim_lines *extra) {
+    struct text path = {0};
+    text_format(&path, "%s/state-%s.diff", c->check->output_dir, c->subject->options->id);
+    FILE *out = fopen(text_terminate(&path), "we");
+    if (out != NULL) {
+        fputs("# - only after the fault-free reference run, + only after this run\n", out);
+        write_lines(out, '-', missing);
+        write_lines(out, '+', extra);
+    }
+    if (out == NULL || fclose(out) != 0) {
+        fprintf(stderr, "waggle: cannot write %s\n", path.ptr);
+    }
+    text_free(&path);
+}
+
+static void report_difference(const struct comparison *c, const struct sim_lines *expected) {
+    struct sim_lines missing = sim_lines_subtract(expected, &c->state);
+    struct sim_lines extra = sim_lines_subtract(&c->state, expected);
+    bool shows_extra = extra.count > 0 && is_exact(c);
+    size_t room = missing.count > 0 && shows_extra ? MESSAGE_BYTES / 2 : MESSAGE_BYTES;
+    struct text text = {0};
+    if (c->absence != NULL) {
+        text_format(&text, "%zu line(s) missing, because sink.state failed: %.200s", missing.count,
+                    c->absence);
+    } else if (missing.count > 0) {
+        text_format(&text, "%zu line(s) missing: ", missing.count);
+        put_examples(&text, &missing, &extra, room);
+    }
+    if (shows_extra) {
+        text_format(&text, "%s%zu line(s) extra: ", missing.count > 0 ? "; " : "", extra.count);
+        put_examples(&text, &extra, &missing, room);
+    }
+    find(c, missing.count > 0 ? SIM_FOUND_LINES_MISSING : SIM_FOUND_LINES_EXTRA,
+         text_terminate(&text));
+    if (c->check->output_dir != NULL) {
+        write_difference(c, &missing, &extra);
+    }
+    text_free(&text);
+    sim_lines_done(&missing);
+    sim_lines_done(&extra);
+}
+
+static void report_instability(const struct comparison *c, const struct sim_lines *first,
+                               const struct sim_lines *second, const char *finding,
+                               const char *advice) {
+    struct sim_lines only_first = sim_lines_subtract(first, second);
+    struct sim_lines only_second = sim_lines_subtract(second, first);
+    const struct sim_lines *some = only_first.count > 0 ? &only_first : &only_second;
+    struct text text = {0};
+    text_format(&text, "%s, for example in the line ", finding);
+    put_line(&text, some->items[0], some == &only_first ? &only_second : &only_first);
+    if (only_first.count > 0 && only_second.count > 0) {
+        text_add(&text, " versus ");
+        put_line(&text, sim_lines_nearest(&only_second, some->items[0]), &only_first);
+    }
+    text_format(&text, "; %s", advice);
+    find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));
+    text_free(&text);
+    sim_lines_done(&only_first);
+    sim_lines_done(&only_second);
+}
+
+/* Generated IDs and times also differ between runs with the same batches. If nothing does, the ends
+ * of the batches have caused the difference. */
+static void explain_instability(struct comparison *c, const struct sim_lines *plain,
+                                const struct sim_lines *varied) {
+    const struct sim_reference *control = run(c, c->check->settled, SIM_REFERENCE_SAME_BATCHES);
+    if (!has_result(control)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, control->problem);
+    } else if (sim_lines_equal(plain, &control->state)) {
+        report_instability(c, plain, varied, "the state depends on where batches end",
+                           "this may be a bug in the exporter: the grouping into files may differ, "
+                           "but the stored entities may not");
+    } else {
+        report_instability(c, plain, &control->state, SIM_STATE_VARIES,
+                           "this may be a bug, unless the value is a generated ID or time, which "
+                           "sink.stateIgnore can exclude");
+    }
+}
+
+/* --- collisions between partitions ------------------------------------------------------------ */
+
+static bool positions_overlap(const struct comparison *c) {
+    const struct sim_feed *feed = c->check->settled;
+    for (size_t i = 0; i < feed->count; i++) {
+        for (wg_partition_id p = 1; p < feed->records[i]->partition; p++) {
+            if (sim_offered_find(&c->subject->offered, p, feed->records[i]->record.position)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool has_result_or_says_why(const struct comparison *c,
+                                   const struct sim_reference *reference) {
+    if (!has_result(reference)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, reference->problem);
+    }
+    return has_result(reference);
+}
+
+/* Partitions number their records independently, so what a correct exporter keeps cannot depend on
+ * whether their positions coincide. The run with shifted positions is the control: it shows whether
+ * large positions alone, or chance, change the state. */
+static bool finds_collision(struct comparison *c, const struct sim_lines *plain) {
+    const struct sim_feed *feed = c->check->settled;
+    if (!positions_overlap(c)) {
+        return false;
+    }
+    const struct sim_reference *apart = run(c, feed, SIM_REFERENCE_DISJOINT);
+    bool has_more = apart->state.count > plain->count;
+    if (!has_result_or_says_why(c, apart) || sim_lines_equal(&apart->state, plain) ||
+        (!has_more && matches(c, plain))) {
+        return false;
+    }
+    const struct sim_reference *control = run(c, feed, SIM_REFERENCE_SHIFTED);
+    if (!has_result_or_says_why(c, control) || control->state.count != plain->count ||
+        (!has_more && !sim_lines_equal(&control->state, plain))) {
+        return false;
+    }
+    struct sim_lines gained = sim_lines_subtract(&apart->state, &control->state);
+    struct text text = {0};
+    if (has_more) {
+        text_format(&text, "its state has %zu lines, but %zu when no two partitions use the same "
+                           "position", plain->count, apart->state.count);
+    } else if (gained.count > 0) {
+        text_add(&text, "its state has the line ");
+        put_line(&text, gained.items[0], plain);
+        text_add(&text, " only when no two partitions use the same position");
+    }
+    bool is_found = text.len > 0;
+    if (is_found) {
+        find(c, SIM_FOUND_COLLISION, text_terminate(&text));
+    }
+    text_free(&text);
+    sim_lines_done(&gained);
+    return is_found;
+}
+
+/* --- the comparison --------------------------------------------------------------------------- */
+
+/* Any number of the unacknowledged records may have been stored, so only a match is evidence. */
+static void compare_unsettled(struct comparison *c) {
+    const struct sim_reference *all = run(c, c->check->offered, SIM_REFERENCE_PLAIN);
+    if (has_result(all) && all->state_changed && matches(c, &all->state)) {
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+    } else if (!has_result(all)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, all->problem);
+    } else {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED,
+             "the exporter received records that it never acknowledged, so its state is not "
+             "defined");
+    }
+}
+
+static void explain_difference(struct comparison *c, const struct sim_reference *plain) {
+    const struct sim_reference *varied = run(c, c->check->settled, SIM_REFERENCE_VARIED);
+    if (!has_result(varied)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, varied->problem);
+    } else if (!sim_lines_equal(&plain->state, &varied->state)) {
+        explain_instability(c, &plain->state, &varied->state);
+    } else {
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+        report_difference(c, &plain->state);
+    }
+}
+
+/* A brief run with a fault at one event is one of hundreds on the same log. A collision does not
+ * depend on the fault, so it is left to the fault-free run of that log. */
+static bool is_fault_point(const struct sim_scenario *scenario) {
+    return scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
+           scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
+}
+
+static void compare(struct comparison *c) {
+    const struct sim_reference *plain = run(c, c->check->settled, SIM_REFERENCE_PLAIN);
+    bool is_match = has_result(plain) && matches(c, &plain->state);
+    if (!is_match && c->check->settled->count < c->check->offered->count) {
+        compare_unsettled(c);
+    } else if (!has_result(plain)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, plain->problem);
+    } else if (!plain->state_changed) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED,
+             "sink.state prints the same output after the reference run as for an empty sink: the "
+             "exporter stores none of these records, the command does not show them, or the sink "
+             "was not emptied completely");
+    } else if ((is_match && is_fault_point(c->subject->scenario)) ||
+               finds_collision(c, &plain->state) || is_match) {
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+    } else {
+        explain_difference(c, plain);
+    }
+}
+
+bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
+                     char *message, size_t size) {
+    struct comparison c = {.subject = subject, .check = check};
+    struct sim_sink_command command =
+        sim_subject_command(subject, subject->options->state, subject->run);
+    if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
+        if (!sim_sink_is_absent(message)) {
+            return false;
+        }
+        c.absence = message;
+    }
+    compare(&c);
+    sim_lines_done(&c.state);
+    if (c.error != NULL) {
+        snprintf(message, size, "%s", c.error);
+    }
+    return c.error == NULL;
+}

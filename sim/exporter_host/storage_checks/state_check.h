@@ -1,0 +1,17 @@
+/* Compares the state of a sink after a run with that of a reference run. */
+#ifndef SIM_STORAGE_CHECKS_STATE_CHECK_H
+#define SIM_STORAGE_CHECKS_STATE_CHECK_H
+
+#include "sim/exporter_host/storage_checks/subject.h"
+
+struct sim_state_check {
+    const struct sim_feed *offered; /* every record that the exporter got */
+    const struct sim_feed *settled; /* those that it also acknowledged */
+    const char *output_dir;         /* for the file with the differing lines, or NULL */
+};
+
+/* Adds findings. false: the scenario is at fault, and `message` says why. */
+bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
+                     char *message, size_t size);
+
+#endif

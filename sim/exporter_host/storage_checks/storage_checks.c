@@ -1,0 +1,338 @@
+/* Follows a run's records and documents, and starts the checks at its end (storage_checks.h). */
+#include "sim/exporter_host/storage_checks/storage_checks.h"
+
+#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/selection.h"
+#include "sim/exporter_host/storage_checks/state_check.h"
+#include "sim/judges/stored.h"
+#include "sim/os/scratch.h"
+#include "sim/world/spec/upgrades.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+
+enum { WRONG_DOCUMENTS_SHOWN = 5, CHANGES_KEPT = 200 };
+
+struct sim_storage_checks {
+    struct sim_storage_checks_options options;
+    struct sim_subject *subjects; /* by exporter */
+    bool *state_compared;         /* by exporter */
+    struct sim_findings findings;
+    struct sim_findings changes; /* between the documents that a service got for one record */
+    uint32_t change_count;
+    struct sim_storage_counters counters;
+    struct text json, description; /* reused */
+};
+
+static bool allows_reference(const struct sim_exporter_options *exporter) {
+    return (exporter->state != NULL || exporter->contents != NULL) &&
+           sim_exporter_storage(exporter) != SIM_STORAGE_SHARED;
+}
+
+struct sim_storage_checks *
+sim_storage_checks_new(const struct sim_storage_checks_options *options) {
+    const struct sim_scenario *scenario = options->scenario;
+    struct sim_storage_checks *checks = sim_must_zeros(sizeof *checks);
+    checks->options = *options;
+    checks->subjects = sim_must_zeros(scenario->exporter_count * sizeof *checks->subjects);
+    checks->state_compared = sim_must_zeros(scenario->exporter_count * sizeof(bool));
+    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *e = &scenario->exporters[i];
+        struct sim_subject *subject = &checks->subjects[i];
+        *subject = (struct sim_subject){.scenario = scenario,
+                                        .index = i,
+                                        .options = e,
+                                        .hosted = &options->exporters[i],
+                                        .run = {options->folder, options->run_id},
+                                        .findings = &checks->findings,
+                                        .state_ignore = sim_matchers_compile(&e->state_ignore),
+                                        .content_ignore = sim_matchers_compile(&e->content_ignore)};
+        /* Correct built-in exporters are on the hot path, and have their own tests. */
+        if (e->path != NULL || (e->service != 0 && strcmp(e->type, "faulty") == 0)) {
+            sim_offered_init(&subject->offered, scenario->cluster.partitions,
+                             e->state != NULL || e->contents != NULL);
+        }
+    }
+    return checks;
+}
+
+void sim_storage_checks_free(struct sim_storage_checks *checks) {
+    for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
+        sim_offered_done(&checks->subjects[i].offered);
+        sim_matchers_done(&checks->subjects[i].state_ignore);
+        sim_matchers_done(&checks->subjects[i].content_ignore);
+    }
+    text_free(&checks->findings.bytes);
+    text_free(&checks->changes.bytes);
+    text_free(&checks->json);
+    text_free(&checks->description);
+    free(checks->state_compared);
+    free(checks->subjects);
+    free(checks);
+}
+
+bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, size_t size) {
+    uint32_t count = checks->options.scenario->exporter_count;
+    bool has_commands = false, has_clear = false;
+    if (sim_plugin_tape_replays(checks->options.tape)) {
+        return true;
+    }
+    for (const struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
+        if (!sim_sink_clear(s, s->run, message, size) ||
+            !sim_sink_is_empty_for_run(s, message, size)) {
+            return false;
+        }
+        has_commands = has_commands || s->options->place != NULL;
+        has_clear = has_clear || s->options->clear != NULL;
+    }
+    if (has_commands && !has_clear) { /* a listing command may have created a file */
+        cli_remove_folder(checks->options.folder);
+        mkdir(checks->options.folder, 0777);
+    }
+    return true;
+}
+
+/* --- during the run --------------------------------------------------------------------------- */
+
+bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, uint32_t exporter) {
+    return checks->subjects[exporter].offered.partition_count > 0;
+}
+
+void sim_storage_checks_offer(struct sim_storage_checks *checks,
+                              const struct wg_plugin_call *call) {
+    sim_offered_add(&checks->subjects[call->exporter].offered, call->partition, call->record);
+}
+
+static struct sim_finding finding_about(const struct sim_stored_document *document) {
+    return (struct sim_finding){.kind = SIM_FOUND_WRONG_CONTENT,
+                                .exporter = document->exporter,
+                                .partition = (wg_partition_id)document->partition,
+                                .number = document->position};
+}
+
+static void note_change(struct sim_storage_checks *checks,
+                        const struct sim_stored_document *document, text_view before) {
+    if (before.len > 0 && checks->change_count < CHANGES_KEPT &&
+        !text_equal(before, document->text)) {
+        checks->change_count++;
+        checks->description.len = 0;
+        sim_document_change(before, document->text, checks->options.scenario->secrets,
+                            &checks->description);
+        sim_findings_add(&checks->changes, finding_about(document),
+                         text_terminate(&checks->description));
+    }
+}
+
+static void compare_content(struct sim_storage_checks *checks, struct sim_subject *subject,
+                            const struct sim_offered_record *offered,
+                            const struct sim_stored_document *document) {
+    checks->description.len = 0;
+    sim_offered_json(offered, &checks->json);
+    enum sim_comparison result =
+        sim_document_compare(text_all(&checks->json), document->text, &subject->content_ignore,
+                             subject->scenario->secrets, &checks->description);
+    subject->documents_compared += result != SIM_NOT_COMPARED;
+    subject->large_keys_compared +=
+        result != SIM_NOT_COMPARED && offered->record.key > SIM_EXACT_IN_DOUBLE;
+    if (result == SIM_DOCUMENT_DIFFERS && subject->documents_differing++ < WRONG_DOCUMENTS_SHOWN) {
+        sim_findings_add(&checks->findings, finding_about(document),
+                         text_terminate(&checks->description));
+    }
+}
+
+void sim_storage_checks_document(struct sim_storage_checks *checks,
+                                 const struct sim_stored_document *document) {
+    struct sim_subject *subject = &checks->subjects[document->exporter];
+    struct sim_offered_record *offered =
+        sim_offered_find(&subject->offered, document->partition, document->position);
+    note_change(checks, document, document->replaced);
+    if (offered == NULL || document->text.len == 0) {
+        return;
+    }
+    if (document->is_in_service) {
+        if (document->replaced.len == 0) {
+            note_change(checks, document, (text_view){offered->document, offered->document_bytes});
+        }
+        offered->document = sim_must_realloc(offered->document, document->text.len);
+        offered->document_bytes = document->text.len;
+        memcpy(offered->document, document->text.ptr, document->text.len);
+    }
+    if (subject->options->path != NULL && !subject->offered.position_reused) {
+        compare_content(checks, subject, offered, document);
+    }
+}
+
+/* --- at its end ------------------------------------------------------------------------------- */
+
+static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64_t number,
+                 const char *text) {
+    struct sim_finding finding = {
+        .kind = kind, .exporter = subject->index, .number = (int64_t)number};
+    sim_findings_add(subject->findings, finding, text);
+}
+
+/* Why no reference run can stand for this run; NULL if one can. */
+static const char *obstacle(const struct sim_subject *subject, const struct sim_judges *judges,
+                            const struct sim_feed *offered) {
+    const struct sim_scenario *scenario = subject->scenario;
+    if (sim_build_after(scenario, sim_upgrade_count(scenario), subject->index) !=
+        subject->options) {
+        return "several builds of the exporter wrote to the sink";
+    }
+    return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
+           : offered->count == 0               ? "the exporter received no records"
+           : subject->offered.position_reused || sim_judges_was_restored(judges)
+               ? "the sink may contain records that a restore discarded"
+               : NULL;
+}
+
+static struct sim_feed settled_of(const struct sim_subject *subject,
+                                  const struct sim_judges *judges) {
+    struct sim_feed feed = sim_feed_of(&subject->offered);
+    size_t kept = 0;
+    for (size_t i = 0; i < feed.count; i++) {
+        const struct sim_offered_record *each = feed.records[i];
+        if (sim_judges_is_settled(judges, subject->index, each->partition, each->record.position)) {
+            feed.records[kept++] = each;
+        }
+    }
+    feed.count = kept;
+    return feed;
+}
+
+static bool check_with_reference(const struct sim_storage_checks *checks,
+                                 struct sim_subject *subject, const struct sim_judges *judges,
+                                 char *message, size_t size) {
+    struct sim_feed offered = sim_feed_of(&subject->offered);
+    struct sim_feed settled = settled_of(subject, judges);
+    struct sim_state_check check = {&offered, &settled, checks->options.output_dir};
+    const char *why_not = obstacle(subject, judges, &offered);
+    bool has_state = subject->options->state != NULL, good = true;
+    if (has_state && why_not != NULL) {
+        find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, why_not);
+    } else if (has_state) {
+        good = sim_check_state(subject, &check, message, size);
+    }
+    if (good && why_not == NULL && sim_judges_found_loss(judges, subject->index)) {
+        /* The acknowledged records alone may all be ones that it ignores. */
+        good = sim_check_selection(subject, judges, &offered, message, size);
+    }
+    free(offered.records);
+    free(settled.records);
+    return good;
+}
+
+static bool check_all(struct sim_storage_checks *checks, const struct sim_judges *judges,
+                      char *message, size_t size) {
+    for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
+        struct sim_subject *subject = &checks->subjects[i];
+        if (subject->offered.keeps_all &&
+            !check_with_reference(checks, subject, judges, message, size)) {
+            return false;
+        }
+        if (subject->documents_compared > 0) {
+            find(subject, SIM_FOUND_DOCUMENTS_COMPARED, subject->documents_compared, "");
+        }
+        if (subject->large_keys_compared > 0) {
+            find(subject, SIM_FOUND_LARGE_KEYS_COMPARED, subject->large_keys_compared, "");
+        }
+        if (subject->reference_runs > 0) {
+            find(subject, SIM_FOUND_REFERENCE_RUNS, subject->reference_runs, "");
+        }
+    }
+    return true;
+}
+
+static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
+                 const struct sim_finding *f, const char *text) {
+    switch (f->kind) {
+    case SIM_FOUND_DOCUMENTS_COMPARED:
+        checks->counters.documents_compared += (uint64_t)f->number;
+        sim_judges_documents_compared(judges, (uint64_t)f->number);
+        break;
+    case SIM_FOUND_LARGE_KEYS_COMPARED:
+        checks->counters.large_keys_compared += (uint64_t)f->number;
+        break;
+    case SIM_FOUND_WRONG_CONTENT:
+        sim_judges_wrong_content(judges, f->exporter, f->partition, f->number, text);
+        break;
+    case SIM_FOUND_REFERENCE_RUNS:
+        checks->counters.reference_runs += (uint64_t)f->number;
+        break;
+    case SIM_FOUND_STATE_COMPARED:
+        checks->counters.states_compared++;
+        checks->state_compared[f->exporter] = true;
+        sim_judges_state_compared(judges);
+        break;
+    case SIM_FOUND_STATE_NOT_CHECKED:
+        sim_judges_not_checked(judges, "sink-state", (int32_t)f->exporter, text, 1);
+        break;
+    case SIM_FOUND_LINES_MISSING:
+    case SIM_FOUND_LINES_EXTRA:
+        sim_judges_state_differs(judges, f->exporter, f->kind == SIM_FOUND_LINES_MISSING, text);
+        break;
+    case SIM_FOUND_COLLISION:
+        sim_judges_partitions_collide(judges, f->exporter, text);
+        break;
+    case SIM_FOUND_UNSELECTED:
+        sim_judges_unselected(judges, f->exporter, f->partition, f->number);
+        break;
+    case SIM_FOUND_DOUBTFUL_LOSS:
+        sim_judges_doubt_loss(judges, f->exporter, f->partition, f->number);
+        break;
+    case SIM_FOUND_SELECTION:
+        sim_judges_review_losses(judges, f->exporter);
+        sim_judges_not_checked(judges, "ack-soundness", (int32_t)f->exporter, text,
+                               (uint64_t)f->number);
+        break;
+    default:
+        break;
+    }
+}
+
+/* Recordings of runs without findings, and older ones, have no such entry. */
+static void take_recorded(struct sim_storage_checks *checks) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    checks->findings.bytes.len = 0;
+    if (sim_plugin_tape_next_is(checks->options.tape, SIM_TAPE_FINDINGS) &&
+        sim_plugin_tape_take(checks->options.tape, &kind, &bytes, &len)) {
+        text_put(&checks->findings.bytes, (text_view){(const char *)bytes, len});
+    }
+}
+
+bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
+                               char *message, size_t size) {
+    const struct sim_scenario *scenario = checks->options.scenario;
+    const struct text *bytes = &checks->findings.bytes;
+    if (sim_plugin_tape_replays(checks->options.tape)) {
+        take_recorded(checks);
+    } else if (!check_all(checks, judges, message, size)) {
+        return false;
+    } else if (bytes->len > 0) {
+        sim_plugin_tape_put(checks->options.tape, SIM_TAPE_FINDINGS, bytes->ptr, bytes->len);
+    }
+    struct sim_finding f;
+    const char *text;
+    for (size_t at = 0; (text = sim_findings_next(&checks->changes, &at, &f)) != NULL;) {
+        sim_judges_describe_change(judges, f.exporter, f.partition, f.number, text);
+    }
+    for (size_t at = 0; (text = sim_findings_next(&checks->findings, &at, &f)) != NULL;) {
+        if (f.exporter < scenario->exporter_count && f.partition <= scenario->cluster.partitions) {
+            tell(checks, judges, &f, text);
+        }
+    }
+    return true;
+}
+
+struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks) {
+    return checks->counters;
+}
+
+bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter) {
+    return checks->state_compared[exporter];
+}

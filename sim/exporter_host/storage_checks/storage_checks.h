@@ -1,0 +1,54 @@
+/* Checks what exporters have stored: the content of documents, and the state of a sink against a
+ * reference run (docs/reference/storage-checks.md). This is the only header that a run needs. */
+#ifndef SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
+#define SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
+
+#include "sim/base/text.h"
+#include "sim/exporter_host/plugin_port.h"
+#include "sim/judges/judge.h"
+#include "sim/world/spec/scenario.h"
+
+/* Everything is borrowed. */
+struct sim_storage_checks_options {
+    const struct sim_scenario *scenario;
+    const struct sim_plugin_exporter *exporters;
+    const char *folder, *run_id;
+    const char *output_dir;       /* NULL = none */
+    struct sim_plugin_tape *tape; /* to write or to replay; NULL = neither */
+};
+
+struct sim_storage_checks;
+
+struct sim_storage_checks *sim_storage_checks_new(const struct sim_storage_checks_options *options);
+void sim_storage_checks_free(struct sim_storage_checks *checks);
+
+/* Before the run: empties the sinks. false: `message` says what is wrong with the scenario. */
+bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, size_t size);
+
+/* Whether the exporter's export calls are to be passed to sim_storage_checks_offer. */
+bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, uint32_t exporter);
+void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg_plugin_call *call);
+
+struct sim_stored_document {
+    uint32_t exporter;
+    int64_t partition;
+    wg_position position;
+    text_view text;
+    bool is_in_service;
+    text_view replaced; /* the document that it overwrites, if the service knows that */
+};
+void sim_storage_checks_document(struct sim_storage_checks *checks,
+                                 const struct sim_stored_document *document);
+
+/* After the exporters' processes have ended: does the reference runs and tells the checkers.
+ * false: `message` says what is wrong with the scenario. */
+bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
+                               char *message, size_t size);
+
+struct sim_storage_counters {
+    uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
+};
+struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
+bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
+
+#endif

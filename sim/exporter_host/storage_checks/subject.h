@@ -1,0 +1,36 @@
+/* One exporter whose storage is checked, and what the checks find. */
+#ifndef SIM_STORAGE_CHECKS_SUBJECT_H
+#define SIM_STORAGE_CHECKS_SUBJECT_H
+
+#include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/sink_access/sink_command.h"
+#include "sim/exporter_host/storage_checks/findings.h"
+#include "sim/exporter_host/storage_checks/offered.h"
+#include "sim/exporter_host/storage_checks/patterns.h"
+
+/* The folder and the id of a run or a reference run. */
+struct sim_run_names {
+    const char *folder, *id;
+};
+
+struct sim_subject {
+    const struct sim_scenario *scenario;
+    uint32_t index;
+    const struct sim_exporter_options *options;
+    const struct sim_plugin_exporter *hosted;
+    struct sim_run_names run;
+    struct sim_findings *findings;
+    struct sim_offered offered; /* without partitions if records are not kept */
+    struct sim_matchers state_ignore, content_ignore;
+    uint64_t documents_compared, large_keys_compared, documents_differing;
+    uint32_t reference_runs;
+};
+
+static inline struct sim_sink_command sim_subject_command(const struct sim_subject *subject,
+                                                          const char *command,
+                                                          struct sim_run_names names) {
+    return (struct sim_sink_command){command, subject->options->place, names.folder, names.id,
+                                     subject->scenario->secrets};
+}
+
+#endif

@@ -1,0 +1,57 @@
+/* Judge sink-state: the rule at the end says what it demands.
+ *
+ * Sound: faults change how often and when an exporter gets a record, never which records there are.
+ * A state that depends on timing also differs between two fault-free runs, and is not checked.
+ * Evidence: the output of `sink.state` after the run and after reference runs
+ * (sim/exporter_host/storage_checks). Memory: none. */
+#include "sim/judges/rule.h"
+#include "sim/judges/stored.h"
+
+bool sim_judges_was_restored(const struct sim_judges *b) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        if (b->setup->exporter_count > 0 && judge_ledger(b, p, 0)->went_back) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
+                           wg_position position) {
+    const struct judge_ledger *ledger = judge_ledger(b, partition, exporter);
+    if (position > ledger->max_ack) {
+        return false;
+    }
+    /* What it had buffered when it was disabled never comes again, whatever it acknowledges. */
+    return !judge_enabled_changed(b, partition, exporter) ||
+           judge_bits_get(&ledger->owed, (uint64_t)position) ||
+           judge_bits_get(&ledger->tally.skipped, (uint64_t)position);
+}
+
+void sim_judges_state_compared(struct sim_judges *b) { judge_weigh(b, RULE_SINK_STATE); }
+
+void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
+                              const char *lines) {
+    judge_violate(b, RULE_SINK_STATE, sim_reason(lacks_lines ? "lines-missing" : "lines-extra"),
+                  SIM_BLAME_PLUGIN, 0, (int32_t)exporter,
+                  "the sink of exporter %s differs from that of a fault-free run: %s",
+                  judge_exporter_id(b, exporter), lines);
+}
+
+void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter, const char *evidence) {
+    judge_violate(b, RULE_SINK_STATE, sim_reason("partitions-collide"), SIM_BLAME_PLUGIN, 0,
+                  (int32_t)exporter,
+                  "exporter %s confuses records of different partitions: %s; a position is unique "
+                  "only within its partition",
+                  judge_exporter_id(b, exporter), evidence);
+}
+
+const struct judge_rule judge_sink_state_rule = {
+    .id = "sink-state",
+    .demand = "After a run, the sink is in the same state as after exporting the same records once "
+              "without faults. It does not depend on whether partitions use the same positions.",
+    .scope = "Exporters with `sink.state` and a sink that is cleared or belongs to one run. With "
+             "`stateMatch: atLeast`, extra lines are allowed. Not checked after a restore, or if "
+             "two fault-free runs differ.",
+    .blame = "plugin",
+};

@@ -1,0 +1,154 @@
+/* See encodings.h. The styles are those of common libraries in Python, Java, Go, PHP and
+ * JavaScript. */
+#include "sim/os/secrets/encodings.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/text.h"
+#include "waggle/codec/base64.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct escape_style {
+    const char *backslashed; /* these characters get a backslash */
+    const char *numbered;    /* these are written as \u00XX */
+    bool ascii_only, upper_case;
+} escape_styles[] = {{"\"\\", "", false, false},      {"\"\\", "", true, false},
+                     {"\"\\", "", true, true},        {"\"\\/", "", true, false},
+                     {"\"\\", "<>&", false, false},   {"\"\\", "<>&='", false, false},
+                     {"'\\", "", false, false},       {"\\", "", false, false}};
+
+static const struct url_style {
+    const char *unreserved; /* besides letters and digits */
+    bool plus_for_space, upper_case;
+} url_styles[] = {{"-._~", false, true}, {"-._~", false, false}, {"-._~/", false, true},
+                  {"-._~", true, true},  {"-._*", true, true},   {"-._~!*'()", false, true}};
+
+enum {
+    ESCAPE_STYLES = sizeof escape_styles / sizeof escape_styles[0],
+    /* Each style once, then inside a JSON string of each of the first two styles. */
+    FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
+    FIRST_BASE64 = FIRST_URL + sizeof url_styles / sizeof url_styles[0],
+    PYTHON_BYTES = FIRST_BASE64 + 2 * 3, /* two alphabets at three offsets */
+    PYTHON_BYTES_IN_JSON,
+    OWN_JSON, /* as in the args that an exporter gets: all control characters are \u00XX */
+    OWN_JSON_IN_JSON
+};
+_Static_assert(FIRST_URL == (int)SIM_ENCODING_URL, "the first style encodes all that is reserved");
+_Static_assert(OWN_JSON_IN_JSON + 1 == (int)SIM_ENCODINGS, "every encoding is counted");
+
+/* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
+static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
+    size_t len = text[0] >= 0xf0 ? 4 : text[0] >= 0xe0 ? 3 : text[0] >= 0xc2 ? 2 : 1;
+    *ret_code = len == 1 ? text[0] : text[0] & (0x7fu >> len);
+    for (size_t i = 1; i < len; i++) {
+        if ((text[i] & 0xc0) != 0x80) {
+            *ret_code = text[0];
+            return 1;
+        }
+        *ret_code = *ret_code << 6 | (text[i] & 0x3fu);
+    }
+    return len;
+}
+
+static void write_numbered(uint32_t code, bool upper_case, FILE *out) {
+    if (code > 0xffff) {
+        write_numbered(0xd800 + ((code - 0x10000) >> 10 & 0x3ff), upper_case, out);
+        code = 0xdc00 + (code & 0x3ff);
+    }
+    fprintf(out, upper_case ? "\\u%04X" : "\\u%04x", code);
+}
+
+static void write_escaped(const char *value, const struct escape_style *style, FILE *out) {
+    static const char controls[] = "\b\f\n\r\t", letters[] = "bfnrt";
+    for (size_t len; *value != '\0'; value += len) {
+        uint32_t code;
+        const char *control = strchr(controls, *value);
+        len = read_character((const unsigned char *)value, &code);
+        if (control != NULL || strchr(style->backslashed, *value) != NULL) {
+            fprintf(out, "\\%c", control != NULL ? letters[control - controls] : *value);
+        } else if (code < ' ' || (code > 0x7f && style->ascii_only) ||
+                   strchr(style->numbered, *value) != NULL) {
+            write_numbered(code, style->upper_case, out);
+        } else {
+            fwrite(value, 1, len, out);
+        }
+    }
+}
+
+static void write_percent_encoded(const char *value, const struct url_style *style, FILE *out) {
+    for (; *value != '\0'; value++) {
+        unsigned char byte = (unsigned char)*value;
+        if (isalnum(byte) || strchr(style->unreserved, byte) != NULL) {
+            fputc(byte, out);
+        } else if (byte == ' ' && style->plus_for_space) {
+            fputc('+', out);
+        } else {
+            fprintf(out, style->upper_case ? "%%%02X" : "%%%02x", byte);
+        }
+    }
+}
+
+/* Only the characters that depend on `value` alone, when `offset` other bytes precede it in a group
+ * of three. So the password is found in "user:password", whoever the user is. */
+static void write_base64(const char *value, size_t offset, bool for_urls, FILE *out) {
+    size_t len = offset + strlen(value), first = wg_base64_length(offset, WG_BASE64_URL);
+    char *bytes = sim_must_zeros(len + wg_base64_length(len, WG_BASE64_STANDARD));
+    char *text = bytes + len;
+    memcpy(bytes + offset, value, len - offset);
+    wg_base64_encode(text, bytes, len, for_urls ? WG_BASE64_URL : WG_BASE64_STANDARD);
+    fwrite(text + first, 1, len > offset ? len * 4 / 3 - first : 0, out);
+    free(bytes);
+}
+
+static void write_python_bytes(const char *value, FILE *out) {
+    for (; *value != '\0'; value++) {
+        unsigned char byte = (unsigned char)*value;
+        fprintf(out, byte >= 0x7f ? "\\x%02x" : byte == '\\' ? "\\%c" : "%c", byte);
+    }
+}
+
+static void write_own_json(const char *value, FILE *out) {
+    struct text escaped = {0};
+    text_escaped(&escaped, text_of(value));
+    fputs(text_terminate(&escaped), out);
+    text_free(&escaped);
+}
+
+char *sim_encode(const char *value, uint32_t encoding) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    if (encoding == SIM_ENCODING_NONE) {
+        fputs(value, out);
+    } else if (encoding < SIM_ENCODING_JSON + ESCAPE_STYLES) {
+        write_escaped(value, &escape_styles[encoding - SIM_ENCODING_JSON], out);
+    } else if (encoding < FIRST_URL) {
+        uint32_t index = encoding - SIM_ENCODING_JSON;
+        char *inner = sim_encode(value, SIM_ENCODING_JSON + index % ESCAPE_STYLES);
+        write_escaped(inner, &escape_styles[index / ESCAPE_STYLES - 1], out);
+        free(inner);
+    } else if (encoding < FIRST_BASE64) {
+        write_percent_encoded(value, &url_styles[encoding - FIRST_URL], out);
+    } else if (encoding == PYTHON_BYTES) {
+        write_python_bytes(value, out);
+    } else if (encoding == OWN_JSON) {
+        write_own_json(value, out);
+    } else if (encoding == PYTHON_BYTES_IN_JSON || encoding == OWN_JSON_IN_JSON) {
+        char *inner = sim_encode(value, encoding - 1);
+        write_escaped(inner, &escape_styles[0], out);
+        free(inner);
+    } else {
+        write_base64(value, (encoding - FIRST_BASE64) % 3, encoding - FIRST_BASE64 >= 3, out);
+    }
+    if (fclose(out) != 0) {
+        abort();
+    }
+    return text;
+}
+
+bool sim_encoding_is_base64(uint32_t encoding) {
+    return encoding >= FIRST_BASE64 && encoding < PYTHON_BYTES;
+}

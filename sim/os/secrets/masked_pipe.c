@@ -1,0 +1,103 @@
+/* See masked_pipe.h. A secret may arrive in pieces, so the end of the stream is kept unmasked and
+ * masked again together with the next piece. */
+#include "sim/os/secrets/masked_pipe.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/memory.h"
+
+enum { READ_END, WRITE_END };
+enum { CAPACITY = 1 << 20, PIECE_BYTES = 16 << 10, WAIT_MS = 5 };
+
+struct sim_masked_pipe {
+    const struct sim_secrets *secrets;
+    int ends[2], destination;
+    char *window; /* the end of the stream */
+    size_t len;
+    size_t written; /* bytes of `window` that have been copied */
+};
+
+struct sim_masked_pipe *sim_masked_pipe_new(const struct sim_secrets *secrets, int destination) {
+    struct sim_masked_pipe *pipe = sim_must(calloc(1, sizeof *pipe));
+    pipe->secrets = secrets;
+    pipe->destination = destination;
+    if (pipe2(pipe->ends, O_CLOEXEC) != 0) {
+        abort();
+    }
+    fcntl(pipe->ends[READ_END], F_SETFL, O_NONBLOCK);
+    fcntl(pipe->ends[READ_END], F_SETPIPE_SZ, CAPACITY); /* if refused, writers wait more often */
+    return pipe;
+}
+
+int sim_masked_pipe_input(const struct sim_masked_pipe *pipe, int otherwise) {
+    return pipe == NULL ? otherwise : pipe->ends[WRITE_END];
+}
+
+/* Copies the window up to `end`, and keeps only what a later secret could overlap. */
+static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
+    if (end <= pipe->written) {
+        return;
+    }
+    char *masked = memcpy(sim_must(malloc(pipe->len)), pipe->window, pipe->len);
+    sim_secrets_mask(pipe->secrets, masked, pipe->len);
+    for (size_t at = pipe->written; at < end;) {
+        ssize_t sent = write(pipe->destination, masked + at, end - at);
+        if (sent < 0 && errno != EINTR) {
+            break;
+        }
+        at += sent > 0 ? (size_t)sent : 0;
+    }
+    free(masked);
+    size_t longest = sim_secrets_longest(pipe->secrets);
+    size_t dropped = end > longest ? end - longest : 0;
+    pipe->len -= dropped;
+    pipe->written = end - dropped;
+    memmove(pipe->window, pipe->window + dropped, pipe->len);
+}
+
+void sim_masked_pipe_drain(struct sim_masked_pipe *pipe) {
+    /* Bounded, so that a writer that never stops does not hold the caller. */
+    for (size_t total = 0; pipe != NULL && total <= CAPACITY;) {
+        pipe->window = sim_must(realloc(pipe->window, pipe->len + PIECE_BYTES));
+        ssize_t got = read(pipe->ends[READ_END], pipe->window + pipe->len, PIECE_BYTES);
+        if (got <= 0) {
+            return;
+        }
+        total += (size_t)got;
+        pipe->len += (size_t)got;
+        copy_out(pipe, pipe->len - sim_secrets_unfinished(pipe->secrets, pipe->window, pipe->len));
+    }
+}
+
+void sim_masked_pipe_flush(struct sim_masked_pipe *pipe) {
+    if (pipe != NULL) {
+        sim_masked_pipe_drain(pipe);
+        copy_out(pipe, pipe->len);
+    }
+}
+
+void sim_masked_pipe_free(struct sim_masked_pipe *pipe) {
+    if (pipe != NULL) {
+        sim_masked_pipe_flush(pipe);
+        close(pipe->ends[READ_END]);
+        close(pipe->ends[WRITE_END]);
+        free(pipe->window);
+        free(pipe);
+    }
+}
+
+int sim_masked_pipe_wait(struct sim_masked_pipe *pipe, pid_t child) {
+    int status = -1;
+    pid_t ended;
+    while ((ended = waitpid(child, &status, pipe == NULL ? 0 : WNOHANG)) == 0 && pipe != NULL) {
+        poll(&(struct pollfd){.fd = pipe->ends[READ_END], .events = POLLIN}, 1, WAIT_MS);
+        sim_masked_pipe_drain(pipe);
+    }
+    return ended == child ? status : -1;
+}

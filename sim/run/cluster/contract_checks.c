@@ -1,0 +1,32 @@
+/* See contract_checks.h. The brokers' exporters have been killed, so the host starts once more. */
+#include "sim/run/cluster/contract_checks.h"
+
+#include "sim/exporter_host/purge.h"
+#include "sim/exporter_host/strict_args.h"
+#include "sim/run/cluster/cluster.h"
+
+static void check_exporter(struct sim_cluster *c, uint32_t exporter) {
+    int64_t wall_ms = sim_cluster_wall_ms(c);
+    bool purges = c->scenario->contract_check == SIM_CHECK_PURGE;
+    const char *excuse = purges ? sim_purge_excuse(sim_plugin_purge(c->port, 0, exporter, wall_ms))
+                                : sim_plugin_check_strict_args(c->port, 0, exporter, wall_ms);
+    sim_judges_not_checked(c->judges, purges ? "exporter-purge" : "plugin-contract",
+                           (int32_t)exporter, excuse, excuse != NULL);
+}
+
+void sim_contract_checks_finish(struct sim_cluster *c) {
+    uint32_t check = c->scenario->contract_check;
+    if (check != SIM_CHECK_PURGE && check != SIM_CHECK_STRICT_CONFIGURATION) {
+        return;
+    }
+    sim_plugin_port_cut_off(c->port, WG_NODE_NONE);
+    if (sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), c->error,
+                                     sizeof c->error) != WG_LOADER_OK) {
+        c->failed_start = true;
+        return;
+    }
+    for (uint32_t i = 0; i < c->scenario->exporter_count && !c->failed_start; i++) {
+        check_exporter(c, i);
+    }
+    sim_plugin_port_end_broker(c->port, 0);
+}

@@ -1,0 +1,18 @@
+/* The virtual time that a broker's work takes: `cluster.costs` and `cluster.exportRate`. */
+#ifndef SIM_CLUSTER_COSTS_H
+#define SIM_CLUSTER_COSTS_H
+
+#include "sim/world/spec/scenario.h"
+#include "waggle/node.h"
+
+/* Changes the engine's default costs as the cluster's settings ask. */
+void sim_costs_apply(const struct sim_cluster_options *cluster, struct wg_costs *costs);
+/* The most records per second that they let a partition export while all partitions catch up. */
+uint64_t sim_costs_export_limit(const struct sim_cluster_options *cluster);
+
+/* The most partitions that a broker leads while leadership is balanced. */
+static inline uint32_t sim_partitions_led(const struct sim_cluster_options *cluster) {
+    return (cluster->partitions + cluster->brokers - 1) / cluster->brokers;
+}
+
+#endif

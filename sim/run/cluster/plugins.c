@@ -1,0 +1,455 @@
+/* The plugin port of a run: its exporters, where their files go, and the black box that names the
+ * call in progress should the process die in it. */
+#include "sim/run/cluster/plugins.h"
+
+#include "sim/base/references.h"
+#include "sim/exporter_host/refusals.h"
+#include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/os/secrets/encodings.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/proxy_hooks.h"
+#include "sim/run/cluster/run_folder.h"
+#include "sim/run/cluster/service_line.h"
+#include "sim/run/cluster/sink_hooks.h"
+#include "sim/run/observers/trace_text.h"
+#include "sim/world/shortcuts.h"
+#include "sim/world/spec/storage.h"
+#include "sim/world/spec/upgrades.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* What each call needs to know of its exporter. */
+struct sim_callee {
+    char name[sizeof((struct sim_black_box *)NULL)->exporter];
+    bool is_watched;
+    bool keeps_records; /* for the storage checks */
+};
+
+/* Somebody else's code, or ours that is bad on purpose. */
+static bool is_watched(const struct sim_cluster *c, uint32_t exporter) {
+    const char *type = c->plugins.exporters[exporter].type;
+    if (c->plugins.exporters[exporter].isolated) {
+        return false; /* its process is not this one */
+    }
+    return type == NULL || strcmp(type, "faulty") == 0;
+}
+
+static void set_text(char *out, size_t size, const char *text) {
+    size_t len = strlen(text);
+    len = len < size ? len : size - 1;
+    memcpy(out, text, len);
+    out[len] = '\0';
+}
+
+static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call *call,
+                        wg_time now) {
+    struct sim_cluster *c = ctx;
+    struct sim_black_box *box = c->run->black_box;
+    (void)now;
+    if (c->run->until != NULL) {
+        sim_until_call(c, node, call);
+    }
+    const struct sim_callee *callee = &c->plugins.callees[call->exporter];
+    if (callee->keeps_records && call->kind == WG_PLUGIN_EXPORT && call->record != NULL) {
+        sim_storage_checks_offer(c->plugins.storage_checks, call);
+    }
+    memcpy(box->exporter, callee->name, sizeof box->exporter);
+    box->call_kind = call->kind;
+    if (call->kind == WG_PLUGIN_OPEN) {
+        box->old_metadata =
+            call->metadata.len > 0 &&
+            sim_judges_metadata_is_old(c->judges, node, call->partition, call->exporter);
+    }
+    box->trial = call->partition == 0;
+    box->position = call->record == NULL ? -1 : call->record->position;
+    box->in_call = 1;
+    struct sim_own_work own = {c->events, sim_pool_stats(c->pool).reserved_bytes};
+    sim_plugin_guard_enter(&c->plugins.guard, callee->is_watched, own, box);
+}
+
+__attribute__((cold, noinline))
+static void tell_fork(struct sim_cluster *c, wg_node_id node, const struct wg_plugin_call *call) {
+    static const char text[] = "created a second process with fork()";
+    struct sim_fact fact = {.kind = SIM_FACT_PLUGIN_BREACH,
+                            .node = node,
+                            .partition = call->partition,
+                            .at = c->now,
+                            .a = call->instance,
+                            .b = call->exporter,
+                            .c = SIM_BREACH_FORK,
+                            .ptr = text,
+                            .len = sizeof text - 1};
+    sim_cluster_fact(c, &fact);
+}
+
+static void after_call(void *ctx, wg_node_id node, const struct wg_plugin_call *call) {
+    struct sim_cluster *c = ctx;
+    bool forked = sim_plugin_guard_leave(&c->plugins.guard, c->run->black_box);
+    c->run->black_box->in_call = 0;
+    if (forked && call->partition != 0) {
+        tell_fork(c, node, call);
+    }
+}
+
+static void __attribute__((noinline)) tell_of_stand_in(struct sim_cluster *c,
+                                                       const struct sim_fact *fact) {
+    struct sim_fact judged = sim_stand_ins_fact(c->plugins.stand_ins, fact);
+    sim_cluster_fact(c, &judged);
+}
+
+/* Facts are told from inside of calls. Who dies of one is us, not the plugin. */
+static void __attribute__((noinline)) take_any(void *ctx, const struct sim_fact *fact) {
+    struct sim_cluster *c = ctx;
+    struct sim_black_box *box = c->run->black_box;
+    uint32_t in_call = box->in_call;
+    box->in_call = 0;
+    sim_refusals_fact(c->plugins.refusals, fact);
+    if (fact->len > 0) {
+        c->plugins.opened_with_metadata += fact->kind == SIM_FACT_PLUGIN_CALL;
+    }
+    if (c->plugins.stand_ins == NULL) {
+        sim_cluster_fact(c, fact);
+    } else {
+        tell_of_stand_in(c, fact);
+    }
+    if (c->run->until != NULL) {
+        sim_until_is_reached(c); /* now a debugger finds the exporter's line on the stack */
+    }
+    box->in_call = in_call;
+}
+
+/* The same for the kinds that come with every record, each in a copy of its own. */
+#define TAKE_EVERYDAY(name, KIND)                                                                  \
+    static void __attribute__((flatten, noinline)) name(struct sim_cluster *c,                     \
+                                                        const struct sim_fact *restrict fact) {    \
+        struct sim_black_box *box = c->run->black_box;                                             \
+        uint32_t in_call = box->in_call;                                                           \
+        box->in_call = 0;                                                                          \
+        SIM_ASSERT(fact->kind == (KIND));                                                          \
+        sim_refusals_fact(c->plugins.refusals, fact);                                              \
+        sim_cluster_everyday_fact(c, fact, KIND);                                                  \
+        box->in_call = in_call;                                                                    \
+    }
+TAKE_EVERYDAY(take_call, SIM_FACT_PLUGIN_CALL)
+TAKE_EVERYDAY(take_return, SIM_FACT_PLUGIN_RETURN)
+TAKE_EVERYDAY(take_ack, SIM_FACT_PLUGIN_ACK)
+TAKE_EVERYDAY(take_put, SIM_FACT_SINK_PUT)
+TAKE_EVERYDAY(take_durable, SIM_FACT_SINK_DURABLE)
+
+/* Where no record has a stand-in and nobody waits for a moment to stop at. */
+static void take_fact(void *ctx, const struct sim_fact *fact) {
+    if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->len == 0) {
+        take_call(ctx, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
+        take_return(ctx, fact);
+    } else if (fact->kind == SIM_FACT_SINK_PUT) {
+        take_put(ctx, fact);
+    } else if (fact->kind == SIM_FACT_SINK_DURABLE) {
+        take_durable(ctx, fact);
+    } else if (fact->kind == SIM_FACT_PLUGIN_ACK) {
+        take_ack(ctx, fact);
+    } else {
+        take_any(ctx, fact);
+    }
+}
+
+static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
+                     int32_t level, const char *text, size_t len) {
+    struct sim_cluster *c = ctx;
+    struct sim_log_line line = {.first_at = c->now,
+                                .last_at = c->now,
+                                .times = 1,
+                                .exporter = exporter,
+                                .broker = node,
+                                .partition = partition,
+                                .level = level < 0 ? 0 : level};
+    len = text == NULL ? 0 : len;
+    sim_log_line_set_text(&line, text, len);
+    sim_exporter_log_add(&c->run->black_box->log, &line);
+    sim_refusals_log(c->plugins.refusals, &line);
+    if (c->run->trace != NULL) {
+        sim_trace_log(c->run->trace, &line, c->exporters[exporter].id, text, len);
+    }
+}
+
+static void stop_run(void *ctx, const char *message) {
+    struct sim_cluster *c = ctx;
+    if (!c->failed_start) {
+        snprintf(c->error, sizeof c->error, "%s", message);
+        c->failed_start = c->bad_input = true;
+    }
+}
+
+static void keep_last_words(void *ctx, const char *words, bool is_breach) {
+    struct sim_black_box *box = ((struct sim_cluster *)ctx)->run->black_box;
+    set_text(box->last_words, sizeof box->last_words, words);
+    box->is_breach = is_breach;
+}
+
+static void take_document(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
+                          struct wg_exporter_str text) {
+    struct sim_cluster *c = ctx;
+    struct sim_stored_document document = {
+        .exporter = exporter, .partition = partition, .position = position, .text = text};
+    sim_storage_checks_document(c->plugins.storage_checks, &document);
+}
+
+/* The args with the folder and the id of the run in them, as JSON wants it. */
+static char *args_for_run(const struct sim_cluster *c, const struct sim_exporter_options *e,
+                          const char *args) {
+    const char *storage = c->run->folder == NULL ? NULL : c->run->folder->storage;
+    char *escaped = sim_encode(storage == NULL ? "" : storage, SIM_ENCODING_JSON);
+    const char *id = storage == NULL || e->service != 0 ? SIM_FIXED_RUN_ID : c->run->folder->id;
+    char *named = wg_references_replace(args, SIM_RUN_ID, id);
+    char *text = wg_references_replace(named, SIM_RUN_FOLDER, escaped);
+    free(named);
+    free(escaped);
+    return text;
+}
+
+static const char *args_of(const struct sim_exporter_options *exporter) {
+    return exporter->bound_args_json != NULL ? exporter->bound_args_json : exporter->args_json;
+}
+
+/* User-supplied code gets the values of ${env.NAME}. Built-in exporters pass the references on in
+ * their requests, and real_sink.c expands them. */
+static char *expanded_args(const struct sim_cluster *c, const struct sim_exporter_options *e) {
+    char *args = args_for_run(c, e, args_of(e));
+    if (e->path == NULL) {
+        return args;
+    }
+    char *expanded = sim_env_expand(args, SIM_ENV_JSON);
+    free(args);
+    return expanded;
+}
+
+static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_options *port) {
+    port->run_id = c->run->folder == NULL ? SIM_FIXED_RUN_ID : c->run->folder->id;
+    port->document = take_document;
+    struct sim_storage_checks_options options = {.scenario = c->scenario,
+                                                 .exporters = c->plugins.exporters,
+                                                 .folder = port->folder,
+                                                 .run_id = port->run_id,
+                                                 .output_dir = c->run->output_dir,
+                                                 .tape = port->tape};
+    c->plugins.storage_checks = sim_storage_checks_new(&options);
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        c->plugins.callees[i].keeps_records =
+            sim_storage_checks_wants_records(c->plugins.storage_checks, i);
+    }
+}
+
+/* In these two, virtual time stands still; commands and reference runs have their own limits. */
+void sim_plugins_prepare_sinks(struct sim_cluster *c) {
+    char message[512];
+    c->run->black_box->waits = 1;
+    if (!sim_storage_checks_begin(c->plugins.storage_checks, message, sizeof message)) {
+        stop_run(c, message);
+    }
+    c->run->black_box->waits = 0;
+}
+
+void sim_plugins_check_sinks(struct sim_cluster *c) {
+    char message[512];
+    c->run->black_box->waits = 1;
+    if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, message, sizeof message)) {
+        stop_run(c, message);
+    }
+    c->run->black_box->waits = 0;
+}
+
+void sim_plugins_done(struct sim_cluster *c) {
+    sim_storage_checks_free(c->plugins.storage_checks);
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
+        free((char *)(uintptr_t)c->plugins.exporters[i].program_json);
+    }
+    free(c->plugins.exporters);
+    free(c->plugins.callees);
+    free(c->plugins.refusals);
+    sim_stand_ins_free(c->plugins.stand_ins);
+}
+
+static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
+    if (exporter->service != 0) {
+        return SIM_SINK_SERVICE;
+    }
+    return exporter->url != NULL ? SIM_SINK_REAL : SIM_SINK_OWN;
+}
+
+static bool names_folder(const char *text) {
+    return text != NULL && strstr(text, "${run.folder}") != NULL;
+}
+
+/* With a command that reads its storage, it may take the folder from its environment. */
+static bool has_files(const struct sim_exporter_options *e) {
+    return e->isolated != 0 && (e->contents != NULL || e->state != NULL ||
+                                names_folder(args_of(e)) || names_folder(e->program_json));
+}
+
+static void set_contract(const struct sim_scenario *scenario,
+                         struct sim_plugin_port_options *options) {
+    options->zeebe_version = scenario->cluster.version;
+    options->has_license_key = scenario->contract_check == SIM_CHECK_CONTEXT;
+    options->checks_close = scenario->checks_close != 0;
+    options->max_backlog = scenario->max_backlog;
+}
+
+struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
+    uint32_t count = c->scenario->exporter_count;
+    c->plugins.exporters = sim_must_alloc((count + 1) * sizeof *c->plugins.exporters);
+    c->plugins.callees = sim_must_zeros((count + 1) * sizeof *c->plugins.callees);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sim_exporter_options *e = &c->scenario->exporters[i];
+        char *program = e->program_json != NULL ? args_for_run(c, e, e->program_json) : NULL;
+        c->plugins.exporters[i] =
+            (struct sim_plugin_exporter){.id = e->id,
+                                         .type = e->type,
+                                         .path = e->path,
+                                         .args_json = expanded_args(c, e),
+                                         .program_json = program,
+                                         .sink_base = e->sink_latency.base,
+                                         .sink_jitter = e->sink_latency.jitter,
+                                         .sink = sink_of(e),
+                                         .isolated = e->isolated,
+                                         .has_files = has_files(e),
+                                         .is_untraced = e->untraced != 0,
+                                         .power_loss = e->power_loss,
+                                         .proxy = e->proxy,
+                                         .proxy_port = (uint16_t)e->proxy_port,
+                                         .stall_limit = e->stall_limit,
+                                         .reconnect_limit = e->reconnect_limit,
+                                         .contents = e->contents,
+                                         .place = e->place};
+        set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
+        c->plugins.callees[i].is_watched = is_watched(c, i);
+    }
+    c->plugins.guard.memory.always_asks = (c->run->env_flags & SIM_NO_HEAP_WATCH) != 0;
+    c->plugins.stand_ins = sim_stand_ins_new(c->scenario);
+    c->plugins.refusals = sim_refusals_new(count, c->partition_count);
+    memset(&c->run->black_box->log, 0, sizeof c->run->black_box->log);
+    struct sim_plugin_port_options options;
+    sim_plugin_port_options_init(&options);
+    options.exporters = c->plugins.exporters;
+    options.exporter_count = count;
+    options.choices = c->choices;
+    options.fact = c->plugins.stand_ins == NULL && c->run->until == NULL ? take_fact : take_any;
+    options.before = before_call;
+    options.after = after_call;
+    options.log = take_log;
+    options.fail = stop_run;
+    options.last_words = keep_last_words;
+    options.wake = sim_service_line_wake;
+    options.heartbeats = &c->run->black_box->heartbeats;
+    options.hooks = &sim_cluster_sink_hooks;
+    options.proxy_hooks = &sim_cluster_proxy_hooks;
+    options.holds_calls = sim_scenario_holds_calls(c->scenario);
+    set_contract(c->scenario, &options);
+    options.services = c->services;
+    options.ctx = c;
+    options.partition_count = c->partition_count;
+    options.output_dir = c->run->output_dir;
+    options.secrets = c->scenario->secrets;
+    if (c->run->folder != NULL) {
+        options.folder = c->run->folder->storage;
+        options.printed = c->run->folder->printed;
+        options.masked = c->run->folder->masked;
+        options.tape = c->run->folder->tape;
+    }
+    init_storage_checks(c, &options);
+    if (c->zero_costs) {
+        options.export_cost = options.call_cost = 0;
+    }
+    if (c->scenario->cluster.export_per_hour > 0) {
+        options.export_cost = 0; /* the measured rate includes the exporters' work */
+    }
+    return sim_plugin_port_new(&options);
+}
+
+void sim_plugins_use_builds(struct sim_cluster *c, uint32_t upgrades) {
+    for (uint32_t i = 0; upgrades != c->plugins.upgrades && i < c->scenario->exporter_count; i++) {
+        const struct sim_exporter_options *build = sim_build_after(c->scenario, upgrades, i);
+        struct sim_plugin_exporter *exporter = &c->plugins.exporters[i];
+        if (build == sim_build_after(c->scenario, c->plugins.upgrades, i)) {
+            continue;
+        }
+        free((char *)(uintptr_t)exporter->args_json);
+        free((char *)(uintptr_t)exporter->program_json);
+        exporter->path = build->path;
+        exporter->args_json = expanded_args(c, build);
+        exporter->program_json =
+            build->program_json == NULL ? NULL : args_for_run(c, build, build->program_json);
+    }
+    c->plugins.upgrades = upgrades;
+}
+
+/* enum sim_run_status for what the loader found. */
+static int status_of_loader(enum wg_loader_code code) {
+    switch (code) {
+    case WG_LOADER_OK:
+        return SIM_RUN_OK;
+    case WG_LOADER_DUPLICATE_ID:
+    case WG_LOADER_UNKNOWN_TYPE:
+    case WG_LOADER_CONFIGURE_FAILED:
+        return SIM_RUN_BAD_INPUT;
+    default:
+        return SIM_RUN_FOREIGN_CODE;
+    }
+}
+
+static enum wg_loader_code try_start(struct sim_cluster *c, uint32_t upgrades, char *message,
+                                     size_t size) {
+    sim_plugins_use_builds(c, upgrades);
+    sim_plugin_port_set_version(c->port, sim_version_after(c->scenario, upgrades));
+    enum wg_loader_code code =
+        sim_plugin_port_start_broker(c->port, 0, 1, sim_cluster_wall_ms(c), message, size);
+    sim_plugin_port_end_broker(c->port, 0);
+    if (code != WG_LOADER_OK && upgrades > 0) {
+        size_t used = strlen(message);
+        snprintf(message + used, size - used, " (after the upgrade of step %u)",
+                 sim_upgrade_step(c->scenario, upgrades) + 1);
+    }
+    return code;
+}
+
+int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
+    enum wg_loader_code code = WG_LOADER_OK;
+    uint32_t upgrades = sim_upgrade_count(c->scenario);
+    for (uint32_t i = 0; i <= upgrades && code == WG_LOADER_OK && !c->run->is_validated; i++) {
+        code = try_start(c, i, message, size);
+    }
+    /* Not here: what it brings to light is a mistake of the exporter, not of its configuration. */
+    bool close = (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED)) != 0;
+    sim_plugin_port_close_tried(c->port, close);
+    return status_of_loader(code);
+}
+
+__attribute__((noinline))
+void sim_plugins_report_hang(struct sim_cluster *c, const struct sim_broker *broker,
+                             const struct wg_plugin_call *call) {
+    struct sim_violation violation = {.invariant = "plugin-hang",
+                                      .blame = SIM_BLAME_PLUGIN,
+                                      .at = c->now,
+                                      .partition = call->partition,
+                                      .exporter = (int32_t)call->exporter};
+    struct sim_reason reason = sim_reason("call-never-returns");
+    char record[40] = "";
+    if (call->record != NULL) {
+        reason = sim_reason_record(reason.id, call->record->position, call->record->record_type);
+        snprintf(record, sizeof record, " for record %lld", (long long)call->record->position);
+    }
+    snprintf(violation.message, sizeof violation.message,
+             "exporter \"%s\" on broker %u never returned from its %s call%s: its director and one "
+             "I/O thread of the broker are blocked",
+             c->exporters[call->exporter].id, broker->id, sim_plugin_call_name(call->kind), record);
+    sim_judges_report(c->judges, reason, &violation);
+}
+
+void sim_plugins_note(struct sim_cluster *c, wg_node_id process) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        /* An exporter that this process does not have says nothing. */
+        c->exporters[i].opens_again |= sim_plugin_port_opens_again(c->port, process, i);
+    }
+}

@@ -1,0 +1,38 @@
+/* See proxy_hooks.h. */
+#include "sim/run/cluster/proxy_hooks.h"
+
+#include "reports/result.h"
+#include "sim/run/cluster/cluster.h"
+
+#include <stdio.h>
+
+static void expect_delay(void *ctx, bool is_expected) {
+    const struct sim_cluster *c = ctx;
+    __atomic_store_n(&c->run->black_box->waits, is_expected, __ATOMIC_RELAXED);
+}
+
+static void no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call *call) {
+    struct sim_cluster *c = ctx;
+    struct sim_violation violation = {.invariant = "liveness",
+                                      .blame = SIM_BLAME_PLUGIN,
+                                      .at = c->now,
+                                      .partition = call == NULL ? 0 : call->partition,
+                                      .exporter = (int32_t)exporter};
+    char where[48] = "without progress";
+    if (call != NULL) {
+        snprintf(where, sizeof where, "in its %s call", sim_plugin_call_name(call->kind));
+    }
+    snprintf(violation.message, sizeof violation.message,
+             "no timeout seen: exporter \"%s\" waited %s for %g s of real time on a connection "
+             "that did not respond (sink.stallLimit)",
+             c->exporters[exporter].id, where,
+             (double)c->scenario->exporters[exporter].stall_limit / (double)WG_SECOND);
+    sim_judges_report(c->judges, sim_reason(WG_REASON_NO_TIMEOUT), &violation);
+}
+
+static void not_checked(void *ctx, uint32_t exporter, const char *reason) {
+    struct sim_cluster *c = ctx;
+    sim_judges_not_checked(c->judges, "tcp-faults", (int32_t)exporter, reason, 1);
+}
+
+const struct sim_proxy_hooks sim_cluster_proxy_hooks = {expect_delay, no_timeout, not_checked};

@@ -1,0 +1,79 @@
+/* Inside of the fault plan, shared by its own files only: plan.c (books and timing),
+ * select.c (whom a fault hits), nemesis.c (faults drawn at random). */
+#ifndef SIM_FAULTS_PLAN_INTERNAL_H
+#define SIM_FAULTS_PLAN_INTERNAL_H
+
+#include "sim/run/faults/fault.h"
+#include "sim/run/faults/plan.h"
+
+/* What the plan knows about one fault of the scenario. */
+struct fault_state {
+    struct sim_stream stream; /* draws of its selector */
+    uint32_t seen;            /* events that match its trigger */
+    bool triggered;           /* its event has come; it begins `delay` later */
+    wg_node_id event_node;    /* where, WG_NODE_NONE = no event */
+    wg_time due;              /* when it begins, once triggered */
+    bool fired;
+};
+
+struct sim_fault_plan {
+    const struct sim_scenario *scenario;
+    const struct sim_fault_ports *ports;
+    bool started, closed;
+    wg_time t0;
+    struct fault_state *faults;      /* as in the scenario */
+    struct sim_fault_action *active; /* in order of number */
+    uint32_t active_count, active_capacity;
+    uint32_t last_number;
+    uint64_t waiting_events; /* bit per event that some fault waits for */
+    uint32_t held_down[SIM_NODES_MAX]; /* active faults that keep this broker down */
+    struct sim_stream nemesis_time, nemesis_draw;
+    /* `nemesis.after` */
+    wg_node_id follow_up_node;  /* of the event that the next fault follows */
+    bool awaits_follow_up;      /* its timer is set */
+    wg_time ignored_until[64];  /* by event */
+    struct sim_fault_counters counters;
+};
+
+/* Where and by whom a fault is set off: what its selector may refer to. */
+struct fault_moment {
+    wg_time now;
+    wg_node_id event_node; /* WG_NODE_NONE unless set off by an event */
+};
+
+/* --- plan.c --- */
+/* Begins `fault` now on what it selects; false when that is nothing. `line` 0 = the nemesis. */
+bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fault,
+                 struct sim_stream *stream, struct fault_moment moment);
+
+/* --- select.c --- */
+/* All brokers of the cluster. */
+struct sim_node_set fault_all_brokers(const struct sim_fault_plan *plan);
+/* Those that run and that no active fault holds down. */
+struct sim_node_set fault_alive(const struct sim_fault_plan *plan);
+/* Draws one of a set of brokers; 0 is the lowest. The set must not be empty. */
+wg_node_id fault_draw_node(struct sim_stream *stream, struct sim_node_set nodes);
+/* The brokers that the fault's target names now; empty = none. */
+struct sim_node_set fault_nodes(const struct sim_fault_plan *plan, const struct sim_fault_options *fault,
+                     struct sim_stream *stream, struct fault_moment moment);
+/* The links of a network fault into `action`; false when the target names nobody. */
+bool fault_links(const struct sim_fault_plan *plan, const struct sim_fault_options *fault,
+                 struct sim_stream *stream, struct fault_moment moment,
+                 struct sim_fault_action *action);
+
+/* --- nemesis.c --- */
+void nemesis_start(struct sim_fault_plan *plan);
+/* Its timer: maybe a fault, then the next timer. */
+void nemesis_tick(struct sim_fault_plan *plan, wg_time now);
+/* Whether that event may be followed by a fault, as far as is known without the time. */
+bool nemesis_wants(const struct sim_fault_plan *plan, uint32_t event);
+void nemesis_on_event(struct sim_fault_plan *plan, uint32_t event, struct fault_moment moment);
+/* Its second timer: the fault that follows an event. */
+#define NEMESIS_FOLLOW_UP_TIMER UINT32_MAX
+void nemesis_follow_up(struct sim_fault_plan *plan, wg_time now);
+/* Whether the fault budget allows such a fault on that broker now. */
+bool nemesis_affords(const struct sim_fault_plan *plan, uint32_t kind, const uint64_t *params,
+                     wg_node_id node);
+uint32_t nemesis_timer(const struct sim_fault_plan *plan);
+
+#endif

@@ -1,0 +1,74 @@
+/* What the fault plan wants to know of the cluster and asks of it. */
+#include "sim/run/cluster/cluster.h"
+#include "sim/run/faults/active.h"
+
+static void set_timer(void *ctx, uint32_t id, wg_time at) {
+    sim_cluster_push(ctx, at, SIM_ITEM_FAULT_TIMER, id, 0, NULL);
+}
+
+static wg_node_id leader_of(void *ctx, wg_partition_id partition) {
+    return sim_cluster_leader(ctx, partition);
+}
+
+static bool broker_up(void *ctx, wg_node_id node) {
+    const struct sim_cluster *c = ctx;
+    const struct sim_broker *broker = c->brokers[node];
+    return broker->node != NULL && !broker->stopping && !broker->paused;
+}
+
+static bool broker_intact(void *ctx, wg_node_id node) {
+    struct sim_cluster *c = ctx;
+    return sim_broker_intact(c->brokers[node]);
+}
+
+static struct sim_node_set replicas_of(void *ctx, wg_partition_id partition) {
+    const struct sim_cluster *c = ctx;
+    const struct wg_partition_options *p = &c->partitions[partition - 1];
+    struct sim_node_set set = sim_nodes_none();
+    for (uint32_t m = 0; m < p->member_count; m++) {
+        sim_nodes_add(&set, p->members[m]);
+    }
+    return set;
+}
+
+static void selector_failed(void *ctx, uint32_t line, wg_time now) {
+    struct sim_cluster *c = ctx;
+    struct sim_violation violation = {.invariant = "fault-target",
+                                      .blame = SIM_BLAME_CONFIGURATION,
+                                      .at = now,
+                                      .exporter = -1};
+    snprintf(violation.message, sizeof violation.message,
+             "the fault in line %u of the scenario found no target at its moment", line);
+    sim_judges_report(c->judges, (struct sim_reason){.id = "no-target", .line = line}, &violation);
+}
+
+/* At once: the process may not live to the end of the run. */
+static void drawn(void *ctx, const struct sim_fault_options *fault) {
+    const struct sim_cluster *c = ctx;
+    if (c->run->drawn != NULL) {
+        fwrite(fault, sizeof *fault, 1, c->run->drawn);
+        fflush(c->run->drawn);
+    }
+}
+
+/* The faults that disable or remove an exporter act through requests and restarts, which the
+ * checkers see for themselves. */
+static bool is_downstream_fault(uint32_t kind) {
+    uint32_t targets = sim_fault_row(kind)->targets;
+    return targets == SIM_TARGETS_EXPORTER || targets == SIM_TARGETS_SERVICE ||
+           targets == SIM_TARGETS_SHARED;
+}
+
+struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
+    c->judge_inputs.setup.is_downstream_fault = is_downstream_fault;
+    return (struct sim_fault_ports){.ctx = c,
+                                    .apply = sim_fault_apply,
+                                    .heal = sim_fault_heal,
+                                    .set_timer = set_timer,
+                                    .leader_of = leader_of,
+                                    .broker_up = broker_up,
+                                    .replicas_of = replicas_of,
+                                    .broker_intact = broker_intact,
+                                    .drawn = drawn,
+                                    .selector_failed = selector_failed};
+}

@@ -1,0 +1,133 @@
+/* Management endpoints that depend on the version or that the gateway responds to by itself. The
+ * others are in the engine's table (waggle/management.h), and api.c carries them out. */
+#include "sim/run/operator/parts.h"
+
+#include "sim/world/spec/step_table.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+const struct wg_zeebe_traits *sim_gateway_traits(const struct sim_cluster *c) {
+    return wg_traits_of(&c->brokers[0]->options);
+}
+
+/* --- responses -------------------------------------------------------------------------------- */
+
+void sim_respond(struct sim_cluster *c, uint32_t step, uint32_t status, json_t *body) {
+    size_t flags = JSON_COMPACT | JSON_REAL_PRECISION(12);
+    char *text = body == NULL ? NULL : sim_must(json_dumps(body, flags));
+    const char *request = c->scenario->steps[step].request;
+    sim_api_keep(c, step, request != NULL ? request : "POST /cluster/purge", c->now, status,
+                 text == NULL ? "" : text);
+    free(text);
+    json_decref(body);
+}
+
+void sim_respond_message(struct sim_cluster *c, uint32_t step, uint32_t status, const char *format,
+                         ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    json_t *message = json_vsprintf(format, arguments);
+    va_end(arguments);
+    sim_respond(c, step, status, json_pack("{so?}", "message", message));
+}
+
+json_t *sim_json_instant(int64_t epoch_ms) {
+    time_t seconds = (time_t)(epoch_ms / 1000);
+    struct tm date;
+    char text[32];
+    strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &date));
+    return json_sprintf("%s.%03dZ", text, (int)(epoch_ms % 1000));
+}
+
+/* --- routes ----------------------------------------------------------------------------------- */
+
+static void reject_scaling(struct sim_cluster *c, uint32_t step) {
+    sim_respond_message(c, step, 501,
+                        "Waggle does not simulate scaling: brokers, partitions and replicas stay "
+                        "as the scenario sets them");
+}
+
+static const struct route {
+    const char *method, *path;
+    void (*respond)(struct sim_cluster *c, uint32_t step);
+} routes[] = {
+    {"GET", "/health", sim_route_health},
+    {"GET", "/health/readiness", sim_route_health},
+    {"GET", "/health/liveness", sim_route_liveness},
+    {"GET", "/health/startup", sim_route_liveness},
+    {"GET", "/cluster", sim_route_cluster},
+    {"PATCH", "/cluster", reject_scaling},
+    {"POST", "/cluster/purge", sim_route_purge},
+    {"GET", "/flowControl", sim_route_get_flow_control},
+    {"POST", "/flowControl", sim_route_set_flow_control},
+};
+
+/* What follows `folder` in the path, beginning with a slash or the query; NULL = another path. */
+static const char *below(const char *path, const char *folder) {
+    size_t len = strlen(folder);
+    return strncmp(path, folder, len) == 0 && strchr("/?", path[len]) != NULL ? path + len : NULL;
+}
+
+static bool names_other_tenant(const char *path) {
+    static const char key[] = "physicalTenant=", own[] = "default";
+    for (const char *at = strchr(path, '?'); at != NULL; at = strchr(at + 1, '&')) {
+        if (strncmp(at + 1, key, strlen(key)) != 0) {
+            continue;
+        }
+        const char *value = at + 1 + strlen(key);
+        size_t len = strcspn(value, "&");
+        if (len > 0 && (len != strlen(own) || strncmp(value, own, len) != 0)) {
+            return true;
+        }
+    }
+    return below(path, "/physical-tenants") != NULL;
+}
+
+static bool take_from_table(struct sim_cluster *c, uint32_t step, const char *method,
+                            const char *path) {
+    bool is_known = false;
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        const char *rest = below(path, routes[i].path);
+        if (rest == NULL || rest[0] == '/') {
+            continue;
+        }
+        if (strcmp(method, routes[i].method) == 0) {
+            routes[i].respond(c, step);
+            return true;
+        }
+        is_known = true;
+    }
+    if (is_known) {
+        sim_respond(c, step, 405, NULL);
+    }
+    return is_known;
+}
+
+bool sim_routes_take(struct sim_cluster *c, uint32_t step) {
+    const char *request = c->scenario->steps[step].request;
+    const char *path = strchr(request, '/');
+    char method[SIM_METHOD_MAX + 1];
+    snprintf(method, sizeof method, "%.*s", (int)strcspn(request, " "), request);
+    bool has_runtime = sim_gateway_traits(c)->backup_runtime_route;
+    if (names_other_tenant(path)) {
+        sim_respond_message(c, step, 501,
+                            "Waggle does not simulate physical tenants other than \"default\"");
+    } else if (has_runtime && below(path, "/backupRuntime") != NULL) {
+        sim_route_backup_runtime(c, step, method, below(path, "/backupRuntime"));
+    } else if (has_runtime && below(path, "/backups") != NULL) {
+        sim_respond_message(c, step, 404,
+                            "From version 8.8, the endpoint is /actuator/backupRuntime; only a "
+                            "standalone broker still has /actuator/backups");
+    } else if (below(path, "/cluster/purge") != NULL && !sim_gateway_traits(c)->purge) {
+        return false;
+    } else if (below(path, "/cluster/brokers") != NULL || below(path, "/cluster/changes") != NULL ||
+               below(path, "/cluster/routing-state") != NULL) {
+        reject_scaling(c, step);
+    } else {
+        return take_from_table(c, step, method, path);
+    }
+    return true;
+}

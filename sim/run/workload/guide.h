@@ -1,0 +1,134 @@
+/* Clients of general processes. They cannot know beforehand what an instance will wait for, so they
+ * follow the committed log, as a task list or a connector does that has an exporter of its own. */
+#ifndef SIM_WORKLOAD_GUIDE_H
+#define SIM_WORKLOAD_GUIDE_H
+
+#include "sim/judges/lookup.h"
+#include "sim/run/workload/guesses.h"
+#include "sim/run/workload/workload_internal.h"
+#include "waggle/intents.h"
+
+#include <sys/queue.h>
+
+#define GUIDE_FIXED_MAX 256u
+#define GUIDE_FEEL_MEMORY (16u << 20)
+
+/* A large value, which is usually the payload that all instances start with. */
+struct shared_value {
+    uint32_t refs, len;
+    uint8_t bytes[];
+};
+
+struct variable {
+    struct variable *next;
+    struct wg_bytes name, value; /* behind the struct, unless the value is shared */
+    struct shared_value *shared; /* or NULL */
+};
+
+/* Something that is open: an element instance, or a job, user task, timer, subscription or
+ * incident. */
+struct thing {
+    wg_key key;
+    uint8_t value_type;
+    wg_key holder;     /* the element instance that it belongs to, or is inside of; or none */
+    wg_key root;       /* the process instance that nobody has called */
+    wg_key caller;     /* of an element instance's process instance, or none */
+    wg_key definition; /* of a timer that starts a process */
+    wg_key incident;   /* of a job, 0 = none */
+    uint32_t process;  /* index into the workload's processes */
+    uint32_t element;
+    const struct sim_answer *answer; /* of the scenario, or NULL */
+    struct variable *variables; /* of a job: its type as a name; of a subscription: name and key */
+    int64_t due_ms;
+    uint32_t flows, incidents; /* taken inside it, and raised for it */
+    uint32_t children, jobs;   /* that are open in an ad-hoc sub-process */
+    /* Commands for a user task, denials for its element, activations in an ad-hoc sub-process. */
+    uint32_t rounds;
+    uint32_t rejected_errors;  /* of a job: THROW_ERROR commands that met an invalid state */
+    uint8_t listener;          /* of a job: enum wg_listener_event */
+    bool planned;              /* a user's next command waits for its time */
+    bool is_active_ad_hoc;     /* an ad-hoc sub-process between ACTIVATED and its end */
+    bool ready;                /* a job that can be activated */
+    bool ending;               /* a client has asked for that */
+    bool banned;
+    TAILQ_ENTRY(thing) in_order, in_ready;
+};
+TAILQ_HEAD(things, thing);
+
+struct guide_partition {
+    struct things ready;
+    wg_key newest_job;
+    uint64_t completed, terminated; /* root instances */
+    wg_position position; /* heard last */
+};
+
+struct guide {
+    struct judge_map by_key;            /* the addresses of the things */
+    struct things all;                  /* by age */
+    struct guide_partition *partitions; /* [partitions + 1] */
+    struct wg_model
+        models[SIM_PROCESSES_MAX + 1]; /* as the workload's processes; built in: empty */
+    uint32_t timer_starts[SIM_PROCESSES_MAX + 1];
+    bool has_ad_hoc[SIM_PROCESSES_MAX + 1], any_has_ad_hoc;
+    struct wg_bytes fixed[GUIDE_FIXED_MAX]; /* variables that the scenario answers */
+    uint32_t fixed_count;
+    struct sim_answer errors[ERROR_CODES_MAX + 1]; /* for the workload's codes, and for any */
+    struct sim_stream stream;
+    uint64_t serial;
+    int64_t log_ms; /* time of the last record */
+    wg_time moved;  /* when an instance did so last */
+    wg_time quiesced;
+    uint32_t leaps;
+    bool giving_up; /* what still waits is cancelled */
+    bool has_start_timers; /* now or earlier */
+    struct shared_value *last_shared; /* holds no reference; may be NULL */
+    uint8_t *feel_memory;
+    uint8_t *document, *activations, *result; /* of the command that is being made */
+};
+
+/* guide_things.c */
+struct thing *guide_find(const struct guide *g, wg_key key);
+/* What an element instance sees; a wg_feel_scope's `find`, whose owner is a struct guide_view. */
+struct guide_view {
+    const struct guide *guide;
+    wg_key scope;
+};
+bool guide_variable(void *owner, struct wg_bytes name, struct wg_bytes *ret_value);
+void guide_forget(struct guide *g, wg_partition_id partition);
+
+/* guide_answers.c */
+/* One of the scenario's answers for that element; NULL = the usual one. */
+const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
+                                           uint32_t element);
+/* The same for the job of a task, or a user task, whose errors may be caught further out. */
+const struct sim_answer *guide_draw_task_response(struct sim_workload *w, const struct thing *task);
+const struct sim_answer *guide_draw_listener_response(struct sim_workload *w, uint32_t process,
+                                                      struct wg_bytes job_type);
+/* The variables for a thing, valid until the next call. */
+struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thing,
+                                enum guess_occasion occasion);
+void guide_note_fixed(struct guide *g, const struct sim_process *process);
+
+/* guide_tasks.c */
+bool guide_has_listener(const struct guide *g, const struct thing *thing,
+                        enum wg_listener_event event);
+void guide_task_listener_result(struct sim_workload *w, const struct thing *job,
+                                struct wg_value_job *command);
+
+/* guide_ad_hoc.c */
+void guide_ad_hoc_result(struct sim_workload *w, const struct thing *job,
+                         struct wg_value_job *command);
+/* Whether it is an ad-hoc sub-process in which nothing will happen without a client. */
+bool guide_is_idle_ad_hoc(const struct sim_workload *w, const struct thing *thing);
+bool guide_can_activate(const struct sim_workload *w, const struct thing *thing);
+/* Something has started in it: a client may soon replace that by other elements. */
+void guide_plan_interruption(struct sim_workload *w, const struct thing *ad_hoc, wg_time now);
+bool guide_send_activation(struct sim_workload *w, uint32_t slot, wg_time now);
+
+/* guide.c */
+void guide_attend_ad_hoc(struct sim_workload *w, struct thing *ad_hoc, wg_time now);
+/* A thing has come that somebody may have to answer. */
+void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now);
+void guide_cancel(struct sim_workload *w, wg_key root, wg_time at);
+
+#endif

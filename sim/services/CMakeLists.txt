@@ -1,2 +1,0 @@
-wg_folder_library(sim_services DEPS sim_judges sim_os sim_spec wg_codec wg_exporter_common)
-add_subdirectory(search)

@@ -1,0 +1,132 @@
+/* Finds values by counting brackets outside strings (see json_walk.h). */
+#include "sim/sinks/search_checks/json_walk.h"
+
+#include <string.h>
+
+enum character_class { PLAIN, QUOTE, OPENS, CLOSES, SEPARATES };
+
+static const uint8_t classes[256] = {
+    ['"'] = QUOTE,      ['{'] = OPENS,      ['['] = OPENS,     ['}'] = CLOSES,
+    [']'] = CLOSES,     [','] = SEPARATES,  [':'] = SEPARATES, [' '] = SEPARATES,
+    ['\t'] = SEPARATES, ['\n'] = SEPARATES, ['\r'] = SEPARATES};
+
+static enum character_class class_at(text_view text, size_t at) {
+    return classes[(unsigned char)text.ptr[at]];
+}
+
+static text_view after(text_view text, size_t len) {
+    return (text_view){text.ptr + len, text.len - len};
+}
+
+/* Each of these returns the length of the value at the start of the text, or 0. */
+
+static size_t string_length(text_view text) {
+    for (size_t from = 1; from < text.len;) {
+        const char *quote = memchr(text.ptr + from, '"', text.len - from);
+        if (quote == NULL) {
+            break;
+        }
+        const char *escapes = quote;
+        while (escapes[-1] == '\\') { /* the opening quote ends this at the latest */
+            escapes--;
+        }
+        from = (size_t)(quote - text.ptr) + 1;
+        if ((quote - escapes) % 2 == 0) {
+            return from;
+        }
+    }
+    return 0;
+}
+
+static size_t container_length(text_view text) {
+    size_t depth = 0;
+    for (size_t at = 0; at < text.len; at++) {
+        enum character_class class = class_at(text, at);
+        if (class == QUOTE) {
+            size_t len = string_length(after(text, at));
+            if (len == 0) {
+                return 0;
+            }
+            at += len - 1;
+        } else if (class == OPENS) {
+            depth++;
+        } else if (class == CLOSES && --depth == 0) {
+            return at + 1;
+        }
+    }
+    return 0;
+}
+
+static size_t value_length(text_view text) {
+    size_t len = 0;
+    while (len < text.len && class_at(text, len) == PLAIN) {
+        len++;
+    }
+    if (len > 0 || text.len == 0) {
+        return len;
+    }
+    enum character_class first = class_at(text, 0);
+    return first == QUOTE ? string_length(text) : first == OPENS ? container_length(text) : 0;
+}
+
+static text_view take_value(text_view *text) {
+    while (text->len > 0 && class_at(*text, 0) == SEPARATES) {
+        *text = after(*text, 1);
+    }
+    text_view value = {text->ptr, value_length(*text)};
+    *text = value.len == 0 ? TEXT_NONE : after(*text, value.len);
+    return value.len == 0 ? TEXT_NONE : value;
+}
+
+struct walk walk_members(text_view object) {
+    return walk_bare_members(walk_begins(object, '{') ? after(object, 1) : TEXT_NONE);
+}
+
+struct walk walk_items(text_view array) {
+    return (struct walk){.rest = walk_begins(array, '[') ? after(array, 1) : array};
+}
+
+bool walk_next(struct walk *walk) {
+    if (walk->has_names) {
+        walk->name = walk_text(take_value(&walk->rest));
+    }
+    walk->value = take_value(&walk->rest);
+    return walk->value.len > 0;
+}
+
+text_view walk_find(text_view object, text_view name) {
+    struct walk member = walk_members(object);
+    while (walk_next(&member) && !text_equal(member.name, name)) {
+    }
+    return member.value;
+}
+
+text_view walk_path(text_view object, text_view path) {
+    text_view found = walk_find(object, path);
+    for (size_t dot = 0; dot < path.len && found.len == 0; dot++) {
+        if (path.ptr[dot] == '.') {
+            found = walk_path(walk_find(object, (text_view){path.ptr, dot}), after(path, dot + 1));
+        }
+    }
+    return found;
+}
+
+text_view walk_text(text_view value) {
+    bool is_string = value.len >= 2 && walk_begins(value, '"');
+    return is_string ? (text_view){value.ptr + 1, value.len - 2} : value;
+}
+
+int64_t walk_int_or(text_view value, int64_t otherwise) {
+    text_view digits = walk_text(value);
+    int sign = walk_begins(digits, '-') ? -1 : 1;
+    digits = sign < 0 ? after(digits, 1) : digits;
+    int64_t number = 0;
+    for (size_t i = 0; i < digits.len; i++) {
+        int digit = digits.ptr[i] - '0';
+        if (digit < 0 || digit > 9 || __builtin_mul_overflow(number, 10, &number) ||
+            __builtin_add_overflow(number, sign * digit, &number)) {
+            return otherwise;
+        }
+    }
+    return digits.len > 0 ? number : otherwise;
+}

@@ -1,0 +1,69 @@
+/* What a service may know of the judges' account of an exporter. */
+#include "sim/judges/rule.h"
+#include "sim/sinks/services/internal.h"
+#include "sim/world/spec/upgrades.h"
+
+const struct sim_exporter_options *sim_services_build_on(const struct sim_services *services,
+                                                         wg_node_id node, uint32_t exporter) {
+    const struct sim_judges *judges = services->ports.judges; /* a reference run has none */
+    uint32_t upgrades = judges == NULL ? 0 : judges->brokers[node].upgrades;
+    return sim_build_after(services->ports.scenario, upgrades, exporter);
+}
+
+wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,
+                                   wg_partition_id partition) {
+    const struct sim_judges *judges = service->all->ports.judges;
+    return sim_judges_owes(judges, partition, exporter)
+               ? judge_ledger(judges, partition, exporter)->excused
+               : WG_POSITION_MAX;
+}
+
+const struct search_hooks *sim_service_search_hooks(const struct sim_service *service) {
+    return service->all->ports.search_hooks;
+}
+
+bool sim_service_exceeds_budget(const struct sim_service *service) {
+    return service->all->ports.judges->setup->budget_exceeded;
+}
+
+void sim_service_weigh(struct sim_service *service, uint32_t rule) {
+    judge_weigh(service->all->ports.judges, rule);
+}
+
+void sim_service_not_checked(struct sim_service *service, const char *invariant, uint32_t exporter,
+                             const char *reason, uint64_t count) {
+    sim_judges_not_checked(service->all->ports.judges, invariant, (int32_t)exporter, reason, count);
+}
+
+void sim_service_excused(struct sim_service *service, const char *invariant, const char *reason,
+                         uint64_t count) {
+    sim_judges_excused(service->all->ports.judges, invariant, reason, count);
+}
+
+wg_position sim_service_last_position(const struct sim_service *service,
+                                      wg_partition_id partition) {
+    return sim_judges_last_position(service->all->ports.judges, partition);
+}
+
+bool sim_service_may_be_restored(const struct sim_service *service) {
+    return service->all->ports.judges->setup->restores;
+}
+
+wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition) {
+    const struct sim_judges *judges = service->all->ports.judges;
+    wg_node_id leader = judge_leader(judges, partition);
+    if (leader == WG_NODE_NONE) {
+        return WG_TIME_NEVER;
+    }
+    wg_time since = judge_calm_since(judges, partition);
+    wg_time stalled_until = sim_judges_stalled_until(judges, leader);
+    return stalled_until > since ? stalled_until : since;
+}
+
+wg_position sim_service_leader_position(const struct sim_service *service, uint32_t exporter,
+                                        wg_partition_id partition) {
+    wg_node_id leader = judge_leader(service->all->ports.judges, partition);
+    return leader == WG_NODE_NONE
+               ? WG_POSITION_NONE
+               : sim_writer_of(service->all, exporter, partition)->position_on[leader];
+}

@@ -1,0 +1,176 @@
+/* All that exporters of one run write to over HTTP, and the way there, as the rest of the run sees
+ * it. service.h is the view from inside a service. */
+#ifndef SIM_SERVICES_SERVICES_H
+#define SIM_SERVICES_SERVICES_H
+
+#include "sim/sinks/services/service.h"
+#include "sim/world/kernel/choice.h"
+#include "waggle/exporter.h"
+
+/* What `${sink.url}` stands for where no socket is needed; no such host can exist. */
+#define SIM_SINK_URL "http://sink.invalid"
+#define SIM_HTTP_TIMEOUT (30 * WG_SECOND)
+
+/* Texts are from malloc and end with NUL. */
+struct sim_http_request {
+    char *method, *url, *headers, *user, *password, *body;
+    size_t body_bytes;
+    bool follows_redirects;
+    wg_time timeout;
+    int64_t *positions;
+    size_t *document_bytes; /* as in struct sim_service_request */
+    size_t position_count;
+};
+
+struct sim_http_response {
+    int32_t outcome; /* WG_EXPORTER_HTTP_... */
+    uint32_t status;
+    char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
+    size_t body_bytes;
+    size_t missing_bytes; /* that a fault has cut off the body */
+    bool is_silenced; /* it timed out because a fault of the service withheld the response */
+};
+void sim_http_response_done(struct sim_http_response *response);
+/* A copy from malloc with a NUL behind it. */
+void *sim_http_copy(const void *bytes, size_t len);
+
+struct sim_exchange_caller;
+
+struct sim_services_ports {
+    const struct sim_scenario *scenario;
+    struct sim_choices *choices;
+    struct sim_judges *judges;
+    const struct search_hooks *search_hooks; /* needed if the scenario has a search engine */
+    const wg_time *now;
+    void *ctx;
+    int64_t (*wall_ms)(void *ctx);
+    void (*fact)(void *ctx, const struct sim_fact *fact);
+    /* See sim_service_show_document. May be NULL. */
+    void (*document)(void *ctx, const struct sim_held_record *record, struct wg_exporter_str text,
+                     struct wg_exporter_str replaced);
+    /* Call sim_services_due with the same numbers then. */
+    void (*set_timer)(void *ctx, wg_time at, uint32_t what, uint64_t which);
+    bool (*is_cut)(void *ctx, wg_node_id node, bool outwards);
+    /* How many export calls `exporter.error` has failed so far. */
+    uint64_t (*injected_errors)(void *ctx);
+    /* Carries out a request of an exporter whose sink is a real address. */
+    void (*ask_real)(void *ctx, uint32_t exporter, const struct sim_http_request *request,
+                     struct sim_http_response *ret_response);
+    /* That trouble hits the request with that ordinal. Counts the hit against its fault's `times`,
+     * which may change the troubles, and returns the fault's name. */
+    const char *(*take_hit)(void *ctx, uint32_t service, enum sim_trouble trouble,
+                            uint64_t ordinal);
+    /* An exchange that the fault has hit is over. */
+    void (*report_hit)(void *ctx, const char *fault, const struct sim_exchange_caller *caller,
+                       const char *description);
+    /* Called when sim_services_not_simulated has a new result for that exporter. */
+    void (*not_simulated)(void *ctx, uint32_t exporter, const char *what);
+};
+
+struct sim_services;
+
+struct sim_services *sim_services_new(const struct sim_services_ports *ports);
+void sim_services_free(struct sim_services *services);
+void sim_services_due(struct sim_services *services, uint32_t what, uint64_t which);
+/* Hears of phases, and of what exporters are handed and acknowledge. */
+void sim_services_fact(struct sim_services *services, const struct sim_fact *fact);
+
+/* --- exchanges -------------------------------------------------------------------------------- */
+
+struct sim_exchange;
+
+struct sim_exchange_caller {
+    wg_node_id node;
+    wg_partition_id partition;
+    uint32_t exporter;
+    uint8_t call_kind;    /* enum wg_plugin_call_kind of the call that sends it, ... */
+    wg_position exported; /* ... and the position of an export call's record */
+    wg_time leaves_at;
+    bool has_hung_up; /* a real client, which will not read the response */
+    bool is_refused; /* by a fault of this exporter's sink, ... */
+    wg_time delay;   /* ... or slowed */
+    /* Called once, and never from within sim_exchange_begin; takes over the response. */
+    void (*ended)(void *ctx, struct sim_http_response response);
+    void *ctx;
+};
+
+/* Takes over the request. The exchange is valid until it has ended or is left. */
+struct sim_exchange *sim_exchange_begin(struct sim_services *services,
+                                        const struct sim_exchange_caller *caller,
+                                        struct sim_http_request request);
+/* The caller is gone. A request that has left goes on without it. */
+void sim_exchange_leave(struct sim_exchange *exchange);
+
+/* --- purges: they take no time and meet no faults --------------------------------------------- */
+
+/* Whether the next three functions may be called for that exporter. */
+bool sim_services_can_purge(const struct sim_services *services, uint32_t exporter);
+/* Takes over the request, and returns the response. */
+struct sim_http_response sim_exchange_for_purge(struct sim_services *services, uint32_t exporter,
+                                                struct sim_http_request request);
+/* How many documents its service holds of that exporter. */
+uint64_t sim_services_count(const struct sim_services *services, uint32_t exporter);
+void sim_services_clear(struct sim_services *services, uint32_t exporter);
+/* Whether a request may still arrive. */
+bool sim_services_are_busy(const struct sim_services *services);
+/* All exporters have been purged, and the cluster begins again with empty logs. */
+void sim_services_purged(struct sim_services *services);
+
+/* --- dumps ------------------------------------------------------------------------------------ */
+
+/* Whether the exporter writes to a service that is part of a dump. */
+bool sim_services_can_dump(const struct sim_services *services, uint32_t exporter);
+void sim_services_dump(struct sim_services *services);
+/* The highest positions at the last dump; records between the two may be missing from it. */
+struct sim_dumped_positions {
+    wg_position written, acknowledged;
+};
+struct sim_dumped_positions sim_services_dumped(const struct sim_services *services,
+                                                uint32_t exporter, wg_partition_id partition);
+/* Goes back to the last dump. RESTORED must follow, which resets requests that are under way. */
+void sim_services_load_dump(struct sim_services *services);
+
+/* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */
+
+struct sim_troubles {
+    uint32_t chance[SIM_TROUBLE_COUNT]; /* per million */
+    uint64_t value[SIM_TROUBLE_COUNT];
+    /* Of faults with `times` that began at an event of a request: its ordinal. Requests sent before
+     * it are spared, and while `is_reserved` later ones too, until it is over. 0 = none is. */
+    uint64_t first_request[SIM_TROUBLE_COUNT];
+    bool is_reserved[SIM_TROUBLE_COUNT];
+};
+/* Requests have ordinals from 1 in the order in which they are sent. That of the request whose
+ * event has just been reported; 0 = there is none at this moment. */
+uint64_t sim_services_latest_request(const struct sim_services *services);
+void sim_services_set_troubles(struct sim_services *services, uint32_t service,
+                               const struct sim_troubles *troubles);
+/* Whether it had an effect. */
+bool sim_services_strike(struct sim_services *services, uint32_t service, enum sim_blow blow);
+uint64_t sim_services_felt(const struct sim_services *services, enum sim_trouble trouble);
+
+/* --- for verdict and result ------------------------------------------------------------------- */
+
+/* The id of a service for which the end of the run is to wait; NULL = none. */
+const char *sim_services_settling(const struct sim_services *services);
+/* Why the last request of that exporter and partition was refused; "" = it was not. */
+const char *sim_services_refusal(const struct sim_services *services, uint32_t exporter,
+                                 wg_partition_id partition);
+
+/* Whether calls in that partition are slow only because they repeat an oversized request. */
+bool sim_services_throttle(const struct sim_services *services, wg_partition_id partition);
+/* The last request of that exporter that was rejected only because something in it is not
+ * simulated, as a phrase; "" = none. What goes wrong afterwards is not the exporter's fault. */
+const char *sim_services_not_simulated(const struct sim_services *services, uint32_t exporter);
+/* Whether the last request of that exporter found the disk of its service full. */
+bool sim_services_found_full(const struct sim_services *services, uint32_t exporter);
+
+struct sim_figure {
+    const char *name;
+    uint64_t value;
+};
+/* Figure `i` of a service once the run is over; NULL behind the last. */
+const struct sim_figure *sim_services_figure(const struct sim_services *services, uint32_t service,
+                                             uint32_t i);
+
+#endif

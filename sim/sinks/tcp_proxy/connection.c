@@ -1,0 +1,309 @@
+/* See connection.h.
+ *
+ * A change of direction is no stable boundary between turns, because clients send on while the
+ * server already responds. So a response is held until the client has been quiet for 2 ms. To save
+ * that time, responses to small requests are no longer held once the clients have sent enough of
+ * them in one piece. */
+#include "sim/sinks/tcp_proxy/connection.h"
+
+#include "sim/base/memory.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define QUIET (2 * SIM_TCP_MS)
+#define HOLD_LIMIT (100 * SIM_TCP_MS)   /* for a client that is never quiet */
+#define FINISH_LIMIT (200 * SIM_TCP_MS) /* for each step of closing in order */
+#define NEVER INT64_MAX
+
+enum {
+    TURNS_TO_LEARN = 16,
+    SMALL_REQUEST = 4096, /* below the write buffers of client libraries */
+    READ_BYTES = 64 << 10,
+    BUFFER_LIMIT = 1 << 20,
+    DELAYED_LIMIT = 64 << 20
+};
+
+/* --- buffers ---------------------------------------------------------------------------------- */
+
+/* Returns the number of new bytes. An error counts as the end of the stream. */
+static size_t fill(struct sim_tcp_side *side, size_t limit) {
+    size_t before = side->len;
+    while (side->fd >= 0 && side->is_readable && !side->has_ended && side->len < limit) {
+        if (side->capacity - side->len < READ_BYTES) {
+            side->capacity = 2 * side->len + READ_BYTES;
+            side->bytes = sim_must_realloc(side->bytes, side->capacity);
+        }
+        ssize_t got = recv(side->fd, side->bytes + side->len, READ_BYTES, 0);
+        if (got > 0) {
+            side->len += (size_t)got;
+        } else if (got < 0 && errno == EAGAIN) {
+            side->is_readable = false;
+        } else {
+            side->has_ended = true;
+        }
+    }
+    return side->len - before;
+}
+
+/* Sends released bytes, and after the last one the end of the stream. False: `to` is broken. */
+static bool flush(struct sim_tcp_side *from, int to) {
+    if (from->released > 0) {
+        ssize_t sent = send(to, from->bytes, from->released, MSG_NOSIGNAL);
+        if (sent < 0) {
+            return errno == EAGAIN;
+        }
+        from->len -= (size_t)sent;
+        from->released -= (size_t)sent;
+        memmove(from->bytes, from->bytes + sent, from->len);
+    }
+    if (from->has_ended && from->len == 0 && !from->end_was_passed) {
+        from->end_was_passed = true;
+        shutdown(to, SHUT_WR);
+    }
+    return true;
+}
+
+static bool flush_request(struct sim_tcp_connection *connection) {
+    size_t before = connection->client.len;
+    bool is_intact = flush(&connection->client, connection->server.fd);
+    connection->habits->forwarded += before - connection->client.len;
+    return is_intact;
+}
+
+static size_t held(const struct sim_tcp_side *side) { return side->len - side->released; }
+
+/* Whether reading stopped at the limit and there is room again: no socket would report that. */
+static bool can_read_on(const struct sim_tcp_side *side) {
+    return side->fd >= 0 && side->is_readable && !side->has_ended && side->len < BUFFER_LIMIT;
+}
+
+/* --- turns ------------------------------------------------------------------------------------ */
+
+static void stop_at(struct sim_tcp_connection *connection, enum sim_tcp_operation_kind kind,
+                    size_t bytes, int64_t now) {
+    connection->operation.id = 0;
+    connection->operation.kind = kind;
+    connection->operation.bytes = bytes;
+    connection->is_pending = true;
+    connection->since = now;
+}
+
+static void stop_at_request(struct sim_tcp_connection *connection, int64_t now) {
+    const struct sim_tcp_side *client = &connection->client;
+    struct sim_tcp_operation *operation = &connection->operation;
+    size_t bytes = held(client);
+    operation->head_len = bytes < sizeof operation->head ? bytes : sizeof operation->head;
+    memcpy(operation->head, client->bytes + client->released, operation->head_len);
+    connection->request_bytes = bytes;
+    connection->heard_at = now;
+    stop_at(connection, SIM_TCP_REQUEST, bytes, now);
+}
+
+static void continue_request(struct sim_tcp_connection *connection, int64_t now) {
+    connection->habits->pipelines |= connection->request_bytes < SMALL_REQUEST;
+    connection->request_bytes += held(&connection->client);
+    connection->client.released = connection->client.len;
+    connection->heard_at = now;
+}
+
+/* When the response that has arrived counts as the end of the request. */
+static int64_t response_is_due(struct sim_tcp_connection *connection, int64_t now) {
+    const struct sim_tcp_habits *habits = connection->habits;
+    if (!habits->pipelines && habits->turns >= TURNS_TO_LEARN &&
+        connection->request_bytes < SMALL_REQUEST) {
+        return now;
+    }
+    connection->held_since = connection->held_since != 0 ? connection->held_since : now;
+    int64_t quiet = connection->heard_at + QUIET, limit = connection->held_since + HOLD_LIMIT;
+    return quiet < limit ? quiet : limit;
+}
+
+static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
+    struct sim_tcp_side *client = &connection->client, *server = &connection->server;
+    int64_t due = NEVER;
+    fill(client, BUFFER_LIMIT);
+    if (held(client) > 0 && connection->in_request) {
+        continue_request(connection, now);
+    }
+    bool is_broken = !flush_request(connection);
+    fill(server, BUFFER_LIMIT);
+    if (!connection->awaits_response) {
+        server->released = server->len;
+    }
+    is_broken = !flush(server, client->fd) || (is_broken && server->len == 0);
+    if (is_broken || (client->end_was_passed && server->end_was_passed)) {
+        sim_tcp_close(&client->fd, is_broken);
+        sim_tcp_close(&server->fd, false);
+        connection->mode = SIM_TCP_MODE_CLOSED;
+    } else if (held(client) > 0) {
+        stop_at_request(connection, now);
+    } else if (held(server) > 0 && (due = response_is_due(connection, now)) <= now) {
+        stop_at(connection, SIM_TCP_RESPONSE, held(server), now);
+    }
+    return can_read_on(client) || can_read_on(server) ? now : due;
+}
+
+static void pass(struct sim_tcp_connection *connection) {
+    if (connection->operation.kind == SIM_TCP_REQUEST) {
+        connection->in_request = connection->awaits_response = true;
+        connection->client.released = connection->client.len;
+    } else if (connection->operation.kind == SIM_TCP_RESPONSE) {
+        connection->in_request = connection->awaits_response = false;
+        connection->server.released = connection->server.len;
+        connection->held_since = 0;
+        connection->habits->turns++;
+    }
+}
+
+/* --- faults ----------------------------------------------------------------------------------- */
+
+/* Some libraries keep the connection after a timeout and send the next request on it. */
+static int64_t stay_silent(struct sim_tcp_connection *connection, int64_t now) {
+    struct sim_tcp_side *client = &connection->client;
+    bool is_stalled = connection->mode == SIM_TCP_MODE_STALLED;
+    bool gives_up =
+        fill(client, BUFFER_LIMIT) > 0 && now - connection->since >= SIM_TCP_GIVES_UP_AFTER;
+    if (client->has_ended || (gives_up && !is_stalled)) {
+        sim_tcp_connection_reset(connection);
+    } else if (gives_up) {
+        connection->mode = SIM_TCP_MODE_FORWARDING;
+        pass(connection);
+        return now;
+    } else if (is_stalled) {
+        client->released = client->len;
+        flush_request(connection);
+    } else {
+        client->len = client->released = 0;
+    }
+    return can_read_on(client) ? now : NEVER;
+}
+
+static int64_t collect(struct sim_tcp_connection *connection, int64_t now) {
+    if (fill(&connection->client, DELAYED_LIMIT) > 0) {
+        connection->heard_at = now;
+    }
+    if (now < connection->heard_at + QUIET && now < connection->since + HOLD_LIMIT) {
+        return connection->heard_at + QUIET;
+    }
+    sim_tcp_close(&connection->client.fd, true);
+    connection->mode = SIM_TCP_MODE_DELAYED;
+    return NEVER;
+}
+
+/* --- interface -------------------------------------------------------------------------------- */
+
+struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, uint32_t number,
+                                                  struct sim_tcp_habits *habits) {
+    struct sim_tcp_connection *connection = sim_must_zeros(sizeof *connection);
+    connection->client.fd = client;
+    connection->client.is_readable = true;
+    connection->server.fd = -1;
+    connection->habits = habits;
+    connection->owner = owner;
+    connection->operation.connection = number;
+    connection->awaits_response = true; /* some servers speak first */
+    stop_at(connection, SIM_TCP_CONNECT, 0, cli_monotonic_ns());
+    return connection;
+}
+
+void sim_tcp_connection_free(struct sim_tcp_connection *connection) {
+    sim_tcp_connection_reset(connection);
+    free(connection->client.bytes);
+    free(connection->server.bytes);
+    free(connection);
+}
+
+int64_t sim_tcp_connection_step(struct sim_tcp_connection *connection, int64_t now) {
+    switch (connection->mode) {
+    case SIM_TCP_MODE_FORWARDING:
+        return connection->is_pending ? NEVER : forward(connection, now);
+    case SIM_TCP_MODE_STALLED:
+    case SIM_TCP_MODE_HALF_OPEN:
+        return stay_silent(connection, now);
+    case SIM_TCP_MODE_COLLECTING:
+        return collect(connection, now);
+    default:
+        return NEVER;
+    }
+}
+
+void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action) {
+    struct sim_tcp_side *client = &connection->client;
+    connection->is_pending = false;
+    connection->since = cli_monotonic_ns();
+    switch (action) {
+    case SIM_TCP_PASS:
+        pass(connection);
+        break;
+    case SIM_TCP_RESET:
+        sim_tcp_connection_reset(connection);
+        break;
+    case SIM_TCP_RESET_INSIDE:
+        client->len -= (held(client) + 1) / 2;
+        sim_tcp_close(&client->fd, true);
+        sim_tcp_connection_finish(connection, true);
+        break;
+    case SIM_TCP_STALL:
+        connection->mode = SIM_TCP_MODE_STALLED;
+        break;
+    case SIM_TCP_HALF_OPEN:
+        sim_tcp_close(&connection->server.fd, true);
+        connection->mode = SIM_TCP_MODE_HALF_OPEN;
+        break;
+    case SIM_TCP_DELAY:
+        connection->mode = SIM_TCP_MODE_COLLECTING;
+        break;
+    }
+}
+
+void sim_tcp_connection_reset(struct sim_tcp_connection *connection) {
+    sim_tcp_close(&connection->client.fd, true);
+    sim_tcp_close(&connection->server.fd, true);
+    connection->mode = SIM_TCP_MODE_CLOSED;
+    connection->is_pending = false;
+}
+
+static void discard_responses(struct sim_tcp_side *server) {
+    server->len = server->released = 0;
+    server->is_readable = true;
+    fill(server, BUFFER_LIMIT);
+}
+
+static void deliver(struct sim_tcp_connection *connection) {
+    struct sim_tcp_side *client = &connection->client, *server = &connection->server;
+    int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
+    client->is_readable = true;
+    fill(client, DELAYED_LIMIT);
+    client->released = client->len;
+    client->end_was_passed = true; /* not yet */
+    while (flush_request(connection) && client->len > 0 && cli_monotonic_ns() < deadline) {
+        sim_tcp_wait(server->fd, POLLIN | POLLOUT, deadline);
+        discard_responses(server);
+    }
+}
+
+void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool delivers) {
+    struct sim_tcp_side *server = &connection->server;
+    if (server->fd >= 0) {
+        discard_responses(server);
+        if (delivers) {
+            deliver(connection);
+        }
+        /* Some servers cancel a request when its client closes the connection. */
+        if (connection->mode == SIM_TCP_MODE_DELAYED) {
+            sim_tcp_wait(server->fd, POLLIN, cli_monotonic_ns() + FINISH_LIMIT);
+        }
+        shutdown(server->fd, SHUT_WR);
+        int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
+        while (!server->has_ended && cli_monotonic_ns() < deadline) {
+            sim_tcp_wait(server->fd, POLLIN, deadline);
+            discard_responses(server);
+        }
+        sim_tcp_close(&server->fd, false);
+    }
+    sim_tcp_connection_reset(connection);
+}

@@ -1,0 +1,66 @@
+/* One connection through the proxy: its two sockets, its turns, and the fault that it is under. */
+#ifndef SIM_TCP_PROXY_CONNECTION_H
+#define SIM_TCP_PROXY_CONNECTION_H
+
+#include "sim/sinks/tcp_proxy/proxy.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
+
+/* A client that sends again this long into a silence has given up waiting. */
+#define SIM_TCP_GIVES_UP_AFTER (100 * SIM_TCP_MS)
+
+enum sim_tcp_mode {
+    SIM_TCP_MODE_FORWARDING,
+    SIM_TCP_MODE_STALLED,
+    SIM_TCP_MODE_HALF_OPEN,
+    SIM_TCP_MODE_COLLECTING, /* the rest of a request that is to be delayed */
+    SIM_TCP_MODE_DELAYED,
+    SIM_TCP_MODE_CLOSED
+};
+
+/* A socket, and what was read from it for the other side. */
+struct sim_tcp_side {
+    int fd;
+    bool is_readable; /* set by the proxy on an edge, cleared when a read would block */
+    bool has_ended, end_was_passed;
+    uint8_t *bytes;
+    size_t len, capacity;
+    size_t released; /* the first so many bytes may be forwarded */
+};
+
+/* What the connections of one proxy have shown about how their clients write. */
+struct sim_tcp_habits {
+    uint64_t forwarded; /* bytes that the server has been sent */
+    uint32_t turns;
+    bool pipelines; /* a small request came in several parts */
+};
+
+struct sim_tcp_connection {
+    struct sim_tcp_connection *next;
+    struct sim_tcp_side client, server;
+    struct sim_tcp_habits *habits;
+    uint32_t owner;
+    enum sim_tcp_mode mode;
+    struct sim_tcp_operation operation; /* the latest; `id` is 0 until it is handed out */
+    bool is_pending;                    /* nothing moves until it is decided */
+    bool in_request, awaits_response;
+    bool was_replaced; /* see struct sim_tcp_expiry */
+    uint32_t expiries;
+    size_t request_bytes;
+    int64_t since;      /* when the operation became pending or was decided */
+    int64_t heard_at;   /* when the client last sent something */
+    int64_t held_since; /* when a response arrived that waits for a quiet client; 0 = none */
+};
+
+/* Takes the descriptor. The operation SIM_TCP_CONNECT is pending. */
+struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, uint32_t number,
+                                                  struct sim_tcp_habits *habits);
+void sim_tcp_connection_free(struct sim_tcp_connection *connection);
+/* Moves bytes until a socket would block or an operation is pending. Returns when it must be called
+ * again even if no socket is ready; INT64_MAX = never. */
+int64_t sim_tcp_connection_step(struct sim_tcp_connection *connection, int64_t now);
+void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action);
+void sim_tcp_connection_reset(struct sim_tcp_connection *connection);
+/* Closes it in order. With `delivers`, the server first gets all that the client has sent. */
+void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool delivers);
+
+#endif

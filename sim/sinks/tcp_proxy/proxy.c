@@ -1,0 +1,369 @@
+/* See proxy.h. One epoll descriptor watches the listeners, both sockets of every connection (by
+ * edge, so that a connection that is held wakes nobody) and a timer for the next deadline. */
+#include "sim/sinks/tcp_proxy/proxy.h"
+
+#include "sim/base/memory.h"
+#include "sim/sinks/tcp_proxy/connection.h"
+#include "sim/sinks/tcp_proxy/sockets.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/timerfd.h>
+
+#define WAIT_FOR_OWNER (20 * SIM_TCP_MS)
+#define BLOCKED_AFTER (100 * SIM_TCP_MS) /* without a response while a request is delayed */
+#define NEVER INT64_MAX
+
+enum { EVENTS_AT_ONCE = 64 };
+
+struct listener {
+    struct listener *next;
+    int fd;
+    uint32_t owner;
+    bool is_readable;
+};
+
+struct sim_tcp_proxy {
+    struct sim_tcp_endpoint server;
+    int epoll, timer;
+    int64_t timer_at, silence_limit;
+    bool timer_has_fired;
+    struct listener *listeners;
+    struct sim_tcp_connection *connections; /* the oldest first */
+    struct sim_tcp_habits habits;
+    uint64_t operations;
+    uint32_t accepted;
+    int error;
+    bool has_expiry;
+    struct sim_tcp_expiry expiry;
+};
+
+#define EACH_CONNECTION(each, proxy)                                                               \
+    for (struct sim_tcp_connection *each = (proxy)->connections; (each) != NULL;                   \
+         (each) = (each)->next)
+
+static int64_t earlier(int64_t a, int64_t b) { return a < b ? a : b; }
+
+static bool belongs_to(const struct sim_tcp_connection *connection, uint32_t owner) {
+    return connection->owner == owner ||
+           (connection->owner == SIM_TCP_SHARED && owner != SIM_TCP_NOBODY);
+}
+
+static bool is_silent(const struct sim_tcp_connection *connection) {
+    return connection->mode == SIM_TCP_MODE_STALLED || connection->mode == SIM_TCP_MODE_HALF_OPEN;
+}
+
+static bool is_delayed(const struct sim_tcp_connection *connection) {
+    return connection->mode == SIM_TCP_MODE_COLLECTING || connection->mode == SIM_TCP_MODE_DELAYED;
+}
+
+static void note_error(struct sim_tcp_proxy *proxy) {
+    proxy->error = proxy->error != 0 ? proxy->error : errno;
+}
+
+/* --- descriptors ------------------------------------------------------------------------------ */
+
+static void watch(struct sim_tcp_proxy *proxy, int fd) {
+    struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET, .data.fd = fd};
+    if (epoll_ctl(proxy->epoll, EPOLL_CTL_ADD, fd, &event) != 0) {
+        note_error(proxy);
+    }
+}
+
+/* By number and not by pointer: a closed socket has events while a forked child still holds it. */
+static void mark_ready(struct sim_tcp_proxy *proxy, int fd) {
+    proxy->timer_has_fired |= fd == proxy->timer;
+    for (struct listener *each = proxy->listeners; each != NULL; each = each->next) {
+        each->is_readable |= fd == each->fd;
+    }
+    EACH_CONNECTION(each, proxy) {
+        each->client.is_readable |= fd == each->client.fd;
+        each->server.is_readable |= fd == each->server.fd;
+    }
+}
+
+static void take_events(struct sim_tcp_proxy *proxy) {
+    struct epoll_event events[EVENTS_AT_ONCE];
+    int count;
+    do {
+        count = epoll_wait(proxy->epoll, events, EVENTS_AT_ONCE, 0);
+        for (int i = 0; i < count; i++) {
+            mark_ready(proxy, events[i].data.fd);
+        }
+    } while (count == EVENTS_AT_ONCE);
+}
+
+static void set_timer(struct sim_tcp_proxy *proxy, int64_t at) {
+    const int64_t second = 1000 * SIM_TCP_MS;
+    struct itimerspec setting = {.it_value = {at / second, at % second}};
+    if (at != proxy->timer_at || proxy->timer_has_fired) {
+        setting = at == NEVER ? (struct itimerspec){.it_value.tv_sec = 0} : setting;
+        timerfd_settime(proxy->timer, TFD_TIMER_ABSTIME, &setting, NULL);
+        proxy->timer_at = at;
+        proxy->timer_has_fired = false;
+    }
+}
+
+static void accept_all(struct sim_tcp_proxy *proxy, struct listener *listener) {
+    struct sim_tcp_connection **end = &proxy->connections;
+    int fd;
+    while ((fd = sim_tcp_accept(listener->fd)) >= 0) {
+        while (*end != NULL) {
+            end = &(*end)->next;
+        }
+        *end = sim_tcp_connection_new(fd, listener->owner, ++proxy->accepted, &proxy->habits);
+        watch(proxy, fd);
+    }
+    if (errno != EAGAIN && errno != ECONNABORTED) {
+        note_error(proxy);
+    }
+    listener->is_readable = errno == ECONNABORTED;
+}
+
+static void remove_closed(struct sim_tcp_proxy *proxy) {
+    for (struct sim_tcp_connection **link = &proxy->connections; *link != NULL;) {
+        struct sim_tcp_connection *connection = *link;
+        if (connection->mode == SIM_TCP_MODE_CLOSED) {
+            *link = connection->next;
+            sim_tcp_connection_free(connection);
+        } else {
+            link = &connection->next;
+        }
+    }
+}
+
+/* --- operations ------------------------------------------------------------------------------- */
+
+static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection,
+                   enum sim_tcp_action action) {
+    if (connection->operation.kind == SIM_TCP_CONNECT && action == SIM_TCP_PASS) {
+        connection->server.fd = sim_tcp_connect(&proxy->server);
+        if (connection->server.fd >= 0) {
+            watch(proxy, connection->server.fd);
+        } else {
+            note_error(proxy);
+            action = SIM_TCP_RESET;
+        }
+    }
+    EACH_CONNECTION(each, proxy) {
+        each->was_replaced |= is_silent(each) && each->owner == connection->owner &&
+                              connection->since - each->since >= SIM_TCP_GIVES_UP_AFTER;
+    }
+    connection->was_replaced = false;
+    connection->expiries = 0;
+    sim_tcp_connection_decide(connection, action);
+}
+
+/* When the proxy acts on its own for that connection. */
+static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
+                           const struct sim_tcp_connection *connection, bool has_delayed) {
+    if (connection->is_pending) {
+        return connection->since + WAIT_FOR_OWNER;
+    }
+    if (is_silent(connection)) {
+        return connection->since + (connection->expiries + 1) * proxy->silence_limit;
+    }
+    bool waits = connection->mode == SIM_TCP_MODE_FORWARDING && connection->awaits_response &&
+                 connection->request_bytes > 0;
+    return waits && has_delayed ? connection->heard_at + BLOCKED_AFTER : NEVER;
+}
+
+static void act_on_deadline(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
+    if (connection->is_pending) {
+        decide(proxy, connection, SIM_TCP_PASS);
+    } else if (!is_silent(connection)) {
+        sim_tcp_proxy_deliver_delayed(proxy);
+    } else if (!proxy->has_expiry) {
+        proxy->has_expiry = true;
+        proxy->expiry = (struct sim_tcp_expiry){connection->owner, connection->operation.connection,
+                                                ++connection->expiries, connection->was_replaced};
+    }
+}
+
+bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
+                        struct sim_tcp_operation *ret_operation) {
+    struct sim_tcp_connection *found = NULL;
+    bool has_delayed = false;
+    take_events(proxy);
+    for (struct listener *each = proxy->listeners; each != NULL; each = each->next) {
+        while (each->is_readable) {
+            accept_all(proxy, each);
+        }
+    }
+    EACH_CONNECTION(each, proxy) {
+        has_delayed = has_delayed || is_delayed(each);
+    }
+    int64_t now = cli_monotonic_ns(), due = NEVER;
+    EACH_CONNECTION(each, proxy) {
+        due = earlier(due, sim_tcp_connection_step(each, now));
+        int64_t deadline = deadline_of(proxy, each, has_delayed);
+        if (each->is_pending && each->operation.id == 0 && belongs_to(each, caller)) {
+            found = found != NULL ? found : each;
+        } else if (deadline <= now) {
+            act_on_deadline(proxy, each);
+        }
+        due = earlier(due, deadline);
+    }
+    if (found != NULL) {
+        found->operation.id = ++proxy->operations;
+        *ret_operation = found->operation;
+    }
+    remove_closed(proxy);
+    set_timer(proxy, due);
+    return found != NULL;
+}
+
+static struct sim_tcp_connection *find(const struct sim_tcp_proxy *proxy, uint64_t operation) {
+    EACH_CONNECTION(each, proxy) {
+        if (each->is_pending && each->operation.id == operation) {
+            return each;
+        }
+    }
+    return NULL;
+}
+
+bool sim_tcp_proxy_is_pending(const struct sim_tcp_proxy *proxy, uint64_t operation) {
+    return find(proxy, operation) != NULL;
+}
+
+void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
+                          enum sim_tcp_action action) {
+    struct sim_tcp_connection *connection = find(proxy, operation);
+    if (connection != NULL) {
+        decide(proxy, connection, action);
+        set_timer(proxy, connection->since);
+    }
+}
+
+void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
+    EACH_CONNECTION(each, proxy) {
+        if (is_delayed(each)) {
+            sim_tcp_connection_finish(each, true);
+        }
+    }
+}
+
+/* --- owners ----------------------------------------------------------------------------------- */
+
+uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint16_t port) {
+    int fd = sim_tcp_listen(&port);
+    if (fd < 0) {
+        return 0;
+    }
+    struct listener *listener = sim_must_alloc(sizeof *listener);
+    *listener = (struct listener){.next = proxy->listeners, .fd = fd, .owner = owner};
+    proxy->listeners = listener;
+    watch(proxy, fd);
+    return port;
+}
+
+static void close_listener(struct listener **link) {
+    struct listener *listener = *link;
+    *link = listener->next;
+    sim_tcp_close(&listener->fd, false);
+    free(listener);
+}
+
+void sim_tcp_proxy_end_owner(struct sim_tcp_proxy *proxy, uint32_t owner) {
+    for (struct listener **link = &proxy->listeners; *link != NULL; link = &(*link)->next) {
+        if ((*link)->owner == owner) {
+            close_listener(link);
+            break;
+        }
+    }
+    EACH_CONNECTION(each, proxy) {
+        bool is_orphan = each->owner == owner || (each->owner == SIM_TCP_SHARED &&
+                                                  sim_tcp_wait(each->client.fd, POLLRDHUP, 0));
+        if (is_orphan && !is_delayed(each)) {
+            bool is_held = each->is_pending && each->operation.id != 0;
+            sim_tcp_connection_finish(each, !is_held);
+        }
+    }
+    remove_closed(proxy);
+}
+
+void sim_tcp_proxy_end_requests(struct sim_tcp_proxy *proxy, uint32_t owner) {
+    EACH_CONNECTION(each, proxy) {
+        each->in_request = each->in_request && !belongs_to(each, owner);
+    }
+}
+
+/* --- the proxy -------------------------------------------------------------------------------- */
+
+struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
+                                        int64_t silence_limit_ns, char *message, size_t size) {
+    struct sim_tcp_proxy *proxy = sim_must_zeros(sizeof *proxy);
+    proxy->silence_limit = silence_limit_ns;
+    proxy->epoll = epoll_create1(EPOLL_CLOEXEC);
+    proxy->timer = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
+    watch(proxy, proxy->timer);
+    snprintf(message, size, "%s", strerror(proxy->error));
+    if (proxy->error != 0 || !sim_tcp_resolve(server, &proxy->server, message, size)) {
+        sim_tcp_proxy_free(proxy);
+        return NULL;
+    }
+    return proxy;
+}
+
+void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy) {
+    if (proxy == NULL) {
+        return;
+    }
+    while (proxy->listeners != NULL) {
+        close_listener(&proxy->listeners);
+    }
+    EACH_CONNECTION(each, proxy) {
+        sim_tcp_connection_reset(each);
+    }
+    remove_closed(proxy);
+    sim_tcp_close(&proxy->timer, false);
+    sim_tcp_close(&proxy->epoll, false);
+    free(proxy);
+}
+
+int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy) { return proxy->epoll; }
+
+bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy) {
+    EACH_CONNECTION(each, proxy) {
+        if (is_silent(each)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expiry *ret_expiry) {
+    bool has_expiry = proxy->has_expiry;
+    *ret_expiry = proxy->expiry;
+    proxy->has_expiry = false;
+    return has_expiry;
+}
+
+void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection) {
+    EACH_CONNECTION(each, proxy) {
+        if (each->operation.connection == connection) {
+            sim_tcp_connection_reset(each);
+        }
+    }
+    remove_closed(proxy);
+}
+
+uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy) { return proxy->accepted; }
+
+uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy) {
+    uint32_t count = 0;
+    EACH_CONNECTION(each, proxy) {
+        count += each->client.fd >= 0;
+    }
+    return count;
+}
+
+uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy) {
+    return proxy->habits.forwarded;
+}
+
+int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy) { return proxy->error; }

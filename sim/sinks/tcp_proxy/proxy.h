@@ -1,0 +1,92 @@
+/* A single-threaded TCP proxy on the loopback interface that stops at each operation: a new
+ * connection, the start of a request, the start of a response. Its user says what happens to each.
+ * It knows no protocol and nothing of the simulator, and it runs in real time.
+ *
+ * Connections belong to an owner: the number of the listener that accepted them. */
+#ifndef SIM_TCP_PROXY_PROXY_H
+#define SIM_TCP_PROXY_PROXY_H
+
+#include "sim/sinks/tcp_proxy/address.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define SIM_TCP_SHARED UINT32_MAX        /* as an owner: its connections belong to every owner */
+#define SIM_TCP_NOBODY (UINT32_MAX - 1u) /* as a caller: it is given no operation */
+
+enum sim_tcp_operation_kind { SIM_TCP_CONNECT = 1, SIM_TCP_REQUEST, SIM_TCP_RESPONSE };
+
+struct sim_tcp_operation {
+    uint64_t id;
+    enum sim_tcp_operation_kind kind;
+    uint32_t connection; /* counted from 1 */
+    size_t bytes;        /* that have arrived so far */
+    uint8_t head[1024];  /* the start of the request; for a response, of the one it answers */
+    size_t head_len;
+};
+
+enum sim_tcp_action {
+    SIM_TCP_PASS,
+    SIM_TCP_RESET,        /* both sides; what was held is lost */
+    SIM_TCP_RESET_INSIDE, /* a request: the server gets its first half */
+    SIM_TCP_STALL,        /* a response: held until the client closes or sends again */
+    SIM_TCP_HALF_OPEN,    /* a request: the server's side is closed, the client is not told */
+    SIM_TCP_DELAY         /* a request: the client is reset, the server gets it later */
+};
+
+/* A connection that has been stalled or half-open for the silence limit. It stays silent, and
+ * expires again after each further limit, until sim_tcp_proxy_reset is called. */
+struct sim_tcp_expiry {
+    uint32_t owner, connection;
+    uint32_t count;    /* how often it has expired */
+    bool was_replaced; /* the owner has sent requests on other connections meanwhile */
+};
+
+struct sim_tcp_proxy;
+
+/* Connects to the server once to check it. NULL: that failed, and `message` says why.
+ * `silence_limit_ns`: how long a stalled or half-open connection stays silent at most. */
+struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
+                                        int64_t silence_limit_ns, char *message, size_t size);
+void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy);
+/* Readable when sim_tcp_proxy_next has work to do. */
+int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
+
+/* Listens on 127.0.0.1; `port` 0 = any. Returns the port, or 0 with errno set. */
+uint16_t sim_tcp_proxy_listen(struct sim_tcp_proxy *proxy, uint32_t owner, uint16_t port);
+/* The owner's processes are dead. Closes its listener and connections, and waits briefly until the
+ * server has closed its side. A request that was handed out and not decided is lost. */
+void sim_tcp_proxy_end_owner(struct sim_tcp_proxy *proxy, uint32_t owner);
+/* What the owner sends from now on is a new request, even if the last one had no response. */
+void sim_tcp_proxy_end_requests(struct sim_tcp_proxy *proxy, uint32_t owner);
+
+/* Forwards what can be forwarded, and hands out the next operation of `caller`, if there is one.
+ * Operations of other owners wait 20 ms for their owner's call and then pass: the caller may be
+ * waiting for a lock that they hold in the server. */
+bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
+                        struct sim_tcp_operation *ret_operation);
+/* Whether an operation that was handed out still waits for its decision. */
+bool sim_tcp_proxy_is_pending(const struct sim_tcp_proxy *proxy, uint64_t operation);
+/* Does nothing if the operation is no longer pending. */
+void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
+                          enum sim_tcp_action action);
+/* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
+ * when the server leaves another request unanswered for long, as it may wait for them. */
+void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
+
+/* Whether a connection is stalled or half-open. */
+bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
+/* Takes one expiry; false = there was none since the last call. */
+bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expiry *ret_expiry);
+/* Resets the connection with that number. */
+void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection);
+/* The number of connections that were accepted so far, and of those that are still open. */
+uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
+uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);
+/* The number of bytes that it has sent to the server. */
+uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy);
+/* The errno of the first connection that could not be accepted or passed on, or 0. */
+int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy);
+
+#endif

@@ -1,0 +1,35 @@
+/* The socket calls of the proxy. All descriptors are non-blocking and closed on exec. */
+#ifndef SIM_TCP_PROXY_SOCKETS_H
+#define SIM_TCP_PROXY_SOCKETS_H
+
+#include "sim/os/real_time.h"
+#include "sim/sinks/tcp_proxy/address.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/socket.h>
+
+#define SIM_TCP_MS INT64_C(1000000)
+
+struct sim_tcp_endpoint {
+    struct sockaddr_storage address;
+    socklen_t len;
+};
+
+/* Whether one of the poll events occurs before the deadline (cli_monotonic_ns). */
+bool sim_tcp_wait(int fd, short events, int64_t deadline);
+
+/* Finds the first address of the host that accepts a connection. */
+bool sim_tcp_resolve(const struct sim_tcp_address *address, struct sim_tcp_endpoint *ret_endpoint,
+                     char *message, size_t size);
+/* These three return a descriptor, or -1 with errno set. Connecting blocks for up to 5 s. */
+int sim_tcp_connect(const struct sim_tcp_endpoint *endpoint);
+int sim_tcp_listen(uint16_t *port);
+int sim_tcp_accept(int listener);
+/* Reserves the port among the processes of Waggle until the descriptor is closed. -1 with
+ * EADDRINUSE: another one has it. */
+int sim_tcp_lock_port(uint16_t port);
+/* Closes *fd unless it is -1, and sets it to -1. With `resets`, the peer gets RST and not FIN. */
+void sim_tcp_close(int *fd, bool resets);
+
+#endif

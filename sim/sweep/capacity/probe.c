@@ -1,0 +1,92 @@
+/* Runs a variant in a worker process, from a scratch folder and within the time limit. */
+#include "sim/sweep/capacity/probe.h"
+
+#include "reports/failure.h"
+#include "sim/base/exit_codes.h"
+#include "sim/os/files.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/sweep/progress.h"
+#include "sim/sweep/selection.h"
+#include "sim/sweep/sweep.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* A violation ends a run. One that is found after the load has not spoilt the measurement. */
+static bool accept_result(struct capacity_bench *bench, const struct cli_job *job,
+                          double load_time) {
+    struct capacity_rates *rates = bench->rates;
+    if (!job->done) {
+        rates->problem = wg_phrase("the short runs did not finish in %s; --time-budget allows more",
+                                   wg_span(bench->budget).text);
+        return false;
+    }
+    const struct wg_result_violation *cause = wg_failure_cause(&job->result);
+    if (cause != NULL) {
+        rates->problem = wg_phrase("a short run violated %s: %s", cause->invariant, cause->message);
+        return job->result.usage != NULL && (double)cause->at_ns / 1e9 >= load_time;
+    }
+    if (job->result.usage == NULL || job->result.verdict == WG_ERROR) {
+        rates->problem = wg_phrase("a short run ended in an error: %s",
+                                   job->result.error != NULL ? job->result.error : "no result");
+        return false;
+    }
+    return true;
+}
+
+static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *scenario,
+                       struct capacity_probe *probe) {
+    struct cli_job job = {.scenario = scenario,
+                          .seed = probe->seed,
+                          .foreign = cli_is_foreign(scenario)};
+    struct cli_sweep sweep = {
+        .jobs = &job,
+        .job_count = 1,
+        .workers = 1,
+        .time_budget_ns = bench->deadline - cli_monotonic_ns(),
+        .has_no_grace = true,
+        .run_timeout_ns = bench->budget,
+        .quiet = true,
+        .worker = {.silent = true,
+                   .until = probe->until,
+                   .run_dir = probe->has_timeline ? bench->folder : NULL,
+                   .timelines = probe->has_timeline}};
+    if (sweep.time_budget_ns > 0 && bench->status == CLI_OK) {
+        cli_sweep_run(&sweep);
+    }
+    if (sweep.interrupted != 0 || sweep.broken) {
+        bench->status = sweep.broken                  ? CLI_INTERNAL
+                          : sweep.interrupted == SIGINT ? CLI_INTERRUPTED
+                                                        : CLI_TERMINATED;
+    }
+    if (bench->status != CLI_OK || !accept_result(bench, &job, probe->load_time)) {
+        cli_jobs_done(&job, 1);
+        return false;
+    }
+    probe->result = job.result;
+    return true;
+}
+
+bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
+                        struct capacity_probe *probe) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *loaded = NULL;
+    char *path = cli_text("%s/%s.yaml", bench->folder, variant->scenario.name);
+    bool ran = false;
+    probe->rate = capacity_variant_rate(variant);
+    if (!capacity_variant_write(variant, "", path)) {
+        bench->rates->problem = wg_phrase("cannot write %s: %s", path, strerror(errno));
+    } else if (sim_scenario_load(path, &loaded, &diagnostics) != 0) {
+        bench->rates->problem = wg_phrase("the scenario is invalid under a constant load");
+    } else {
+        ran = run_loaded(bench, loaded, probe);
+    }
+    bench->rates->runs += ran;
+    bench->rates->load_time += ran ? probe->load_time : 0;
+    sim_scenario_free(loaded);
+    sim_diagnostics_done(&diagnostics);
+    free(path);
+    return ran;
+}

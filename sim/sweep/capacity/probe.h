@@ -1,0 +1,34 @@
+/* One of the short runs. */
+#ifndef SIM_CAPACITY_PROBE_H
+#define SIM_CAPACITY_PROBE_H
+
+#include "reports/result.h"
+#include "sim/sweep/capacity/rates.h"
+#include "sim/sweep/capacity/variant.h"
+
+/* What the short runs share. */
+struct capacity_bench {
+    const struct sim_scenario *scenario;
+    char *folder;
+    int64_t budget, deadline; /* wall time for all of them, and when it is used up */
+    int status; /* not CLI_OK after an interruption or an internal error */
+    struct capacity_rates *rates;
+};
+
+struct capacity_probe {
+    uint64_t seed;
+    double load_time;
+    const char *until; /* where it stops (until.h); NULL = at its end */
+    bool has_timeline; /* the bench's folder is then its run directory */
+    double rate;       /* instances per second that it asked for; 0 if clients set the rate */
+    struct wg_run_result result; /* freed by the caller */
+};
+
+/* False if there is no result with a usage; `problem` in the rates then says why. */
+bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
+                        struct capacity_probe *probe);
+
+/* snapshot_times.c: sets `first_snapshots` in the rates, if it matters and is affordable. */
+void capacity_find_snapshot_times(struct capacity_bench *bench);
+
+#endif

@@ -1,0 +1,317 @@
+/* Measures rates in short runs on unlimited disks.
+ *
+ * The first is undisturbed, and gives the exporters' lag and the size of the state. The second is
+ * longer and has exporting paused; it gives the growth of the log and, once exporting resumes, the
+ * export rate. A run lets all its instances end, however long their timers are. If they would still
+ * be waiting at the horizon, a third run therefore stops when its load does.
+ *
+ * The lengths of the runs follow from counts, not from wall time, so answers are reproducible. */
+#include "sim/sweep/capacity/rates.h"
+
+#include "reports/usage.h"
+#include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
+#include "sim/os/files.h"
+#include "sim/run/cluster/costs.h"
+#include "sim/sweep/capacity/numbers.h"
+#include "sim/sweep/capacity/probe.h"
+#include "sim/sweep/progress.h"
+#include "sim/sweep/selection.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FIRST_INSTANCES 500.0
+#define FIRST_BYTES 40e6
+#define SECOND_RECORDS 1e6
+#define SECOND_BYTES 800e6
+#define SHORTEST_LOAD 3.0
+#define REPLICA_SECONDS 10800.0 /* of load in a run; idle replicas take time to simulate too */
+#define DRAIN_SECONDS 5.0       /* the export rate is sampled in whole seconds */
+#define LATE_SECONDS 15         /* a shorter pause would not count as a backlog */
+#define QUIET_SECONDS 45.0      /* for which a run goes on after its last instance has ended */
+#define TIMER_LEAD 5.0          /* between the end of the load and the first jump of the clocks */
+#define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
+#define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
+#define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
+
+/* --- the runs --------------------------------------------------------------------------------- */
+
+/* Snapshots are as good as off, so that the log keeps all that was written. */
+static bool run_variant(struct capacity_bench *bench, struct capacity_variant *variant,
+                        struct capacity_probe *probe) {
+    variant->scenario.cluster.disk_bytes = UINT64_C(1024) << 30;
+    variant->scenario.cluster.min_free_processing = 0;
+    variant->scenario.cluster.min_free_replication = 0;
+    variant->scenario.cluster.snapshot_period = 24 * (60 * WG_MINUTE);
+    probe->seed = 1;
+    return capacity_probe_run(bench, variant, probe);
+}
+
+static double largest_payload(const struct sim_scenario *scenario) {
+    double payload = 1;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        payload = most(payload, scenario->workloads[i].variable_bytes);
+    }
+    return payload;
+}
+
+static double longest_load(const struct sim_cluster_options *cluster) {
+    double replicas = most(9, (double)cluster->partitions * cluster->replication_factor);
+    return round_up(most(SHORTEST_LOAD, REPLICA_SECONDS / replicas));
+}
+
+static bool run_undisturbed(struct capacity_bench *bench, struct capacity_probe *probe) {
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, bench->scenario, "steady");
+    double rate = capacity_variant_rate(&variant), payload = largest_payload(&variant.scenario);
+    double instances = least(FIRST_INSTANCES, FIRST_BYTES / (4 * payload));
+    double seconds = rate > 0 ? most(SHORTEST_LOAD, instances / rate) : SHORTEST_LOAD;
+    probe->load_time = round_up(least(seconds, longest_load(&variant.scenario.cluster)));
+    wg_time until = (wg_time)probe->load_time * WG_SECOND;
+    capacity_variant_load(&variant, until, 1);
+    capacity_variant_step(&variant, until, WG_ADMIN_TAKE_SNAPSHOT);
+    if (probe->until != NULL) {
+        capacity_variant_step(&variant, until + WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
+    }
+    bool ran = run_variant(bench, &variant, probe);
+    capacity_variant_done(&variant);
+    return ran;
+}
+
+/* A low load would take too long to leave a backlog, and is raised: *ret_factor is then above 1. */
+static bool run_paused(struct capacity_bench *bench, const struct capacity_probe *first,
+                       struct capacity_probe *probe, double *ret_factor) {
+    const struct capacity_rates *rates = bench->rates;
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, bench->scenario, "backlog");
+    const struct sim_cluster_options *cluster = &variant.scenario.cluster;
+    double wanted = DRAIN_SECONDS * (double)sim_costs_export_limit(cluster) / rates->records;
+    double affordable =
+        least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
+        cluster->partitions;
+    wanted = variant.scenario.exporter_count > 0 ? wanted : 0;
+    /* A user's own exporter can be far slower to run than the simulator. */
+    double seconds = cli_is_foreign(bench->scenario) ? 0.8 * wanted
+                                                     : most(wanted, 4 * first->load_time);
+    seconds = least(seconds, affordable);
+    seconds = most(seconds, 2 * first->load_time);
+    probe->load_time = round_up(least(seconds, 2 * longest_load(cluster)));
+    *ret_factor = most(1, seconds / probe->load_time);
+    if (*ret_factor > 1) { /* a short burst is cheaper, and it measures the same */
+        double instances = seconds * rates->instances;
+        probe->load_time = round_up(least(probe->load_time, most(SHORTEST_LOAD, instances / 20)));
+        *ret_factor = seconds / probe->load_time;
+    }
+    wg_time until = (wg_time)probe->load_time * WG_SECOND;
+    capacity_variant_load(&variant, until, *ret_factor);
+    if (variant.scenario.exporter_count > 0) {
+        capacity_variant_step(&variant, 0, WG_ADMIN_PAUSE_EXPORTING);
+        capacity_variant_step(&variant, until + LATE_SECONDS * WG_SECOND,
+                              WG_ADMIN_RESUME_EXPORTING);
+    }
+    bool ran = run_variant(bench, &variant, probe);
+    capacity_variant_done(&variant);
+    return ran;
+}
+
+/* --- reading the results ---------------------------------------------------------------------- */
+
+static double counter_of(const struct capacity_probe *probe, const char *name) {
+    for (uint32_t i = 0; i < probe->result.counter_count; i++) {
+        if (strcmp(probe->result.counters[i].name, name) == 0) {
+            return (double)probe->result.counters[i].value;
+        }
+    }
+    return 0;
+}
+
+static double instances_of(const struct capacity_probe *probe) {
+    return counter_of(probe, "client.instancesCreated");
+}
+
+static double rejected_share(const struct capacity_probe *probe) {
+    double rejected = (double)probe->result.usage->requests.rejected_creations;
+    return rejected / most(1, rejected + instances_of(probe));
+}
+
+/* Arrivals are random, so a run holds a little more or less than its time's worth of load. */
+static double seconds_of_load(const struct capacity_probe *probe) {
+    double instances = instances_of(probe);
+    double asked = instances / most(0.001, 1 - rejected_share(probe));
+    bool keeps_up = asked > 0.8 * probe->rate * probe->load_time;
+    return probe->rate > 0 && instances >= ENOUGH_INSTANCES && keeps_up ? asked / probe->rate
+                                                                        : probe->load_time;
+}
+
+/* Besides its full segments, a log has one that is half full on average, and an empty one. If there
+ * are too few to count, about one payload is taken to be unused at the end of each. */
+static double log_of_partition(const struct sim_scenario *scenario,
+                               const struct capacity_probe *probe) {
+    double used = 0, allocated = 0, segment = scenario->cluster.segment_bytes;
+    for (uint32_t i = 0; i < probe->result.retention_count; i++) {
+        used += (double)probe->result.retention[i].peak.used_bytes;
+        allocated += (double)probe->result.retention[i].log_bytes_peak - 1.5 * segment;
+    }
+    double replicas = most(1, probe->result.retention_count);
+    if (used / replicas >= ENOUGH_SEGMENTS * segment) {
+        return most(used, allocated) / replicas;
+    }
+    return used / replicas * (1 + largest_payload(scenario) / segment);
+}
+
+static void read_load(const struct sim_scenario *scenario, const struct capacity_probe *probe,
+                      struct capacity_rates *rates) {
+    double seconds = seconds_of_load(probe), partitions = scenario->cluster.partitions;
+    rates->instances = instances_of(probe) / seconds;
+    rates->rejected = rejected_share(probe);
+    rates->records = (double)probe->result.committed / partitions / seconds;
+    rates->log_bytes = log_of_partition(scenario, probe) / seconds;
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        double accepted = 0;
+        for (uint32_t i = 0; i < probe->result.export_count; i++) {
+            const struct wg_result_export *export = &probe->result.exports[i];
+            bool is_own = strcmp(export->exporter, scenario->exporters[e].id) == 0;
+            accepted += is_own ? (double)export->accepted : 0;
+        }
+        rates->exporters[e].records = accepted / partitions / seconds;
+    }
+}
+
+/* Records wait for their bulk for anything up to twice the median. The longest wait of the run may
+ * be that of its last bulk, which no load filled. */
+static void read_lags(const struct capacity_probe *probe, struct capacity_rates *rates) {
+    for (uint32_t e = 0; e < probe->result.latency_count; e++) {
+        const struct wg_result_latency *latency = &probe->result.latencies[e];
+        if (latency->records > 0) {
+            rates->exporters[e].lag =
+                least(2.0 * (double)latency->median_ns, (double)latency->max_ns) / 1e9;
+        }
+    }
+}
+
+static uint32_t most_replicas(const struct wg_run_result *result) {
+    uint32_t counts[SIM_BROKERS_MAX] = {0}, highest = 1;
+    for (uint32_t i = 0; i < result->retention_count; i++) {
+        uint32_t count = ++counts[result->retention[i].broker % SIM_BROKERS_MAX];
+        highest = count > highest ? count : highest;
+    }
+    return highest;
+}
+
+struct state {
+    double peak, final, snapshot; /* the most of any broker */
+};
+
+static struct state state_of(const struct capacity_probe *probe) {
+    struct state state = {0, 0, 0};
+    for (uint32_t i = 0; i < probe->result.usage->broker_count; i++) {
+        const struct wg_broker_usage *broker = &probe->result.usage->brokers[i];
+        state.peak = most(state.peak, (double)broker->state.peak);
+        state.final = most(state.final, (double)broker->state.final);
+        state.snapshot = most(state.snapshot, (double)broker->snapshots.peak);
+    }
+    return state;
+}
+
+/* Instances that outlast the load but end before the run does pile up for as long as they live.
+ * Those that never end show as more state at the end of the longer run. `second` may be NULL. */
+static void read_state(const struct capacity_probe *first, const struct capacity_probe *second,
+                       struct capacity_rates *rates) {
+    struct state one = state_of(first);
+    double per_state_byte = most(1, one.snapshot / most(1, one.peak));
+    double tail = (double)first->result.sim_ns / 1e9 - first->load_time - QUIET_SECONDS;
+    double lifetime = rates->lifetime > 0 ? rates->lifetime : tail;
+    double per_second = (one.peak - one.final) / seconds_of_load(first);
+    double passing = rates->keeps_waiting ? 0 : per_second * most(first->load_time, lifetime);
+    double left = 0;
+    if (second != NULL && instances_of(second) > instances_of(first)) {
+        left = (state_of(second).final - one.final) / (instances_of(second) - instances_of(first));
+        left = left >= LEFT_PER_INSTANCE ? left : 0;
+    }
+    rates->snapshot_growth =
+        (left * rates->instances + (rates->keeps_waiting ? per_second : 0)) * per_state_byte;
+    rates->snapshot_bytes =
+        (most(0, one.final - left * instances_of(first)) + passing) * per_state_byte;
+}
+
+static double export_rate_of(const struct wg_usage *usage) {
+    double slowest = 0;
+    for (uint32_t i = 0; i < usage->backlog_count; i++) {
+        double rate = (double)usage->backlogs[i].export_rate;
+        slowest = rate > 0 && (slowest == 0 || rate < slowest) ? rate : slowest;
+    }
+    return slowest;
+}
+
+static void measure_waiting(struct capacity_bench *bench) {
+    struct capacity_probe stopped = {.until = "event:processing.paused"};
+    bench->rates->known = run_undisturbed(bench, &stopped);
+    if (bench->rates->known) {
+        read_load(bench->scenario, &stopped, bench->rates);
+        read_lags(&stopped, bench->rates);
+    }
+    wg_run_result_done(&stopped.result);
+}
+
+static void measure(struct capacity_bench *bench, double horizon, struct capacity_probe *first,
+                    struct capacity_probe *second) {
+    struct capacity_rates *rates = bench->rates;
+    double factor = 1;
+    if (!run_undisturbed(bench, first)) {
+        return;
+    }
+    read_load(bench->scenario, first, rates);
+    read_lags(first, rates);
+    rates->replicas = most_replicas(&first->result);
+    rates->known = rates->records > 0 && rates->log_bytes > 0;
+    if (!rates->known) {
+        rates->problem = wg_phrase("the short run wrote no records");
+        return;
+    }
+    bool ran = run_paused(bench, first, second, &factor);
+    if (ran && factor == 1) {
+        read_load(bench->scenario, second, rates);
+    }
+    rates->exported = ran ? export_rate_of(second->result.usage) : 0;
+    double skipped = counter_of(first, "client.skippedMs") / 1000;
+    rates->lifetime = skipped > 0 ? most(first->load_time, skipped + TIMER_LEAD) : 0;
+    rates->keeps_waiting = rates->lifetime > horizon;
+    if (rates->keeps_waiting) {
+        measure_waiting(bench);
+    }
+    read_state(first, ran ? second : NULL, rates);
+}
+
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
+                     struct capacity_rates *ret_rates) {
+    struct capacity_bench bench = {.scenario = scenario,
+                                   .folder = cli_scratch_folder(),
+                                   .budget = budget_ns,
+                                   .deadline = cli_monotonic_ns() + budget_ns,
+                                   .status = CLI_OK,
+                                   .rates = ret_rates};
+    struct capacity_probe first = {0}, second = {0};
+    *ret_rates = (struct capacity_rates){
+        .exporters = sim_must_zeros((scenario->exporter_count + 1) * sizeof *ret_rates->exporters)};
+    if (bench.folder == NULL) {
+        fprintf(stderr, "waggle: cannot create a folder in %s: %s\n", sim_scratch_root(),
+                strerror(errno));
+        return CLI_INTERNAL;
+    }
+    measure(&bench, (double)horizon / 1e9, &first, &second);
+    if (ret_rates->known && bench.status == CLI_OK) {
+        capacity_find_snapshot_times(&bench);
+    }
+    wg_run_result_done(&first.result);
+    wg_run_result_done(&second.result);
+    cli_remove_folder(bench.folder);
+    free(bench.folder);
+    return bench.status;
+}
+
+void capacity_rates_done(struct capacity_rates *rates) {
+    free(rates->exporters);
+    free(rates->first_snapshots);
+}

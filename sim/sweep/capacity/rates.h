@@ -1,0 +1,45 @@
+/* What the short runs have measured. Times are in seconds, and rates are per second. */
+#ifndef SIM_CAPACITY_RATES_H
+#define SIM_CAPACITY_RATES_H
+
+#include "reports/phrase.h"
+#include "sim/world/spec/scenario.h"
+
+struct capacity_exporter_rates {
+    double records; /* that it accepts, per partition */
+    double lag;     /* the longest usual time from a commit to its sink */
+};
+
+struct capacity_rates {
+    bool known;        /* false: nothing was measured */
+    uint32_t runs;     /* that have finished */
+    double load_time;  /* of these runs together */
+    double instances;  /* that the cluster creates */
+    double rejected;   /* the share of new instances that it rejects even without an outage */
+    double records;    /* per partition */
+    double log_bytes;  /* per partition, with the unused ends of segments */
+    double exported;   /* records per partition while it catches up; 0 = unknown */
+    uint32_t replicas; /* on the broker that has most */
+    double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
+    double lifetime;    /* of instances that wait for long timers; 0 = there are none */
+    bool keeps_waiting; /* that is beyond the horizon, so the rates are those before the timers */
+    struct capacity_exporter_rates *exporters; /* as in the scenario */
+    /* With the seed of the exact run, by partition and then by replica; NULL = not measured. */
+    double *first_snapshots;
+    struct wg_phrase problem; /* what has gone wrong in a short run, or empty */
+};
+
+/* Makes the short runs, for at most `budget_ns` of wall time. `horizon` is how far they will be
+ * extrapolated. Returns CLI_OK even if they measured nothing; otherwise the exit code for an
+ * interruption or an internal error. */
+int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
+                     struct capacity_rates *ret_rates);
+void capacity_rates_done(struct capacity_rates *rates);
+
+/* Replicas are dealt to brokers in turn, and replica 0 leads. Partitions count from 0 here. */
+static inline uint32_t capacity_broker_of(const struct sim_cluster_options *cluster,
+                                          uint32_t partition, uint32_t replica) {
+    return (partition + replica) % cluster->brokers;
+}
+
+#endif

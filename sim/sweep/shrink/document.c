@@ -1,0 +1,205 @@
+/* Makes the tree from the dump of a scenario, and short YAML from the tree. */
+#include "sim/sweep/shrink/document.h"
+
+#include "sim/base/memory.h"
+#include "sim/scenario/origin.h"
+#include "sim/scenario/scenario_dump.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml_write.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define WORD_BEGINS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ/"
+
+char *shrink_dump(const struct sim_scenario *scenario) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    sim_scenario_dump(scenario, out);
+    fclose(out);
+    return text;
+}
+
+static bool needs_quotes(const struct sim_yaml_node *scalar) {
+    struct sim_yaml_node plain = *scalar;
+    const char *text = scalar->text;
+    plain.plain = true;
+    return strspn(text, WORD_BEGINS) == 0 ||
+           strspn(text, WORD_BEGINS "0123456789-_.") != scalar->len ||
+           sim_yaml_ambiguous(&plain) != NULL || strcasecmp(text, "true") == 0 ||
+           strcasecmp(text, "false") == 0 || strcasecmp(text, "null") == 0;
+}
+
+static char *as_yaml(const struct sim_yaml_node *scalar) {
+    if (scalar->plain || !needs_quotes(scalar)) {
+        return sim_must(strdup(scalar->text));
+    }
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    sim_yaml_write_text(scalar->text, out);
+    fclose(out);
+    return text;
+}
+
+static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {
+    to->kind = from->kind;
+    if (from->kind == SIM_YAML_SCALAR) {
+        to->text = as_yaml(from);
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the document owns the node and its text */
+        to->is_quantity = shrink_quantity_read(to->text, &to->quantity);
+        return;
+    }
+    bool has_keys = from->kind == SIM_YAML_MAPPING;
+    to->child_count = has_keys ? from->item_count / 2 : from->item_count;
+    to->children = sim_must(calloc(to->child_count + 1, sizeof *to->children));
+    for (uint32_t i = 0; i < to->child_count; i++) {
+        to->children[i].key = has_keys ? as_yaml(from->items[2 * i]) : NULL;
+        copy(from->items[has_keys ? 2 * i + 1 : i], &to->children[i]);
+    }
+}
+
+bool shrink_document_of(const struct sim_scenario *scenario, struct shrink_node *ret_root) {
+    struct sim_diagnostics diagnostics = {.source = shrink_dump(scenario)};
+    struct sim_yaml_tree tree;
+    diagnostics.source_len = strlen(diagnostics.source);
+    *ret_root = (struct shrink_node){0};
+    bool good = sim_yaml_parse(&diagnostics, &tree);
+    if (good) {
+        copy(tree.root, ret_root);
+    }
+    sim_yaml_free(&tree);
+    sim_diagnostics_done(&diagnostics);
+    return good;
+}
+
+void shrink_document_done(struct shrink_node *root) {
+    for (uint32_t i = 0; i < root->child_count; i++) {
+        shrink_document_done(&root->children[i]);
+    }
+    free(root->children);
+    free(root->key);
+    free(root->text);
+    *root = (struct shrink_node){0};
+}
+
+bool shrink_is_there(const struct shrink_node *node) {
+    return node != NULL && !node->struck &&
+           (node->child_count == 0 || shrink_next(node, NULL) != NULL);
+}
+
+struct shrink_node *shrink_child(const struct shrink_node *node, const char *key) {
+    for (uint32_t i = 0; node != NULL && i < node->child_count; i++) {
+        if (node->children[i].key != NULL && strcmp(node->children[i].key, key) == 0) {
+            return &node->children[i];
+        }
+    }
+    return NULL;
+}
+
+struct shrink_node *shrink_next(const struct shrink_node *node, const struct shrink_node *last) {
+    if (node == NULL || node->struck) {
+        return NULL;
+    }
+    uint32_t first = last == NULL ? 0 : (uint32_t)(last - node->children) + 1;
+    for (uint32_t i = first; i < node->child_count; i++) {
+        if (shrink_is_there(&node->children[i])) {
+            return &node->children[i];
+        }
+    }
+    return NULL;
+}
+
+uint32_t shrink_count(const struct shrink_node *node) {
+    uint32_t count = 0;
+    SHRINK_EACH(child, node) {
+        count++;
+    }
+    return count;
+}
+
+int64_t shrink_value(const struct shrink_node *node, const char *key) {
+    const struct shrink_node *child = shrink_child(node, key);
+    return shrink_is_there(child) && child->is_quantity ? child->quantity.value : -1;
+}
+
+static void put_flow(const struct shrink_node *node, FILE *out) {
+    if (node->kind == SIM_YAML_SCALAR) {
+        char number[SHRINK_QUANTITY_ROOM];
+        if (node->is_quantity) {
+            shrink_quantity_write(node->quantity, number);
+        }
+        fputs(node->is_quantity ? number : node->text, out);
+        return;
+    }
+    bool has_keys = node->kind == SIM_YAML_MAPPING;
+    const char *before = "";
+    fputs(has_keys ? "{ " : "[", out);
+    SHRINK_EACH(child, node) {
+        fputs(before, out);
+        if (has_keys) {
+            fprintf(out, "%s%s: ", sim_yaml_key_prefix(strlen(child->key)), child->key);
+        }
+        put_flow(child, out);
+        before = ", ";
+    }
+    fputs(has_keys ? " }" : "]", out);
+}
+
+char *shrink_document_text(const struct shrink_node *root) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    SHRINK_EACH(part, root) {
+        fprintf(out, "%s:", part->key);
+        if (part->kind == SIM_YAML_SEQUENCE && shrink_count(part) > 1) {
+            SHRINK_EACH(entry, part) {
+                fputs("\n  - ", out);
+                put_flow(entry, out);
+            }
+        } else {
+            fputc(' ', out);
+            put_flow(part, out);
+        }
+        fputc('\n', out);
+    }
+    fclose(out);
+    return text;
+}
+
+static void make_relative(void *copy, struct sim_yaml_node *node) {
+    char *path = sim_copy_path(copy, node->text);
+    sim_yaml_set_text(node, path);
+    node->plain = false;
+    free(path);
+}
+
+char *shrink_text_for(const char *text, const struct sim_scenario *scenario, const char *folder) {
+    struct sim_diagnostics diagnostics = {.source = sim_must(strdup(text)),
+                                          .source_len = strlen(text)};
+    struct sim_copy target = {.scenario = scenario, .folder = folder};
+    struct sim_yaml_tree tree;
+    struct shrink_node root = {0};
+    if (!sim_yaml_parse(&diagnostics, &tree)) {
+        abort(); /* it has been loaded and run */
+    }
+    sim_each_path(tree.root, make_relative, &target);
+    copy(tree.root, &root);
+    struct shrink_node *origin = shrink_child(&root, "origin");
+    if (origin != NULL) {
+        origin->struck = true;
+    }
+    char *body = shrink_document_text(&root), *whole = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&whole, &len));
+    fputs(body, out);
+    sim_copy_write_origin(&target, out);
+    fclose(out);
+    free(body);
+    shrink_document_done(&root);
+    sim_yaml_free(&tree);
+    sim_diagnostics_done(&diagnostics);
+    return whole;
+}

@@ -1,0 +1,367 @@
+/* A scenario as plain data: what sim/scenario reads from YAML and sim/run executes. All times are
+ * virtual ns from t = 0 (the end of warm-up), all sizes bytes. Owned by struct sim_scenario. */
+#ifndef SIM_SCENARIO_SCENARIO_H
+#define SIM_SCENARIO_SCENARIO_H
+
+#include "sim/world/kernel/node_set.h"
+#include "sim/world/spec/process.h"
+#include "waggle/node.h"
+
+/* Parameters of a fault, and how many faults there may be. */
+#define SIM_FAULT_PARAMS 4
+#define SIM_FAULT_KINDS_MAX 128
+
+/* Sets of nodes hold the brokers and, behind them, the clients as one node more. */
+#define SIM_BROKERS_MAX (SIM_NODES_MAX - 1)
+
+struct sim_latency {
+    wg_time base;   /* least */
+    wg_time jitter; /* mean of an exponential addition */
+};
+
+/* The simulated store of objects that backups go to. */
+struct sim_store_options {
+    uint32_t on;                /* 0: there is none */
+    struct sim_latency latency; /* from a call to its answer, whatever its size */
+    uint64_t bytes_per_second;  /* of each broker, either way */
+    uint32_t answers; /* to requests: enum wg_behaviour; UINT32_MAX = that of the cluster */
+    wg_time every;    /* a backup is taken that often; 0 = only by steps */
+    wg_time keep;     /* then older ones are deleted; 0 = never */
+    uint32_t continuous; /* the log is kept until a completed backup contains it */
+    uint32_t page_size;  /* names in one response to a listing; 0 = 1,000 */
+};
+
+#define SIM_COMMANDS_IN_BATCH 100u /* the default */
+
+struct sim_cluster_options {
+    uint32_t brokers, partitions, replication_factor;
+    uint32_t version;   /* enum wg_zeebe_version, at the start of the run */
+    bool has_version;   /* the scenario names it */
+    uint32_t behaviour; /* enum wg_behaviour */
+    uint64_t quirks;    /* bits of wg_quirk_bit that are on besides */
+    uint32_t segment_bytes;
+    uint32_t snapshot_chunk_bytes;
+    uint32_t max_commands_in_batch;
+    uint64_t disk_bytes; /* capacity per broker */
+    uint64_t min_free_processing, min_free_replication; /* watermarks */
+    struct wg_limit_options request_limit;
+    struct wg_write_limit_options write_limit;
+    uint32_t append_limited, append_limit; /* 0: as high as can be */
+    wg_time snapshot_period, distribution_interval;
+    struct sim_latency network;
+    uint32_t network_loss, network_duplicate, network_reorder; /* per million, all the time */
+    wg_time disk_sync, disk_write_per_kib;
+    bool zero_costs; /* cluster.costs: none */
+    bool production_costs;    /* cluster.costs: production */
+    uint64_t export_per_hour; /* records of one partition; 0 = as the costs have it */
+    bool distribute_deployments; /* clients deploy to partition 1 only */
+    bool peers;                  /* partitions send commands to each other: messages, distribution */
+    wg_position *skip_records; /* ascending: exported to nobody */
+    uint32_t skip_record_count;
+    struct sim_store_options store; /* of backups */
+    wg_time clock_skew; /* each wall clock is off by up to this much, either way, from the start */
+};
+
+/* What brokers are told, where that is not one of the settings itself. */
+static inline uint32_t sim_append_limit(const struct sim_cluster_options *cluster) {
+    return cluster->append_limited != 0 ? cluster->append_limit : WG_APPEND_LIMIT_MAX;
+}
+/* Zeebe's 4 MiB, and never more than half a segment. */
+static inline uint32_t sim_max_message_bytes(const struct sim_cluster_options *cluster) {
+    uint32_t half = cluster->segment_bytes / 2;
+    return half < 4u << 20 ? half : 4u << 20;
+}
+
+/* A disk with less free space is full: it is below a watermark, or has no room for a segment. */
+static inline uint64_t sim_disk_reserve(const struct sim_cluster_options *cluster) {
+    uint64_t processing = cluster->min_free_processing, replication = cluster->min_free_replication;
+    uint64_t watermark = processing > replication ? processing : replication;
+    return watermark > cluster->segment_bytes ? watermark : cluster->segment_bytes;
+}
+
+#define SIM_PROCESS_ONE_TASK 0u
+
+/* Job workers. They do not know whose instance a job belongs to: of several workloads, the first one
+ * that is at work says how they behave; `count` and `timeout` are the highest of all. */
+struct sim_worker_options {
+    uint32_t count;             /* per partition, each polls by itself */
+    uint32_t jobs_per_request;
+    wg_time timeout;            /* of an activated job */
+    uint32_t slow_per_million;  /* of jobs: answered `slow_by` late */
+    wg_time slow_by;
+    uint32_t crash_per_million; /* of jobs: the worker dies with all the jobs it works on */
+    wg_time restart_after;      /* until it polls again */
+    wg_time until;              /* they stop polling for good; 0 = never */
+};
+
+/* Messages that clients publish for instances whose process waits for some: one for each such step. */
+struct sim_message_options {
+    wg_time ttl;
+    uint32_t early_per_million;  /* published with the instance's creation; the others later */
+    uint32_t repeat_per_million; /* published a second time with the same id, which is refused */
+    uint32_t share_per_million;  /* instances that get the correlation key of the one before */
+};
+
+#define SIM_MESSAGES_STANDARD                                                                      \
+    {.ttl = 30 * WG_SECOND, .early_per_million = 200000, .repeat_per_million = 100000,             \
+     .share_per_million = 50000}
+
+/* Any of rate, burst and clients may be off (0); not all of them. */
+struct sim_workload_options {
+    uint32_t process;         /* ONE_TASK, or the number of the scenario's process + 1 */
+    uint64_t rate_per_hour;   /* open loop: instances; 20/s = 72000 */
+    uint64_t rate_to_per_hour; /* the rate after `ramp` */
+    wg_time ramp;             /* the rate changes evenly over this time; 0 = it stays */
+    uint32_t burst_size;      /* instances at once, ... */
+    wg_time burst_every;      /* ... first that long after `from` */
+    uint32_t clients;         /* closed loop: each waits for its answer, ... */
+    wg_time think;            /* ... and that long until its next instance */
+    wg_time timeout;          /* of a request for an instance; 0 = the clients' default */
+    uint32_t retries;         /* of such a request, after an error or none at all */
+    wg_time from, until;
+    uint32_t fail_per_million; /* of jobs: fail with no retries, then incident, resolve, complete */
+    wg_time retry_backoff;     /* 0 = as above; else they fail with one retry and this back-off */
+    uint32_t variable_bytes;   /* size of an initial variable, 0 = none */
+    uint32_t cancel_per_million; /* of instances: cancelled by a client */
+    uint32_t
+        mistake_per_million; /* of instances: a client sends a command with a wrong key besides */
+    uint32_t error_per_million;  /* of jobs: an error is thrown */
+    uint32_t poison_per_million; /* of instances: their timers fail unexpectedly
+                                    (docs/reference/processes.md) */
+    struct sim_worker_options workers;
+    struct sim_message_options messages;
+    wg_time redeploy; /* a new version of the process is deployed that often; 0 = never */
+    wg_time delete_after; /* and deleted so much later; 0 = never */
+    wg_time trickle;  /* between two instances of a partition when all is healed; 0 = as before */
+};
+
+/* What `workers` are unless the scenario says otherwise. */
+#define SIM_WORKERS_STANDARD                                                                       \
+    {.count = 1, .jobs_per_request = 32, .timeout = 30 * WG_SECOND, .slow_by = 35 * WG_SECOND,     \
+     .restart_after = 5 * WG_SECOND}
+
+enum sim_service_kind {
+    SIM_SERVICE_SEARCH,
+    SIM_SERVICE_TABLE,
+    SIM_SERVICE_TOPIC,
+    SIM_SERVICE_RING,
+    SIM_SERVICE_RECEIVER
+};
+enum sim_row_key { SIM_ROW_KEY_POSITION, SIM_ROW_KEY_RECORD_KEY };
+
+#define SIM_DEFAULT_MESSAGE_BYTES (1u << 20) /* of a topic */
+
+/* A simulated system that exporters write to (`services:`). */
+struct sim_service_options {
+    char *id;
+    uint32_t kind;              /* enum sim_service_kind */
+    struct sim_latency latency; /* from a request to its answer */
+    uint64_t max_request_bytes;
+    wg_time sync_every;          /* what it has taken is durable that often; 0 = at once */
+    uint32_t forbids_duplicates; /* a record that it holds twice is a violation */
+    char *token;                 /* that requests must bear, or NULL */
+    char *expanded_token;        /* the same with each ${env.NAME} expanded; accepted as well */
+    wg_time refresh;             /* search: until a write is seen by searches */
+    uint32_t is_opensearch;      /* search */
+    char *index_prefix;          /* search: under which web applications look, or NULL */
+    uint64_t disk_bytes;         /* search: 0 = unlimited */
+    uint32_t row_key;            /* table: enum sim_row_key */
+    uint32_t ignores_conflicts;  /* table: a row whose key it has is dropped, not refused */
+    uint64_t max_message_bytes;  /* topic */
+    uint32_t capacity;           /* ring: records */
+    uint32_t read_batch;         /* ring: its reader takes so many, ... */
+    wg_time read_every;          /* ... that often */
+    wg_time silence;             /* receiver: reports when nothing came for so long; 0 = never */
+    char *canary;                /* receiver: only incidents of this process count for that */
+    char *records_path;          /* member names with dots between them, or NULL */
+    uint32_t response_status;    /* of a successful write; 0 = the service's own */
+    char *response_body, *response_type; /* likewise, or NULL */
+};
+
+enum sim_power_loss {
+    SIM_POWER_LOSS_ANY, SIM_POWER_LOSS_DROP, SIM_POWER_LOSS_TEAR, SIM_POWER_LOSS_KEEP
+};
+
+enum sim_state_match { SIM_STATE_EQUAL, SIM_STATE_AT_LEAST };
+
+/* POSIX extended regular expressions. */
+struct sim_patterns {
+    char **items;
+    uint32_t count;
+};
+
+struct sim_exporter_options {
+    uint32_t service; /* its sink: index + 1, 0 = none */
+    char *url;        /* or a real address, or NULL */
+    char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */
+    uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */
+    wg_time stall_limit, reconnect_limit; /* real time, with a proxy */
+    char *id;
+    char *type;       /* built-in name, or NULL when `path` is given */
+    char *path;       /* shared object, absolute, or NULL */
+    char *args_json;  /* canonical JSON object */
+    struct sim_latency sink_latency; /* of a flush */
+    uint32_t isolated; /* in a process of its own, one per broker process */
+    char *contents;    /* command that tells what its own storage holds, or NULL */
+    char *state;       /* command that prints the state of its sink, or NULL */
+    char *clear;       /* command that empties its sink, or NULL */
+    char *place;       /* folder in which these three are run, absolute; NULL without any */
+    uint32_t state_match;               /* enum sim_state_match */
+    struct sim_patterns state_ignore;   /* text in the state that is not compared */
+    struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
+    uint32_t power_loss;   /* enum sim_power_loss: what it does to unsynced data in its files */
+    uint32_t untraced;     /* `fileTracing: off` */
+    char *program_json;    /* how a program or a JAR is started (load_program.h), or NULL */
+    char *bound_args_json; /* what a JAR gets in place of args_json, or NULL */
+    bool from_file;        /* its JAR is named by exporters_from */
+};
+
+enum sim_target_kind {
+    SIM_TARGET_NONE,
+    SIM_TARGET_NODE,
+    SIM_TARGET_LEADER_OF,
+    SIM_TARGET_FOLLOWER_OF,
+    SIM_TARGET_ALL,
+    SIM_TARGET_RANDOM
+};
+enum sim_direction { SIM_BOTH, SIM_FROM_FIRST_TO_SECOND, SIM_FROM_SECOND_TO_FIRST };
+enum sim_trigger_kind { SIM_AT, SIM_AFTER_EVENT };
+
+/* Events a fault can wait for, e.g. exporter.export, exporter.ack, snapshot.taken, role.leader,
+ * snapshot.received: names and numbers in sim/world/spec/trigger_table.h (owned by sim/scenario).
+ */
+struct sim_fault_options {
+    uint32_t kind;    /* which fault: sim_fault_row (sim/run/faults/fault.h) */
+    uint32_t trigger; /* enum sim_trigger_kind */
+    wg_time at;
+    uint32_t event, nth;  /* AFTER_EVENT: the nth (from 1) such event at or after t = 0 */
+    wg_time delay;        /* AFTER_EVENT: so long after it */
+    int32_t exporter;     /* index or -1: of the event and of exporter faults */
+    uint32_t target_kind; /* enum sim_target_kind */
+    uint32_t target;      /* node or partition */
+    wg_time duration;     /* `for`; 0 = until heal (or instantaneous faults) */
+    struct sim_node_set group_a, group_b; /* of links; both empty = the target is the first side
+                                             and everyone else the second */
+    uint32_t direction;   /* enum sim_direction */
+    uint64_t params[SIM_FAULT_PARAMS]; /* in the order of its row */
+    uint32_t service;     /* of faults of services: index + 1, 0 = all */
+    uint32_t times;       /* it hits at most so many operations; 0 = no limit */
+    uint32_t keeps_budget; /* not 0: left out where the nemesis would leave it out */
+    uint32_t line;        /* in the file, for messages */
+};
+
+enum sim_strength { SIM_STRENGTH_USUAL, SIM_STRENGTH_WIDE };
+
+struct sim_nemesis_options {
+    bool on;
+    wg_time from, until, every_mean;
+    uint32_t strength; /* enum sim_strength */
+    uint64_t after;    /* bits by enum sim_trigger_event */
+    uint32_t weights[SIM_FAULT_KINDS_MAX];
+};
+
+enum sim_verify { SIM_VERIFY_FULL, SIM_VERIFY_BRIEF, SIM_VERIFY_SPARSE, SIM_VERIFY_UNSET };
+
+enum sim_expect_kind {
+    SIM_EXPECT_DUPLICATES_RATIO,
+    SIM_EXPECT_LOG_BYTES,
+    SIM_EXPECT_VIOLATION,
+    SIM_EXPECT_REACHED,
+    SIM_EXPECT_ANSWER,
+    SIM_EXPECT_SERVICE,
+    SIM_EXPECT_RECORDS,
+    SIM_EXPECT_COVERAGE
+};
+struct sim_expect_options {
+    uint32_t kind;     /* enum sim_expect_kind */
+    int32_t exporter;  /* index or -1 = any */
+    uint64_t min, max; /* ratio: per million; bytes; times */
+    bool at_peak;      /* LOG_BYTES: at: end (default) or peak */
+    char *invariant;   /* VIOLATION */
+    uint32_t blame;    /* enum sim_blame, or UINT32_MAX = any */
+    uint32_t event;    /* REACHED: trigger event number */
+    uint32_t step;     /* ANSWER: which entry of `steps`, from 1 */
+    uint32_t status;   /* ANSWER: HTTP status, 0 = no answer came, UINT32_MAX = any */
+    char *body;        /* ANSWER: what the body holds, NULL = anything */
+    uint32_t service;  /* SERVICE: index + 1 */
+    char *figure;      /* SERVICE: which of its figures; COVERAGE: the name of a count */
+    char *because;
+    uint32_t line;
+    uint32_t record_figure; /* RECORDS: enum wg_figure_kind */
+    uint32_t per_delivery;  /* DUPLICATES_RATIO: 0 = per distinct record */
+};
+
+/* A known violation that does not fail the run, within bounds (`tolerate:`). */
+struct sim_tolerate_options {
+    char *invariant;
+    int32_t exporter;       /* index or -1 = any */
+    uint32_t partition;     /* 0 = any */
+    uint32_t blame;         /* enum sim_blame, or UINT32_MAX = any */
+    uint32_t max;           /* more than this many in a run are not tolerated */
+    char *reason;
+    char *reason_id;        /* of the violation, or NULL = any */
+    uint32_t line;
+};
+
+/* What an operator does at a time (`steps:`). */
+struct sim_step_options {
+    wg_time at;
+    uint32_t action;    /* enum wg_admin_kind, or enum sim_step_action (step_table.h) */
+    uint32_t partition; /* 0 = all */
+    uint32_t target_kind, target; /* brokers: enum sim_target_kind; NONE = all */
+    int32_t exporter, source;     /* of enabling and disabling: indexes, -1 = none */
+    int64_t backup;               /* of those about one backup: its id */
+    uint32_t from_dump;           /* of a restore: not 0 = the sinks go back to their dump */
+    uint32_t version;             /* of an upgrade: enum wg_zeebe_version; 0 = it stays */
+    struct sim_exporter_options *build; /* of an upgrade: `exporter` from then on, or NULL */
+    char *request, *body;         /* of a request: "POST /backups"; NULL = without a body */
+    uint32_t line;
+};
+
+struct sim_scenario {
+    char *name, *path; /* path as given on the command line */
+    char *description; /* the `question:` key: which question the scenario answers */
+    struct sim_cluster_options cluster;
+    struct sim_process *processes;
+    uint32_t process_count;
+    struct sim_workload_options *workloads;
+    uint32_t workload_count;
+    struct sim_exporter_options *exporters;
+    uint32_t exporter_count;
+    char *exporters_from; /* configuration of a broker, absolute, or NULL */
+    char **broker_files;  /* that file, its imports and its files for profiles */
+    uint32_t broker_file_count;
+    char *origin;  /* the file that the user wrote, absolute (origin.h); NULL if there is none */
+    char *project; /* the folder whose files a copy of the scenario names relatively */
+    struct sim_secrets *secrets; /* a run adds the credentials that it sees; may be NULL */
+    bool has_unresolved_secrets; /* some ${secret.NAME} has no value here */
+    struct sim_service_options *services;
+    uint32_t service_count;
+    struct sim_fault_options *faults;
+    uint32_t fault_count;
+    struct sim_nemesis_options nemesis;
+    struct sim_expect_options *expects;
+    uint32_t expect_count;
+    struct sim_tolerate_options *tolerates;
+    uint32_t tolerate_count;
+    struct sim_step_options *steps;
+    uint32_t step_count;
+    struct sim_stand_in *stand_ins; /* `records:` */
+    uint32_t stand_in_count;
+    uint32_t checks_leaks;
+    uint32_t checks_close;
+    uint32_t contract_check; /* enum sim_contract_check */
+    uint64_t max_backlog;  /* records; 0 = no limit */
+    uint32_t verify;       /* enum sim_verify */
+    bool budget_exceed; /* budget: exceed */
+    wg_time duration;   /* least end of chaos; 0 = from the rest */
+    uint32_t seeds_demo, seeds_ci, seeds_nightly;
+};
+
+/* Expectations may depend on the number of records, so they keep the full load after healing. */
+static inline enum sim_verify sim_default_verify(const struct sim_scenario *scenario) {
+    return scenario->nemesis.on && scenario->expect_count == 0 ? SIM_VERIFY_SPARSE
+                                                               : SIM_VERIFY_FULL;
+}
+
+#endif

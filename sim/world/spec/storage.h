@@ -1,0 +1,37 @@
+/* What a scenario says about an exporter's own storage. */
+#ifndef SIM_SPEC_STORAGE_H
+#define SIM_SPEC_STORAGE_H
+
+#include "sim/world/spec/scenario.h"
+
+#include <regex.h>
+
+#define SIM_RUN_FOLDER "${run.folder}"
+#define SIM_RUN_ID "${run.id}"
+#define SIM_RUN_ID_VARIABLE "WAGGLE_RUN_ID"
+/* For runs in which the id could only reach simulated services, and through them the run hash. */
+#define SIM_FIXED_RUN_ID "w000000000000000"
+
+/* How the reasons of some `not_checked` entries begin; the report card depends on them. */
+#define SIM_FILES_NOT_TESTED "file faults not tested: "
+#define SIM_CRASH_NOT_READ "sink.contents failed after a crash"
+#define SIM_NOT_SELECTED "the exporter does not store these records in a fault-free run either: "
+#define SIM_STATE_VARIES "two fault-free runs leave different states"
+
+/* How a run gets an empty sink. */
+enum sim_storage_kind {
+    SIM_STORAGE_SHARED,  /* it does not: there can be no reference run and no second attempt */
+    SIM_STORAGE_PER_RUN, /* it is named after ${run.folder} or ${run.id} */
+    SIM_STORAGE_CLEARED  /* all runs use the same sink, and `sink.clear` empties it */
+};
+enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter);
+
+/* Whether `text`, which may be NULL, uses the folder or the id of the run. */
+bool sim_names_run(const char *text);
+/* Whether it refers to the folder. */
+bool sim_names_run_folder(const char *text);
+
+/* As regcomp, for an entry of struct sim_patterns. `\d` is accepted for a digit. */
+int sim_pattern_compile(const char *pattern, regex_t *ret_compiled);
+
+#endif

@@ -1,0 +1,128 @@
+/* The snapshot of a backup: each file has the checksum that the list beside it says, and what it
+ * holds is older than the checkpoint. */
+#include "sim/zeebe/backup/backup_verify.h"
+
+#include "waggle/base/bytes.h"
+#include "waggle/base/crc32c.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { STEP_BYTES = 4 << 20, MOST_LIST_BYTES = 16 << 20 };
+
+struct sum {
+    struct wg_bytes name;
+    uint32_t crc;
+    bool listed;
+};
+
+static bool ends_in(struct wg_bytes name, const char *end) {
+    size_t len = strlen(end);
+    return name.len >= len && memcmp(name.ptr + name.len - len, end, len) == 0;
+}
+
+static uint32_t checksum(struct cli_backup_check *check) {
+    struct cli_scratch *scratch = check->scratch;
+    uint32_t crc = 0;
+    for (size_t at = 0; at < scratch->mapped_bytes; at += STEP_BYTES) {
+        size_t left = scratch->mapped_bytes - at;
+        crc = wg_crc32c(crc, scratch->mapped + at, left < STEP_BYTES ? left : STEP_BYTES);
+        cli_scratch_forget(scratch, at);
+    }
+    return crc;
+}
+
+static void check_metadata(struct cli_backup_check *check, struct wg_bytes name) {
+    int64_t cut = check->manifest->checkpoint_position;
+    json_t *json =
+        json_loadb((const char *)check->scratch->mapped, check->scratch->mapped_bytes, 0, NULL);
+    const json_t *processed = json_object_get(json, "processedPosition");
+    const json_t *followup = json_object_get(json, "lastFollowupEventPosition");
+    if (!json_is_integer(processed) || !json_is_integer(followup)) {
+        cli_backup_found(check, name, "it lacks the snapshot's positions");
+    } else if (json_integer_value(processed) >= cut || json_integer_value(followup) >= cut) {
+        cli_backup_found(check, name,
+                         "the snapshot contains state from after the checkpoint at %" PRId64, cut);
+    }
+    json_decref(json);
+}
+
+/* One line: NAME, blanks, checksum in hexadecimal digits. */
+static void check_line(struct cli_backup_check *check, const char *line, struct sum *sums,
+                       uint32_t count, struct wg_bytes list) {
+    size_t len = strcspn(line, " \t");
+    struct wg_bytes name = wg_bytes_of(line, len);
+    char *end;
+    unsigned long crc = strtoul(line + len, &end, 16);
+    uint32_t i = 0;
+    while (i < count && !wg_bytes_equal(sums[i].name, name)) {
+        i++;
+    }
+    if (len == 0 || end == line + len || *end != 0) {
+        cli_backup_found(check, list, "a line is not a file name with a checksum");
+    } else if (i == count) {
+        cli_backup_found(check, name, "the snapshot's file is not in the manifest");
+    } else {
+        sums[i].listed = true;
+        if (sums[i].crc != crc) {
+            cli_backup_found(check, name, "its checksum is %08" PRIx32 ", and should be %08lx",
+                             sums[i].crc, crc);
+        }
+    }
+}
+
+static void check_list(struct cli_backup_check *check, const struct wg_backup_file *list,
+                       struct sum *sums, uint32_t count) {
+    if (!cli_backup_map(check, list, true)) {
+        return;
+    }
+    size_t bytes = check->scratch->mapped_bytes;
+    char *text = bytes > MOST_LIST_BYTES ? NULL : malloc(bytes + 1);
+    if (text == NULL) {
+        cli_backup_found(check, list->name, "too large for a list of checksums");
+        return;
+    }
+    if (bytes > 0) {
+        memcpy(text, check->scratch->mapped, bytes);
+    }
+    text[bytes] = 0;
+    char *rest = text;
+    for (char *line = strsep(&rest, "\r\n"); line != NULL; line = strsep(&rest, "\r\n")) {
+        if (line[0] != 0 && line[0] != ';') {
+            check_line(check, line, sums, count, list->name);
+        }
+    }
+    free(text);
+    for (uint32_t i = 0; i < count; i++) {
+        if (!sums[i].listed) {
+            cli_backup_found(check, sums[i].name, "the snapshot has no checksum for it");
+        }
+    }
+}
+
+void cli_backup_verify_snapshot(struct cli_backup_check *check) {
+    const struct wg_backup_files *files = &check->manifest->snapshot;
+    const struct wg_backup_file *list = NULL;
+    struct sum *sums = calloc(files->count + 1, sizeof *sums);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < files->count && sums != NULL; i++) {
+        const struct wg_backup_file *file = &files->files[i];
+        if (ends_in(file->name, ".checksum")) {
+            list = file;
+        } else if (cli_backup_map(check, file, true)) {
+            sums[count++] = (struct sum){file->name, checksum(check), false};
+            if (ends_in(file->name, "zeebe.metadata")) {
+                check_metadata(check, file->name);
+            }
+        }
+    }
+    if (list != NULL) {
+        check_list(check, list, sums, count);
+    } else if (files->count > 0) {
+        cli_backup_found(check, check->manifest->snapshot_id,
+                         "the snapshot's checksums are missing");
+    }
+    free(sums);
+}

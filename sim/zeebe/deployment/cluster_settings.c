@@ -1,0 +1,427 @@
+/* See cluster_settings.h. */
+#include "sim/zeebe/deployment/cluster_settings.h"
+
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/world/spec/scenario.h"
+#include "sim/zeebe/deployment/unused_settings.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define MIB (UINT64_C(1) << 20)
+#define GIB (UINT64_C(1) << 30)
+#define SECOND UINT64_C(1000000000)
+#define MINUTE (60 * SECOND)
+#define UNSET UINT64_MAX
+#define OLD "zeebe.broker."
+#define DISK "camunda.data.primary-storage.disk."
+#define OLD_WRITE OLD "flow-control.write."
+#define NEW_WRITE "camunda.processing.flow-control.write."
+
+enum kind { COUNT, SIZE, DURATION, FLAG };
+enum row_id {
+    BROKERS,
+    PARTITIONS,
+    REPLICAS,
+    SNAPSHOTS,
+    SEGMENT,
+    PROCESSING,
+    REPLICATION,
+    MONITORING,
+    WRITE_LIMITED,
+    WRITE_LIMIT,
+    RAMP_UP,
+    THROTTLED,
+    BACKLOG,
+    MINIMUM_LIMIT,
+    RESOLUTION,
+    DISTRIBUTION,
+    REQUEST_LIMITED,
+    ROW_COUNT
+};
+
+static const struct row {
+    const char *name; /* in a scenario */
+    enum kind kind;
+    uint64_t min, max;
+    uint64_t standard;   /* a broker's; UNSET: the scenario has the same, so it is left out */
+    const char *keys[4]; /* the first one that is set wins */
+} rows[ROW_COUNT] = {
+    [BROKERS] = {"brokers",
+                 COUNT,
+                 1,
+                 SIM_BROKERS_MAX,
+                 1,
+                 {"camunda.cluster.size", OLD "cluster.cluster-size"}},
+    [PARTITIONS] = {"partitions",
+                    COUNT,
+                    1,
+                    1000,
+                    1,
+                    {"camunda.cluster.partition-count", OLD "cluster.partitions-count"}},
+    [REPLICAS] = {"replicationFactor",
+                  COUNT,
+                  1,
+                  WG_MAX_REPLICAS,
+                  1,
+                  {"camunda.cluster.replication-factor", OLD "cluster.replication-factor"}},
+    [SNAPSHOTS] = {"snapshotPeriod",
+                   DURATION,
+                   MINUTE,
+                   MINUTE * 60 * 24,
+                   5 * MINUTE,
+                   {"camunda.data.snapshot-period", OLD "data.snapshot-period"}},
+    [SEGMENT] = {"logSegmentSize",
+                 SIZE,
+                 64 << 10,
+                 GIB,
+                 128 * MIB,
+                 {"camunda.data.primary-storage.log-stream.log-segment-size",
+                  OLD "data.log-segment-size"}},
+    [PROCESSING] = {"disk.freeSpace.processing",
+                    SIZE,
+                    0,
+                    1024 * GIB,
+                    2 * GIB,
+                    {DISK "free-space.processing", OLD "data.disk.free-space.processing"}},
+    [REPLICATION] = {"disk.freeSpace.replication",
+                     SIZE,
+                     0,
+                     1024 * GIB,
+                     GIB,
+                     {DISK "free-space.replication", OLD "data.disk.free-space.replication"}},
+    [MONITORING] = {"disk monitoring",
+                    FLAG,
+                    0,
+                    1,
+                    UNSET,
+                    {DISK "monitoring-enabled", OLD "data.disk-usage-monitoring-enabled",
+                     OLD "data.disk.enable-monitoring"}},
+    [WRITE_LIMITED] = {"flowControl.write.enabled",
+                       FLAG,
+                       0,
+                       1,
+                       UNSET,
+                       {NEW_WRITE "enabled", OLD_WRITE "enabled"}},
+    [WRITE_LIMIT] = {"flowControl.write.limit",
+                     COUNT,
+                     1,
+                     1000000,
+                     UNSET,
+                     {NEW_WRITE "limit", OLD_WRITE "limit"}},
+    [RAMP_UP] = {"flowControl.write.rampUp",
+                 DURATION,
+                 0,
+                 30 * MINUTE,
+                 UNSET,
+                 {NEW_WRITE "ramp-up", OLD_WRITE "ramp-up"}},
+    [THROTTLED] = {"flowControl.write.throttling.enabled",
+                   FLAG,
+                   0,
+                   1,
+                   UNSET,
+                   {NEW_WRITE "throttle.enabled", OLD_WRITE "throttling.enabled"}},
+    [BACKLOG] = {"flowControl.write.throttling.acceptableBacklog",
+                 COUNT,
+                 1,
+                 1000000000,
+                 UNSET,
+                 {NEW_WRITE "throttle.acceptable-backlog",
+                  OLD_WRITE "throttling.acceptable-backlog"}},
+    [MINIMUM_LIMIT] = {"flowControl.write.throttling.minimumLimit",
+                       COUNT,
+                       1,
+                       1000000,
+                       UNSET,
+                       {NEW_WRITE "throttle.minimum-limit", OLD_WRITE "throttling.minimum-limit"}},
+    [RESOLUTION] = {"flowControl.write.throttling.resolution",
+                    DURATION,
+                    SECOND / 1000,
+                    60 * MINUTE,
+                    UNSET,
+                    {NEW_WRITE "throttle.resolution", OLD_WRITE "throttling.resolution"}},
+    [DISTRIBUTION] = {"distributionInterval",
+                      DURATION,
+                      SECOND,
+                      60 * MINUTE,
+                      UNSET,
+                      {"camunda.data.export.distribution-interval",
+                       OLD "exporting.distribution-interval"}},
+    [REQUEST_LIMITED] = {"flowControl.request.enabled",
+                         FLAG,
+                         0,
+                         1,
+                         UNSET,
+                         {"camunda.processing.flow-control.request.enabled",
+                          OLD "flow-control.request.enabled", OLD "backpressure.enabled"}}};
+static const struct row disk_row = {"disk.size", SIZE, MIB, 1024 * GIB, 32 * GIB, {NULL}};
+
+struct cluster {
+    struct sim_deployment *deployment;
+    uint64_t disk, values[ROW_COUNT];
+    json_t *defaults, *chart_defaults; /* "name value" of what was not set */
+};
+
+/* --- single values ---------------------------------------------------------------------------- */
+
+static const char *format(enum kind kind, uint64_t value, char out[static SIM_QUANTITY_BYTES]) {
+    if (kind == SIZE || kind == DURATION) {
+        sim_quantity_format(kind == SIZE ? &sim_sizes : &sim_durations, value, out);
+    } else if (kind == FLAG) {
+        snprintf(out, SIM_QUANTITY_BYTES, "%s", value != 0 ? "true" : "false");
+    } else {
+        snprintf(out, SIM_QUANTITY_BYTES, "%" PRIu64, value);
+    }
+    return out;
+}
+
+/* Negative if it is invalid. To Spring, a number without a unit is in bytes or milliseconds. */
+static int64_t parse(enum kind kind, const char *text) {
+    uint64_t number;
+    if (kind == FLAG) {
+        return sim_deployment_flag(text);
+    }
+    if (cli_parse_u64(text, kind == DURATION ? INT64_MAX / 1000000 : INT64_MAX, &number)) {
+        return (int64_t)(kind == DURATION ? number * 1000000 : number);
+    }
+    return kind == COUNT ? -1
+                         : sim_quantity_value(kind == SIZE ? &sim_sizes : &sim_durations, text);
+}
+
+static void adjust(struct cluster *cluster, const struct row *row, uint64_t *value, uint64_t wanted,
+                   const char *reason) {
+    char from[SIM_QUANTITY_BYTES], to[SIM_QUANTITY_BYTES];
+    if (*value != wanted) {
+        sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED, "%s %s instead of %s, %s",
+                            row->name, format(row->kind, wanted, to),
+                            format(row->kind, *value, from), reason);
+        *value = wanted;
+    }
+}
+
+static void clamp(struct cluster *cluster, const struct row *row, uint64_t *value) {
+    uint64_t nearest = *value < row->min ? row->min : *value > row->max ? row->max : *value;
+    adjust(cluster, row, value, nearest, "which cannot be simulated");
+}
+
+static void remember(json_t *names, const struct row *row, uint64_t value) {
+    char text[SIM_QUANTITY_BYTES], both[2 * SIM_QUANTITY_BYTES];
+    snprintf(both, sizeof both, "%.60s %s", row->name, format(row->kind, value, text));
+    json_object_set_new(names, both, json_true());
+}
+
+static bool is_chart_default(struct sim_spring_property property) {
+    return strcmp(property.source->label, SIM_CHART_DEFAULTS) == 0;
+}
+
+static bool reject(struct cluster *cluster, const char *key, const char *expected) {
+    struct sim_spring_property property = sim_spring_find(cluster->deployment->config, key);
+    return sim_deployment_fail(cluster->deployment, "%.150s in %.150s: expected %s", property.name,
+                               property.source->label, expected);
+}
+
+/* The value of `key`, to be freed, unless it is not set or `winner` overrides it. */
+static char *take(struct cluster *cluster, const char *key, const char *winner) {
+    struct sim_deployment *deployment = cluster->deployment;
+    struct sim_spring_property property = sim_spring_find(deployment->config, key);
+    json_object_set_new(deployment->used, key, json_true());
+    if (property.source == NULL || (winner != NULL && is_chart_default(property))) {
+        return NULL;
+    }
+    if (winner != NULL) {
+        bool is_generated = strcmp(property.source->label, SIM_CHART_VALUES) == 0;
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED, "%.200s%s, because %s overrides it",
+                            property.name, is_generated ? " from " SIM_CHART_VALUES : "", winner);
+        return NULL;
+    }
+    char *text = sim_deployment_value(deployment, key);
+    if (text == NULL) {
+        sim_deployment_note(deployment, SIM_NOTE_UNREAD,
+                            "%.200s, which is empty or depends on a variable that is not set",
+                            property.name);
+    }
+    return text;
+}
+
+/* The share of a disk that may be used. It overrides the old key for free space, not the new. */
+static bool read_watermark(struct cluster *cluster, enum row_id id, const char **winner) {
+    const char *key = id == PROCESSING ? OLD "data.disk-usage-command-watermark"
+                                       : OLD "data.disk-usage-replication-watermark";
+    char *text = take(cluster, key, *winner), *end;
+    if (text == NULL) {
+        return true;
+    }
+    double share = strtod(text, &end);
+    bool is_valid = *end == '\0' && share > 0 && share <= 1;
+    free(text);
+    if (!is_valid) {
+        return reject(cluster, key, "a number from 0 to 1");
+    }
+    uint64_t free_bytes = cluster->disk * (uint64_t)((1 - share) * 1e6 + 0.5) / 1000000;
+    cluster->values[id] = (free_bytes + 1023) / 1024 * 1024;
+    *winner = key;
+    return true;
+}
+
+static bool read_row(struct cluster *cluster, enum row_id id) {
+    static const char *const expected[] = {"a whole number", "a size such as 128MB",
+                                           "a duration such as 5m", "true or false"};
+    const struct row *row = &rows[id];
+    const char *winner = NULL;
+    for (size_t i = 0; row->keys[i] != NULL; i++) {
+        if (i == 1 && (id == PROCESSING || id == REPLICATION) &&
+            !read_watermark(cluster, id, &winner)) {
+            return false;
+        }
+        char *text = take(cluster, row->keys[i], winner);
+        if (text == NULL) {
+            continue;
+        }
+        int64_t value = parse(row->kind, text);
+        free(text);
+        if (value < 0) {
+            return reject(cluster, row->keys[i], expected[row->kind]);
+        }
+        winner = row->keys[i];
+        cluster->values[id] = (uint64_t)value;
+        if (is_chart_default(sim_spring_find(cluster->deployment->config, winner))) {
+            remember(cluster->chart_defaults, row, cluster->values[id]);
+        }
+    }
+    if (winner == NULL && id == BROKERS && cluster->deployment->replicas > 0) {
+        cluster->values[id] = cluster->deployment->replicas;
+        sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED,
+                            "as many brokers as the StatefulSet has replicas");
+    } else if (winner == NULL && (cluster->values[id] = row->standard) != UNSET) {
+        remember(cluster->defaults, row, row->standard);
+    }
+    if (cluster->values[id] != UNSET) {
+        clamp(cluster, row, &cluster->values[id]);
+    }
+    return true;
+}
+
+static bool read_disk(struct cluster *cluster) {
+    struct sim_deployment *deployment = cluster->deployment;
+    const char *text = deployment->volume_size;
+    cluster->disk = disk_row.standard;
+    if (text == NULL || strchr(text, '$') != NULL) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "disk.size 32GiB, the Helm chart's default, as the files give no size");
+        return true;
+    }
+    int64_t bytes = parse(SIZE, text);
+    char *unit;
+    double number = strtod(text, &unit);
+    if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
+        char one[16];
+        snprintf(one, sizeof one, "1%.8s", unit);
+        bytes = (int64_t)(number * (double)sim_quantity_value(&sim_sizes, one));
+    }
+    if (bytes <= 0) {
+        return sim_deployment_fail(deployment, "%s: expected a size such as 32Gi",
+                                   deployment->form == SIM_HELM_VALUES
+                                       ? "pvcSize"
+                                       : "the storage of volumeClaimTemplates");
+    }
+    cluster->disk = (uint64_t)bytes;
+    clamp(cluster, &disk_row, &cluster->disk);
+    return true;
+}
+
+/* --- the whole cluster ------------------------------------------------------------------------ */
+
+static void limit(struct cluster *cluster, enum row_id id, uint64_t most, const char *reason) {
+    if (cluster->values[id] > most) {
+        adjust(cluster, &rows[id], &cluster->values[id], most, reason);
+    }
+}
+
+/* The rules of sim/scenario/scenario_check.c. */
+static void make_consistent(struct cluster *cluster) {
+    static const char small_disk[] = "which is too large for the disk";
+    uint64_t *values = cluster->values, segment = values[SEGMENT], disk = cluster->disk;
+    limit(cluster, REPLICAS, values[BROKERS], "which is more than the number of brokers");
+    uint64_t segments =
+        4 * ((values[PARTITIONS] * values[REPLICAS] + values[BROKERS] - 1) / values[BROKERS]);
+    while (segments * segment > disk && segment >= 2 * MIB) {
+        segment /= 2;
+    }
+    limit(cluster, SEGMENT, segment, small_disk);
+    if (segments * segment > disk) {
+        adjust(cluster, &disk_row, &cluster->disk, segments * segment,
+               "which is too small for the partitions");
+    }
+    if (values[MONITORING] == 0) {
+        values[PROCESSING] = values[REPLICATION] = 0;
+    }
+    values[MONITORING] = UNSET;
+    if (values[PROCESSING] + segments * segment / 2 > cluster->disk) {
+        limit(cluster, PROCESSING, cluster->disk / 8, small_disk);
+    }
+    if (values[PROCESSING] > 0 && values[REPLICATION] > values[PROCESSING]) {
+        limit(cluster, REPLICATION, values[PROCESSING] / 2, "which is more than for processing");
+    }
+    if (values[REPLICATION] + segments * segment / 2 > cluster->disk) {
+        limit(cluster, REPLICATION, cluster->disk / 16, small_disk);
+    }
+    uint64_t write_limit = values[WRITE_LIMIT] == UNSET ? 1000 : values[WRITE_LIMIT];
+    if (values[THROTTLED] == 1) {
+        values[MINIMUM_LIMIT] = values[MINIMUM_LIMIT] == UNSET ? 100 : values[MINIMUM_LIMIT];
+        limit(cluster, MINIMUM_LIMIT, write_limit, "which is more than the limit");
+    }
+}
+
+static void put(json_t *tree, const struct row *row, uint64_t value) {
+    char text[SIM_QUANTITY_BYTES];
+    text_view rest = text_of(row->name), key = text_cut(&rest, '.');
+    for (; rest.len > 0; key = text_cut(&rest, '.')) {
+        if (json_object_getn(tree, key.ptr, key.len) == NULL) {
+            json_object_setn_new(tree, key.ptr, key.len, json_object());
+        }
+        tree = json_object_getn(tree, key.ptr, key.len);
+    }
+    json_object_setn_new(tree, key.ptr, key.len, json_string(format(row->kind, value, text)));
+}
+
+json_t *sim_deployment_cluster(struct sim_deployment *deployment) {
+    struct cluster cluster = {
+        .deployment = deployment, .defaults = json_object(), .chart_defaults = json_object()};
+    bool good = read_disk(&cluster);
+    for (enum row_id id = 0; good && id < ROW_COUNT; id++) {
+        good = read_row(&cluster, id);
+    }
+    json_t *tree = good ? json_object() : NULL;
+    if (good) {
+        sim_deployment_note_names(deployment, SIM_NOTE_ASSUMED, SIM_CHART_DEFAULTS,
+                                  cluster.chart_defaults);
+        sim_deployment_note_names(deployment, SIM_NOTE_ASSUMED, "a broker's defaults",
+                                  cluster.defaults);
+        make_consistent(&cluster);
+        sim_note_unused_settings(deployment);
+    }
+    for (enum row_id id = 0; good && id < ROW_COUNT; id++) {
+        if (id == PROCESSING) {
+            put(tree, &disk_row, cluster.disk);
+        }
+        if (cluster.values[id] != UNSET) {
+            put(tree, &rows[id], cluster.values[id]);
+        }
+    }
+    json_decref(cluster.defaults);
+    json_decref(cluster.chart_defaults);
+    return tree;
+}
+
+uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key) {
+    int64_t count = 0;
+    for (enum row_id id = BROKERS; id <= REPLICAS; id++) {
+        for (size_t i = 0; strcmp(rows[id].name, key) == 0 && i < 2 && count <= 0; i++) {
+            char *text = sim_deployment_value(deployment, rows[id].keys[i]);
+            count = text == NULL ? 0 : parse(COUNT, text);
+            free(text);
+        }
+    }
+    return count < 0 ? 0 : (uint64_t)count;
+}

@@ -1,0 +1,15 @@
+/* The keys of a scenario's `cluster` that follow from a deployment. */
+#ifndef SIM_DEPLOYMENT_CLUSTER_SETTINGS_H
+#define SIM_DEPLOYMENT_CLUSTER_SETTINGS_H
+
+#include "sim/zeebe/deployment/deployment.h"
+
+/* A new object like the `cluster` of a scenario that passes its checks; all values are strings.
+ * Adds notes on what it assumed and on the settings that it did not use. NULL: a value is invalid,
+ * and `why` names it. */
+json_t *sim_deployment_cluster(struct sim_deployment *deployment);
+
+/* What the files set for `brokers`, `partitions` or `replicationFactor`; 0 if they do not. */
+uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key);
+
+#endif

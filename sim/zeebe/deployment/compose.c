@@ -1,0 +1,321 @@
+/* Compose files: the first service that is a broker, with its variables and the files that are
+ * mounted into it. */
+#include "sim/base/text.h"
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/zeebe/deployment/compose_variables.h"
+#include "sim/zeebe/spring/spring_yaml.h"
+
+#include <stdlib.h>
+#include <sys/stat.h>
+
+enum { EXTENDS_MAX = 8 };
+
+struct compose {
+    struct sim_container *container;
+    struct sim_compose_scope scope;
+    const char *first_path;
+    json_t *services, *configs;
+};
+
+/* --- merging ---------------------------------------------------------------------------------- */
+
+/* A list of NAME=VALUE becomes a map. A name alone has null: its value comes from outside. */
+static json_t *environment_map(json_t *environment) {
+    json_t *map = json_is_object(environment) ? json_copy(environment) : json_object(), *line;
+    size_t index;
+    json_array_foreach(environment, index, line) {
+        const char *text = json_is_string(line) ? json_string_value(line) : "";
+        size_t len = strcspn(text, "=");
+        json_object_setn_new(map, text, len,
+                             text[len] == '=' ? json_string(text + len + 1) : json_null());
+    }
+    return map;
+}
+
+/* Variables are merged by name and mounts are added; anything else is replaced. */
+static void merge_service(json_t *service, json_t *later) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(later, key, value) {
+        json_t *earlier = json_object_get(service, key), *merged = NULL;
+        if (strcmp(key, "environment") == 0) {
+            merged = environment_map(earlier);
+            json_object_update_new(merged, environment_map(value));
+        } else if (strcmp(key, "volumes") == 0 || strcmp(key, "configs") == 0 ||
+                   strcmp(key, "env_file") == 0) {
+            merged = earlier == NULL ? json_array() : json_copy(earlier);
+            (json_is_array(value) ? json_array_extend : json_array_append)(merged, value);
+        }
+        json_object_set_new(service, key, merged != NULL ? merged : json_incref(value));
+    }
+}
+
+static void merge_documents(struct compose *compose, json_t *documents) {
+    json_t *root, *service;
+    const char *name;
+    size_t index;
+    json_array_foreach(documents, index, root) {
+        json_object_foreach(sim_tree_at(root, "services"), name, service) {
+            if (json_object_get(compose->services, name) == NULL) {
+                json_object_set_new(compose->services, name, json_object());
+            }
+            merge_service(json_object_get(compose->services, name), service);
+        }
+        json_object_update(compose->configs, sim_tree_at(root, "configs"));
+        if (sim_tree_at(root, "include") != NULL) {
+            sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD,
+                                "the files under `include`");
+        }
+    }
+}
+
+/* A new service with all that `service` inherits from others in these files. */
+static json_t *extended(struct compose *compose, json_t *service, int depth) {
+    const char *base = sim_tree_text(service, "extends");
+    base = base != NULL ? base : sim_tree_text(service, "extends.service");
+    bool is_here = base != NULL && sim_tree_at(service, "extends.file") == NULL;
+    json_t *result = is_here && depth < EXTENDS_MAX
+                         ? extended(compose, json_object_get(compose->services, base), depth + 1)
+                         : json_object();
+    merge_service(result, service);
+    return result;
+}
+
+/* --- finding the broker ----------------------------------------------------------------------- */
+
+/* Gateways and one-off helpers run the same image. 0: it is no broker. */
+static int rank_service(struct compose *compose, const char *name, json_t *service) {
+    json_t *environment = sim_tree_at(service, "environment"), *value;
+    char *image = sim_compose_interpolate(&compose->scope, sim_tree_text(service, "image"));
+    bool has_image = sim_is_broker_image(image), has_variables = false;
+    const char *key;
+    free(image);
+    json_object_foreach(environment, key, value) {
+        has_variables |= sim_is_broker_variable(key);
+    }
+    bool is_named = strstr(name, "zeebe") != NULL || strcmp(name, "orchestration") == 0;
+    if (sim_deployment_flag(sim_tree_text(environment, "ZEEBE_STANDALONE_GATEWAY")) == 1 ||
+        (!has_image && !has_variables && (!is_named || sim_tree_at(service, "build") == NULL))) {
+        return 0;
+    }
+    return 1 + 8 * has_image + 4 * (strstr(name, "gateway") == NULL) + 2 * has_variables +
+           (sim_tree_at(service, "entrypoint") == NULL);
+}
+
+/* A new service, or NULL. */
+static json_t *find_broker(struct compose *compose) {
+    json_t *others = json_copy(compose->services), *broker = NULL, *service;
+    const char *name, *chosen = NULL;
+    int best = 0;
+    json_object_foreach(compose->services, name, service) {
+        json_t *whole = extended(compose, service, 0);
+        int rank = rank_service(compose, name, whole);
+        if (rank > best) {
+            best = rank;
+            chosen = name;
+            json_decref(broker);
+            broker = json_incref(whole);
+        }
+        json_decref(whole);
+    }
+    if (broker != NULL) {
+        char *what = cli_text("services other than %.100s", chosen);
+        json_object_del(others, chosen);
+        sim_deployment_note_names(compose->container->deployment, SIM_NOTE_IGNORED, what, others);
+        free(what);
+    }
+    json_decref(others);
+    return broker;
+}
+
+/* --- files of this machine -------------------------------------------------------------------- */
+
+static char *host_path(struct compose *compose, const char *path) {
+    const char *first = compose->first_path;
+    const char *slash = strncmp(first, "/dev/", 5) == 0 ? NULL : strrchr(first, '/'); /* a pipe */
+    path += strncmp(path, "./", 2) == 0 ? 2 : 0;
+    return cli_text("%.*s%s", path[0] == '/' || slash == NULL ? 0 : (int)(slash - first) + 1, first,
+                    path);
+}
+
+/* The bytes of a regular file as a new string, or NULL. */
+static json_t *read_host_file(struct compose *compose, const char *name, bool is_required) {
+    struct sim_deployment *deployment = compose->container->deployment;
+    char *path = host_path(compose, name), *text = NULL;
+    struct stat status;
+    size_t len = 0;
+    if (!compose->container->input->opens_no_files && stat(path, &status) == 0 &&
+        S_ISREG(status.st_mode)) {
+        text = sim_read_file(path, SIM_SPRING_MAX_BYTES + 1, &len);
+    }
+    json_t *content = text == NULL ? NULL : json_stringn_nocheck(text, len);
+    if (content != NULL) {
+        sim_input_add(path);
+        json_array_append_new(deployment->files, json_string_nocheck(path));
+    } else if (is_required) {
+        sim_deployment_note(deployment, SIM_NOTE_UNREAD,
+                            "%.150s, which was not found beside the Compose file", name);
+    }
+    free(text);
+    free(path);
+    return content;
+}
+
+static const char *last_part(const char *path) {
+    return strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1;
+}
+
+static void mount_folder(struct compose *compose, const char *source) {
+    char *folder = host_path(compose, source);
+    struct sim_listing listing = {NULL, 0};
+    if (!compose->container->input->opens_no_files) {
+        listing = sim_list_folder(folder, SIM_BY_BYTES);
+    }
+    if (listing.names == NULL) {
+        json_decref(read_host_file(compose, source, true)); /* for the note */
+    }
+    for (size_t i = 0; i < listing.count; i++) {
+        char *path = cli_text("%s/%s", source, listing.names[i]);
+        if (sim_is_yaml_name(path)) {
+            json_object_set_new_nocheck(compose->container->files, listing.names[i],
+                                        read_host_file(compose, path, true));
+        }
+        free(path);
+    }
+    free(listing.names);
+    free(folder);
+}
+
+static void mount(struct compose *compose, const char *source, char *target) {
+    for (size_t len = strlen(target); len > 1 && target[len - 1] == '/'; len--) {
+        target[len - 1] = '\0';
+    }
+    char *path = host_path(compose, source);
+    json_object_set_new_nocheck(compose->container->deployment->mounts, target,
+                                json_string_nocheck(path));
+    free(path);
+    if (sim_is_yaml_name(target)) {
+        json_object_set_new_nocheck(compose->container->files, last_part(target),
+                                    read_host_file(compose, source, true));
+    } else if (strcmp(last_part(target), "config") == 0) {
+        mount_folder(compose, source);
+    }
+}
+
+/* SOURCE:TARGET[:MODE], or a mapping. A source that is no path names a volume. */
+static void add_volume(struct compose *compose, json_t *volume) {
+    const char *line = json_string_value(volume);
+    char *source =
+        sim_compose_interpolate(&compose->scope, line ? line : sim_tree_text(volume, "source"));
+    char *long_target = sim_compose_interpolate(&compose->scope, sim_tree_text(volume, "target"));
+    char *target = long_target, *colon = line == NULL ? NULL : strchr(source, ':');
+    if (colon != NULL) {
+        *colon = '\0';
+        target = colon + 1;
+        target[strcspn(target, ":")] = '\0';
+    }
+    if (target[0] != '\0' && (strchr(source, '/') != NULL || sim_is_yaml_name(source))) {
+        mount(compose, source, target);
+    }
+    free(source);
+    free(long_target);
+}
+
+static void add_config(struct compose *compose, json_t *use) {
+    const char *name = json_is_string(use) ? json_string_value(use) : sim_tree_text(use, "source");
+    json_t *config = name == NULL ? NULL : json_object_get(compose->configs, name);
+    const char *place = sim_tree_text(use, "target"), *content = sim_tree_text(config, "content");
+    char *target = sim_compose_interpolate(&compose->scope, place != NULL ? place : name);
+    char *text = sim_compose_interpolate(&compose->scope,
+                                         content != NULL ? content : sim_tree_text(config, "file"));
+    if (content != NULL && sim_is_yaml_name(target)) {
+        json_object_set_new_nocheck(compose->container->files, last_part(target),
+                                    json_string_nocheck(text));
+    } else if (content == NULL && text[0] != '\0') {
+        mount(compose, text, target);
+    }
+    free(target);
+    free(text);
+}
+
+/* --- variables -------------------------------------------------------------------------------- */
+
+static void add_env_file(struct compose *compose, const char *name, bool is_required,
+                         json_t *variables) {
+    char *path = sim_compose_interpolate(&compose->scope, name);
+    json_t *content = path[0] == '\0' ? NULL : read_host_file(compose, path, is_required);
+    if (content != NULL) {
+        sim_compose_read_env(&compose->scope, json_string_value(content), variables);
+    }
+    json_decref(content);
+    free(path);
+}
+
+static void add_variables(struct compose *compose, json_t *broker) {
+    json_t *variables = compose->container->variables, *entry;
+    const char *name;
+    size_t index;
+    json_array_foreach(sim_tree_at(broker, "env_file"), index, entry) {
+        add_env_file(compose,
+                     json_is_string(entry) ? json_string_value(entry)
+                                           : sim_tree_text(entry, "path"),
+                     sim_deployment_flag(sim_tree_text(entry, "required")) != 0, variables);
+    }
+    json_object_foreach(sim_tree_at(broker, "environment"), name, entry) {
+        char *text = sim_compose_interpolate(&compose->scope, json_string_value(entry));
+        const char *value =
+            json_is_string(entry) ? text : sim_compose_variable(&compose->scope, name);
+        json_object_del(variables, name);
+        json_object_set_new(variables, name, json_string_nocheck(value));
+        free(text);
+    }
+}
+
+static void add_broker(struct compose *compose, json_t *broker) {
+    struct sim_container *container = compose->container;
+    json_t *entry;
+    size_t index;
+    json_object_clear(compose->scope.unset); /* those of other services do not matter */
+    char *image = sim_compose_interpolate(&compose->scope, sim_tree_text(broker, "image"));
+    sim_container_take_image(container, image);
+    free(image);
+    add_variables(compose, broker);
+    json_array_foreach(sim_tree_at(broker, "volumes"), index, entry) {
+        add_volume(compose, entry);
+    }
+    json_array_foreach(sim_tree_at(broker, "configs"), index, entry) {
+        add_config(compose, entry);
+    }
+    sim_container_load_files(container);
+    sim_deployment_note_names(container->deployment, SIM_NOTE_UNREAD,
+                              "variables that are set neither here nor in .env",
+                              compose->scope.unset);
+    if (sim_tree_at(broker, "extends.file") != NULL) {
+        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the file under `extends`");
+    }
+}
+
+bool sim_read_compose(struct sim_container *container, json_t *documents, const char *first_path) {
+    struct compose compose = {.container = container,
+                              .scope = {container, json_object(), json_object()},
+                              .first_path = first_path,
+                              .services = json_object(),
+                              .configs = json_object()};
+    add_env_file(&compose, ".env", false, compose.scope.defaults);
+    json_object_update(container->deployment->variables, compose.scope.defaults);
+    merge_documents(&compose, documents);
+    json_t *broker = find_broker(&compose);
+    bool is_found = broker != NULL;
+    if (is_found) {
+        add_broker(&compose, broker);
+    }
+    json_decref(broker);
+    json_decref(compose.scope.defaults);
+    json_decref(compose.scope.unset);
+    json_decref(compose.services);
+    json_decref(compose.configs);
+    return is_found || sim_deployment_fail(container->deployment,
+                                           "no service of the Compose file is a broker: none runs "
+                                           "the image camunda/zeebe or camunda/camunda");
+}

@@ -1,0 +1,198 @@
+/* See container.h. */
+#include "sim/zeebe/deployment/container.h"
+
+#include "sim/base/text.h"
+#include "sim/zeebe/spring/spring_names.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+enum { VARIABLE_BYTES_MAX = 1 << 16 };
+
+/* --- trees ------------------------------------------------------------------------------------ */
+
+json_t *sim_tree_at(json_t *tree, const char *path) {
+    for (text_view rest = text_of(path); rest.len > 0 && tree != NULL;) {
+        text_view key = text_cut(&rest, '.');
+        tree = json_object_getn(tree, key.ptr, key.len);
+    }
+    return json_is_null(tree) ? NULL : tree;
+}
+
+const char *sim_tree_text(json_t *tree, const char *path) {
+    const json_t *value = sim_tree_at(tree, path);
+    return json_string_length(value) > 0 ? json_string_value(value) : NULL;
+}
+
+bool sim_tree_is(json_t *tree, const char *path, const char *text) {
+    const char *value = sim_tree_text(tree, path);
+    return value != NULL && strcmp(value, text) == 0;
+}
+
+/* --- images ----------------------------------------------------------------------------------- */
+
+static const char *image_name(const char *image) {
+    return strrchr(image, '/') == NULL ? image : strrchr(image, '/') + 1;
+}
+
+bool sim_is_broker_image(const char *image) {
+    const char *start = image == NULL ? "" : image_name(image);
+    text_view name = {start, strcspn(start, ":@")};
+    return text_is(name, "zeebe") || text_is(name, "camunda");
+}
+
+void sim_container_take_version(struct sim_container *container, const char *tag) {
+    if (container->deployment->minor == 0 && tag != NULL && strncmp(tag, "8.", 2) == 0 &&
+        isdigit((unsigned char)tag[2]) && strspn(tag + 2, "0123456789") <= 2) {
+        container->deployment->minor = (uint32_t)strtoul(tag + 2, NULL, 10);
+    }
+}
+
+void sim_container_take_image(struct sim_container *container, const char *image) {
+    const char *start = image == NULL ? "" : image_name(image);
+    text_view name = {start, strcspn(start, ":@")};
+    sim_container_take_version(container, start[name.len] == ':' ? start + name.len + 1 : NULL);
+    if (text_is(name, "camunda")) {
+        container->deployment->likely_minor = 8;
+    }
+}
+
+/* --- variables -------------------------------------------------------------------------------- */
+
+bool sim_is_broker_variable(const char *name) {
+    return sim_spring_variable_below(name, "zeebe.broker") != NULL ||
+           sim_spring_variable_below(name, "camunda.cluster") != NULL ||
+           sim_spring_variable_below(name, "camunda.data") != NULL;
+}
+
+const char *sim_outer_variable(const struct sim_container *container, const char *name) {
+    size_t len = strlen(name);
+    for (const char *const *each = container->input->environment; *each != NULL; each++) {
+        if (strncmp(*each, name, len) == 0 && (*each)[len] == '=') {
+            return *each + len + 1;
+        }
+    }
+    return NULL;
+}
+
+/* Kubernetes replaces $(NAME) with an earlier variable, and leaves it if there is none. */
+static json_t *with_references(json_t *variables, const char *text) {
+    struct text out = {0};
+    while (*text != '\0' && out.len < VARIABLE_BYTES_MAX) {
+        size_t len = strncmp(text, "$(", 2) == 0 ? strcspn(text + 2, ")$") : 0;
+        const json_t *value =
+            len > 0 && text[len + 2] == ')' ? json_object_getn(variables, text + 2, len) : NULL;
+        text_put(&out, value != NULL ? text_of(json_string_value(value)) : (text_view){text, 1});
+        text += value != NULL ? len + 3 : 1 + (strncmp(text, "$$", 2) == 0);
+    }
+    json_t *result = json_string_nocheck(text_terminate(&out));
+    text_free(&out);
+    return result;
+}
+
+/* Secrets and the fields of a pod are not in the files, but this process may have the variable. */
+static const char *value_from(struct sim_container *container, const char *name, json_t *source,
+                              json_t *config_maps) {
+    const char *map = sim_tree_text(source, "configMapKeyRef.name");
+    const char *key = sim_tree_text(source, "configMapKeyRef.key");
+    json_t *data = map == NULL ? NULL : sim_tree_at(json_object_get(config_maps, map), "data");
+    const char *value = key == NULL ? NULL : json_string_value(json_object_get(data, key));
+    value = value != NULL ? value : sim_outer_variable(container, name);
+    if (value == NULL && sim_is_broker_variable(name)) {
+        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                            "the variable %.200s, which comes from `valueFrom`", name);
+    }
+    return value;
+}
+
+void sim_container_add_env(struct sim_container *container, json_t *env, json_t *config_maps) {
+    size_t index;
+    const char *name;
+    json_t *entry;
+    json_array_foreach(env, index, entry) {
+        name = sim_tree_text(entry, "name");
+        json_t *source = sim_tree_at(entry, "valueFrom");
+        const char *value = json_string_value(sim_tree_at(entry, "value"));
+        if (name != NULL && value != NULL) {
+            json_object_set_new(container->variables, name,
+                                with_references(container->variables, value));
+        } else if (name != NULL && source != NULL) {
+            value = value_from(container, name, source, config_maps);
+            json_object_del(container->variables, name);
+            json_object_set_new(container->variables, name, json_string_nocheck(value));
+        }
+    }
+    json_object_foreach(env, name, entry) {
+        if (json_is_string(entry)) {
+            json_object_set(container->variables, name, entry);
+        }
+    }
+}
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+bool sim_tree_has_property(json_t *mapping, const char *name) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(mapping, key, value) {
+        if (sim_spring_property_below(key, name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_has_broker_settings(json_t *root) {
+    json_t *zeebe = sim_tree_at(root, "zeebe"), *camunda = sim_tree_at(root, "camunda");
+    return sim_tree_has_property(root, "zeebe.broker") || sim_tree_has_property(zeebe, "broker") ||
+           sim_tree_has_property(root, "camunda.data") || sim_tree_has_property(camunda, "data") ||
+           sim_tree_has_property(root, "camunda.cluster") ||
+           sim_tree_has_property(camunda, "cluster");
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+bool sim_is_yaml_name(const char *name) {
+    const char *extension = strrchr(name, '.');
+    return extension != NULL && (strcmp(extension, ".yaml") == 0 || strcmp(extension, ".yml") == 0);
+}
+
+static bool is_mentioned(json_t *texts, const char *name) {
+    const char *key;
+    json_t *text;
+    json_object_foreach(texts, key, text) {
+        if (strcmp(key, name) != 0 && json_is_string(text) &&
+            strstr(json_string_value(text), name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_stray(struct sim_container *container, const char *name, const char *text) {
+    return text != NULL && sim_is_yaml_name(name) && strncmp(name, "application-", 12) != 0 &&
+           (strstr(text, "zeebe:") != NULL || strstr(text, "zeebe.broker") != NULL ||
+            strstr(text, "camunda:") != NULL || strstr(text, "camunda.data") != NULL ||
+            strstr(text, "camunda.cluster") != NULL) &&
+           !is_mentioned(container->files, name) && !is_mentioned(container->variables, name);
+}
+
+void sim_container_load_files(struct sim_container *container) {
+    json_t *files = container->files, *text;
+    const char *name;
+    if (json_object_get(files, "application.yaml") == NULL) {
+        /* Spring looks for the files of profiles beside it, even if it is empty. */
+        text = json_object_get(files, "application.yml");
+        json_object_set_new(files, "application.yaml", text ? json_incref(text) : json_array());
+        json_object_del(files, "application.yml");
+    }
+    json_array_append_new(container->loaded, json_string("application.yaml"));
+    json_object_foreach(files, name, text) {
+        if (strcmp(name, "application.yaml") != 0 &&
+            is_stray(container, name, json_string_value(text))) {
+            json_array_append_new(container->loaded, json_string_nocheck(name));
+            sim_deployment_note(container->deployment, SIM_NOTE_ASSUMED,
+                                "the broker reads %.100s, although nothing imports it", name);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+/* Finds out which form each file has, and assembles the broker's configuration (deployment.h). */
+#include "sim/zeebe/deployment/deployment.h"
+
+#include "sim/base/text.h"
+#include "sim/os/files.h"
+#include "sim/os/input_files.h"
+#include "sim/zeebe/deployment/container.h"
+#include "sim/zeebe/spring/spring_names.h"
+#include "sim/zeebe/spring/spring_yaml.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+enum { VARIABLES_MAX = 2000 }; /* names are compared each with each */
+
+static const char *const form_names[] = {"an application.yaml", "Helm values",
+                                         "Kubernetes manifests", "a Compose file"};
+
+struct reading {
+    struct sim_container container;
+    json_t *documents;      /* of all files that are no application.yaml */
+    const char *first_path; /* of those */
+    json_t *applications;   /* path -> documents */
+};
+
+/* --- forms ------------------------------------------------------------------------------------ */
+
+static bool has_any(json_t *root, const char *const *keys) {
+    while (*keys != NULL && json_object_get(root, *keys) == NULL) {
+        keys++;
+    }
+    return *keys != NULL;
+}
+
+static enum sim_deployment_form form_of_document(json_t *root) {
+    static const char *const of_chart[] = {
+        "global",        "orchestration",    "core",       "zeebeGateway",
+        "zeebe-gateway", "operate",          "tasklist",   "optimize",
+        "identity",      "identityKeycloak", "connectors", "elasticsearch",
+        "console",       "camunda-platform", "webModeler", NULL};
+    json_t *zeebe = sim_tree_at(root, "zeebe");
+    if (sim_tree_text(root, "kind") != NULL) {
+        return sim_tree_is(root, "kind", "HelmRelease") ? SIM_HELM_VALUES : SIM_MANIFESTS;
+    }
+    if (json_is_object(sim_tree_at(root, "services"))) {
+        return SIM_COMPOSE;
+    }
+    bool is_chart = has_any(root, of_chart) ||
+                    (zeebe != NULL && !sim_tree_has_property(root, "camunda") &&
+                     !sim_tree_has_property(zeebe, "gateway"));
+    return is_chart ? SIM_HELM_VALUES : SIM_APPLICATION;
+}
+
+static enum sim_deployment_form form_of(json_t *documents) {
+    enum sim_deployment_form form = SIM_APPLICATION;
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        json_t *root = json_array_get(documents, i);
+        if (sim_has_broker_settings(root) || sim_tree_has_property(root, "spring")) {
+            return SIM_APPLICATION; /* its other keys and documents may resemble anything */
+        }
+    }
+    /* A HelmRelease may stand among other objects. */
+    for (size_t i = 0; i < json_array_size(documents) && form != SIM_HELM_VALUES; i++) {
+        enum sim_deployment_form own = form_of_document(json_array_get(documents, i));
+        form = own == SIM_APPLICATION ? form : own;
+    }
+    return form;
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+static const char *shortened(const char *path) {
+    return path + (strlen(path) > 120 ? strlen(path) - 120 : 0);
+}
+
+static bool add_documents(struct reading *reading, const char *path, json_t *documents,
+                          enum sim_deployment_form form) {
+    struct sim_deployment *deployment = reading->container.deployment;
+    if (reading->first_path == NULL) {
+        reading->first_path = path;
+        deployment->form = form;
+    } else if (form != deployment->form) {
+        return sim_deployment_fail(deployment, "%s (%s) and %s (%s) cannot be combined",
+                                   shortened(reading->first_path), form_names[deployment->form],
+                                   shortened(path), form_names[form]);
+    }
+    return json_array_extend(reading->documents, documents) == 0;
+}
+
+static bool add_text(struct reading *reading, const char *path, const char *text, size_t len) {
+    struct sim_deployment *deployment = reading->container.deployment;
+    char problem[SIM_SPRING_MESSAGE_BYTES];
+    json_t *documents = sim_lenient_yaml_documents(text, len, problem, sizeof problem);
+    enum sim_deployment_form form = form_of(documents);
+    if (documents != NULL && form == SIM_APPLICATION) {
+        json_decref(documents);
+        documents = sim_spring_documents(text, len, problem, sizeof problem);
+    }
+    if (documents == NULL) {
+        bool is_template = strstr(problem, "brackets") != NULL || strstr(problem, "node") != NULL;
+        return sim_deployment_fail(deployment, "%s, %.150s%s", shortened(path), problem,
+                                   is_template && memmem(text, len, "{{", 2) != NULL
+                                       ? "; if this is a template, render it first"
+                                       : "");
+    }
+    bool good = form == SIM_APPLICATION
+                    ? json_object_set_nocheck(reading->applications, path, documents) == 0
+                    : add_documents(reading, path, documents, form);
+    json_decref(documents);
+    return good;
+}
+
+static bool add_file(struct reading *reading, const struct sim_deployment_file *file) {
+    struct sim_deployment *deployment = reading->container.deployment;
+    size_t len;
+    if (file->text != NULL) {
+        return add_text(reading, file->path, file->text, file->len);
+    }
+    sim_input_add(file->path);
+    char *text = sim_read_file(file->path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
+    if (text == NULL) {
+        return sim_deployment_fail(deployment, "%s: %s", shortened(file->path), strerror(errno));
+    }
+    bool good = len <= SIM_LENIENT_YAML_MAX_BYTES
+                    ? add_text(reading, file->path, text, len)
+                    : sim_deployment_fail(deployment, "%s: the file is larger than %u MiB",
+                                          shortened(file->path), SIM_LENIENT_YAML_MAX_BYTES >> 20);
+    free(text);
+    return good;
+}
+
+/* --- assembling ------------------------------------------------------------------------------- */
+
+static bool fill_container(struct reading *reading) {
+    struct sim_container *container = &reading->container;
+    switch (container->deployment->form) {
+    case SIM_HELM_VALUES:
+        return sim_read_helm_values(container, reading->documents);
+    case SIM_MANIFESTS:
+        return sim_read_manifests(container, reading->documents);
+    case SIM_COMPOSE:
+        return sim_read_compose(container, reading->documents, reading->first_path);
+    default:
+        return true;
+    }
+}
+
+/* Like environ; the strings belong to `lines`. */
+static const char **environment_of(json_t *variables, json_t *lines) {
+    const char **environment = sim_must_zeros((json_object_size(variables) + 1) * sizeof(char *));
+    const char *name;
+    json_t *value;
+    json_object_foreach(variables, name, value) {
+        char *line = cli_text("%s=%s", name, json_string_value(value));
+        json_t *kept = json_string_nocheck(line);
+        environment[json_array_size(lines)] = json_string_value(kept);
+        json_array_append_new(lines, kept);
+        free(line);
+    }
+    return environment;
+}
+
+/* An application.yaml by itself gets the environment of this process. Beside another form it
+ * overrides the files of the container. */
+static bool assemble(struct reading *reading) {
+    struct sim_container *container = &reading->container;
+    struct sim_deployment *deployment = container->deployment;
+    bool is_alone = deployment->form == SIM_APPLICATION;
+    char problem[SIM_SPRING_MESSAGE_BYTES];
+    if (json_object_size(container->variables) > VARIABLES_MAX) {
+        return sim_deployment_fail(deployment, "the broker has more than %d variables",
+                                   VARIABLES_MAX);
+    }
+    json_object_update(deployment->variables, container->variables);
+    json_t *lines = json_array(), *documents;
+    const char **inner = environment_of(container->variables, lines), *path;
+    json_object_foreach(reading->applications, path, documents) {
+        /* Without a folder it would replace the container's file of that name. */
+        char *name = cli_text("%s%s", is_alone || strchr(path, '/') != NULL ? "" : "./", path);
+        json_object_set_nocheck(container->files, name, documents);
+        json_array_append_new(container->loaded, json_string_nocheck(name));
+        free(name);
+    }
+    deployment->config = sim_spring_assemble(
+        container->loaded, container->files, !is_alone || container->input->opens_no_files,
+        is_alone ? container->input->environment : inner, problem, sizeof problem);
+    free(inner);
+    json_decref(lines);
+    if (deployment->config == NULL) {
+        return is_alone ? sim_deployment_fail(deployment, "%s", problem)
+                        : sim_deployment_fail(deployment, "%s, in the broker's %s",
+                                              shortened(reading->first_path), problem);
+    }
+    if (is_alone) {
+        json_array_clear(deployment->files);
+        json_array_extend(deployment->files, deployment->config->files);
+    }
+    return true;
+}
+
+bool sim_deployment_read(struct sim_deployment *deployment,
+                         const struct sim_deployment_input *input) {
+    *deployment = (struct sim_deployment){.minor = input->minor,
+                                          .mounts = json_object(),
+                                          .variables = json_object(),
+                                          .used = json_object(),
+                                          .files = json_array(),
+                                          .notes = {json_array(), json_array(), json_array()}};
+    struct reading reading = {
+        .container = {deployment, input, json_object(), json_array(), json_object()},
+        .documents = json_array(),
+        .applications = json_object()};
+    bool good = true;
+    for (size_t i = 0; good && i < input->count; i++) {
+        json_array_append_new(deployment->files, json_string_nocheck(input->files[i].path));
+        good = add_file(&reading, &input->files[i]);
+    }
+    good = good && fill_container(&reading) && assemble(&reading);
+    json_decref(reading.container.files);
+    json_decref(reading.container.loaded);
+    json_decref(reading.container.variables);
+    json_decref(reading.documents);
+    json_decref(reading.applications);
+    return good;
+}
+
+void sim_deployment_done(struct sim_deployment *deployment) {
+    sim_spring_free(deployment->config);
+    free(deployment->volume_size);
+    json_decref(deployment->mounts);
+    json_decref(deployment->variables);
+    json_decref(deployment->used);
+    json_decref(deployment->files);
+    for (size_t i = 0; i < SIM_NOTE_KINDS; i++) {
+        json_decref(deployment->notes[i]);
+    }
+}

@@ -1,0 +1,81 @@
+/* What the files of a deployment say about its brokers (docs/reference/deployments.md): Helm
+ * values, Kubernetes manifests, Compose files or an application.yaml. Each form is reduced to the
+ * Spring configuration that a broker would see, and to the few facts that lie outside of it.
+ *
+ * Notes and error messages name keys and files, never a value that could be a secret. */
+#ifndef SIM_DEPLOYMENT_DEPLOYMENT_H
+#define SIM_DEPLOYMENT_DEPLOYMENT_H
+
+#include "sim/zeebe/spring/spring_config.h"
+
+#include <stdint.h>
+
+#define SIM_SEARCH_CLASS "io.camunda.zeebe.exporter.ElasticsearchExporter"
+#define SIM_OPENSEARCH_CLASS "io.camunda.zeebe.exporter.opensearch.OpensearchExporter"
+#define SIM_CAMUNDA_CLASS "io.camunda.exporter.CamundaExporter"
+#define SIM_RDBMS_CLASS "io.camunda.exporter.rdbms.RdbmsExporter"
+
+/* The labels of the sources that stand for the application.yaml which a chart would render. */
+#define SIM_CHART_DEFAULTS "the chart's defaults"
+#define SIM_CHART_VALUES "the Helm values"
+
+enum sim_deployment_form { SIM_APPLICATION, SIM_HELM_VALUES, SIM_MANIFESTS, SIM_COMPOSE };
+
+enum sim_note_kind {
+    SIM_NOTE_UNREAD,  /* a broker would see something that could not be read here */
+    SIM_NOTE_ASSUMED, /* the files do not say, or the simulation cannot follow them */
+    SIM_NOTE_IGNORED,
+    SIM_NOTE_KINDS
+};
+
+struct sim_deployment {
+    enum sim_deployment_form form;
+    struct sim_spring_config *config;
+    uint32_t minor;                /* of version 8.x, by the image; 0 if the files do not say */
+    uint32_t likely_minor;         /* by the chart's keys or the image's name; 0 before 8.8 */
+    char *volume_size;             /* as written; may be NULL */
+    uint32_t replicas;             /* of the StatefulSet; 0 if unknown */
+    json_t *mounts;                /* path in the container -> path on this machine */
+    json_t *variables;             /* of the container and of .env: name -> string */
+    json_t *used;                  /* its keys are the properties that were looked at */
+    json_t *files;                 /* list of the real files that were read */
+    json_t *notes[SIM_NOTE_KINDS]; /* lists of strings */
+    char why[SIM_SPRING_MESSAGE_BYTES]; /* after a failure */
+};
+
+struct sim_deployment_file {
+    const char *path;
+    const char *text; /* NULL: read it from `path` */
+    size_t len;
+};
+
+struct sim_deployment_input {
+    const struct sim_deployment_file *files; /* later ones override earlier ones */
+    size_t count;
+    const char *const *environment; /* of this process */
+    uint32_t minor;                 /* overrides that of the files, unless it is 0 */
+    bool opens_no_files;
+};
+
+/* False: `why`. Call sim_deployment_done in both cases. */
+bool sim_deployment_read(struct sim_deployment *deployment,
+                         const struct sim_deployment_input *input);
+void sim_deployment_done(struct sim_deployment *deployment);
+
+/* Adds a note, unless it is there already. It becomes one line of printable ASCII. */
+void sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
+                         const char *format, ...) __attribute__((format(printf, 3, 4)));
+/* One note with `what` and the keys of the object `names`; none if that is empty. */
+void sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
+                               const char *what, json_t *names);
+/* Sets `why`, and returns false. */
+bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* The value of a Spring property without placeholders, to be freed. NULL if it is not set, is
+ * empty, or depends on a variable that is not known. */
+char *sim_deployment_value(struct sim_deployment *deployment, const char *key);
+/* Spring's spellings of a boolean: 1 or 0, and -1 for anything else, also NULL. */
+int sim_deployment_flag(const char *text);
+
+#endif

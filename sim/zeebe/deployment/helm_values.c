@@ -1,0 +1,341 @@
+/* Values for the chart camunda-platform, 8.5 to 8.10. The chart is not at hand, so the tables here
+ * say which broker settings its values lead to, and what its defaults are. */
+#include "sim/base/text.h"
+#include "sim/zeebe/deployment/container.h"
+#include "sim/zeebe/deployment/helm_templates.h"
+
+#include <stdlib.h>
+
+#define EXPORTERS "zeebe.broker.exporters."
+#define STORAGE "camunda.data.secondary-storage."
+#define COUNT_OF(array) (sizeof(array) / sizeof(array)[0])
+
+struct chart {
+    struct sim_container *container;
+    json_t *values;
+    const char *section_name;
+    json_t *section;          /* the broker's values */
+    bool is_unified;          /* from 8.8 */
+    bool is_replaced;         /* `configuration` replaces the chart's application.yaml */
+    json_t *defaults, *given; /* Spring property -> value */
+};
+
+static const struct {
+    const char *value, *standard, *old_key, *new_key;
+} cluster_rows[] = {
+    {"clusterSize", "3", "zeebe.broker.cluster.clusterSize", "camunda.cluster.size"},
+    {"partitionCount", "3", "zeebe.broker.cluster.partitionsCount",
+     "camunda.cluster.partition-count"},
+    {"replicationFactor", "3", "zeebe.broker.cluster.replicationFactor",
+     "camunda.cluster.replication-factor"},
+    {"data.snapshotPeriod", "5m", "zeebe.broker.data.snapshotPeriod",
+     "camunda.data.snapshot-period"},
+    {"data.disk.freeSpace.processing", "2GB", "zeebe.broker.data.disk.freeSpace.processing",
+     "camunda.data.primary-storage.disk.free-space.processing"},
+    {"data.disk.freeSpace.replication", "1GB", "zeebe.broker.data.disk.freeSpace.replication",
+     "camunda.data.primary-storage.disk.free-space.replication"}};
+enum { SIZE_ROWS = 3 };
+
+/* --- values ----------------------------------------------------------------------------------- */
+
+/* A Flux HelmRelease and an umbrella chart have the values further down. */
+static json_t *merged_values(json_t *documents) {
+    json_t *values = json_object(), *root;
+    size_t index;
+    json_array_foreach(documents, index, root) {
+        json_t *own = sim_tree_at(root, "kind") != NULL ? sim_tree_at(root, "spec.values") : root;
+        json_object_update_recursive(values, own);
+    }
+    json_t *inner = json_incref(sim_tree_at(values, "camunda-platform"));
+    json_object_del(values, "camunda-platform");
+    json_object_update_recursive(values, inner);
+    json_decref(inner);
+    return values;
+}
+
+static bool is_on(json_t *tree, const char *path, bool standard) {
+    int flag = sim_deployment_flag(sim_tree_text(tree, path));
+    return flag < 0 ? standard : flag == 1;
+}
+
+static void set(struct chart *chart, const char *prefix, const char *key, json_t *value) {
+    char name[200];
+    snprintf(name, sizeof name, "%s%.100s", prefix, key);
+    if (value != NULL && (!json_is_string(value) || json_string_length(value) > 0)) {
+        json_object_set(chart->given, name, value);
+    }
+}
+
+static void set_text(struct chart *chart, const char *prefix, const char *key, const char *text) {
+    json_t *value = json_string(text);
+    set(chart, prefix, key, value);
+    json_decref(value);
+}
+
+static void find_section(struct chart *chart) {
+    static const char *const names[] = {"orchestration", "core", "zeebe"};
+    static const char *const of_old_charts[] = {"zeebe", "zeebeGateway", "zeebe-gateway", "operate",
+                                                "tasklist"};
+    struct sim_deployment *deployment = chart->container->deployment;
+    bool is_old = deployment->minor != 0 && deployment->minor < 8 &&
+                  sim_tree_at(chart->values, "zeebe") != NULL;
+    for (size_t i = is_old ? 2 : 0; i < COUNT_OF(names) && chart->section == NULL; i++) {
+        chart->section_name = names[i];
+        chart->section = sim_tree_at(chart->values, names[i]);
+        chart->is_unified = i < 2;
+    }
+    sim_container_take_version(chart->container, sim_tree_text(chart->section, "image.tag"));
+    sim_container_take_version(chart->container, sim_tree_text(chart->values, "global.image.tag"));
+    if (chart->section == NULL) {
+        for (size_t i = 0; i < COUNT_OF(of_old_charts); i++) {
+            is_old = is_old || json_object_get(chart->values, of_old_charts[i]) != NULL;
+        }
+        chart->is_unified = deployment->minor != 0 ? deployment->minor >= 8 : !is_old;
+        chart->section_name = chart->is_unified ? "orchestration" : "zeebe";
+    }
+}
+
+/* --- the cluster ------------------------------------------------------------------------------ */
+
+static void add_cluster(struct chart *chart) {
+    struct sim_deployment *deployment = chart->container->deployment;
+    for (size_t i = 0; i < (chart->is_replaced ? SIZE_ROWS : COUNT_OF(cluster_rows)); i++) {
+        /* Under either name, what `configuration` sets overrides an old key. */
+        const char *key = chart->is_unified && !chart->is_replaced ? cluster_rows[i].new_key
+                                                                   : cluster_rows[i].old_key;
+        json_object_set_new(chart->defaults, key, json_string(cluster_rows[i].standard));
+        set(chart, "", key, sim_tree_at(chart->section, cluster_rows[i].value));
+    }
+    if (chart->is_replaced) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "%s.configuration replaces the chart's application.yaml, but "
+                            "clusterSize, partitionCount and replicationFactor apply where it is "
+                            "silent",
+                            chart->section_name);
+    } else if (!chart->is_unified && deployment->minor < 7 &&
+               json_object_get(chart->section, "env") == NULL &&
+               sim_tree_at(chart->section, "data") == NULL) {
+        /* These are in the default of `env`, which a list in the values replaces as a whole. */
+        json_object_set_new(chart->defaults, cluster_rows[4].old_key, json_string("3GB"));
+        json_object_set_new(chart->defaults, cluster_rows[5].old_key, json_string("2GB"));
+    }
+    const char *size = sim_tree_text(chart->section, "pvcSize");
+    if (size != NULL && (sim_tree_text(chart->section, "persistenceType") == NULL ||
+                         sim_tree_is(chart->section, "persistenceType", "disk"))) {
+        deployment->volume_size = sim_must_copy(size);
+    }
+}
+
+/* --- exporters -------------------------------------------------------------------------------- */
+
+static bool uses_opensearch(struct chart *chart) {
+    return sim_tree_is(chart->section, "data.secondaryStorage.type", "opensearch") ||
+           ((is_on(chart->values, "global.opensearch.enabled", false) ||
+             is_on(chart->values, "optimize.database.opensearch.enabled", false)) &&
+            !is_on(chart->values, "global.elasticsearch.enabled", false));
+}
+
+static void add_record_exporter(struct chart *chart) {
+    bool is_opensearch = uses_opensearch(chart);
+    const char *engine = is_opensearch ? "opensearch" : "elasticsearch";
+    char prefix[64];
+    snprintf(prefix, sizeof prefix, EXPORTERS "%s.", engine);
+    set_text(chart, prefix, "className", is_opensearch ? SIM_OPENSEARCH_CLASS : SIM_SEARCH_CLASS);
+    static const char *const places[] = {"global", "optimize.database"};
+    for (size_t i = 0; i < COUNT_OF(places); i++) {
+        set(chart, prefix, "args.index.prefix",
+            sim_tree_at(sim_tree_at(sim_tree_at(chart->values, places[i]), engine), "prefix"));
+    }
+    if (!chart->is_replaced && is_on(chart->section, "retention.enabled", false)) {
+        set(chart, prefix, "args.retention", sim_tree_at(chart->section, "retention"));
+    }
+}
+
+static const char *storage_type(struct chart *chart) {
+    const char *type = sim_tree_text(chart->section, "data.secondaryStorage.type");
+    if (type != NULL) {
+        return type;
+    }
+    if (is_on(chart->values, "global.noSecondaryStorage", false)) {
+        return "none";
+    }
+    if (is_on(chart->section, "exporters.rdbms.enabled", false)) {
+        return "rdbms";
+    }
+    return uses_opensearch(chart) ? "opensearch" : "elasticsearch";
+}
+
+static void add_camunda_exporter(struct chart *chart, const char *type) {
+    static const char prefix[] = EXPORTERS "camundaexporter.";
+    json_t *history = json_deep_copy(sim_tree_at(chart->section, "history"));
+    if (!is_on(history, "retention.enabled", false)) {
+        json_object_del(history, "retention");
+    }
+    set_text(chart, prefix, "className", SIM_CAMUNDA_CLASS);
+    set_text(chart, prefix, "args.connect.type", type);
+    set(chart, prefix, "args.index.prefix", sim_tree_at(chart->section, "index.prefix"));
+    set(chart, prefix, "args.index.numberOfReplicas",
+        sim_tree_at(chart->section, "index.replicas"));
+    set(chart, prefix, "args.history", json_object_size(history) > 0 ? history : NULL);
+    json_decref(history);
+}
+
+static void add_unified_exporters(struct chart *chart) {
+    const char *type = storage_type(chart);
+    const char *regions = sim_tree_text(chart->values, "global.multiregion.regions");
+    bool is_search = strcmp(type, "elasticsearch") == 0 || strcmp(type, "opensearch") == 0;
+    bool has_camunda = is_on(chart->section, "exporters.camunda.enabled", true);
+    bool for_optimize = is_on(chart->values, "optimize.enabled", false) &&
+                        (regions == NULL || strcmp(regions, "1") == 0);
+    set_text(chart, STORAGE, "type", type);
+    set_text(chart, STORAGE, "autoconfigure-camunda-exporter", has_camunda ? "true" : "false");
+    if (strcmp(type, "none") != 0 &&
+        (for_optimize || is_on(chart->section, "exporters.zeebe.enabled", false))) {
+        add_record_exporter(chart);
+    }
+    if (is_search && has_camunda) {
+        add_camunda_exporter(chart, type);
+    }
+}
+
+static void add_exporters(struct chart *chart) {
+    if (chart->is_unified && !chart->is_replaced) {
+        add_unified_exporters(chart);
+        return;
+    }
+    /* Older charts also name the Elasticsearch exporter in the pod's variables. */
+    bool has_elasticsearch = is_on(chart->values, "global.elasticsearch.enabled", true) &&
+                             !is_on(chart->values, "global.elasticsearch.disableExporter", false);
+    if (!chart->is_unified && (uses_opensearch(chart) ? !chart->is_replaced : has_elasticsearch)) {
+        add_record_exporter(chart);
+    }
+}
+
+/* --- files and variables ---------------------------------------------------------------------- */
+
+static void add_file(struct chart *chart, const char *name, const char *text) {
+    if (name != NULL && text != NULL) {
+        json_object_set_new(chart->container->files, name,
+                            sim_helm_render(chart->container->deployment, chart->values, text));
+    }
+}
+
+/* Older charts take a map and only mount its files. Newer ones take a list and import them. */
+static void add_files(struct chart *chart) {
+    json_t *extra = sim_tree_at(chart->section, "extraConfiguration"), *entry;
+    const char *name;
+    size_t index;
+    add_file(chart, "application.yaml", sim_tree_text(chart->section, "configuration"));
+    json_object_foreach(extra, name, entry) {
+        if (sim_is_yaml_name(name) || strstr(name, ".properties") != NULL) {
+            add_file(chart, name, json_string_value(entry));
+        }
+    }
+    sim_container_load_files(chart->container);
+    json_array_foreach(extra, index, entry) {
+        name = sim_tree_text(entry, "file");
+        bool is_imported = !chart->is_replaced && is_on(entry, "springImport", true);
+        if (name != NULL && sim_is_yaml_name(name) && sim_tree_text(entry, "content") != NULL) {
+            add_file(chart, name, sim_tree_text(entry, "content"));
+            json_array_append_new(chart->container->loaded, is_imported ? json_string(name) : NULL);
+        } else if (name != NULL && is_imported && strstr(name, ".properties") != NULL) {
+            sim_deployment_note(chart->container->deployment, SIM_NOTE_UNREAD,
+                                "%.100s in extraConfiguration: only YAML files are read", name);
+        }
+    }
+}
+
+static void add_variables(struct chart *chart) {
+    struct sim_container *container = chart->container;
+    json_t *env = json_deep_copy(sim_tree_at(chart->section, "env")), *entry;
+    size_t index;
+    json_object_set(container->variables, "JAVA_TOOL_OPTIONS",
+                    sim_tree_text(chart->section, "javaOpts") != NULL
+                        ? sim_tree_at(chart->section, "javaOpts")
+                        : NULL);
+    json_array_foreach(env, index, entry) {
+        const char *value = sim_tree_text(entry, "value");
+        if (value != NULL) {
+            json_object_set_new(entry, "value",
+                                sim_helm_render(container->deployment, chart->values, value));
+        }
+    }
+    sim_container_add_env(container, env, NULL);
+    json_decref(env);
+    if (json_array_size(sim_tree_at(chart->section, "envFrom")) > 0) {
+        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the variables of %s.envFrom",
+                            chart->section_name);
+    }
+}
+
+/* `used` has a space before and after each key. */
+static void add_unused(json_t *names, const char *section, json_t *mapping, const char *used) {
+    const char *key;
+    json_t *value;
+    char word[160];
+    json_object_foreach(mapping, key, value) {
+        snprintf(word, sizeof word, " %.100s ", key);
+        if (strstr(used, word) == NULL) {
+            snprintf(word, sizeof word, "%s.%.100s", section, key);
+            json_object_set_new_nocheck(names, word, json_true());
+        }
+    }
+}
+
+static void note_unused(struct chart *chart) {
+    struct sim_deployment *deployment = chart->container->deployment;
+    json_t *names = json_object(), *value;
+    const char *key;
+    add_unused(names, chart->section_name, chart->section,
+               " clusterSize partitionCount replicationFactor data pvcSize image persistenceType "
+               "retention exporters history index env envFrom javaOpts configuration "
+               "extraConfiguration enabled ");
+    add_unused(names, "exporters", sim_tree_at(chart->section, "exporters"),
+               " camunda zeebe rdbms ");
+    add_unused(names, "global", sim_tree_at(chart->values, "global"),
+               " image elasticsearch opensearch noSecondaryStorage multiregion ");
+    json_object_foreach(chart->values, key, value) {
+        if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
+            json_object_set_new(names, key, json_true());
+        }
+    }
+    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, "other values", names);
+    json_decref(names);
+    if (sim_tree_at(chart->values, "global.multiregion.regions") != NULL &&
+        !sim_tree_is(chart->values, "global.multiregion.regions", "1")) {
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                            "global.multiregion: all brokers are simulated in one network");
+    }
+}
+
+static void add_source(struct sim_container *container, const char *label, json_t *properties) {
+    json_object_set_new(container->files, label, json_pack("[o]", properties));
+    json_array_append_new(container->loaded, json_string(label));
+}
+
+bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
+    struct chart chart = {.container = container, .values = merged_values(documents)};
+    find_section(&chart);
+    if (!is_on(chart.section, "enabled", true)) {
+        json_decref(chart.values);
+        return sim_deployment_fail(container->deployment,
+                                   "these values deploy no brokers: %s.enabled is false",
+                                   chart.section_name);
+    }
+    chart.is_replaced = sim_tree_text(chart.section, "configuration") != NULL;
+    chart.defaults = json_object();
+    chart.given = json_object();
+    add_cluster(&chart);
+    add_exporters(&chart);
+    add_variables(&chart);
+    add_source(container, SIM_CHART_DEFAULTS, chart.defaults);
+    add_source(container, SIM_CHART_VALUES, chart.given);
+    add_files(&chart);
+    if (chart.is_unified) {
+        bool is_later = sim_tree_at(chart.section, "data.secondaryStorage") != NULL;
+        container->deployment->likely_minor = is_later ? 9 : 8;
+    }
+    note_unused(&chart);
+    json_decref(chart.values);
+    return true;
+}

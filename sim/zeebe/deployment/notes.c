@@ -1,0 +1,80 @@
+/* The notes of a deployment, and single values of its configuration (deployment.h). */
+#include "sim/base/text.h"
+#include "sim/zeebe/deployment/deployment.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+enum { NOTES_MAX = 200, NAMES_MAX = 40 };
+
+void sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
+                         const char *format, ...) {
+    json_t *notes = deployment->notes[kind];
+    struct text text = {0};
+    va_list values;
+    va_start(values, format);
+    text_vformat(&text, format, values);
+    va_end(values);
+    for (char *at = text_terminate(&text); *at != '\0'; at++) {
+        *at = (char)((unsigned char)*at < ' ' || (unsigned char)*at > '~' ? '?' : *at);
+    }
+    json_t *note = json_string(json_array_size(notes) < NOTES_MAX ? text.ptr : "and more");
+    bool is_new = true;
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        is_new = is_new && !json_equal(note, json_array_get(notes, i));
+    }
+    if (is_new) {
+        json_array_append(notes, note);
+    }
+    json_decref(note);
+    text_free(&text);
+}
+
+void sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
+                               const char *what, json_t *names) {
+    struct text list = {0};
+    size_t count = 0;
+    const char *name;
+    json_t *value;
+    json_object_foreach(names, name, value) {
+        if (count++ < NAMES_MAX) {
+            text_format(&list, "%s%.100s", count == 1 ? "" : ", ", name);
+        }
+    }
+    if (count > NAMES_MAX) {
+        text_format(&list, " and %zu more", count - NAMES_MAX);
+    }
+    if (count > 0) {
+        sim_deployment_note(deployment, kind, "%s: %s", what, text_terminate(&list));
+    }
+    text_free(&list);
+}
+
+bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...) {
+    va_list values;
+    va_start(values, format);
+    vsnprintf(deployment->why, sizeof deployment->why, format, values);
+    va_end(values);
+    return false;
+}
+
+char *sim_deployment_value(struct sim_deployment *deployment, const char *key) {
+    const json_t *value = sim_spring_find(deployment->config, key).value;
+    json_object_set_new(deployment->used, key, json_true());
+    char *text = value == NULL ? NULL : sim_spring_resolve(deployment->config, value);
+    if (text != NULL && (text[0] == '\0' || strchr(text, '$') != NULL)) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+int sim_deployment_flag(const char *text) {
+    static const char *const words[] = {"false", "true", "no", "yes", "off", "on", "0", "1"};
+    for (size_t i = 0; text != NULL && i < sizeof words / sizeof words[0]; i++) {
+        if (strcasecmp(text, words[i]) == 0) {
+            return (int)(i % 2);
+        }
+    }
+    return -1;
+}

@@ -1,0 +1,72 @@
+/* See unused_settings.h. */
+#include "sim/zeebe/deployment/unused_settings.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static bool is_below_any(const struct sim_spring_source *source, const char *name,
+                         const char *const *keys) {
+    while (*keys != NULL && sim_spring_below(source, name, *keys) == NULL) {
+        keys++;
+    }
+    return *keys != NULL;
+}
+
+static bool is_used(const struct sim_spring_source *source, const char *name, json_t *used) {
+    static const char *const of_exporters[] = {"zeebe.broker.exporters", "camunda.data.exporters",
+                                               NULL};
+    const char *key;
+    json_t *value;
+    json_object_foreach(used, key, value) {
+        const char *rest = sim_spring_below(source, name, key);
+        if (rest != NULL && *rest == '\0') {
+            return true;
+        }
+    }
+    return is_below_any(source, name, of_exporters);
+}
+
+/* Sections that could change disk use or throughput are listed key by key, others as a whole. */
+static void add_name(const struct sim_spring_source *source, const char *name, json_t *names) {
+    static const char *const detailed[] = {"zeebe.broker.cluster",
+                                           "zeebe.broker.data",
+                                           "zeebe.broker.flow-control",
+                                           "zeebe.broker.experimental",
+                                           "zeebe.broker.exporting",
+                                           "camunda.cluster",
+                                           "camunda.data",
+                                           "camunda.processing",
+                                           NULL};
+    const char *rest = sim_spring_below(source, name, "zeebe.broker");
+    rest = rest != NULL ? rest : sim_spring_below(source, name, "camunda");
+    if (rest == NULL || *rest == '\0') {
+        return;
+    }
+    char shown[120];
+    const char *ends = source->is_environment ? "_." : ".[";
+    size_t len = (size_t)(rest - name) + strcspn(rest, ends);
+    if (is_below_any(source, name, detailed)) {
+        len = strcspn(name, "[");
+    }
+    snprintf(shown, sizeof shown, "%.*s%s", (int)(len < 100 ? len : 100), name,
+             name[len] == '\0' || name[len] == '[' ? ""
+             : source->is_environment              ? "_*"
+                                                   : ".*");
+    json_object_set_new_nocheck(names, shown, json_true());
+}
+
+void sim_note_unused_settings(struct sim_deployment *deployment) {
+    json_t *names = json_object(), *value;
+    const char *name;
+    for (size_t i = 0; i < deployment->config->count; i++) {
+        const struct sim_spring_source *source = &deployment->config->sources[i];
+        json_object_foreach(source->values, name, value) {
+            if (strcmp(source->label, SIM_CHART_VALUES) != 0 &&
+                !is_used(source, name, deployment->used)) {
+                add_name(source, name, names);
+            }
+        }
+    }
+    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, "other settings", names);
+    json_decref(names);
+}

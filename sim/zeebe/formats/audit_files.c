@@ -1,0 +1,188 @@
+/* Walks folders, and unwraps what is around the text of a file: gzip, a byte-order mark, UTF-16. */
+#include "sim/zeebe/formats/audit_files.h"
+
+#include "reports/audit/dump_input.h"
+#include "sim/base/utf16.h"
+#include "sim/os/files.h"
+#include "sim/os/gunzip.h"
+#include "sim/os/input_files.h"
+#include "sim/zeebe/formats/journal_audit.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* In a folder. The logs of RocksDB, which lie near journals, have no dash in their names. */
+#define WANTED "@(*.json|*.ndjson|*.jsonl|*.csv|*.tsv|*-json.log|*-+([0-9]).log)?(.gz)"
+
+struct input {
+    FILE *in;
+    char head[8];
+    size_t head_at, head_len;
+};
+
+static size_t read_input(void *ctx, char *out, size_t most) {
+    struct input *input = ctx;
+    size_t len = input->head_len - input->head_at;
+    memcpy(out, input->head + input->head_at, len);
+    input->head_at = input->head_len;
+    return len + fread(out + len, 1, most - len, input->in);
+}
+
+static const char *packer_of(const char *head) {
+    static const char *const packers[][2] = {
+        {"\x28\xb5\x2f\xfd", "zstd"}, {"PK\3\4", "zip"}, {"\3757zXZ", "xz"}, {"BZh", "bzip2"}};
+    for (size_t i = 0; i < sizeof packers / sizeof *packers; i++) {
+        if (memcmp(head, packers[i][0], strlen(packers[i][0])) == 0) {
+            return packers[i][1];
+        }
+    }
+    return NULL;
+}
+
+static void read_stream(struct wg_audit *audit, const char *path, FILE *in) {
+    struct input input = {.in = in};
+    struct wg_byte_source source = {read_input, &input};
+    input.head_len = fread(input.head, 1, sizeof input.head, in);
+    if (packer_of(input.head) != NULL) {
+        audit->error =
+            wg_phrase("%s is compressed with %s: unpack it, or pipe it into `waggle audit -`", path,
+                      packer_of(input.head));
+    } else if (cli_is_segment(path, input.head)) {
+        audit->files[audit->file_count - 1].is_segment = true;
+        cli_audit_segment(audit, path, source);
+    } else {
+        input = (struct input){.in = sim_utf8_stream(in, input.head, input.head_len, NULL)};
+        wg_audit_read_dump(audit, source);
+        fclose(input.in);
+    }
+}
+
+static void fail(struct wg_audit *audit, const char *path) {
+    audit->error = wg_phrase("%s: %s", path, strerror(errno));
+}
+
+static void read_file(struct wg_audit *audit, const char *path) {
+    FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "rb");
+    bool damaged;
+    if (in == NULL) {
+        fail(audit, path);
+        return;
+    }
+    sim_input_add_descriptor(fileno(in));
+    in = cli_gunzip(in, &damaged);
+    if (in == NULL) {
+        audit->error = wg_phrase("%s is compressed with gzip, and zlib is not installed", path);
+        return;
+    }
+    wg_audit_begin_file(audit, path);
+    read_stream(audit, path, in);
+    if (ferror(in)) {
+        fail(audit, path);
+    } else if (damaged) {
+        wg_audit_broken(audit, 0, "the gzip stream is damaged or truncated; the rest was not read");
+    }
+    wg_audit_end_file(audit);
+    fclose(in);
+}
+
+/* Adds the files at `path` to `found`, each once: twice, all its records would be duplicates. */
+static void find_files(struct wg_audit *audit, const char *path, bool wanted, json_t *found) {
+    struct stat info = {0};
+    if (strcmp(path, "-") != 0 && stat(path, &info) != 0) {
+        if (wanted) {
+            fail(audit, path);
+        }
+        return;
+    }
+    struct wg_phrase id = wg_phrase("%ju:%ju", (uintmax_t)info.st_dev, (uintmax_t)info.st_ino);
+    bool is_folder = S_ISDIR(info.st_mode);
+    if (json_object_get(found, id.text) != NULL || (!wanted && !is_folder)) {
+        return;
+    }
+    json_object_set_new(found, id.text, is_folder ? json_null() : json_string_nocheck(path));
+    if (!is_folder) {
+        return;
+    }
+    struct sim_listing listing = sim_list_folder(path, SIM_BY_VERSION);
+    if (listing.names == NULL) {
+        fail(audit, path);
+    }
+    for (size_t i = 0; i < listing.count; i++) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): an empty listing has the count 0 */
+        const char *name = listing.names[i];
+        char *inside = cli_text("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
+        if (name[0] != '.' && strcmp(name, "lost+found") != 0) {
+            find_files(audit, inside, fnmatch(WANTED, name, FNM_EXTMATCH) == 0, found);
+        }
+        free(inside);
+    }
+    free(listing.names);
+}
+
+static bool is_within(const char *path, const char *given) {
+    size_t len = strlen(given);
+    return strncmp(path, given, len) == 0 &&
+           (path[len] == '\0' || path[len] == '/' || given[len - 1] == '/');
+}
+
+/* A journal keeps an empty segment ready, a folder may hold other files beside dumps, and the last
+ * page of a scroll is an empty list. Any other file that was named must have records, and so must
+ * the sink as a whole. */
+static void mark_empty_files(struct wg_audit *audit, const char *given) {
+    bool sink_is_empty = wg_audit_sink_copies(audit) == 0;
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        struct wg_audit_file *file = &audit->files[i];
+        if (file->copies == 0 && !file->is_segment && is_within(file->path, given)) {
+            bool is_empty_page = file->has_list && file->broken == 0;
+            file->empty |= (strcmp(file->path, given) == 0 && !is_empty_page) ||
+                           (file->broken == 0 && sink_is_empty);
+        }
+    }
+}
+
+static uint32_t count_files(json_t *found) {
+    uint32_t count = 0;
+    for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
+        count += json_is_string(json_object_iter_value(at));
+    }
+    return count;
+}
+
+/* A folder without any file to read stands in the report as an empty file. */
+static void mark_empty_folder(struct wg_audit *audit, const char *given) {
+    struct stat info;
+    if (stat(given, &info) != 0 || !S_ISDIR(info.st_mode)) {
+        return;
+    }
+    json_t *found = json_object();
+    find_files(audit, given, true, found);
+    if (count_files(found) == 0) {
+        wg_audit_begin_file(audit, given);
+        audit->files[audit->file_count - 1].empty = true;
+        wg_audit_end_file(audit);
+    }
+    json_decref(found);
+}
+
+void cli_audit_paths(struct wg_audit *audit, const char *const *paths, uint32_t count) {
+    json_t *found = json_object();
+    for (uint32_t i = 0; i < count; i++) {
+        find_files(audit, paths[i], true, found);
+    }
+    for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
+        const char *path = json_string_value(json_object_iter_value(at));
+        if (path != NULL && audit->error.text[0] == '\0') {
+            read_file(audit, path);
+        }
+    }
+    json_decref(found);
+    bool has_records = audit->error.text[0] == '\0' && audit->positions.count > 0;
+    for (uint32_t i = 0; i < count && has_records; i++) {
+        mark_empty_files(audit, paths[i]);
+        mark_empty_folder(audit, paths[i]);
+    }
+}

@@ -1,0 +1,147 @@
+/* See s3_xml.h. Elements are known by their names, whatever their namespace: not all servers give
+ * one. A document type is refused, as it can define texts that grow. */
+#include "sim/zeebe/store/s3_xml.h"
+
+#include <libxml/parser.h>
+#include <libxml/tree.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { MOST_BYTES = 16 << 20 };
+
+/* The root if it is called so; NULL (and nothing to free) otherwise. */
+static xmlDoc *parse(const void *xml, size_t len, const char *root) {
+    const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
+    if (len == 0 || len > MOST_BYTES) {
+        return NULL;
+    }
+    xmlDoc *doc = xmlReadMemory(xml, (int)len, "answer", NULL, options);
+    const xmlNode *top = doc == NULL ? NULL : xmlDocGetRootElement(doc);
+    if (top == NULL || doc->intSubset != NULL || strcmp((const char *)top->name, root) != 0) {
+        xmlFreeDoc(doc);
+        return NULL;
+    }
+    return doc;
+}
+
+static const xmlNode *find(const xmlNode *parent, const char *name) {
+    const xmlNode *each = parent->children;
+    while (each != NULL &&
+           (each->type != XML_ELEMENT_NODE || strcmp((const char *)each->name, name) != 0)) {
+        each = each->next;
+    }
+    return each;
+}
+
+/* The text of a child, "" if there is none; free it. */
+static char *text_of(const xmlNode *parent, const char *name) {
+    const xmlNode *node = find(parent, name);
+    xmlChar *text = node == NULL ? NULL : xmlNodeGetContent(node);
+    char *copy = strdup(text == NULL ? "" : (const char *)text);
+    xmlFree(text);
+    return copy;
+}
+
+static bool child_is(const xmlNode *parent, const char *name, const char *expected) {
+    char *text = text_of(parent, name);
+    bool same = text != NULL && strcmp(text, expected) == 0;
+    free(text);
+    return same;
+}
+
+static int digit(char c) {
+    return c >= '0' && c <= '9' ? c - '0' : c >= 'A' && c <= 'F' ? c - 'A' + 10
+                                        : c >= 'a' && c <= 'f'   ? c - 'a' + 10
+                                                                 : -1;
+}
+
+/* In place; %00 stays as it is. */
+static void decode_url(char *text) {
+    char *to = text;
+    for (const char *at = text; *at != 0; at++) {
+        int high = at[0] == '%' ? digit(at[1]) : -1;
+        int low = high < 0 ? -1 : digit(at[2]);
+        if (low >= 0 && high + low > 0) {
+            *to++ = (char)(high << 4 | low);
+            at += 2;
+        } else {
+            *to++ = (char)(*at == '+' ? ' ' : *at);
+        }
+    }
+    *to = 0;
+}
+
+static int by_bytes(const void *a, const void *b) {
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page *ret_page) {
+    *ret_page = (struct s3_page){.names = calloc(S3_PAGE_NAMES, sizeof *ret_page->names)};
+    xmlDoc *doc = parse(xml, len, "ListBucketResult");
+    if (doc == NULL || ret_page->names == NULL) {
+        xmlFreeDoc(doc);
+        return false;
+    }
+    const xmlNode *root = xmlDocGetRootElement(doc);
+    bool encoded = child_is(root, "EncodingType", "url");
+    ret_page->more = child_is(root, "IsTruncated", "true");
+    for (const xmlNode *each = root->children; each != NULL; each = each->next) {
+        if (each->type != XML_ELEMENT_NODE || strcmp((const char *)each->name, "Contents") != 0 ||
+            ret_page->count == S3_PAGE_NAMES) {
+            continue;
+        }
+        char *name = text_of(each, "Key");
+        if (name != NULL && encoded) {
+            decode_url(name);
+        }
+        if (name != NULL && name[0] != 0 && strcmp(name, after) > 0) {
+            ret_page->names[ret_page->count++] = name;
+        } else {
+            free(name);
+        }
+    }
+    if (ret_page->count == 0 && ret_page->more && !child_is(root, "NextContinuationToken", "")) {
+        ret_page->token = text_of(root, "NextContinuationToken");
+    }
+    xmlFreeDoc(doc);
+    qsort(ret_page->names, ret_page->count, sizeof *ret_page->names, by_bytes);
+    return ret_page->count > 0 || !ret_page->more;
+}
+
+void s3_page_free(struct s3_page *page) {
+    for (uint32_t i = 0; i < page->count; i++) {
+        free(page->names[i]);
+    }
+    free(page->names);
+    free(page->token);
+    *page = (struct s3_page){0};
+}
+
+void s3_read_error(const void *xml, size_t len, struct s3_error *ret_error) {
+    *ret_error = (struct s3_error){{0}, {0}};
+    xmlDoc *doc = parse(xml, len, "Error");
+    if (doc != NULL) {
+        char *code = text_of(xmlDocGetRootElement(doc), "Code");
+        char *message = text_of(xmlDocGetRootElement(doc), "Message");
+        snprintf(ret_error->code, sizeof ret_error->code, "%s", code == NULL ? "" : code);
+        snprintf(ret_error->message, sizeof ret_error->message, "%s",
+                 message == NULL ? "" : message);
+        free(code);
+        free(message);
+        xmlFreeDoc(doc);
+    }
+}
+
+bool s3_read_upload(const void *xml, size_t len, char id[static S3_UPLOAD_ID]) {
+    xmlDoc *doc = parse(xml, len, "InitiateMultipartUploadResult");
+    char *text = doc == NULL ? NULL : text_of(xmlDocGetRootElement(doc), "UploadId");
+    bool good = text != NULL && text[0] != 0 && strlen(text) < S3_UPLOAD_ID;
+    if (good) {
+        memcpy(id, text, strlen(text) + 1);
+    }
+    free(text);
+    xmlFreeDoc(doc);
+    return good;
+}

@@ -86,6 +86,27 @@ LAYERS = {
     "sim/cli/reference": None,
     "sim/cli": None,
 }
+# The groups of sim/, and what each may use of the other groups. `group/` is a whole group; without
+# the slash, it is only that layer.
+GROUPS = {
+    "base": [],
+    "os": ["base/"],
+    "judges": ["base/"],
+    "world": ["base/"],
+    "sinks": ["base/", "os/", "judges/", "world/kernel", "world/spec"],
+    "exporter_host": ["base/", "os/", "judges/", "world/kernel", "world/spec", "sinks/"],
+    "run": ["base/", "os/", "judges/", "world/", "sinks/", "exporter_host/"],
+    "zeebe": ["base/", "os/", "world/spec"],  # real data: nothing of the simulated cluster
+    "scenario": [
+        "base/", "os/", "judges/", "world/spec", "sinks/tcp_proxy", "run/faults", "zeebe/",
+    ],
+    "sweep": ["base/", "os/", "judges/", "world/", "exporter_host/", "run/", "scenario/"],
+    "kit": ["base/", "os/", "world/spec", "exporter_host/", "run/", "scenario/", "sweep/"],
+    "cli": [
+        "base/", "os/", "judges/", "world/", "exporter_host/", "run/", "zeebe/", "scenario/",
+        "sweep/", "kit/",
+    ],
+}
 ORDER = list(LAYERS)
 PRODUCT = ("engine/", "exporters/", "reports/", "sim/")
 PUBLIC = "engine/include/waggle/"
@@ -106,6 +127,18 @@ def resolve(path, include):
     return include if include.startswith(PRODUCT) else f"engine/{include}"
 
 
+def group_of(layer):
+    return layer.split("/")[1] if layer.startswith("sim/") else None
+
+
+def may_use(own, other):
+    """Whether the group of the layer `own` may use the layer `other`."""
+    if None in (group_of(own), group_of(other)) or group_of(own) == group_of(other):
+        return True
+    allowed = GROUPS[group_of(own)]
+    return f"{group_of(other)}/" in allowed or other.removeprefix("sim/") in allowed
+
+
 def objection(path, target):
     own, other = layer_of(path), layer_of(target)
     is_internal = target.startswith("engine/") and not target.startswith(API)
@@ -119,6 +152,8 @@ def objection(path, target):
         return f"{other} is a higher layer, so this could close a cycle"
     if LAYERS[own] is not None and other not in LAYERS[own]:
         return f"it is independent of {other}"
+    if not may_use(own, other):
+        return f"the group {group_of(own)} may not use {other}"
     return None
 
 
@@ -140,7 +175,11 @@ def check_folders(root):
     """Each layer exists, is described, and outside the engine and the exporters has a library."""
     with open(os.path.join(root, "docs/contributing/architecture.md"), encoding="utf-8") as file:
         table = "".join(line for line in file if line.startswith("|"))
-    findings = []
+    folders = {entry.name for entry in os.scandir(os.path.join(root, "sim")) if entry.is_dir()}
+    findings = [
+        f"sim/{name}: the folders of sim/ must be the GROUPS of tests/tidy/layers.py"
+        for name in sorted(folders ^ GROUPS.keys())
+    ]
     for name in LAYERS:
         if not os.path.isdir(os.path.join(root, name)):
             findings.append(f"tests/tidy/layers.py: there is no folder {name}")

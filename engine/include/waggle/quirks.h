@@ -1,6 +1,6 @@
 /* Quirks: what Zeebe 8.6 does differently from its documents, or from a careful reading of the
  * protocol, each as a switch with a name. `behaviour: zeebe-8.6` has all of them on, `documented`
- * none but those named in `cluster.quirks`. docs/reference/fidelity.md says what each one costs. */
+ * none but those named in `cluster.quirks`. docs/reference/quirks.md says what each one costs. */
 #ifndef WAGGLE_QUIRKS_H
 #define WAGGLE_QUIRKS_H
 

@@ -20,8 +20,7 @@ struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_
 
 /* Failures that faults and limits explain, added up per check and reason over all the runs, those
  * of the most runs first: "excused: answers reported no failure, because ...". At most `most`
- * lines,
- * the last of which then counts the rest. `is_wanted` selects checks, and may be NULL. */
+ * lines, the last of which then counts the rest. `is_wanted` selects checks, and may be NULL. */
 void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t most,
                       bool (*is_wanted)(const char *check),
                       void (*put)(const char *line, FILE *out), FILE *out);

@@ -12,12 +12,12 @@
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 
-#include <errno.h>
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/os/secrets/secrets.h"
 #include "waggle/base/hash.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

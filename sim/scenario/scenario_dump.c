@@ -1,6 +1,8 @@
 /* Writes a scenario by the tables that read it (writer.h). This file names only the keys that need
  * special treatment, and those whose defaults are written out so that a saved scenario does not
- * depend on them. Invariant: loading the text and dumping again gives the same text. */
+ * depend on them. The top-level keys, and an exporter's keys other than those of `sink`, are not
+ * taken from their tables: add new ones here.
+ * Invariant: loading the text and dumping again gives the same text. */
 #include "sim/scenario/scenario_dump.h"
 
 #include "sim/base/memory.h"

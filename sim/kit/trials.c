@@ -206,7 +206,11 @@ static void on_finished(void *ctx, const struct cli_job *job) {
         take(state, false);
     }
     state->sweep.is_enough |= state->is_ended;
-    show_progress(state->test);
+    if (due_job(state) == NULL) {
+        show_progress(state->test);
+    } else { /* a failure awaits confirmation, so the count of failures would be too low */
+        state->test->progress.done++;
+    }
 }
 
 static void take_paused(struct state *state) {

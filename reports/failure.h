@@ -12,6 +12,6 @@ bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b)
 /* Whether a shrunk scenario, as the shrinker writes it, has no faults and no nemesis. */
 bool wg_shrunk_has_no_faults(const char *yaml);
 
-#define WG_NO_FAULT_NEEDED "the shrunk scenario fails in the same way without any injected fault"
+#define WG_NO_FAULT_NEEDED "the smaller scenario fails in the same way without any injected fault"
 
 #endif

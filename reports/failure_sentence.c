@@ -68,12 +68,12 @@ struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
                                      const struct wg_result_violation *violation) {
     bool is_exporter = is(violation->blame, "plugin") && !is(violation->invariant, "expectation");
     struct wg_phrase sentence = is_exporter ? blame_exporter(violation) : blame_other(violation);
-    uint64_t lost = violation->exporter == NULL
-                        ? 0
-                        : wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST].value;
-    if (lost > 0) {
-        wg_phrase_add(&sentence, "; %s %s lost", wg_counted(lost, "record").text,
-                      lost == 1 ? "was" : "were");
+    struct wg_figure lost = violation->exporter == NULL
+                                ? (struct wg_figure){0}
+                                : wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST];
+    if (lost.value > 0) {
+        wg_phrase_add(&sentence, "; %s %s lost", wg_figure_phrase(lost).text,
+                      lost.value == 1 ? "record was" : "records were");
     }
     wg_phrase_add(&sentence, ".");
     return sentence;

@@ -55,8 +55,11 @@ bool wg_log_is_shown(const struct wg_run_result *run, uint32_t index, uint32_t m
 void wg_hit_print(const struct wg_result_hit *hit, FILE *out) {
     wg_print_safe(hit->fault, out);
     print_time("at", hit->at_ns, out);
-    fputs(hit->call[0] == '\0' ? "" : " during ", out);
-    wg_print_safe(hit->call, out);
+    if (hit->call[0] != '\0') {
+        fputs(" during the exporter's ", out);
+        wg_print_safe(hit->call, out);
+        fputs(" call", out);
+    }
     if (hit->partition != 0) {
         fprintf(out, " in partition %u", hit->partition);
     }

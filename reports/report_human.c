@@ -129,8 +129,8 @@ static void print_failure(const struct wg_report *report, const struct wg_failur
         fprintf(out, "  %s\n", wg_retries_phrase(group->retries_alike, group->retries).text);
     }
     if (run->shrunk && report->run_dir != NULL) {
-        fprintf(out, "  shrunk: %s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE "\n", report->run_dir,
-                run->scenario, run->seed);
+        fprintf(out, "  smaller scenario: %s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE "\n",
+                report->run_dir, run->scenario, run->seed);
     }
     if (run->shrunk_without_faults) {
         fputs("  " WG_NO_FAULT_NEEDED "\n", out);

@@ -87,7 +87,8 @@ static void describe(const struct wg_run_result *run, FILE *out) {
         fprintf(out, "%s\n", wg_retries_phrase(run->retries_alike, run->retries).text);
     }
     if (run->shrunk) {
-        fprintf(out, "shrunk: runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE " in the run directory\n",
+        fprintf(out,
+                "smaller scenario: runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE " in the run directory\n",
                 run->scenario, run->seed);
     }
     if (run->shrunk_without_faults) {

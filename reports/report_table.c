@@ -7,8 +7,8 @@
 #include <string.h>
 
 static const char *const headings[WG_TABLE_COLUMNS] = {
-    "scenario", "seeds", "verdict", "virtual time", "x wall",
-    "committed", "exported", "duplicates", "log peak / final"};
+    "scenario", "seeds", "verdict", "virtual time", "speed-up",
+    "committed", "exported", "duplicates", "log size max / end"};
 
 const char *wg_table_heading(uint32_t column) {
     return headings[column];
@@ -75,7 +75,7 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     snprintf(row->cells[2], WG_TABLE_CELL, "%s", verdict_of(totals));
     wg_format_time(sum.sim_ns, row->cells[3], WG_TABLE_CELL);
     uint64_t ratio = sum.wall_ns > 0 ? (uint64_t)(sum.sim_ns / sum.wall_ns) : 0;
-    wg_format_count(ratio, row->cells[4], WG_TABLE_CELL);
+    snprintf(row->cells[4], WG_TABLE_CELL, "%.40sx", wg_count(ratio).text);
     if (sum.wall_ns == 0) { /* merged, or skipped */
         snprintf(row->cells[4], WG_TABLE_CELL, "-");
     }

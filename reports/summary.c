@@ -207,10 +207,14 @@ void wg_summary_figure_lines(const struct wg_summary *summary,
     }
 }
 
-struct wg_phrase wg_cause_phrase(uint32_t cause) {
+static bool is_explained(uint32_t cause) {
     const char *name = wg_cause_name(cause);
-    bool known = name != NULL && strcmp(name, "unexplained") != 0;
-    struct wg_phrase phrase = wg_phrase("%s", known ? name : "no known cause");
+    return name != NULL && strcmp(name, "unexplained") != 0;
+}
+
+struct wg_phrase wg_cause_phrase(uint32_t cause) {
+    struct wg_phrase phrase =
+        wg_phrase("%s", is_explained(cause) ? wg_cause_name(cause) : "no known cause");
     for (char *at = strchr(phrase.text, '_'); at != NULL; at = strchr(at, '_')) {
         *at = ' ';
     }
@@ -226,8 +230,8 @@ struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]) {
     for (uint32_t cause = 0; cause < WG_CAUSE_COUNT; cause++) {
         if (causes[cause] > 0) {
             struct wg_phrase share = count == 1 ? wg_phrase("all") : wg_count(causes[cause]);
-            wg_phrase_add(&phrase, "%s%s from %s", wg_joint(told++, count), share.text,
-                          wg_cause_phrase(cause).text);
+            wg_phrase_add(&phrase, "%s%s %s %s", wg_joint(told++, count), share.text,
+                          is_explained(cause) ? "due to" : "with", wg_cause_phrase(cause).text);
         }
     }
     return phrase;
@@ -255,7 +259,7 @@ static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
     if (is_held(peak)) {
         return wg_phrase("held by %s", peak->paused ? "an exporting pause" : peak->held_by);
     }
-    return wg_phrase("%s", peak->backup ? "kept for a backup" : "waiting for a snapshot");
+    return wg_phrase("%s", peak->backup ? "kept for a backup" : "kept until the next snapshot");
 }
 
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
@@ -277,23 +281,25 @@ struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary) {
 
 static struct wg_phrase log_line(const struct wg_result_retention *log) {
     struct wg_phrase line =
-        wg_phrase("log peak %s, %s (%s used", wg_size(log->log_bytes_peak).text,
-                  holder_of(&log->peak).text, wg_size(log->peak.used_bytes).text);
+        wg_phrase("largest log: %s (%s used) on broker %u, partition %u, at %s; "
+                  "old records were %s",
+                  wg_size(log->log_bytes_peak).text, wg_size(log->peak.used_bytes).text,
+                  log->broker, log->partition, wg_clock(log->peak.at_ns).text,
+                  holder_of(&log->peak).text);
     if (is_held(&log->peak)) {
-        wg_phrase_add(&line, ", up to %s held%s", wg_size(held_bytes(&log->peak)).text,
+        wg_phrase_add(&line, " (up to %s%s)", wg_size(held_bytes(&log->peak)).text,
                       held_bytes(&log->peak) < log->peak.used_bytes / 2
-                          ? ", the rest waiting for a snapshot"
+                          ? "; the rest were kept until the next snapshot"
                           : "");
     }
-    wg_phrase_add(&line, "; broker %u, partition %u, at %s)", log->broker, log->partition,
-                  wg_clock(log->peak.at_ns).text);
     return line;
 }
 
 static struct wg_phrase latency_line(const struct wg_exporter_sum *sum) {
     return wg_phrase(
-        "commit to %s: %s median %s, p99 %s, max %s", sum->unseen ? "acknowledgement" : "sink",
-        sum->id, wg_span(wg_latency_quantile(&sum->latency, 50)).text,
+        "time until a committed record is %s: %s median %s, 99%% within %s, max %s",
+        sum->unseen ? "acknowledged" : "stored", sum->id,
+        wg_span(wg_latency_quantile(&sum->latency, 50)).text,
         wg_span(wg_latency_quantile(&sum->latency, 99)).text, wg_span(sum->latency.max_ns).text);
 }
 

@@ -57,15 +57,15 @@ bool wg_has_drawn_exporters(const struct wg_run_result *run);
 struct wg_phrase wg_drawn_phrase(const struct wg_run_result *run);
 /* "slow 26,432, prompt unknown" */
 struct wg_phrase wg_summary_by_exporter(const struct wg_summary *summary, enum wg_figure_kind kind);
-/* "lost: mine 239 of 2,393 records", "delivered again: mine 20; all from failover" */
+/* "lost: mine 239 of 2,393 records", "delivered again: mine 20; all due to failover" */
 struct wg_phrase wg_summary_figure_line(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* Whether a figure tells more than the table's column of duplicates does. */
 bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind kind);
-/* "all from failover", "20 from failover and 3 from restart" */
+/* "all due to failover", "20 due to failover and 3 due to restart" */
 struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 /* "power loss" */
 struct wg_phrase wg_cause_phrase(uint32_t cause);
-/* "up to 7.2 MiB held by slow", "waiting for a snapshot" */
+/* "up to 7.2 MiB held by slow", "kept until the next snapshot" */
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
 /* "restore rejected at 1:00: no backup is complete"; there must be a refusal. */
 struct wg_phrase wg_refusal_phrase(const struct wg_summary *summary);

@@ -69,7 +69,7 @@ static const char *role_of_faults(const struct wg_run_view *view) {
         return "Not the root cause: the first violation occurred before the first fault.";
     }
     return view->files.shrunk != NULL
-               ? "The shrunk scenario below has the faults that shrinking could not remove."
+               ? "The smaller scenario below has only the faults that could not be left out."
                : "Run waggle shrink to find out whether the failure depends on a fault.";
 }
 

@@ -106,9 +106,9 @@ void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *
     }
     if (slowest != NULL) {
         struct wg_phrase detail =
-            wg_phrase("p99 of %s; median %s", slowest->id,
+            wg_phrase("for 99%% of records at %s; median %s", slowest->id,
                       wg_span(wg_latency_quantile(&slowest->latency, 50)).text);
-        wg_html_figure(out, slowest->unseen ? "Until acknowledged" : "Commit to sink",
+        wg_html_figure(out, slowest->unseen ? "Time until acknowledged" : "Time until stored",
                        wg_span(wg_latency_quantile(&slowest->latency, 99)).text, detail.text);
     }
     wg_put_usage_figures(&summary->usage, out);

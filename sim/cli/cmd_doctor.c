@@ -112,7 +112,7 @@ static void check_workers(struct doctor *doctor) {
                        ? mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, box, 0)
                        : MAP_FAILED;
     say(doctor, memory == MAP_FAILED ? FAIL : OK, "crash info", "%s",
-        memory == MAP_FAILED ? strerror(errno) : "shared memory works");
+        memory == MAP_FAILED ? strerror(errno) : "reports can name the call that crashed");
     if (memory != MAP_FAILED) {
         munmap(memory, 4096);
     }
@@ -152,7 +152,7 @@ static void check_java(struct doctor *doctor) {
     } else if (!succeeds("sh", "-c", "command -v mvn")) {
         say(doctor, WARN, "java host", "building it needs Maven (apt install maven)");
     } else {
-        say(doctor, OK, "java host", "will be built when the first JAR runs");
+        say(doctor, OK, "java host", "the program that runs JARs will be built when first needed");
     }
 }
 
@@ -174,7 +174,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     check_libraries(&doctor);
     check_processors(&doctor);
     check_limit(&doctor, "files", RLIMIT_NOFILE, FILES_LEAST, 1, " open files");
-    check_limit(&doctor, "processes", RLIMIT_NPROC, 64, 1, "");
+    check_limit(&doctor, "processes", RLIMIT_NPROC, 64, 1, " allowed");
     check_limit(&doctor, "address", RLIMIT_AS, WORKER_MEMORY, MIB, " MiB of address space");
     check_limit(&doctor, "file size", RLIMIT_FSIZE, 64 * MIB, MIB, " MiB");
     check_temporary(&doctor);

@@ -286,6 +286,7 @@ const struct kit_case kit_broker_cases[] = {
      .workload = "rate: 2/s, until: 40s",
      .yaml = "nemesis:\n  until: 40s\n  every: { mean: 5s }\n"
              "  weights: { broker.kill: 2, broker.stop: 1, network.partition: 1, sink.down: 2 }\n",
-     .conditions = {KIT_NEEDS("reached.fault.begin", "no fault was drawn"), KIT_CONTINUED}},
+     .conditions = {KIT_NEEDS("reached.fault.begin", "the random choice included no fault"),
+                    KIT_CONTINUED}},
 };
 const uint32_t kit_broker_case_count = KIT_COUNT(kit_broker_cases);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 static const struct kit_case outage = {
-    .name = "bypass-check", .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n"};
+    .name = "proxy-check", .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n"};
 
 static const char *bypass_in(const struct wg_run_result *run) {
     const struct wg_result_not_checked *entry = kit_not_checked(run, "tcp-faults", "");

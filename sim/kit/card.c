@@ -5,6 +5,7 @@
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
+#include "reports/wording.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -97,7 +98,13 @@ static bool is_first_of_check(const struct kit_card *card,
 static char *describe_unchecked(const struct kit_card *card, const struct kit_mark *mark,
                                 const struct wg_result_not_checked *entry) {
     char *reason = kit_word_options(entry->reason, card->is_scenario);
-    char *line = cli_text("not checked in %s: %s: %s", mark->name, entry->check, reason);
+    struct wg_phrase effect = {""};
+    if (wg_has_rule_phrase(entry->check)) {
+        effect = wg_phrase(". It is therefore not fully known whether %s",
+                           wg_rule_phrase(entry->check).text);
+    }
+    char *line = cli_text("not checked in the case %s: %s: %s%s", mark->name, entry->check, reason,
+                          effect.text);
     free(reason);
     return line;
 }
@@ -126,9 +133,8 @@ void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, 
     const struct kit_mark *end = card->marks + card->count;
     if (card->is_enumerated) {
         bool has_more = card->tried < card->points && !card->is_exhaustive;
-        put_owned(cli_text("fault points: %" PRIu64 " of %" PRIu64 " tried%s", card->tried,
-                           card->points,
-                           has_more ? "; --exhaustive tries all" : ""),
+        put_owned(cli_text("faults at single operations: %" PRIu64 " of %" PRIu64 " tried%s",
+                           card->tried, card->points, has_more ? "; --exhaustive tries all" : ""),
                   put, out);
     }
     if (!kit_card_sees_sink(card)) {

@@ -22,13 +22,17 @@ static void put_head(const struct kit_card *card, FILE *out) {
         wg_html(out, "<h1>All %u test cases that apply passed</h1>\n", totals.passed);
     }
     fputs("<dl class=\"figures\">\n", out);
-    wg_html_figure(out, "Passed", wg_phrase("%u", totals.passed).text, "claims were checked");
+    wg_html_figure(out, "Passed", wg_phrase("%u", totals.passed).text, "");
     wg_html_figure(out, "Failed", wg_phrase("%u", totals.failed).text, "");
-    wg_html_figure(out, "Not tested", wg_phrase("%u", totals.not_tested).text,
-                   wg_phrase("%u more do not apply", totals.skipped - totals.not_tested).text);
-    wg_html_figure(out, "Fault points tried", wg_phrase("%" PRIu64, card->tried).text,
-                   card->is_enumerated ? wg_phrase("of %" PRIu64, card->points).text
-                                       : "not enumerated");
+    wg_html_figure(out, "Not tested", wg_phrase("%u", totals.not_tested).text, "");
+    if (totals.skipped > totals.not_tested) {
+        wg_html_figure(out, "Not applicable",
+                       wg_phrase("%u", totals.skipped - totals.not_tested).text, "");
+    }
+    if (card->is_enumerated) {
+        wg_html_figure(out, "Faults at single operations", wg_phrase("%" PRIu64, card->tried).text,
+                       wg_phrase("tried, of %" PRIu64 " possible", card->points).text);
+    }
     fputs("</dl>\n", out);
 }
 

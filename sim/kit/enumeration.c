@@ -203,8 +203,8 @@ static void run_family(struct kit_test *test, struct kit_mark *mark,
             mark, run->unmet != NULL ? run->unmet : "the fault hit no operation of the exporter",
             NULL);
     } else if (!run->is_unchecked && !kit_test_is_over(test)) {
-        kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " fault points", mark->tried,
-                                       mark->points));
+        kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " possible faults tried",
+                                       mark->tried, mark->points));
     }
     kit_mark_bypassed_family(test, mark, family);
     free(run);
@@ -281,12 +281,11 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
         return false; /* the mark says that it was not run */
     }
     if (steady->verdict != WG_PASSED || steady->exported == 0) {
-        kit_mark_not_tested(mark, "no fault points were tried, because `steady` did not pass",
-                            NULL);
+        kit_mark_not_tested(mark, "no faults were tried, because `steady` did not pass", NULL);
         return false;
     }
     if (!kit_target_can_repeat(target)) {
-        kit_mark_not_tested(mark, "no fault points were tried, because each needs an empty sink",
+        kit_mark_not_tested(mark, "no faults were tried, because each needs an empty sink",
                             "--clear COMMAND");
         return false;
     }
@@ -296,8 +295,8 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
 void kit_enumerate(struct kit_test *test, const struct wg_run_result *steady) {
     struct logs logs = {
         .mark = kit_test_add(test, KIT_LOGS_CASE,
-                             "stores the short logs on which fault points are enumerated",
-                             "Fix this case first: the enumerated cases build on it.")};
+                             "stores, without faults, the two logs that the each-... cases use",
+                             "Fix this case first: the each-... cases build on it.")};
     if (can_enumerate(test, logs.mark, steady) && run_logs(test, &logs)) {
         kit_mark_passed(logs.mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
                                             logs.jobs[KIT_LOG_SHORT].result.exported,

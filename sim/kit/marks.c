@@ -123,7 +123,7 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
     if (excuse != NULL || kit_counter(run, "sink.statesCompared") == 0) {
         bool is_shared = sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED;
         bool varies = excuse_for(run, "sink-state", SIM_STATE_VARIES) != NULL;
-        return reject(mark, excuse != NULL ? excuse : "there was no reference run",
+        return reject(mark, excuse != NULL ? excuse : "there was no fault-free run to compare with",
                       is_shared ? "--clear COMMAND" : varies ? "--state-ignore REGEX" : NULL);
     }
     return true;
@@ -275,7 +275,7 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     struct kit_text text;
     FILE *out = kit_text_open(&text);
     if (test->records != NULL) {
-        fprintf(out, "%" PRIu64 " of %" PRIu64 " records",
+        fprintf(out, "%" PRIu64 " generated records among %" PRIu64,
                 kit_counter(&mark->job.result, KIT_GENERATED_RECORDS), totals.delivered);
     } else if (test->floods) {
         fprintf(out, "accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
@@ -287,8 +287,8 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
         fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
     }
     if (test->claim == KIT_CLAIM_RESOURCES) {
-        fputs(target->checks_leaks ? "; memory, threads and descriptors"
-                                   : "; threads and descriptors only, not memory",
+        fputs(target->checks_leaks ? "; checked memory, threads and open files"
+                                   : "; checked threads and open files, but not memory",
               out);
     }
     return kit_text_close(&text);

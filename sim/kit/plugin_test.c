@@ -210,7 +210,7 @@ static void add_other_cases(struct batch *batch) {
         } else if (each->claim == KIT_CLAIM_RESOURCES && test->bench->ignores_leaks) {
             kit_mark_not_applicable(mark, "switched off by --leaks ignore");
         } else if (each->needs_simulated_sink && target->has_external_storage) {
-            kit_mark_not_applicable(mark, "with external storage, the enumerated kills cover this");
+            kit_mark_not_applicable(mark, "for a real sink, the each-... cases test this");
         } else if (each->not_for_files && kit_target_has_files(target)) {
             kit_mark_not_applicable(mark, "the exporter writes to local files");
         } else if (test->bench->stopped == 0) {
@@ -313,7 +313,7 @@ static int report(struct kit_test *test) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
     int status = cli_worse(exit_of(test), write_report(test, html, put_html));
-    fprintf(stderr, "waggle: the report card as a page: %s\n", html);
+    fprintf(stderr, "waggle: the report card in HTML: %s\n", html);
     if (bench->json) {
         cli_bench_print_json(kit_card_json(&test->card));
     } else {

@@ -1,6 +1,7 @@
 """What a report card says about a case must agree with what happened in its run."""
 
 import json
+import re
 
 import python_targets
 
@@ -63,6 +64,14 @@ class Losses(Card):
         case = self.case(1, "service-errors", python_targets.http(self.folder, "500-permanent"))
         self.assertRegex(case["fault_hits"][-1]["operation"], "-> 500$")
         self.assertEqual(case["logged"][:2], ["post failed: 503", "post failed: 500"])
+
+    def test_the_card_names_the_call_and_leaves_out_empty_figures(self):
+        target = python_targets.http(self.folder, "500-permanent")
+        words = ["plugin", "test", "--only", "service-errors", "--out", "out", target]
+        said = self.waggle(1, *words).stdout
+        self.assertRegex(said, r"injected: \S+ at \S+ during the exporter's \w+ call in partition")
+        page = (self.folder / "out/card.html").read_text()
+        self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Passed", "Failed", "Not tested"])
 
     @full_tier
     def test_records_that_a_full_queue_drops_are_lost(self):

@@ -46,7 +46,7 @@ class Figures(Case):
             )
         self.assertAlmostEqual(latency["max_ns"] / 1e9, delays[-1], delta=0.001)
         self.assertIn(
-            f"\ndelivered again: mine {run['records']['duplicates']:,}; all from failover\n", said
+            f"\ndelivered again: mine {run['records']['duplicates']:,}; all due to failover\n", said
         )
 
     def test_sums_over_seeds(self):
@@ -112,11 +112,11 @@ class Figures(Case):
             ("sink.slow, latency: 100s, exporter: b", "held by b"),
             ("network.messageLoss", "held by outdated exporter positions on a follower"),
             ("exporting.pause", "held by an exporting pause"),
-            ("sink.slow, latency: 1us", "waiting for a snapshot"),
+            ("sink.slow, latency: 1us", "kept until the next snapshot"),
         ):
             faults = f"faults: [{{ at: 5s, for: 100s, fault: {fault} }}]\n"
             said = self.run_scenario(LOAD.replace("40s", "100s") + two + faults)
-            self.assertRegex(said, rf"\nlog peak \d.0 MiB, {holder} \(")
+            self.assertRegex(said, rf"\nlargest log: \d.0 MiB .*; old records were {holder}\b")
             for log in self.read_json("out/results.json")["runs"][0]["retention"]:
                 unused = log["log_bytes"]["peak"] - log["used_bytes"]["peak"]
                 self.assertTrue(1 << 20 < unused < 2.1 * (1 << 20), log)  # the next is prepared
@@ -180,7 +180,7 @@ class Figures(Case):
 
     def test_used_bytes_show_in_large_segments(self):
         said = self.run_scenario(f"cluster: {{ preset: zeebe }}\n{LOAD}{exporter('')}")
-        self.assertRegex(said, r"log peak 256.0 MiB, .*\(\d\d?\.\d MiB used")
+        self.assertRegex(said, r"largest log: 256.0 MiB \(\d\d?\.\d MiB used")
 
     def test_a_green_run_is_made_again_for_its_charts(self):
         scenario = LOAD + KILL + exporter("")

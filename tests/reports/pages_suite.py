@@ -113,7 +113,7 @@ class Pages(Case):
         )
         text = words(self.page(self.report(self.results("old", [run]))))
         self.assertIn("Broker 1 took over", text)
-        self.assertNotRegex(text, r"waiting for a snapshot|0 B\b")
+        self.assertNotRegex(text, r"until the next snapshot|0 B\b")
 
     def test_the_story_of_another_run_is_not_told(self):
         shutil.copytree(STORED, self.folder / "r")

@@ -137,8 +137,8 @@ def the_last_line_has_the_sums_and_the_table_all_columns(b):
     b.write("fails")
     out, err = b.run("run", ".", "--seeds", "2", expect=1)
     lines = out.splitlines()
-    assert re.split(r" {2,}", lines[0].strip()) == ["scenario", "seeds", "verdict", "virtual time", "x wall",
-                                                    "committed", "exported", "duplicates", "log peak / final"]
+    assert re.split(r" {2,}", lines[0].strip()) == ["scenario", "seeds", "verdict", "virtual time", "speed-up",
+                                                    "committed", "exported", "duplicates", "log size max / end"]
     assert lines[-1] == "2 passed, 2 failed, 0 skipped"
     replay = re.match(r"  replay: (.*)$", lines[-2])
     assert replay and replay.group(1).startswith(b.binary + " replay ./fails.yaml --seed "), lines[-2]
@@ -551,7 +551,9 @@ def markdown_and_github_reports_are_escaped(b):
     seed = next(r["seed"] for r in runs if r["verdict"] == "failed")
     assert "%0ANext step: " in lines[0], lines
     lines = [re.sub("Next step: .*?%0A", "", line) for line in lines]
-    assert lines == ["::error file=./fails.yaml,line=1,title=fails%3A election-safety::two <leaders> & ?%0A"
+    assert lines == ["::error file=./fails.yaml,line=1,title=fails%3A election-safety::"
+                     "Waggle's simulated broker is at fault: a partition had two leaders in one term.%0A"
+                     "two <leaders> & ?%0A"
                      f"3 run(s) failed in this way, the first with seed {seed}%0Awaggle replay ./fails.yaml --seed {seed}"], lines
     with open(os.path.join(b.folder, "r.md"), encoding="utf-8") as file:
         page = file.read()

@@ -64,7 +64,7 @@ expect:
         self.assertEqual(list(self.folder.rglob("shrunk.yaml")), [])
         said = self.waggle("run scenarios --seeds 2 --out on", 1, WAGGLE_SHRINK="")
         file = f"on/runs/red/{self.runs('on')[0]['seed']}/shrunk.yaml"
-        self.assertEqual(re.findall("shrunk: (.*)", said), [file])
+        self.assertEqual(re.findall("  smaller scenario: (.*)", said), [file])
         self.assertEqual(self.read("on/results.json"), self.read("off/results.json"))
         self.assertEqual(json.loads(self.waggle("shrink on --format json"))["file"], file)
         self.waggle("run scenarios --seeds 1 --shrink 1ms --out on", 1, "no time to shrink")

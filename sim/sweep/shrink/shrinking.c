@@ -61,7 +61,7 @@ static bool run_once(struct bench *bench, const struct sim_scenario *scenario, u
         .time_budget_ns = bench->deadline == 0 ? 0 : bench->deadline - cli_monotonic_ns(),
         .run_timeout_ns = shrink->run_timeout_ns,
         .quiet = true,
-        .activity = "shrinking",
+        .activity = "looking for a smaller version of",
         .worker = {.assertions_report = shrink->assertions_report,
                    .silent = true,
                    .drawn_path = scenario == shrink->scenario ? bench->drawn : NULL}};

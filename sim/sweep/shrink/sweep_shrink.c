@@ -66,8 +66,9 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
                                 .run_timeout_ns = sweep->run_timeout_ns,
                                 .assertions_report = sweep->worker.assertions_report};
     if (!sweep->quiet) {
-        fprintf(stderr, "shrinking %s, seed %" PRIu64 " (%s)\n", job->scenario->name, job->seed,
-                wg_failure_cause(&job->result)->invariant);
+        fprintf(stderr,
+                "looking for a smaller scenario that fails like %s, seed %" PRIu64 " (%s)\n",
+                job->scenario->name, job->seed, wg_failure_cause(&job->result)->invariant);
     }
     cli_make_folders(folder); /* if it cannot be, the file cannot either, which is told */
     int status = cli_shrink(&shrink);
@@ -76,7 +77,7 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
     if (status == CLI_INTERRUPTED || status == CLI_TERMINATED) {
         sweep->interrupted = status == CLI_INTERRUPTED ? SIGINT : SIGTERM;
     } else if (!shrink.written && !sweep->quiet) {
-        fprintf(stderr, "not shrunk: %s\n", shrink.why);
+        fprintf(stderr, "no smaller scenario was written: %s\n", shrink.why);
     }
     sim_scenario_free(drawn);
     free(file);

@@ -5,7 +5,7 @@
   </testsuite>
   <testsuite name="b-fails" tests="1" failures="1" errors="0" skipped="0" time="0.000">
     <testcase classname="b-fails" name="seed 1" time="0.000">
-      <failure type="election-safety" message="two &#60;leaders&#62; &#38; �">Waggle&#39;s simulated broker is at fault: a partition had two leaders in one term.&#10;election-safety (blame: engine) at 1m01s, partition 1: two &#60;leaders&#62; &#38; �&#10;next step: Unless the scenario enables a Zeebe quirk or exceeds the fault budget, this is a bug in Waggle. Please send us the scenario file, the seed and the output of `waggle --version`.&#10;reproducible: 1 of 1 retries failed in the same way&#10;shrunk: runs/b-fails/1/shrunk.yaml in the run directory&#10;replay: waggle replay scenarios/b-fails.yaml --seed 1</failure>
+      <failure type="election-safety" message="two &#60;leaders&#62; &#38; �">Waggle&#39;s simulated broker is at fault: a partition had two leaders in one term.&#10;election-safety (blame: engine) at 1m01s, partition 1: two &#60;leaders&#62; &#38; �&#10;next step: Unless the scenario enables a Zeebe quirk or exceeds the fault budget, this is a bug in Waggle. Please send us the scenario file, the seed and the output of `waggle --version`.&#10;reproducible: 1 of 1 retries failed in the same way&#10;smaller scenario: runs/b-fails/1/shrunk.yaml in the run directory&#10;replay: waggle replay scenarios/b-fails.yaml --seed 1</failure>
     </testcase>
   </testsuite>
   <testsuite name="c-exit" tests="1" failures="0" errors="1" skipped="0" time="0.000">

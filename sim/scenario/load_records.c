@@ -175,20 +175,6 @@ void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
 }
 
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out) {
-    fputs(scenario->checks_leaks != 0 ? "leaks: check\n" : "", out);
-    fputs(scenario->checks_close != 0 ? "close: check\n" : "", out);
-    if (scenario->contract_check != 0) {
-        fprintf(out, "contract: %s\n", contract_names[scenario->contract_check]);
-    }
-    if (scenario->max_backlog != 0) {
-        fprintf(out, "maxBacklog: %" PRIu64 "\n", scenario->max_backlog);
-    }
-    if (scenario->verify != sim_default_verify(scenario) || scenario->verify == SIM_VERIFY_SPARSE) {
-        fprintf(out, "verify: %s\n",
-                scenario->verify == SIM_VERIFY_BRIEF    ? "brief"
-                : scenario->verify == SIM_VERIFY_SPARSE ? "sparse"
-                                                        : "full");
-    }
     fputs(scenario->stand_in_count == 0 ? "" : "records:\n", out);
     for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
         sim_stand_in_dump(scenario->stand_ins[i].from, scenario->stand_ins[i].json, out);

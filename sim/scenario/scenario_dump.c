@@ -1,8 +1,6 @@
 /* Writes a scenario by the tables that read it (writer.h). This file names only the keys that need
  * special treatment, and those whose defaults are written out so that a saved scenario does not
- * depend on them. The top-level keys, and an exporter's keys other than those of `sink`, are not
- * taken from their tables: add new ones here.
- * Invariant: loading the text and dumping again gives the same text. */
+ * depend on them. Invariant: loading the text and dumping again gives the same text. */
 #include "sim/scenario/scenario_dump.h"
 
 #include "sim/base/memory.h"
@@ -277,6 +275,13 @@ static void put_build(struct sim_copy *copy, const struct sim_exporter_options *
     free(text);
 }
 
+static bool exporter_key(struct sim_writer *writer, const struct sim_field *field,
+                         const void *source) {
+    (void)writer;
+    (void)source;
+    return sim_is_listed("id type path sink args", field->key); /* put_exporters has written them */
+}
+
 static void put_exporters(struct sim_copy *copy, FILE *out) {
     const struct sim_scenario *scenario = copy->scenario;
     if (scenario->exporters_from != NULL) {
@@ -293,7 +298,9 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
         put_sink(copy, exporter, out);
         fputs("\n    args: ", out);
         sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
-        fputs(exporter->isolated != 0 ? "\n    isolate: process\n" : "\n", out);
+        struct sim_writer writer = {.copy = copy, .out = out, .indent = 4, .special = exporter_key};
+        sim_write_fields(&writer, &sim_exporter_keys, exporter, &(struct sim_exporter_options){0});
+        fputc('\n', out);
     }
 }
 
@@ -483,6 +490,31 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
 
 /* --- the scenario ----------------------------------------------------------------------------- */
 
+/* The keys that sim_scenario_dump_into writes itself, in an order that suits readers. */
+#define SECTIONS                                                                                   \
+    "apiVersion name question cluster processes workload services exporters exportersFrom "        \
+    "records faults nemesis expect tolerate budget origin steps"
+
+static bool top_key(struct sim_writer *writer, const struct sim_field *field, const void *source) {
+    const struct sim_scenario *scenario = source;
+    if (writer->nested) {
+        return false;
+    }
+    writer->first = "\n";
+    return sim_is_listed(SECTIONS, field->key) ||
+           (is(field, "verify") && scenario->verify == sim_default_verify(scenario) &&
+            scenario->verify != SIM_VERIFY_SPARSE);
+}
+
+static void put_settings(struct sim_copy *copy, FILE *out) {
+    static const struct sim_scenario defaults;
+    struct sim_writer writer = {
+        .copy = copy, .out = out, .always = "verify seeds", .special = top_key};
+    fprintf(out, "budget: %s", copy->scenario->budget_exceed ? "exceed" : "keep");
+    sim_write_fields(&writer, &sim_top_keys, copy->scenario, &defaults);
+    fputc('\n', out);
+}
+
 void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
     sim_scenario_dump_into(scenario, NULL, out);
 }
@@ -518,14 +550,7 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
         put_tolerate(&copy, &scenario->tolerates[i], out);
     }
-    fprintf(out, "budget: %s\n", scenario->budget_exceed ? "exceed" : "keep");
-    if (scenario->duration > 0) {
-        fputs("duration: ", out);
-        sim_write_duration(scenario->duration, out);
-        fputc('\n', out);
-    }
-    fprintf(out, "seeds: { demo: %u, ci: %u, nightly: %u }\n", scenario->seeds_demo,
-            scenario->seeds_ci, scenario->seeds_nightly);
+    put_settings(&copy, out);
     sim_copy_write_origin(&copy, out);
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         sim_scenario_dump_step(scenario, i, out);

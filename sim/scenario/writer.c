@@ -182,16 +182,21 @@ static void put_value(const struct sim_scenario *scenario, const struct sim_fiel
     }
 }
 
-static bool is_always_written(const struct sim_writer *writer, const struct sim_field *field) {
-    const char *word = writer->always == NULL ? "" : writer->always;
+bool sim_is_listed(const char *keys, const char *key) {
+    const char *word = keys == NULL ? "" : keys;
     while (*word != '\0') {
         size_t length = strcspn(word, " ");
-        if (length == strlen(field->key) && memcmp(word, field->key, length) == 0) {
+        if (length == strlen(key) && memcmp(word, key, length) == 0) {
             return true;
         }
         word += length + (word[length] == ' ');
     }
-    return field->required || (writer->always != NULL && strcmp(writer->always, SIM_ALL_KEYS) == 0);
+    return false;
+}
+
+static bool is_always_written(const struct sim_writer *writer, const struct sim_field *field) {
+    return field->required || sim_is_listed(writer->always, field->key) ||
+           sim_is_listed(writer->always, SIM_ALL_KEYS);
 }
 
 static void put_single(struct sim_writer *writer, const struct sim_field *field, const void *source,

@@ -31,6 +31,8 @@ void sim_write_fields(struct sim_writer *writer, const struct sim_table *table, 
                       const void *defaults);
 /* Writes the separator and `key: `, and returns the stream for the value. */
 FILE *sim_write_key(struct sim_writer *writer, const char *key);
+/* Whether `keys`, separated by spaces, has `key`. NULL has none. */
+bool sim_is_listed(const char *keys, const char *key);
 
 void sim_write_duration(wg_time ns, FILE *out);
 void sim_write_size(uint64_t bytes, FILE *out);

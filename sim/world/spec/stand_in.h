@@ -20,7 +20,7 @@ struct sim_stand_in {
 
 /* One entry of the list. `json` is in ASCII. */
 void sim_stand_in_dump(uint64_t from, const char *json, FILE *out);
-/* The keys `records` and `leaks`, unless they have their defaults. */
+/* The key `records`, if there are any. */
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out);
 void sim_free_records(struct sim_scenario *scenario);
 

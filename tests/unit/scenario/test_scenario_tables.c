@@ -127,6 +127,29 @@ static void tolerances_and_steps_survive_the_dump(void **state) {
     sim_scenario_free(again);
 }
 
+static void top_level_settings_survive_the_dump(void **state) {
+    static const char *const lines[] = {
+        "\nleaks: check\n", "\ncontract: context\n", "\nclose: check\n", "\nmaxBacklog: 7\n",
+        "\nverify: full\n", "\nduration: 5s\n", "\nseeds: { demo: 3, ci: 9, nightly: 5000 }\n",
+        "\n    isolate: process\n"};
+    (void)state;
+    struct sim_scenario *scenario = parse(
+        "apiVersion: waggle/v1alpha1\nname: s\ncluster: { version: \"8.10\" }\nleaks: check\n"
+        "contract: context\nclose: check\nmaxBacklog: 7\nverify: full\nduration: 5s\n"
+        "seeds: { ci: 9 }\nexporters: [{ id: a, type: recorder, isolate: process }]\n"
+        "nemesis: { until: 5s, every: { mean: 2s }, weights: { broker.kill: 1 } }\n");
+    char *text = NULL;
+    size_t len;
+    FILE *out = open_memstream(&text, &len);
+    sim_scenario_dump(scenario, out);
+    fclose(out);
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
+        assert_non_null(strstr(text, lines[i]));
+    }
+    free(text);
+    sim_scenario_free(scenario);
+}
+
 static void tolerance_is_about_its_scope_only(void **state) {
     (void)state;
     struct sim_scenario *scenario = parse(
@@ -205,6 +228,7 @@ int main(void) {
         cmocka_unit_test(every_judge_says_what_it_demands),
         cmocka_unit_test(every_key_says_what_it_is_for),
         cmocka_unit_test(tolerances_and_steps_survive_the_dump),
+        cmocka_unit_test(top_level_settings_survive_the_dump),
         cmocka_unit_test(tolerance_is_about_its_scope_only),
         cmocka_unit_test(warnings_do_not_stop_a_scenario),
         cmocka_unit_test(words_are_completed),

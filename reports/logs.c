@@ -58,7 +58,7 @@ void wg_hit_print(const struct wg_result_hit *hit, FILE *out) {
     if (hit->call[0] != '\0') {
         fputs(" during the exporter's ", out);
         wg_print_safe(hit->call, out);
-        fputs(" call", out);
+        fputs(strchr(hit->call, ' ') == NULL ? " call" : "", out); /* not "export of record 7" */
     }
     if (hit->partition != 0) {
         fprintf(out, " in partition %u", hit->partition);

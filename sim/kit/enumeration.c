@@ -295,7 +295,7 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
 void kit_enumerate(struct kit_test *test, const struct wg_run_result *steady) {
     struct logs logs = {
         .mark = kit_test_add(test, KIT_LOGS_CASE,
-                             "stores, without faults, the two logs that the each-... cases use",
+                             "stores, without faults, the logs that the each-... cases use",
                              "Fix this case first: the each-... cases build on it.")};
     if (can_enumerate(test, logs.mark, steady) && run_logs(test, &logs)) {
         kit_mark_passed(logs.mark, cli_text("%" PRIu64 " and %" PRIu64 " records",

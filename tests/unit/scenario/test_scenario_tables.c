@@ -136,7 +136,7 @@ static void top_level_settings_survive_the_dump(void **state) {
     struct sim_scenario *scenario = parse(
         "apiVersion: waggle/v1alpha1\nname: s\ncluster: { version: \"8.10\" }\nleaks: check\n"
         "contract: context\nclose: check\nmaxBacklog: 7\nverify: full\nduration: 5s\n"
-        "seeds: { ci: 9 }\nexporters: [{ id: a, type: recorder, isolate: process }]\n"
+        "seeds: { ci: 9 }\nexporters: [{ id: a, path: ./mine.so, isolate: process }]\n"
         "nemesis: { until: 5s, every: { mean: 2s }, weights: { broker.kill: 1 } }\n");
     char *text = NULL;
     size_t len;

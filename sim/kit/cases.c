@@ -63,6 +63,9 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
     if (!version_has(target, test->capability & ~target->traits.capabilities)) {
         return false;
     }
+    if (test->must_get_through && target->exporter->service == 0) {
+        return false; /* only a simulated service counts its records */
+    }
     return test->service_fault == NULL || kit_target_fits_fault(target, test->service_fault);
 }
 

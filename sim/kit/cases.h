@@ -29,7 +29,7 @@ struct kit_case {
     json_t *(*records)(const struct kit_target *target);
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
     enum kit_claim claim;
-    /* The case exists only for exporters whose simulated service this fault fits. */
+    /* The case exists only for exporters whose service or `sink.url` this fault fits. */
     const char *service_fault;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
     bool needs_built_in_load;

@@ -37,7 +37,7 @@ struct kit_injection {
 /* A subset of the file operations. Its points make a sample include the rare ones. */
 #define KIT_RARE_EVENT "file.newKind"
 
-#define KIT_INJECTIONS_MAX 16
+#define KIT_INJECTIONS_MAX 20
 
 struct kit_family {
     const char *name, *expected, *advice;

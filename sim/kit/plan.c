@@ -36,9 +36,22 @@ static const char *const faults[] = {
 
 /* Those after which a correct exporter has lost nothing. */
 static const char *const service_faults[] = {
-    "service.answerLoss", "service.reset",     "service.busy",     "service.error",
-    "service.truncated",  "service.tooLarge",  "service.denied",   "service.readOnly",
-    "service.itemBusy",   "service.itemError", "service.blackHole"};
+    "service.answerLoss",
+    "service.reset",
+    "service.busy",
+    "service.error",
+    "service.truncated",
+    "service.tooLarge",
+    "service.denied",
+    "service.readOnly",
+    "service.itemBusy",
+    "service.itemError",
+    "service.redirect",
+    "service.gatewayError, times: 2", /* a client may wait for Retry-After in real time */
+    "service.gatewayError, status: badGateway, interim: continue",
+    "service.malformed, damage: chunkSize",
+    "service.malformed, damage: garbage",
+    "service.blackHole"};
 static const char *const tcp_faults[] = {"tcp.reset, times: 1", "tcp.reset",
                                          "tcp.responseLoss, times: 1", "tcp.responseLoss"};
 static const char *const file_faults[] = {"file.error, times: 1", "file.error, errno: ENOSPC",

@@ -24,6 +24,13 @@
 #define DUPLICATES                                                                                 \
     TOLERATE("sink-duplicates", "exporter: @") TOLERATE("operator-view", "exporter: @")
 
+/* Only twice, because a client may wait for Retry-After in real time. */
+#define ERROR_PAGE(at, status)                                                                     \
+    "  - { at: " at ", fault: service.gatewayError, status: " status ", times: 2, for: 10s }\n"
+#define MALFORMED(at, damage)                                                                      \
+    "  - { at: " at ", fault: service.malformed, damage: " damage                                  \
+    ", probability: 100%, times: 2, for: 10s }\n"
+
 #define CHECK_STATUS "Acknowledge only after a 2xx response. Keep the batch and retry otherwise."
 #define CHECK_ITEMS                                                                                \
     "A bulk response has status 200 although items failed: check `errors`, and send the failed "   \
@@ -129,6 +136,25 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 24s, fault: service.error, status: badGateway, for: 10s }\n"
              "  - { at: 35s, fault: service.error, status: gatewayTimeout, for: 10s }\n",
      .conditions = {KIT_HIT("service.error"), MET_EACH_STATUS(4)}},
+    {.name = "service-redirects",
+     .expected = "does not take a redirect for a success",
+     .advice = "A 3xx response means that nothing was stored. " CHECK_STATUS,
+     .workload = "rate: 1/s, until: 26s",
+     .service_fault = "service.redirect",
+     .yaml = "faults:\n"
+             "  - { at: 2s, fault: service.redirect, status: found, for: 10s }\n"
+             "  - { at: 13s, fault: service.redirect, status: temporaryRedirect, for: 10s }\n",
+     .conditions = {KIT_HIT("service.redirect"), MET_EACH_STATUS(2)}},
+    {.name = "gateway-errors",
+     .expected = "retries after an error page from a gateway",
+     .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "
+               "or 504, the request may have taken effect. " CHECK_STATUS,
+     .workload = "rate: 1/s, until: 70s",
+     .service_fault = "service.gatewayError",
+     .yaml = "faults:\n" ERROR_PAGE("2s", "unavailable") ERROR_PAGE("13s", "tooManyRequests")
+         ERROR_PAGE("24s", "requestTimeout") ERROR_PAGE("35s", "originDown, interim: continue")
+             ERROR_PAGE("46s", "badGateway") ERROR_PAGE("57s", "gatewayTimeout"),
+     .conditions = {KIT_HIT("service.gatewayError"), MET_EACH_STATUS(6)}},
     {.name = "service-silent",
      .expected = "gives up a request that gets no response, and sends it again",
      .advice = "Otherwise one silent request stops the partition.",
@@ -180,6 +206,18 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "loses nothing when the body of a response is cut short",
      .advice = "Treat a response that you cannot read as a failure.",
      REQUESTS("service.truncated", ", probability: 70%")},
+    {.name = "response-malformed",
+     .expected = "retries after a response that violates HTTP",
+     .advice = "HTTP clients report this with other exceptions than a broken connection: catch "
+               "them too, open a new connection, and retry.",
+     .workload = "rate: 1/s, until: 37s",
+     .service_fault = "service.malformed",
+     .yaml = "faults:\n" MALFORMED("2s", "garbage") MALFORMED("13s", "lastChunk")
+         MALFORMED("24s", "chunkSize"),
+     .conditions = {KIT_HIT("service.malformed"),
+                    KIT_AT_LEAST(3, "exposed.outagesThatHit",
+                                 "the exporter gets a response with a body less often than every "
+                                 "10 s")}},
     {.name = "document-rejected",
      .expected = "does not lose a document that is rejected with 400 for a while",
      .advice = "Retry it. If the exporter drops such documents by design, pass the one record to "

@@ -387,9 +387,13 @@ bool kit_target_has_files(const struct kit_target *target) {
 }
 
 bool kit_target_fits_fault(const struct kit_target *target, const char *fault) {
+    char name[40];
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(fault, ","), fault);
+    const struct sim_fault_row *row = sim_fault_row((uint32_t)sim_fault_find(name));
     uint32_t service = target->exporter->service;
-    return service != 0 && sim_fault_fits_service(sim_fault_row((uint32_t)sim_fault_find(fault)),
-                                                  target->source, service - 1);
+    return service != 0 ? sim_fault_fits_service(row, target->source, service - 1)
+                        : target->exporter->url != NULL &&
+                              (row->service.kinds & SIM_FAULT_FITS_URL) != 0;
 }
 
 uint64_t kit_instances_for(const struct kit_target *target, uint64_t records) {

@@ -60,7 +60,7 @@ bool kit_target_is_jar(const struct kit_target *target);
 bool kit_target_can_repeat(const struct kit_target *target);
 /* Whether it stores in files, as far as its configuration tells. */
 bool kit_target_has_files(const struct kit_target *target);
-/* Whether the `service.*` fault with that name fits its sink. */
+/* Whether the `service.*` fault with that name fits its sink. Further keys may follow a comma. */
 bool kit_target_fits_fault(const struct kit_target *target, const char *fault);
 /* How many process instances give it about so many records. */
 uint64_t kit_instances_for(const struct kit_target *target, uint64_t records);

@@ -165,8 +165,16 @@ static ssize_t read_truncated(void *ctx, uint64_t offset, char *out, size_t room
     return (ssize_t)bytes;
 }
 
+/* The library sends only valid HTTP. If the client has left, there is nothing more to do. */
+static void send_raw(const struct visit *visit) {
+    const union MHD_ConnectionInfo *info =
+        http.MHD_get_connection_info(visit->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    (void)send(info->connect_fd, visit->answer, visit->answer_bytes, MSG_NOSIGNAL);
+}
+
 static enum MHD_Result send_response(struct visit *visit) {
     if (visit->status == 0) {
+        send_raw(visit);
         return MHD_NO;
     }
     if (visit->missing_bytes == 0) {

@@ -29,7 +29,8 @@ const struct http_request *http_door_next(struct http_door *door, int32_t wait_m
 /* Answers the request that was handed out last; `status` 0 closes its connection without a word. */
 void http_door_answer(struct http_door *door, uint32_t status, const char *body);
 /* The same with any bytes, and with lines of "name: value". Content-Length also counts
- * `missing_bytes`; if there are any, the connection is closed after `body`. */
+ * `missing_bytes`; if there are any, the connection is closed after `body`. With `status` 0, only
+ * `body` is sent, which must fit the socket's buffer, and the connection is closed. */
 void http_door_answer_with(struct http_door *door, uint32_t status, const char *headers,
                            const char *body, size_t body_bytes, size_t missing_bytes);
 /* Whether the client of a request that was handed out has closed its connection. */

@@ -125,7 +125,7 @@ static const struct sim_field webhook_rows[] = {
     ARG("maxBackoff", SIM_SHAPE_ARG_DURATION, 0, NULL, "The backoff doubles up to this limit.",
         "10s", NULL),
     ARG("followRedirects", SIM_SHAPE_BY_READER, 0, &switches,
-        "Whether to follow redirects from a real receiver.", "false", NULL),
+        "Whether to follow redirects.", "false", NULL),
 };
 static SIM_TABLE(webhook_args, webhook_rows);
 

@@ -2,7 +2,7 @@
 apiVersion: waggle/v1alpha1
 name: all-faults-services
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
-workload: [{ process: one-task, rate: 5/s, until: 45s, failures: 50% }]
+workload: [{ process: one-task, rate: 5/s, until: 54s, failures: 50% }]
 services: [{ id: events, type: topic }]
 exporters: [{ id: alerts, type: webhook, sink: { service: events }, args: { timeout: 200ms } }]
 faults:
@@ -20,6 +20,9 @@ faults:
   - { at: 34s, for: 2s, fault: service.readOnly }
   - { at: 37s, for: 2s, fault: service.restart }
   - { at: 40s, for: 2s, fault: service.restore }
+  - { at: 43s, for: 2s, fault: service.redirect }
+  - { at: 46s, for: 2s, fault: service.gatewayError }
+  - { at: 49s, for: 2s, fault: service.malformed, probability: 100% }
 expect:
   - that: violation
     invariant: sink-loss

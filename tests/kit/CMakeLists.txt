@@ -12,8 +12,8 @@ wg_kit_suite(verdict)
 if(WG_SANITIZE)
   wg_kit_suite(card Usage)
 else()
-  foreach(suite card conditions contract evidence examples fuzz limits storage storage_card table
-                tutorial)
+  foreach(suite card conditions contract evidence examples fuzz gateway limits storage
+                storage_card table tutorial)
     wg_kit_suite(${suite})
   endforeach()
   set_tests_properties(kit_examples kit_storage_card kit_table PROPERTIES COST 300)

@@ -90,7 +90,10 @@
     X(PROCESSING_ERROR, "processing.error")                                                        \
     X(CLIENT_UNKNOWN_KEYS, "client.unknownKeys")                                                   \
     X(DISK_CALL_ERROR, "disk.callError")                                                           \
-    X(BROKER_CRASH_AT_CALL, "broker.crashAtCall")
+    X(BROKER_CRASH_AT_CALL, "broker.crashAtCall")                                                  \
+    X(SERVICE_REDIRECT, "service.redirect")                                                        \
+    X(SERVICE_GATEWAY_ERROR, "service.gatewayError")                                               \
+    X(SERVICE_MALFORMED, "service.malformed")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -91,6 +91,25 @@ def a_simulated_service_is_reached_and_its_outage_logged():
     assert "not posted up to" in str(run.result["logs"]), run
 
 
+@case
+def the_jdks_client_gets_past_a_failing_gateway():
+    exporter = {"id": "mine", "jarPath": probe_jar(), "className": "probe.Posting"}
+    exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
+    kinds = [{"fault": "service.redirect"}]
+    kinds.append({"fault": "service.gatewayError", "interim": "continue"})
+    for damage in ("lastChunk", "chunkSize", "garbage"):
+        kinds.append({"fault": "service.malformed", "damage": damage, "probability": "100%"})
+    faults = [
+        {"after": {"event": "http.sent", "nth": nth}, "times": 1, **kind}
+        for nth, kind in enumerate(kinds, 1)
+    ]
+    keys = {"services": [{"id": "topic", "type": "topic"}], "faults": faults}
+    keys["workload"] = [{"process": "one-task", "rate": "1/s", "until": "25s"}]
+    run = Run(scenario(exporter, cluster=ONE_BROKER, **keys)).passes()
+    assert run.result["counters"]["reached.sink.fault"] == len(faults), run
+    assert sum(log["times"] for log in run.result["logs"] if "not posted" in log["text"]) == 3, run
+
+
 def differences(given, seen, path):
     """Of what the JSON has and getters tell."""
     if isinstance(given, dict) and isinstance(seen, dict):

@@ -472,6 +472,10 @@ class Hits(Case):
             (once("error", status="badGateway"), "502"),
             (once("denied", status="forbidden"), "403"),
             (once("truncated", **certain), r"200, body truncated to \d+ bytes"),
+            (once("redirect", status="temporaryRedirect"), "307"),
+            (once("gatewayError", status="requestTimeout", interim="continue"), "408"),
+            (once("malformed", **certain), "a chunked response ended before its last chunk"),
+            (once("malformed", damage="garbage", **certain), "the response was not HTTP"),
             (once("mappingError"), "400"),
             (once("readOnly"), "403"),
         ]
@@ -480,6 +484,25 @@ class Hits(Case):
                 ((name, operation),) = hits(self.passes(poster(), fault))
                 self.assertEqual(name, fault["fault"])
                 self.assertRegex(operation, rf"^POST /\S* \(\d+ (record|bytes)\) -> {response}$")
+
+    def test_only_what_a_gateway_has_forwarded_takes_effect(self):
+        certain = {"probability": "100%"}
+        faults = [
+            (once("redirect"), 0),
+            (once("gatewayError", status="unavailable"), 0),
+            (once("gatewayError", status="gatewayTimeout"), 1),
+            (once("malformed", damage="garbage", **certain), 0),
+            (once("malformed", damage="chunkSize", **certain), 1),
+        ]
+        for fault, stored_twice in faults:
+            with self.subTest(fault):
+                self.assertEqual(figure(self.passes(poster(), fault), "storedTwice"), stored_twice)
+
+    def test_the_host_follows_a_gateways_redirect_on_request(self):
+        for follows, status in ((False, "302"), (True, "503")):
+            exporter = built_in("webhook", strategy="until-delivered", followRedirects=follows)
+            ((_, operation),) = hits(self.passes(exporter, once("redirect", nth=1)))
+            self.assertRegex(operation, f"-> {status}$")
 
     def test_the_request_of_the_event_is_hit_although_others_overtake_it(self):
         given = {

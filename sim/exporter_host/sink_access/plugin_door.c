@@ -112,7 +112,13 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
     record(ctx, request);
     sim_silence_note_request(ctx);
     sim_plugin_http(ctx, &request, &response);
-    if (!ctx->wait.is_cut_off && !(sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {
+    if (ctx->wait.is_cut_off || (sim_plugin_http_was_silenced(ctx) && sim_silence_begin(ctx))) {
+        return;
+    }
+    text_view raw = sim_plugin_http_raw(ctx);
+    if (raw.len > 0) {
+        http_door_answer_with(server, 0, "", raw.ptr, raw.len, 0);
+    } else {
         http_door_answer_with(server, (uint32_t)response.status, response.headers.ptr,
                               response.body.ptr, response.body.len,
                               sim_plugin_http_missing_bytes(ctx));

@@ -247,6 +247,10 @@ size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx) {
     return ctx->http == NULL ? 0 : ctx->http->blocking.response.missing_bytes;
 }
 
+text_view sim_plugin_http_raw(const struct wg_exporter_ctx *ctx) {
+    return ctx->http == NULL ? TEXT_NONE : text_all(&ctx->http->blocking.response.raw);
+}
+
 /* --- without waiting -------------------------------------------------------------------------- */
 
 static struct errand **find(struct sim_plugin_http *http, uint32_t timer) {

@@ -14,6 +14,8 @@ int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_ht
 bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx);
 /* How many bytes a fault has cut off the body of that response. */
 size_t sim_plugin_http_missing_bytes(const struct wg_exporter_ctx *ctx);
+/* The bytes that a real client gets in place of that response; empty = it is sent as usual. */
+struct wg_exporter_str sim_plugin_http_raw(const struct wg_exporter_ctx *ctx);
 int32_t sim_plugin_http_start(struct wg_exporter_ctx *ctx,
                               const struct wg_exporter_http_request *request, uint32_t timer);
 int32_t sim_plugin_http_take(struct wg_exporter_ctx *ctx, uint32_t timer,

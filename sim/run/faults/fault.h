@@ -67,6 +67,7 @@ struct sim_fault_row {
     const char *healing; /* one sentence */
     uint32_t targets;    /* enum sim_fault_targets */
     struct sim_fault_param params[SIM_FAULT_PARAMS];
+    uint32_t undrawn_params; /* bits by index: the nemesis leaves them at their standard value */
     bool is_momentary;  /* over at once: no `for:` */
     /* `weights: { all: n }` leaves it out, so that seeds keep what they drew before it came. */
     bool by_name;

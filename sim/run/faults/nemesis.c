@@ -259,7 +259,8 @@ static uint64_t draw_param(struct sim_fault_plan *plan, const struct sim_fault_p
 static void draw_params(struct sim_fault_plan *plan, struct sim_fault_options *fault) {
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
     for (uint32_t i = 0; i < SIM_FAULT_PARAMS && row->params[i].name != NULL; i++) {
-        fault->params[i] = draw_param(plan, &row->params[i]);
+        bool is_drawn = (row->undrawn_params >> i & 1) == 0;
+        fault->params[i] = is_drawn ? draw_param(plan, &row->params[i]) : row->params[i].standard;
         /* A disk is damaged only while nobody acknowledges on it (plan.c, rule 4). */
         if (row->params[i].spares_process && !plan->scenario->budget_exceed) {
             fault->params[i] = 0;

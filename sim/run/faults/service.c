@@ -1,9 +1,11 @@
 /* Faults of the services that exporters write to. Chances and delays of the same kind add up; of
- * limits the lowest holds, of statuses the latest. What they do on the way is in
+ * limits the lowest holds, of statuses and options the latest. What they do on the way is in
  * sim/sinks/services/exchange.c, the rest in each service. */
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
 #include "sim/sinks/services/services.h"
+
+#include <string.h>
 
 #define CERTAIN 1000000u
 #define NO_TROUBLE SIM_TROUBLE_COUNT
@@ -19,6 +21,17 @@ static const char *const errors[] = {"unavailable", "badGateway", "gatewayTimeou
 static const uint64_t error_statuses[] = {503, 502, 504, 500};
 static const char *const denials[] = {"unauthorized", "forbidden"};
 static const uint64_t denial_statuses[] = {401, 403};
+/* Not 301 and 308, which a client may remember, nor 303, which may mean that a write succeeded. */
+static const char *const redirects[] = {"found", "temporaryRedirect"};
+static const uint64_t redirect_statuses[] = {302, 307};
+static const char *const pages[] = {"maintenance", "login"};
+static const char *const gateway_errors[] = {"unavailable",    "badGateway",      "gatewayTimeout",
+                                             "requestTimeout", "tooManyRequests", "originDown"};
+static const uint64_t gateway_statuses[] = {503, 502, 504, 408, 429, 521};
+static const char *const interims[] = {"none", "continue"};
+static const char *const malformations[] = {"lastChunk", "chunkSize", "garbage"};
+
+#define RETRY_AFTER SIM_PARAM_DURATION("retryAfter", 0, 60 * WG_MINUTE, 0, 0, 0)
 
 static bool hits(const struct sim_cluster *c, const struct sim_active_fault *fault,
                  uint32_t service) {
@@ -38,7 +51,18 @@ static uint64_t combine(const struct sim_fault_param *param, uint64_t sum, uint6
     if (param->words == errors) {
         return error_statuses[value];
     }
+    if (param->words == redirects) {
+        return redirect_statuses[value];
+    }
+    if (param->words == gateway_errors) {
+        return gateway_statuses[value];
+    }
     return param->words == denials ? denial_statuses[value] : value;
+}
+
+static bool is_option(const struct sim_fault_param *param) {
+    return param->words == pages || param->words == interims ||
+           strcmp(param->name, "retryAfter") == 0;
 }
 
 static bool is_in_force(const struct sim_cluster *c, const struct sim_active_fault *fault,
@@ -61,6 +85,8 @@ static void add(struct sim_troubles *sum, const struct sim_active_fault *fault) 
         const struct sim_fault_param *param = &fault->row->params[i];
         if (param->unit == SIM_UNIT_PROBABILITY) {
             chance = sum->chance[trouble] + fault->action.params[i];
+        } else if (is_option(param)) {
+            sum->option[trouble] = fault->action.params[i];
         } else {
             sum->value[trouble] = combine(param, sum->value[trouble], fault->action.params[i]);
         }
@@ -116,6 +142,9 @@ FELT(too_large, SIM_TROUBLE_TOO_LARGE)
 FELT(error, SIM_TROUBLE_ERROR)
 FELT(denied, SIM_TROUBLE_DENIED)
 FELT(truncated, SIM_TROUBLE_TRUNCATED)
+FELT(redirect, SIM_TROUBLE_REDIRECT)
+FELT(gateway, SIM_TROUBLE_GATEWAY)
+FELT(malformed, SIM_TROUBLE_MALFORMED)
 FELT(item_busy, SIM_TROUBLE_ITEM_BUSY)
 FELT(item_error, SIM_TROUBLE_ITEM_ERROR)
 FELT(mapping, SIM_TROUBLE_MAPPING)
@@ -194,8 +223,11 @@ const struct sim_fault_row sim_faults_of_service[] = {
      .healing = "Responses arrive again.",
      .params = {SIM_PARAM_PROBABILITY(30, 100), SIM_PARAM_WORD("noticed", notices)},
      .service = {ANY, SIM_TROUBLE_ANSWER_LOSS}, .felt = felt_answer_loss},
-    {OF_REQUESTS(50, "service.busy"), .effect = "Whole requests are rejected with 429.",
-     .healing = "Requests are accepted again.", .params = {SIM_PARAM_PROBABILITY(50, 100)},
+    {OF_REQUESTS(50, "service.busy"),
+     .effect = "Whole requests are rejected with 429, and with the header `Retry-After` unless "
+               "`retryAfter` is 0.",
+     .healing = "Requests are accepted again.",
+     .params = {SIM_PARAM_PROBABILITY(50, 100), RETRY_AFTER}, .undrawn_params = 1u << 1,
      .service = {ANY, SIM_TROUBLE_BUSY}, .felt = felt_busy},
     {OF_REQUESTS(51, "service.tooLarge"), .effect = "Requests above a size are rejected with 413.",
      .healing = "The service's normal size limit applies again.",
@@ -203,10 +235,11 @@ const struct sim_fault_row sim_faults_of_service[] = {
                  1 << 20}},
      .service = {ANY, SIM_TROUBLE_TOO_LARGE}, .felt = felt_too_large},
     {OF_REQUESTS(52, "service.error"),
-     .effect = "Requests fail with 503, 502, 504 or 500, and have no effect.",
+     .effect = "Requests fail with 503, 502, 504 or 500, and have no effect. The response has the "
+               "header `Retry-After` unless `retryAfter` is 0.",
      .healing = "Requests are served again.",
-     .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", errors)},
-     .service = {ANY, SIM_TROUBLE_ERROR}, .felt = felt_error},
+     .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", errors), RETRY_AFTER},
+     .undrawn_params = 1u << 2, .service = {ANY, SIM_TROUBLE_ERROR}, .felt = felt_error},
     {OF_REQUESTS(53, "service.denied"), .effect = "Requests are rejected with 401 or 403.",
      .healing = "The credentials are accepted again.",
      .params = {SIM_PARAM_WORD("status", denials)}, .service = {ANY, SIM_TROUBLE_DENIED},
@@ -290,4 +323,24 @@ const struct sim_fault_row sim_faults_of_service[] = {
      .params = {SIM_PARAM_DURATION("delay", WG_US, 10 * WG_MINUTE, 5 * WG_SECOND, 500 * WG_MS,
                                    30 * WG_SECOND)},
      .service = {SEARCH, SIM_TROUBLE_UNEVEN_REFRESH}, .felt = felt_uneven_refresh},
+    {OF_REQUESTS(86, "service.redirect"),
+     .effect = "A gateway redirects requests with 302 or 307, and they have no effect. Its "
+               "maintenance page responds with 503, and its login page with 200.",
+     .healing = "Requests reach the service again.",
+     .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", redirects),
+                SIM_PARAM_WORD("to", pages)},
+     .undrawn_params = 1u << 2, .service = {ANY, SIM_TROUBLE_REDIRECT}, .felt = felt_redirect},
+    {OF_REQUESTS(87, "service.gatewayError"),
+     .effect = "A gateway responds with an HTML page and 503, 502, 504, 408, 429 or 521. With 502 "
+               "and 504, the request has taken effect. 429 and 503 have the header `Retry-After`.",
+     .healing = "The gateway passes on requests and responses again.",
+     .params = {SIM_PARAM_PROBABILITY(100, 100), SIM_PARAM_WORD("status", gateway_errors),
+                SIM_PARAM_WORD("interim", interims)},
+     .service = {ANY, SIM_TROUBLE_GATEWAY}, .felt = felt_gateway},
+    {OF_REQUESTS(88, "service.malformed"),
+     .effect = "A request takes effect, but its chunked response lacks the last chunk or has an "
+               "invalid chunk size. With `garbage`, it has no effect and the response is not HTTP.",
+     .healing = "Responses are valid again.",
+     .params = {SIM_PARAM_PROBABILITY(30, 100), SIM_PARAM_WORD("damage", malformations)},
+     .service = {ANY, SIM_TROUBLE_MALFORMED}, .felt = felt_malformed},
     {.name = NULL}};

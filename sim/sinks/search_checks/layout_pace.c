@@ -391,7 +391,8 @@ void search_layout_sending(struct search_layout *layout,
 
 /* Other statuses may be what a request for the schema wants to find out. */
 static bool is_transient(uint32_t status) {
-    return status == 0 || status == 401 || status == 429 || status >= 500;
+    return status == 0 || status / 100 == 3 || status == 401 || status == 408 || status == 429 ||
+           status >= 500;
 }
 
 void search_layout_ended(struct search_layout *layout, const struct sim_outgoing_request *request,

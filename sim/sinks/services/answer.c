@@ -68,5 +68,6 @@ void *sim_http_copy(const void *bytes, size_t len) {
 void sim_http_response_done(struct sim_http_response *response) {
     free(response->headers);
     free(response->body);
+    text_free(&response->raw);
     *response = (struct sim_http_response){0};
 }

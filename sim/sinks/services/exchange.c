@@ -9,7 +9,9 @@
 #include "sim/base/memory.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/sinks/services/content_encoding.h"
+#include "sim/sinks/services/gateway.h"
 #include "sim/sinks/services/internal.h"
+#include "sim/sinks/services/responses.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -227,7 +229,7 @@ static void end(struct sim_exchange *x) {
         report_hits(x);
         x->caller.ended = NULL;
         x->response = (struct sim_http_response){0};
-        x->service->failed_requests += response.status == 0 || response.status >= 400;
+        x->service->failed_requests += response.status == 0 || response.status >= 300;
         tell(x, SIM_HTTP_ENDED, (uint64_t)response.outcome << 16 | response.status);
         caller.ended(caller.ctx, response);
     }
@@ -264,6 +266,7 @@ static bool is_turned_away(const struct sim_exchange *x, struct sim_service_answ
     } else if (sim_service_suffers(service, SIM_TROUBLE_ERROR)) {
         sim_answer_error(answer, (uint32_t)sim_service_trouble_value(service, SIM_TROUBLE_ERROR),
                          "unavailable", "the service is not available");
+        answer->retry_after = (wg_time)service->hit_option[SIM_TROUBLE_ERROR];
     } else if (sim_service_suffers(service, SIM_TROUBLE_DENIED)) {
         sim_answer_error(answer, (uint32_t)sim_service_trouble_value(service, SIM_TROUBLE_DENIED),
                          "security_exception", "the credentials are not accepted");
@@ -272,6 +275,7 @@ static bool is_turned_away(const struct sim_exchange *x, struct sim_service_answ
         sim_answer_error(answer, 401, "security_exception", "the token is wrong or missing");
     } else if (sim_service_suffers(service, SIM_TROUBLE_BUSY)) {
         sim_answer_error(answer, 429, "es_rejected_execution_exception", "the queue is full");
+        answer->retry_after = (wg_time)service->hit_option[SIM_TROUBLE_BUSY];
     }
     return answer->status != 200;
 }
@@ -328,6 +332,9 @@ static void take_answer(struct sim_exchange *x, const struct sim_service_answer 
                                              .headers = text_terminate(&headers),
                                              .body = answer->body.ptr,
                                              .body_bytes = head ? 0 : answer->body.len};
+    if (answer->retry_after > 0) {
+        sim_response_add_retry_after(&x->response, answer->retry_after);
+    }
 }
 
 /* An isolated exporter that sends megabytes again and again, although they are too large for good,
@@ -347,6 +354,28 @@ static wg_time throttle(const struct sim_exchange *x) {
     return delay < longest ? delay : longest;
 }
 
+static void respond(struct sim_exchange *x, struct sim_service_answer *answer) {
+    struct sim_services *all = x->service->all;
+    struct sim_gateway_exchange gateway = {x->service, &x->request, outgoing_of(x).path,
+                                           x->caller.has_hung_up, &x->response};
+    if (sim_gateway_responds(&gateway)) {
+        return;
+    }
+    if (is_turned_away(x, answer)) {
+        take_answer(x, answer);
+        return;
+    }
+    if (x->service->type == NULL) {
+        all->ports.ask_real(all->ports.ctx, x->caller.exporter, &x->request, &x->response);
+    } else {
+        ask_service(x, answer);
+        take_answer(x, answer);
+    }
+    if (sim_gateway_fails_to_relay(&gateway)) {
+        x->failed_items = 0; /* the exporter does not learn of them */
+    }
+}
+
 /* Fills the response; how long the work takes. */
 static wg_time carry_out(struct sim_exchange *x) {
     struct sim_services *all = x->service->all;
@@ -354,14 +383,7 @@ static wg_time carry_out(struct sim_exchange *x) {
     all->serving = &x->caller;
     sim_writer_of(all, x->caller.exporter, x->caller.partition)->refusal[0] = '\0';
     sim_http_response_done(&x->response);
-    if (is_turned_away(x, &answer)) {
-        take_answer(x, &answer);
-    } else if (x->service->type == NULL) {
-        all->ports.ask_real(all->ports.ctx, x->caller.exporter, &x->request, &x->response);
-    } else {
-        ask_service(x, &answer);
-        take_answer(x, &answer);
-    }
+    respond(x, &answer);
     if (x->response.outcome != WG_EXPORTER_HTTP_ANSWERED) {
         sim_service_refuses(x->service, "%s", x->response.body);
     } else if (x->response.status >= 300) {
@@ -439,8 +461,8 @@ static void come_back(struct sim_exchange *x) {
     }
     if (lost) {
         fail(x, WG_EXPORTER_HTTP_BROKEN, "connection reset");
-    } else if (answered && response->body_bytes > 0 && !x->caller.has_hung_up &&
-               sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
+    } else if (answered && response->body_bytes > 0 && response->raw.len == 0 &&
+               !x->caller.has_hung_up && sim_service_suffers(service, SIM_TROUBLE_TRUNCATED)) {
         size_t kept = sim_service_choose(service, (uint32_t)response->body_bytes);
         response->missing_bytes = response->body_bytes - kept;
         response->body_bytes = kept;

@@ -23,6 +23,7 @@ struct sim_service {
     struct sim_stream stream;
     struct sim_troubles troubles;
     uint64_t hit_value[SIM_TROUBLE_COUNT]; /* as it was at the last hit */
+    uint64_t hit_option[SIM_TROUBLE_COUNT];
     bool is_damaged; /* a fault has taken indices or templates from it */
     bool has_poison;
     uint64_t poison;

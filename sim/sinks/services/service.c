@@ -275,6 +275,7 @@ bool sim_service_suffers(struct sim_service *service, enum sim_trouble trouble) 
     }
     service->all->felt[trouble]++;
     service->hit_value[trouble] = service->troubles.value[trouble];
+    service->hit_option[trouble] = service->troubles.option[trouble];
     sim_exchange_hit(service, trouble);
     return true;
 }

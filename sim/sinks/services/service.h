@@ -63,6 +63,7 @@ struct sim_service_answer {
     struct text body; /* JSON; written by the functions below */
     char reason[SIM_REASON_MAX]; /* of an error */
     const char *content_type;    /* NULL = application/json */
+    wg_time retry_after;         /* for the header; 0 = none */
     /* The first part of the request that was rejected only because it is not simulated, or "". */
     char not_simulated[SIM_REASON_MAX];
     bool is_full;       /* the service has reached its `diskSize` */
@@ -77,7 +78,7 @@ void sim_answer_printf(struct sim_service_answer *answer, const char *format, ..
 void sim_answer_error(struct sim_service_answer *answer, uint32_t status, const char *type,
                       const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/* Faults that last. Each has a chance, and some a value. */
+/* Faults that last. Each has a chance, and some a value and an option. */
 enum sim_trouble {
     /* On the way, for all services alike. */
     SIM_TROUBLE_REFUSED,
@@ -85,9 +86,9 @@ enum sim_trouble {
     SIM_TROUBLE_BLACK_HOLE,
     SIM_TROUBLE_SLOW, /* value: ns */
     SIM_TROUBLE_ANSWER_LOSS, /* value: 1 = the connection does not break */
-    SIM_TROUBLE_BUSY,
+    SIM_TROUBLE_BUSY,      /* option: ns of Retry-After */
     SIM_TROUBLE_TOO_LARGE, /* value: bytes */
-    SIM_TROUBLE_ERROR,     /* value: status */
+    SIM_TROUBLE_ERROR,     /* value: status; option: ns of Retry-After */
     SIM_TROUBLE_DENIED,    /* value: status */
     SIM_TROUBLE_TRUNCATED,
     /* A service asks for these itself, where they would strike. */
@@ -103,6 +104,10 @@ enum sim_trouble {
     SIM_TROUBLE_LATE_REFRESH,     /* value: ns more until searches see a write */
     SIM_TROUBLE_PARTIAL_FAILURE,  /* an item or shard of a request for several; the status is 200 */
     SIM_TROUBLE_UNEVEN_REFRESH,   /* value: ns by which some shards refresh later than the others */
+    /* On the way again. They come last because the numbers select random draws. */
+    SIM_TROUBLE_REDIRECT,  /* value: status; option: the page (gateway.c) */
+    SIM_TROUBLE_GATEWAY,   /* value: status; option: 1 = after an interim response */
+    SIM_TROUBLE_MALFORMED, /* value: enum sim_malformation */
     SIM_TROUBLE_COUNT
 };
 

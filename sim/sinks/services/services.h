@@ -28,6 +28,8 @@ struct sim_http_response {
     char *headers, *body; /* from malloc, or NULL; unless it is answered the body says why */
     size_t body_bytes;
     size_t missing_bytes; /* that a fault has cut off the body */
+    /* If not empty, an exporter's own client receives exactly this, and its connection ends. */
+    struct text raw;
     bool is_silenced; /* it timed out because a fault of the service withheld the response */
 };
 void sim_http_response_done(struct sim_http_response *response);
@@ -134,7 +136,7 @@ void sim_services_load_dump(struct sim_services *services);
 
 struct sim_troubles {
     uint32_t chance[SIM_TROUBLE_COUNT]; /* per million */
-    uint64_t value[SIM_TROUBLE_COUNT];
+    uint64_t value[SIM_TROUBLE_COUNT], option[SIM_TROUBLE_COUNT];
     /* Of faults with `times` that began at an event of a request: its ordinal. Requests sent before
      * it are spared, and while `is_reserved` later ones too, until it is over. 0 = none is. */
     uint64_t first_request[SIM_TROUBLE_COUNT];

@@ -154,7 +154,7 @@ static bool stops_exporting(const struct sim_fault_options *fault) {
     static const char *const outages[] = {
         "service.refused", "service.blackHole", "service.restart", "service.readOnly",
         "service.error",   "service.denied",    "service.busy",    "service.reset",
-        "sink.down",       "exporter.error"};
+        "sink.down",       "exporter.error",    "service.redirect", "service.gatewayError"};
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
     const char *first = row->params[0].name;
     bool is_outage = false;

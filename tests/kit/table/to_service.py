@@ -43,6 +43,8 @@ class Poster(Batching):
             else:
                 self.disconnect()
             raise
+        if self.defect == "drops-on-html" and text.startswith(b"<"):
+            return text  # only an error in JSON is recognised
         if response.status >= 300:
             raise StatusError(response.status)
         return text

@@ -1,0 +1,155 @@
+"""Redirects, error pages and malformed responses, as real HTTP clients and the card meet them."""
+
+import http.server
+import json
+import shlex
+import threading
+
+import python_targets
+
+from bench import Bench, cases, full_tier
+
+CASES = ["service-redirects", "gateway-errors", "response-malformed"]
+TOPIC = [{"id": "events", "type": "topic"}]
+SMALL = {
+    "cluster": {"brokers": 1, "replicationFactor": 1},
+    "workload": [{"process": "one-task", "rate": "1/s", "until": "16s"}],
+    "verify": "brief",
+}
+CERTAIN = {"probability": "100%"}
+
+
+def in_turn(*faults):
+    """Each fault hits one request."""
+    return [
+        {"after": {"event": "http.sent", "nth": nth}, "fault": "service." + name, "times": 1} | keys
+        for nth, (name, keys) in enumerate(faults, 1)
+    ]
+
+
+class Appender(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        with self.server.file.open("ab") as file:
+            file.write(self.rfile.read(int(self.headers["Content-Length"])))
+        self.send_response(200)
+        self.send_header("Content-Length", "2")
+        self.end_headers()
+        self.wfile.write(b"{}")
+
+    def log_request(self, *_):
+        self.server.asked.add((self.command, self.path))
+
+
+class Gateway(Bench):
+    def setUp(self):
+        super().setUp()
+        self.environment = {
+            name: value
+            for name, value in self.environment.items()
+            if not name.lower().endswith("_proxy")
+        }
+
+    def client(self, name, sink=None, **keys):
+        args = {"url": "${sink.url}", "client": name}
+        keys |= {} if sink else {"services": TOPIC}
+        sink = sink or {"service": "events"}
+        return python_targets.write(self.folder, "table/to_gateway.py", args, sink, **keys)
+
+    def real_sink(self):
+        self.server = server = http.server.HTTPServer(("127.0.0.1", 0), Appender)
+        server.file, server.asked = self.folder / "stored", set()
+        server.file.touch()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        return {
+            "url": f"http://127.0.0.1:{server.server_port}",
+            "contents": shlex.join(["cat", str(server.file)]),
+            "clear": shlex.join(["truncate", "-s", "0", str(server.file)]),
+        }
+
+    def run_of(self, code, target):
+        return self.json(code, "run", target, "--seed", "1", "--out", "out")["runs"][0]
+
+    def verdicts(self, code, target, names=CASES, seed=1):
+        words = ["--only", ",".join(names), "--seed", seed, "--format", "json", target]
+        marks = json.loads(self.waggle(code, "plugin", "test", *words).stdout)["situations"]
+        return {mark["name"]: mark["verdict"] for mark in marks if mark["name"] in names}
+
+    def assert_logged(self, run, patterns):
+        logged = "\n".join(log["text"] for log in run["logs"])
+        for pattern in patterns:
+            self.assertRegex(logged, pattern)
+
+
+class Clients(Gateway):
+    def test_a_client_receives_each_status_and_header(self):
+        faults = in_turn(
+            ("redirect", {}),
+            ("busy", {"retryAfter": "2500ms", **CERTAIN}),
+            ("gatewayError", {}),
+            ("gatewayError", {"status": "tooManyRequests"}),
+            ("gatewayError", {"status": "originDown", "interim": "continue"}),
+            ("error", {"retryAfter": "2m"}),
+        )
+        patterns = [
+            r"302 text/html /\.waggle/maintenance",
+            r"429 application/json 3\b",
+            r"503 text/html Tue, 14 Nov 2023 22:\d\d:\d\d GMT",
+            r"429 text/html 1\b",
+            "521 text/html",
+            r"503 application/json 120\b",
+        ]
+        run = self.run_of(0, self.client("http.client", faults=faults, **SMALL))
+        self.assert_logged(run, patterns)
+        self.assertEqual(run["counters"]["service.events.storedTwice"], 0)
+
+    def test_a_client_notices_each_violation_and_the_run_can_be_replayed(self):
+        damages = ("lastChunk", "chunkSize", "garbage")
+        faults = in_turn(*(("malformed", {"damage": each, **CERTAIN}) for each in damages))
+        fails = [{"that": "reached", "event": "http.sent", "max": 0}]
+        target = self.client("http.client", self.real_sink(), faults=faults, expect=fails, **SMALL)
+        run = self.run_of(1, target)
+        self.assertEqual([each["invariant"] for each in run["violations"]], ["expectation"])
+        self.assert_logged(run, [r"BadStatusLine\('\\x15"])
+        incomplete = sum(log["times"] for log in run["logs"] if "IncompleteRead" in log["text"])
+        self.assertEqual(incomplete, 2)
+        answers = "out/runs/target/1/answers.bin"
+        replayed = self.json(None, "replay", target, "--seed", "1", "--answers", answers)
+        self.assertEqual(replayed["runs"][0]["hash"], run["hash"])
+
+    def test_a_followed_redirect_fails_and_never_reaches_the_server(self):
+        faults = in_turn(("redirect", {}))
+        run = self.run_of(0, self.client("urllib", self.real_sink(), faults=faults, **SMALL))
+        self.assert_logged(run, ["503 text/html"])
+        self.assertEqual(self.server.asked, {("POST", "/events")})
+
+    def test_a_login_page_makes_a_following_client_lose_records(self):
+        faults = in_turn(("redirect", {"to": "login"}))
+        run = self.run_of(1, self.client("urllib", faults=faults, **SMALL))
+        self.assertEqual(run["violations"][0]["invariant"], "ack-soundness")
+
+
+class Card(Gateway):
+    def test_a_redirect_that_counts_as_a_success_is_found_with_a_real_sink(self):
+        args = {"batch": 50, "url": "${sink.url}", "backoffMs": 2, "defect": "redirect-as-success"}
+        target = python_targets.write(self.folder, "to_http.py", args, self.real_sink())
+        self.assertEqual(self.verdicts(1, target, CASES[:1]), {CASES[0]: "failed"})
+
+    @full_tier
+    def test_correct_clients_pass(self):
+        passed = dict.fromkeys(CASES, "passed")
+        self.assertEqual(self.verdicts(0, self.client("http.client", self.real_sink())), passed)
+        for seed in range(1, 21):
+            self.assertEqual(self.verdicts(0, self.client("urllib"), seed=seed), passed)
+
+    @full_tier
+    def test_the_fuzzer_finds_a_redirect_that_counts_as_a_success(self):
+        target = python_targets.http(self.folder, "redirect-as-success")
+        limits = ["--runs", 300, "--time", "20m", "--shrink", "off"]
+        said = self.waggle(1, "plugin", "fuzz", target, *limits).stdout
+        self.assertRegex(said, r"(?s)FOUND ack-soundness.*injected: service\.redirect")
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -24,12 +24,12 @@
 #define DUPLICATES                                                                                 \
     TOLERATE("sink-duplicates", "exporter: @") TOLERATE("operator-view", "exporter: @")
 
-/* Only twice, because a client may wait for Retry-After in real time. */
+/* Few hits: a client may wait for Retry-After in real time, or back off past the next fault. */
 #define ERROR_PAGE(at, status)                                                                     \
-    "  - { at: " at ", fault: service.gatewayError, status: " status ", times: 2, for: 10s }\n"
+    "  - { at: " at ", fault: service.gatewayError, status: " status ", times: 3, for: 10s }\n"
 #define MALFORMED(at, damage)                                                                      \
     "  - { at: " at ", fault: service.malformed, damage: " damage                                  \
-    ", probability: 100%, times: 2, for: 10s }\n"
+    ", probability: 100%, times: 3, for: 10s }\n"
 
 #define CHECK_STATUS "Acknowledge only after a 2xx response. Keep the batch and retry otherwise."
 #define CHECK_ITEMS                                                                                \
@@ -139,7 +139,7 @@ const struct kit_case kit_sink_cases[] = {
     {.name = "service-redirects",
      .expected = "does not take a redirect for a success",
      .advice = "A 3xx response means that nothing was stored. " CHECK_STATUS,
-     .workload = "rate: 1/s, until: 26s",
+     .workload = "rate: 2/s, until: 24s",
      .service_fault = "service.redirect",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.redirect, status: found, for: 10s }\n"
@@ -149,7 +149,7 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "retries after an error page from a gateway",
      .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "
                "or 504, the request may have taken effect. " CHECK_STATUS,
-     .workload = "rate: 1/s, until: 70s",
+     .workload = "rate: 2/s, until: 68s",
      .service_fault = "service.gatewayError",
      .yaml = "faults:\n" ERROR_PAGE("2s", "unavailable") ERROR_PAGE("13s", "tooManyRequests")
          ERROR_PAGE("24s", "requestTimeout") ERROR_PAGE("35s", "originDown, interim: continue")
@@ -210,7 +210,7 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "retries after a response that violates HTTP",
      .advice = "HTTP clients report this with other exceptions than a broken connection: catch "
                "them too, open a new connection, and retry.",
-     .workload = "rate: 1/s, until: 37s",
+     .workload = "rate: 2/s, until: 35s",
      .service_fault = "service.malformed",
      .yaml = "faults:\n" MALFORMED("2s", "garbage") MALFORMED("13s", "lastChunk")
          MALFORMED("24s", "chunkSize"),

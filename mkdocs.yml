@@ -63,6 +63,7 @@ nav:
       - reference/storage-checks.md
       - reference/file-faults.md
       - reference/tcp-faults.md
+      - reference/database-faults.md
       - reference/services.md
       - reference/search.md
   - "Reference: Zeebe":

@@ -60,7 +60,7 @@ void kit_mark_bypassed_case(const struct kit_test *test, struct kit_mark *mark) 
 void kit_mark_bypassed_family(const struct kit_test *test, struct kit_mark *mark,
                               const struct kit_family *family) {
     if (test->bypass != NULL && mark->verdict == WG_PASSED &&
-        begins_with(family->injections[0].event, "tcp.")) {
+        (begins_with(family->injections[0].event, "tcp.") || kit_family_needs_database(family))) {
         kit_mark_not_tested(mark, test->bypass, NULL);
     }
 }

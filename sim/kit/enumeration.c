@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
+#include "sim/kit/database_logs.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
@@ -230,17 +231,22 @@ static uint64_t budget_of(const struct cli_bench *bench) {
 /* A mark for each family that has points; those whose claim can be checked are to be run. */
 static void add_marks(struct kit_test *test, struct kit_points *points,
                       const struct wg_run_result *log, struct kit_mark **marks) {
+    char *obstacle = kit_find_database_points(test, log, points);
     for (uint32_t i = 0; i < kit_family_count; i++) {
         const struct kit_family *family = &kit_families[i];
         uint64_t count = points_in(points, family);
-        if (!kit_test_wants(test, family->name) || (count == 0 && test->bench->only == NULL)) {
+        bool is_blocked = obstacle != NULL && kit_family_needs_database(family);
+        if (!kit_test_wants(test, family->name) ||
+            (count == 0 && !is_blocked && test->bench->only == NULL)) {
             kit_points_drop(points, family);
             continue;
         }
         struct kit_mark *mark = kit_test_add(test, family->name, family->expected, family->advice);
         mark->points = count;
         test->card.points += count;
-        if (count == 0) {
+        if (is_blocked) {
+            kit_mark_not_tested(mark, obstacle, NULL);
+        } else if (count == 0) {
             kit_mark_no_points(mark, &test->bench->target, log);
         } else if (kit_mark_can_check(mark, family->claim, &test->bench->target, log)) {
             marks[i] = mark;
@@ -248,6 +254,7 @@ static void add_marks(struct kit_test *test, struct kit_points *points,
             kit_points_drop(points, family);
         }
     }
+    free(obstacle);
 }
 
 static void run_families(struct kit_test *test, const struct logs *logs) {

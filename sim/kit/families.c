@@ -19,6 +19,14 @@
 #define THEN_KILL RESUMED, .then = AFTER_HIT("1200ms", KILL)
 #define IN_PAIRS .in_pairs = true
 
+#define ON_CONNECT "db.connect"
+#define ON_READ "db.read"
+#define ON_WRITE "db.write"
+#define ON_COMMIT "db.commit"
+#define IN_DATABASE(request, kind, what, where)                                                    \
+    {AT(ON_##request, what, where), .database = {SIM_WIRE_##request, SIM_WIRE_##kind}}
+#define DB_ERROR(word) "db.error, error: " word ONCE
+
 #define KEEP_BATCH                                                                                 \
     "Keep a batch until the sink has confirmed it, and acknowledge only then. After a failure, "   \
     "write it again in a way that is idempotent."
@@ -118,6 +126,41 @@ const struct kit_family kit_families[] = {
      .advice = "Set a timeout on every request, and open a new connection after it.",
      .slow_points = 1,
      .injections = {{AT("tcp.request", "tcp.halfOpen" ONCE, SHORT)}}},
+
+    {.name = "each-db-error",
+     .expected = "loses nothing, and continues, when its database rejects any statement or commit",
+     .advice = "A deadlock, a conflict, a timeout or a full server says nothing about the data. "
+               "Check every response, roll back, and try the whole transaction again. " KEEP_BATCH,
+     .conditions = {KIT_HIT("db.error")},
+     .injections = {IN_DATABASE(WRITE, DEADLOCK, DB_ERROR("deadlock"), SHORT | FULL),
+                    IN_DATABASE(WRITE, CONFLICT, DB_ERROR("conflict"), SHORT),
+                    IN_DATABASE(WRITE, TIMEOUT, DB_ERROR("timeout"), SHORT),
+                    IN_DATABASE(WRITE, LOCK_TIMEOUT, DB_ERROR("lockTimeout"), SHORT),
+                    IN_DATABASE(WRITE, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT | FULL),
+                    IN_DATABASE(WRITE, DISK_FULL, "db.error, error: diskFull, for: 3s", SHORT),
+                    IN_DATABASE(COMMIT, CONFLICT, DB_ERROR("conflict"), SHORT | FULL),
+                    IN_DATABASE(READ, TIMEOUT, DB_ERROR("timeout"), RESTARTED),
+                    IN_DATABASE(READ, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT)}},
+    {.name = "db-failover",
+     .expected = "reconnects, and loses nothing, when its primary becomes read-only at any write",
+     .advice = "After a failover, open connections still lead to the old primary. On a read-only "
+               "error, close the connection, or evict it from the pool. " KEEP_BATCH,
+     .conditions = {KIT_HIT("db.readOnly")},
+     .injections = {IN_DATABASE(WRITE, READ_ONLY, "db.readOnly, for: 3s", SHORT | FULL)}},
+    {.name = "each-db-shutdown",
+     .expected = "loses nothing when its database shuts down at any operation",
+     .advice = "A server that shuts down rolls back, and closes its connections. Open a new one, "
+               "also if the first attempts are rejected. " KEEP_BATCH,
+     .conditions = {KIT_HIT("db.shutdown")},
+     .injections = {IN_DATABASE(WRITE, SHUTDOWN, "db.shutdown, for: 3s", SHORT),
+                    IN_DATABASE(COMMIT, SHUTDOWN, "db.shutdown, for: 3s", SHORT),
+                    IN_DATABASE(READ, SHUTDOWN, "db.shutdown, for: 3s", RESTARTED),
+                    IN_DATABASE(CONNECT, SHUTDOWN, "db.shutdown, for: 3s", RESTARTED)}},
+    {.name = "each-db-overload",
+     .expected = "loses nothing when its database has too many connections at any login",
+     .advice = "A rejected login may succeed later, so try it again. " KEEP_BATCH,
+     .conditions = {KIT_HIT("db.overloaded")},
+     .injections = {IN_DATABASE(CONNECT, OVERLOADED, "db.overloaded, for: 3s", RESTARTED)}},
 
     {.name = "each-failed-request",
      .expected = "loses nothing when any HTTP request fails",

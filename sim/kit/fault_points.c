@@ -10,6 +10,7 @@
 #define FULL_RECORDS 1200u
 #define SHORT_SECONDS 4u
 #define SLOW_STARTS 4u /* points of a group, while there are cheaper ones */
+#define DATABASE_POINTS 4u /* by which each such group raises the budget */
 #define FIRST_SNAPSHOT_MS 1350u
 #define SNAPSHOT_EVERY_MS 500u
 #define SNAPSHOT_MOMENTS 4u /* of KIT_REPLAY_EACH: one each second of the short log */
@@ -51,6 +52,14 @@ struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) 
     return (struct kit_plan){.yaml = kit_text_close(&text)};
 }
 
+struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log) {
+    struct kit_text text;
+    FILE *out = kit_text_open(&text);
+    put_log(target, log, out);
+    fputs("  - { at: 1ms, fault: db.overloaded, for: 1us }\n", out);
+    return (struct kit_plan){.yaml = kit_text_close(&text)};
+}
+
 /* --- counting --------------------------------------------------------------------------------- */
 
 static bool fits(const struct kit_injection *injection, const struct kit_target *target) {
@@ -64,6 +73,22 @@ static bool fits(const struct kit_injection *injection, const struct kit_target 
     }
     return strncmp(fault, "service.", strlen("service.")) != 0 ||
            kit_target_fits_fault(target, fault);
+}
+
+bool kit_family_needs_database(const struct kit_family *family) {
+    return strncmp(family->injections[0].event, "db.", strlen("db.")) == 0;
+}
+
+static bool fits_protocol(const struct kit_injection *injection, const struct wg_run_result *run) {
+    bool any = false;
+    for (uint32_t i = 0; i < sim_wire_protocol_count; i++) {
+        const struct sim_wire_protocol *protocol = sim_wire_protocols[i];
+        uint32_t faults = protocol->faults[injection->database.request];
+        char counter[64];
+        snprintf(counter, sizeof counter, "db.protocol.%s", protocol->name);
+        any |= kit_counter(run, counter) > 0 && (faults >> injection->database.fault & 1) != 0;
+    }
+    return any;
 }
 
 static uint64_t points_of(const struct kit_injection *injection, uint64_t events) {
@@ -83,7 +108,8 @@ static void add_groups(struct kit_points *points, const struct kit_family *famil
     snprintf(counter, sizeof counter, "reached.%s", injection->event);
     for (uint32_t log = 0; log < KIT_LOG_COUNT; log++) {
         uint64_t events = (injection->logs >> log & 1) == 0 ? 0 : kit_counter(runs[log], counter);
-        if (events > 0) {
+        if (events > 0 &&
+            (!kit_family_needs_database(family) || fits_protocol(injection, runs[log]))) {
             points->groups =
                 sim_must_realloc(points->groups, (points->count + 1) * sizeof *points->groups);
             points->groups[points->count++] = (struct kit_point_group){
@@ -106,6 +132,17 @@ struct kit_points kit_points_of(const struct kit_target *target,
     return points;
 }
 
+void kit_points_add_of_database(struct kit_points *points,
+                                const struct wg_run_result *const runs[KIT_LOG_COUNT]) {
+    for (const struct kit_family *family = kit_families; family < kit_families + kit_family_count;
+         family++) {
+        for (const struct kit_injection *each = family->injections;
+             kit_family_needs_database(family) && each->event != NULL; each++) {
+            add_groups(points, family, each, runs);
+        }
+    }
+}
+
 void kit_points_drop(struct kit_points *points, const struct kit_family *family) {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < points->count; i++) {
@@ -120,6 +157,9 @@ void kit_points_drop(struct kit_points *points, const struct kit_family *family)
  * Rare operations have few points, and should all be tried. */
 static uint64_t share_of(const struct kit_point_group *group) {
     bool is_at_operation = strncmp(group->injection->event, "exporter.", strlen("exporter.")) != 0;
+    if (kit_family_needs_database(group->family)) {
+        return 1; /* there are many groups, one for each error */
+    }
     if (strcmp(group->injection->event, KIT_RARE_EVENT) == 0) {
         return 4;
     }
@@ -154,6 +194,9 @@ static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_w
 uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly) {
     uint64_t total = 0;
     if (budget != UINT64_MAX) {
+        for (uint32_t i = 0; i < points->count; i++) {
+            budget += kit_family_needs_database(points->groups[i].family) ? DATABASE_POINTS : 0;
+        }
         uint64_t left = starts_slowly ? deal(points, budget, SLOW_STARTS) : budget;
         return budget - deal(points, left, UINT64_MAX);
     }

@@ -6,6 +6,7 @@
 #define SIM_KIT_FAULT_POINTS_H
 
 #include "sim/kit/cases.h"
+#include "sim/sinks/wire/wire.h"
 
 enum kit_log {
     KIT_LOG_SHORT,     /* three or more instances in two partitions: at least 64 records */
@@ -32,6 +33,11 @@ struct kit_injection {
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
     /* Not at each occurrence, but at the first one after a backlog of several batches. */
     bool after_backlog;
+    /* At a `db.*` event. The injection exists if the protocol has this fault for this request. */
+    struct {
+        enum sim_wire_request request;
+        enum sim_wire_fault fault;
+    } database;
 };
 
 /* A subset of the file operations. Its points make a sample include the rare ones. */
@@ -52,6 +58,8 @@ struct kit_family {
 extern const struct kit_family kit_families[];
 extern const uint32_t kit_family_count;
 
+bool kit_family_needs_database(const struct kit_family *family);
+
 /* All points of one injection on one log. */
 struct kit_point_group {
     const struct kit_family *family;
@@ -62,17 +70,23 @@ struct kit_point_group {
 };
 
 struct kit_points {
-    struct kit_point_group *groups; /* in the order of kit_families */
+    struct kit_point_group *groups; /* those of one family are adjacent */
     uint32_t count;
 };
 
 /* The plan of the fault-free run of a log. */
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log);
+/* The same with a `db.*` fault that is too short to matter. */
+struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log);
 /* `runs`: the fault-free run of each log. The caller frees `groups`. */
 struct kit_points kit_points_of(const struct kit_target *target,
                                 const struct wg_run_result *const runs[KIT_LOG_COUNT]);
+/* Adds only the points of the families that need a database. */
+void kit_points_add_of_database(struct kit_points *points,
+                                const struct wg_run_result *const runs[KIT_LOG_COUNT]);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
-/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Returns how many.
+/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database come on
+ * top, so that they do not thin out the others. Returns how many.
  * `starts_slowly`: prefers points at which no further process is started. */
 uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly);
 /* The plan of the group's chosen point number `index`; the seed decides which points are chosen. */

@@ -54,10 +54,19 @@ static const char *const service_faults[] = {
     "service.blackHole"};
 static const char *const tcp_faults[] = {"tcp.reset, times: 1", "tcp.reset",
                                          "tcp.responseLoss, times: 1", "tcp.responseLoss"};
+static const char *const database_faults[] = {"db.error, times: 1",
+                                              "db.error, error: deadlock, times: 1",
+                                              "db.error, error: conflict",
+                                              "db.error, error: diskFull",
+                                              "db.readOnly",
+                                              "db.shutdown",
+                                              "db.overloaded"};
 static const char *const file_faults[] = {"file.error, times: 1", "file.error, errno: ENOSPC",
                                           "file.shortWrite, times: 1", "file.syncError, times: 1"};
 
-#define CANDIDATES_MAX (KIT_COUNT(faults) + KIT_COUNT(service_faults) + 2 * KIT_COUNT(tcp_faults))
+#define CANDIDATES_MAX                                                                             \
+    (KIT_COUNT(faults) + KIT_COUNT(service_faults) + 2 * KIT_COUNT(tcp_faults) +                   \
+     KIT_COUNT(database_faults))
 
 static uint32_t add_sink_faults(const struct kit_target *target, const char **list) {
     uint32_t count = 0;
@@ -70,6 +79,9 @@ static uint32_t add_sink_faults(const struct kit_target *target, const char **li
     }
     for (uint32_t i = 0; target->exporter->proxy != NULL && i < 2 * KIT_COUNT(tcp_faults); i++) {
         list[count++] = tcp_faults[i / 2];
+    }
+    for (uint32_t i = 0; target->exporter->proxy != NULL && i < KIT_COUNT(database_faults); i++) {
+        list[count++] = database_faults[i];
     }
     for (uint32_t i = 0; kit_target_has_files(target) && i < 2 * KIT_COUNT(file_faults); i++) {
         list[count++] = file_faults[i / 2];

@@ -16,6 +16,7 @@
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
 #include "sim/sinks/services/services.h"
+#include "sim/sinks/wire/wire.h"
 #include "sim/world/spec/verdict_rules.h"
 #include "waggle/codec/values.h"
 
@@ -338,6 +339,14 @@ static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_re
     }
 }
 
+static void fill_protocol_counters(uint32_t protocols, struct wg_run_result *r) {
+    for (uint32_t i = 0; i < sim_wire_protocol_count; i++) {
+        if ((protocols >> i & 1) != 0) {
+            add_counter(r, "db.protocol.", sim_wire_protocols[i]->name, 1);
+        }
+    }
+}
+
 static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_fault_counters *f = sim_fault_plan_counters(c->faults);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -356,6 +365,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
         }
     }
     fill_file_counters(&c->plugins.files, r);
+    fill_protocol_counters(c->plugins.protocols, r);
     struct sim_workload_counters w = sim_workload_counters(c->workload);
     add_counter(r, "client.", "requests", w.requests);
     add_counter(r, "client.", "replies", w.replies);

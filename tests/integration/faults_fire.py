@@ -13,7 +13,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 
 # They need an exporter with external storage: tests/tcp and tests/file-faults.
-TESTED_ELSEWHERE = ("tcp.", "file.")
+TESTED_ELSEWHERE = ("tcp.", "db.", "file.")
 
 
 def counters(waggle, path, seeds):

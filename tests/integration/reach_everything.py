@@ -24,8 +24,11 @@ def main():
     options = ["--seeds", "4", "--repeat", "0", "--quiet", "--require-reached", "--out", out]
     try:
         variables = {**os.environ, "REDIS_PORT": str(sink_servers.redis().port)}
+        postgres = sink_servers.postgres()
     except SkipTest:
-        sys.exit("the TCP faults need Redis, which script/bootstrap installs")
+        sys.exit("the proxy's faults need Redis and PostgreSQL, which script/bootstrap installs")
+    postgres.query("CREATE TABLE records (run text, part int, pos bigint)")
+    variables["POSTGRES_PORT"] = str(postgres.port)
     command = [waggle, "run", *scenarios, *options]
     return subprocess.run(command, env=variables, check=False).returncode
 

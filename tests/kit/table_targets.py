@@ -1,5 +1,6 @@
 """The exporters of table/cases.tsv, as scenarios."""
 
+import functools
 import shlex
 import sys
 from pathlib import Path
@@ -46,6 +47,21 @@ def redis(path, defect, **commands):
     return program(path, sink=sink, defect=defect, batch=50, **address)
 
 
+@functools.cache
+def database():
+    server = sink_servers.postgres()
+    server.query("CREATE TABLE records (run text, part int, pos bigint, UNIQUE (run, part, pos))")
+    return server
+
+
+def postgres(defect):
+    listing = ["SELECT part, pos FROM records"], ["TRUNCATE records"]
+    contents, clear = (shlex.join([*database().client, *words]) for words in listing)
+    sink = {"proxy": database().address, "contents": contents, "clear": clear}
+    args = {"host": "${sink.host}", "port": "${sink.port}", "run": "", "defect": defect}
+    return program(HERE / "to_postgres.py", sink=sink | {"reconnectLimit": "1s"}, **args)
+
+
 def files(design, defect):
     path = ROOT / "tests/file-faults/exporter.py"
     return program(path, sink={"contents": LIST_FILES}, folder=FOLDER, design=design, defect=defect)
@@ -75,6 +91,7 @@ TARGETS = {
     "http": lambda defect: service(
         "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
     ),
+    "postgres": postgres,
     "redis": lambda defect: redis(
         HERE / "to_hash.py", defect, contents=["HVALS", "records"], state=["EVAL", LIST_LATEST, "0"]
     ),

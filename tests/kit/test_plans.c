@@ -25,6 +25,7 @@ static const struct sink {
     {EXPORTER("type: recorder"), ""},
     {PROGRAM("contents: \"cat ${run.folder}/rows\""), "file."},
     {PROGRAM("proxy: \"127.0.0.1:1\""), "tcp."},
+    {PROGRAM("proxy: \"127.0.0.1:1\""), "db."},
     {SERVICE("topic") IN_SERVICE, "http."},
     {SERVICE("table") IN_SERVICE, "http."},
     {SERVICE("ring") IN_SERVICE, "http."},
@@ -92,7 +93,9 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "reached.exporter.export", "reached.exporter.ack", "reached.file.operation",
         "reached.file.write",      "reached.file.sync",    "reached.tcp.connect",
         "reached.tcp.request",     "reached.tcp.response", "reached.http.sent",
-        "reached.http.served",     "reached.file.newKind"};
+        "reached.http.served",     "reached.file.newKind", "reached.db.connect",
+        "reached.db.read",         "reached.db.write",     "reached.db.commit",
+        "db.protocol.postgresql"};
     struct wg_result_counter counters[KIT_COUNT(names)];
     for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
         bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);

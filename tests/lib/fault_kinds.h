@@ -93,7 +93,11 @@
     X(BROKER_CRASH_AT_CALL, "broker.crashAtCall")                                                  \
     X(SERVICE_REDIRECT, "service.redirect")                                                        \
     X(SERVICE_GATEWAY_ERROR, "service.gatewayError")                                               \
-    X(SERVICE_MALFORMED, "service.malformed")
+    X(SERVICE_MALFORMED, "service.malformed")                                                      \
+    X(DB_ERROR, "db.error")                                                                        \
+    X(DB_READ_ONLY, "db.readOnly")                                                                 \
+    X(DB_SHUTDOWN, "db.shutdown")                                                                  \
+    X(DB_OVERLOADED, "db.overloaded")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

@@ -2,9 +2,11 @@
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 wg_test(tcp_proxy SOURCES test_proxy.c DEPS sim_tcp_proxy)
 wg_test(tcp_texts SOURCES test_texts.c DEPS sim_tcp_proxy)
+wg_test(wire_postgresql SOURCES test_wire_postgresql.c DEPS sim_wire)
+add_test(NAME tcp_postgres_errors COMMAND Python3::Interpreter ${here}/postgres_errors_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME tcp_jdbc COMMAND Python3::Interpreter ${here}/jdbc_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME tcp COMMAND Python3::Interpreter ${here}/tcp_suite.py $<TARGET_FILE:waggle>)
-set_tests_properties(tcp tcp_jdbc PROPERTIES TIMEOUT 600 LABELS integration)
+set_tests_properties(tcp tcp_jdbc tcp_postgres_errors PROPERTIES TIMEOUT 600 LABELS integration)
 set_tests_properties(tcp_jdbc PROPERTIES COST 600 TIMEOUT 1800) # the tutorial runs a whole card, one run at a time
 pkg_check_modules(LIBPQ QUIET IMPORTED_TARGET libpq)
 if(LIBPQ_FOUND)

@@ -2,12 +2,14 @@
 """The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
 
 import functools
+import json
 import os
+import shlex
 import shutil
 import zipfile
 from pathlib import Path
 
-from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink
+from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, scenario
 
 # isort: split
 import manual_pages  # type: ignore
@@ -67,6 +69,28 @@ def a_connection_that_is_never_replaced_is_found():
 def the_driver_has_no_timeout_by_default():
     exporter = jdbc(options="", stallLimit="2s")
     Run(exporter, at_first_batch_after(2, "tcp.stall")).finds("liveness", "no timeout seen")
+
+
+def card(bug, names):
+    exporter = jdbc(bug, reconnectLimit="1s")
+    exporter["sink"]["clear"] = shlex.join([*database().client, "TRUNCATE records"])
+    path = scenario(exporter)
+    options = ["--only", names, "--format", "json", "--out", f"{path}.card"]
+    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+
+
+@case
+def the_card_finds_mistakes_in_handling_sql_errors():
+    for bug, name, invariant in [
+        ("SKIPS_FAILED_ROW", "each-db-error", "ack-soundness"),
+        ("DROPS_BAD_DATA", "each-db-error", "ack-soundness"),
+        ("NO_ROLLBACK", "each-db-error", "liveness"),
+        ("KEEPS_CONNECTION", "db-failover", "liveness"),
+    ]:
+        marks = card(bug, f"sink-down,{name}")
+        assert marks["sink-down"]["verdict"] == "passed", marks["sink-down"]
+        assert marks[name]["happened"].startswith(f"{invariant} (blame: plugin)"), marks[name]
 
 
 @case

@@ -1,5 +1,6 @@
 """What the suites of the TCP proxy share. Their arguments: WAGGLE [PART OF A CASE'S NAME...]."""
 
+import ast
 import functools
 import itertools
 import json
@@ -76,3 +77,18 @@ class Run(harness.Run):
             assert again.get(key) == self.result.get(key), (key, again.get(key))
         assert "hash" in again, again.keys()
         return self
+
+
+def converse(server, protocol, requests, fault):
+    """The responses that a client gets through the proxy, while the fault hits one operation."""
+    out = harness.new_folder() / "responses"
+    args = {"protocol": protocol, "host": "${sink.host}", "port": "${sink.port}", "out": str(out)}
+    exporter = {
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(HERE / "conversation.py")],
+        "args": args | {"requests": [request.hex() for request in requests]},
+        "sink": {"proxy": server.address},
+    }
+    run = Run(exporter, fault, options=["--repeat", 0]).passes()
+    assert run.count(f"fault.effect.{fault['fault']}") == 1, run.result["counters"]
+    return ast.literal_eval(out.read_text())

@@ -93,6 +93,50 @@ def postgres_over_tls():
     assert run.hits[0]["operation"].endswith("(TLS)"), run.hits
 
 
+DEADLOCK = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
+
+
+@case
+def postgres_survives_database_faults():
+    for keys in ({"fault": "db.error"}, {"fault": "db.readOnly"}, {"fault": "db.shutdown"}):
+        run = Run(postgres(), {"at": "2s", "for": "3s", **keys}).survives(keys["fault"]).replays()
+        assert run.hits[0]["operation"] == "INSERT on connection 1", run.hits
+        assert run.count("db.protocol.postgresql") == 1
+    Run(postgres(), {"at": "0s", "fault": "db.overloaded", "for": "3s"}).survives("db.overloaded")
+    Run(postgres("drops-failed-batch"), DEADLOCK).finds("ack-soundness").replays()
+
+
+@case
+def postgres_optional_tls_is_declined_only_for_database_faults():
+    def run(mode, fault):
+        exporter = postgres()
+        exporter["args"]["connect"] += f" sslmode={mode}"
+        server = database(*sink_servers.postgres_tls())
+        exporter["sink"] = postgres_sink(server, exporter["args"]["run"])
+        return Run(exporter, fault).passes()
+
+    assert run("prefer", once("tcp.reset", 6)).hits[0]["operation"].endswith("(TLS)")
+    run("prefer", DEADLOCK).survives("db.error", 1)
+    (entry,) = run("require", DEADLOCK).replays().result["not_checked"]
+    assert "uses TLS" in entry["reason"], entry
+
+
+@case
+def postgres_card_tests_a_database_unless_tls_is_required():
+    if not os.environ.get("WAGGLE_TEST_FULL"):
+        raise SkipTest(harness.cases.ONLY_FULL)
+    server = database(*sink_servers.postgres_tls())
+    for mode, words in [("prefer", "passed +each-db-overload"), ("require", "overload .*uses TLS")]:
+        exporter = postgres()
+        exporter["args"] |= {"run": "${run.id}"}
+        exporter["args"]["connect"] += f" sslmode={mode}"
+        exporter["sink"] = postgres_sink(server, "${run.id}")
+        path = scenario(exporter)
+        options = ["--only", "each-db-overload", "--out", f"{path}.card"]
+        said = harness.must(harness.WAGGLE, "plugin", "test", path, *options)
+        assert re.search(words, said), said
+
+
 @case
 def postgres_survives_each_fault_once():
     for fault, event in FAULTS.items():

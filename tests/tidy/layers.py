@@ -60,7 +60,8 @@ LAYERS = {
     ],
     "sim/sinks/file_faults": [API, "engine/base", "sim/base", "sim/os"],
     "sim/sinks/real_sink": None,
-    "sim/sinks/tcp_proxy": ["sim/base", "sim/os"],
+    "sim/sinks/wire": ["sim/base"],
+    "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
     "sim/exporter_host": None,
     "sim/exporter_host/storage_checks": None,
     "sim/run/workload": None,
@@ -101,7 +102,9 @@ GROUPS = {
         "base/", "os/", "judges/", "world/spec", "sinks/tcp_proxy", "run/faults", "zeebe/",
     ],
     "sweep": ["base/", "os/", "judges/", "world/", "exporter_host/", "run/", "scenario/"],
-    "kit": ["base/", "os/", "world/spec", "exporter_host/", "run/", "scenario/", "sweep/"],
+    "kit": [
+        "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
+    ],
     "cli": [
         "base/", "os/", "judges/", "world/", "exporter_host/", "run/", "zeebe/", "scenario/",
         "sweep/", "kit/",

@@ -94,6 +94,9 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     }
     /* With a margin for clients whose timeout equals the limit. */
     int64_t limit = options->stall_limit + options->stall_limit / 30;
+    const struct sim_plugin_port_options *run = &proxy->port->options;
+    proxy->has_database_faults = run->proxy_hooks->has_database_faults != NULL &&
+                                 run->proxy_hooks->has_database_faults(run->ctx, proxy->exporter);
     proxy->server_port = address.port;
     proxy->tcp = sim_tcp_proxy_new(&address, limit, cause, sizeof cause);
     if (proxy->tcp == NULL) {
@@ -155,10 +158,13 @@ bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, ui
     return true;
 }
 
-void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter) {
+void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter,
+                                  enum sim_proxy_fault fault) {
     for (uint32_t i = 0; i < count_of(port); i++) {
-        if (port->proxies[i].tcp != NULL && (exporter < 0 || (uint32_t)exporter == i)) {
-            port->proxies[i].last_old = sim_tcp_proxy_accepted(port->proxies[i].tcp);
+        struct sim_plugin_proxy *proxy = &port->proxies[i];
+        if (proxy->tcp != NULL && (exporter < 0 || (uint32_t)exporter == i)) {
+            uint32_t *last = fault == SIM_PROXY_HALF_OPEN ? &proxy->last_old : &proxy->last_demoted;
+            *last = sim_tcp_proxy_accepted(proxy->tcp);
         }
     }
 }

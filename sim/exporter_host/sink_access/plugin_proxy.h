@@ -17,7 +17,11 @@ enum sim_proxy_fault {
     SIM_PROXY_RESPONSE_LOSS,
     SIM_PROXY_STALL,
     SIM_PROXY_LATE_REQUEST,
-    SIM_PROXY_HALF_OPEN
+    SIM_PROXY_HALF_OPEN,
+    SIM_PROXY_DB_ERROR = 89,
+    SIM_PROXY_DB_READ_ONLY,
+    SIM_PROXY_DB_SHUTDOWN,
+    SIM_PROXY_DB_OVERLOADED
 };
 
 /* What the proxies need of the run. Their context is that of the port. */
@@ -26,14 +30,20 @@ struct sim_proxy_hooks {
     void (*expect_delay)(void *ctx, bool is_expected);
     /* The exporter has not given up on a silent connection. `call` may be NULL. */
     void (*no_timeout)(void *ctx, uint32_t exporter, const struct wg_plugin_call *call);
-    /* `reason` is a literal. */
-    void (*not_checked)(void *ctx, uint32_t exporter, const char *reason);
+    /* `check` and `reason` are literals. */
+    void (*not_checked)(void *ctx, const char *check, uint32_t exporter, const char *reason);
+    /* These two are NULL for a run without faults. The first: whether the scenario has a `db.*`
+     * fault for the exporter, or a fault that waits for a `db.*` event. */
+    bool (*has_database_faults)(void *ctx, uint32_t exporter);
+    /* At the end of the run. Bits by index into sim_wire_protocols. */
+    void (*saw_protocols)(void *ctx, uint32_t protocols);
 };
 
 /* What the proxy has seen of one call of an instance. */
 struct sim_proxy_call {
     uint64_t id;
     bool has_begun, was_slowed, had_response;
+    bool was_rejected; /* a database operation in its latest request */
     uint32_t hits;
     int64_t began_at; /* real time */
 };
@@ -65,7 +75,9 @@ bool sim_proxy_replay_next(struct wg_exporter_ctx *ctx);
 /* The exporters seem stuck. Gives their client libraries a slice of real time, unless the total has
  * been used up or there is no proxy: then the result is false. */
 bool sim_proxies_grant_time(struct sim_plugin_port *port);
-/* The connections that are open now are those that `tcp.halfOpen` can hit. `exporter` -1 = all. */
-void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter);
+/* The connections that are open now are those that `fault`, which is `tcp.halfOpen` or
+ * `db.readOnly`, can hit. `exporter` -1 = all. */
+void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter,
+                                  enum sim_proxy_fault fault);
 
 #endif

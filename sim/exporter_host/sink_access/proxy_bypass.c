@@ -112,10 +112,12 @@ static const char *reason_for(uint64_t flags) {
 void sim_proxies_check_use(struct sim_plugin_port *port) {
     const struct sim_plugin_port_options *run = &port->options;
     for (uint32_t i = 0; port->proxies != NULL && i < run->exporter_count; i++) {
-        struct sim_proxy_note note = {.flags = finding_of(&port->proxies[i])};
+        struct sim_plugin_proxy *proxy = &port->proxies[i];
+        struct sim_proxy_note note = {.flags = finding_of(proxy) | sim_proxy_database_flags(proxy)};
         sim_proxy_exchange_note(port, &note);
         if (reason_for(note.flags) != NULL) {
-            run->proxy_hooks->not_checked(run->ctx, i, reason_for(note.flags));
+            run->proxy_hooks->not_checked(run->ctx, "tcp-faults", i, reason_for(note.flags));
         }
+        sim_proxy_report_database(proxy, note.flags);
     }
 }

@@ -96,6 +96,14 @@ static enum sim_tcp_action action_for(struct sim_plugin_proxy *proxy, struct wg_
     return SIM_TCP_PASS;
 }
 
+static wg_time delay_after_failure(struct sim_proxy_call *call) {
+    uint32_t earlier = call->hits++;
+    if (earlier == 0) {
+        return 0;
+    }
+    return FIRST_RETRY_TAKES << (earlier > DOUBLINGS_MAX ? DOUBLINGS_MAX : earlier - 1);
+}
+
 /* The virtual time that the call loses. `sink.slow` counts once in a call, as for a flush. */
 static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_kind kind,
                            enum sim_tcp_action action) {
@@ -109,32 +117,59 @@ static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_k
     if (action == SIM_TCP_STALL || action == SIM_TCP_HALF_OPEN) {
         return SILENCE_TAKES;
     }
-    uint32_t earlier = call->hits++;
-    if (earlier == 0) {
-        return 0;
-    }
-    return FIRST_RETRY_TAKES << (earlier > DOUBLINGS_MAX ? DOUBLINGS_MAX : earlier - 1);
+    return delay_after_failure(call);
 }
 
 /* --- serving ---------------------------------------------------------------------------------- */
 
-static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
-                   struct sim_tcp_operation *operation) {
+static uint32_t event_of(const struct sim_tcp_operation *operation) {
     static const uint32_t events[] = {[SIM_TCP_CONNECT] = SIM_TRIGGER_TCP_CONNECT,
                                       [SIM_TCP_REQUEST] = SIM_TRIGGER_TCP_REQUEST,
                                       [SIM_TCP_RESPONSE] = SIM_TRIGGER_TCP_RESPONSE};
+    static const uint32_t of_database[] = {[SIM_WIRE_CONNECT] = SIM_TRIGGER_DB_CONNECT,
+                                           [SIM_WIRE_READ] = SIM_TRIGGER_DB_READ,
+                                           [SIM_WIRE_WRITE] = SIM_TRIGGER_DB_WRITE,
+                                           [SIM_WIRE_COMMIT] = SIM_TRIGGER_DB_COMMIT};
+    return operation->kind == SIM_TCP_DATABASE ? of_database[operation->database.request]
+                                               : events[operation->kind];
+}
+
+/* These two return the virtual time that the call loses. */
+static wg_time decide_tcp(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                          const struct sim_tcp_operation *operation) {
+    enum sim_tcp_action action = action_for(proxy, ctx, operation);
+    sim_tcp_proxy_decide(proxy->tcp, operation->id, action);
+    ctx->proxy_call.was_rejected = false;
+    return delay_after(ctx, operation->kind, action);
+}
+
+/* All rejected commands of one pipeline are one failed attempt. */
+static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                               const struct sim_tcp_operation *operation) {
+    enum sim_wire_fault fault = sim_proxy_database_fault(proxy, ctx, operation);
+    sim_tcp_proxy_decide_database(proxy->tcp, operation->id, fault);
+    if (fault == SIM_WIRE_NO_FAULT || ctx->proxy_call.was_rejected) {
+        return 0;
+    }
+    ctx->proxy_call.was_rejected = true;
+    return delay_after_failure(&ctx->proxy_call);
+}
+
+static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
+                   struct sim_tcp_operation *operation) {
     char description[SIM_OPERATION_TEXT];
     proxy->operations++;
     ctx->proxy_progress.idle_timers = 0;
-    sim_secrets_mask(ctx->port->options.secrets, (char *)operation->head, operation->head_len);
+    if (operation->kind != SIM_TCP_DATABASE) {
+        sim_secrets_mask(ctx->port->options.secrets, (char *)operation->head, operation->head_len);
+    }
     sim_tcp_describe(operation, description, sizeof description);
-    if (!sim_sink_operation(ctx, events[operation->kind], description) ||
+    if (!sim_sink_operation(ctx, event_of(operation), description) ||
         !sim_tcp_proxy_is_pending(proxy->tcp, operation->id)) {
         return;
     }
-    enum sim_tcp_action action = action_for(proxy, ctx, operation);
-    sim_tcp_proxy_decide(proxy->tcp, operation->id, action);
-    wg_time delay = delay_after(ctx, operation->kind, action);
+    wg_time delay = operation->kind == SIM_TCP_DATABASE ? decide_database(proxy, ctx, operation)
+                                                        : decide_tcp(proxy, ctx, operation);
     if (delay > 0) {
         record_and_apply(ctx, (struct sim_proxy_note){.delay = delay});
     }
@@ -212,6 +247,8 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     struct sim_tcp_operation operation;
     bool is_own = caller != NULL && caller->exporter == proxy->exporter;
     bool is_running = is_own && caller->call != NULL && (caller->phase & SIM_IN_RUNNING) != 0;
+    /* A client that requires TLS loses a connection by this, which `configure` need not survive. */
+    sim_tcp_proxy_decline_tls(proxy->tcp, proxy->has_database_faults && (is_running || !is_own));
     while (sim_tcp_proxy_next(proxy->tcp, is_own ? caller->broker : SIM_TCP_NOBODY, &operation)) {
         if (!is_running) {
             sim_tcp_proxy_decide(proxy->tcp, operation.id, SIM_TCP_PASS);

@@ -25,7 +25,8 @@ struct sim_plugin_proxy {
     struct sim_watcher watcher;
     uint16_t server_port;
     int port_lock;             /* held while a fixed port is in use, or -1 */
-    uint32_t last_old;         /* see sim_proxies_mark_connections */
+    uint32_t last_old, last_demoted; /* see sim_proxies_mark_connections */
+    bool has_database_faults;
     uint64_t calls_until_late; /* calls with a response, before delayed requests are delivered */
     bool has_delayed;
     bool is_silent;      /* a connection is stalled or half-open */
@@ -54,13 +55,23 @@ enum sim_proxy_flag {
     SIM_PROXY_GRANTED = 2,
     SIM_PROXY_UNUSED = 4,
     SIM_PROXY_BYPASSED = 8,
-    SIM_PROXY_STORED_UNFORWARDED = 16
+    SIM_PROXY_STORED_UNFORWARDED = 16,
+    SIM_PROXY_ENCRYPTED = 32,
+    SIM_PROXY_UNKNOWN_PROTOCOL = 64
 };
+#define SIM_PROXY_PROTOCOLS_SHIFT 32 /* the upper flags are the protocols that were seen */
 
 /* Records the note; in a replay, replaces it with the recorded one. False: none is next there. */
 bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note);
 /* Before the exporter gets the record of this call. */
 void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin_call *call);
+/* The fault that hits the SIM_TCP_DATABASE operation that was announced last. */
+enum sim_wire_fault sim_proxy_database_fault(const struct sim_plugin_proxy *proxy,
+                                             struct wg_exporter_ctx *ctx,
+                                             const struct sim_tcp_operation *operation);
+/* At the end of a run: what to record about protocols, and how to report it. */
+uint64_t sim_proxy_database_flags(const struct sim_plugin_proxy *proxy);
+void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t flags);
 /* The function of the watcher. */
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller);
 /* At the start of a call: gives the exporter's own threads time to send what it has accepted.

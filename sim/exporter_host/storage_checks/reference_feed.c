@@ -144,7 +144,8 @@ static void note_no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin
 }
 
 /* The run itself has reported whether the exporter uses its proxy. */
-static void drop_not_checked(void *ctx, uint32_t exporter, const char *reason) {
+static void drop_not_checked(void *ctx, const char *check, uint32_t exporter, const char *reason) {
+    (void)check;
     (void)ctx;
     (void)exporter;
     (void)reason;
@@ -207,7 +208,9 @@ static enum sim_feed_end direct(const struct sim_feed_options *options,
     port.fail = note_failure;
     port.log = note_log;
     port.wake = wake;
-    port.proxy_hooks = &(struct sim_proxy_hooks){expect_delay, note_no_timeout, drop_not_checked};
+    port.proxy_hooks = &(struct sim_proxy_hooks){
+        .expect_delay = expect_delay, .no_timeout = note_no_timeout,
+        .not_checked = drop_not_checked};
     port.ctx = &feeder;
     port.partition_count = alone.cluster.partitions;
     port.folder = options->folder;

@@ -20,6 +20,7 @@ struct sim_plugins {
     uint32_t upgrades; /* after which `exporters` have their present builds */
     uint64_t opened_with_metadata;
     struct sim_files_report files; /* at the end of the run */
+    uint32_t protocols; /* that the proxies have seen: bits by index into sim_wire_protocols */
 };
 
 /* Fills c->plugins and returns the port. */

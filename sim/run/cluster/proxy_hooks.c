@@ -30,9 +30,33 @@ static void no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call
     sim_judges_report(c->judges, sim_reason(WG_REASON_NO_TIMEOUT), &violation);
 }
 
-static void not_checked(void *ctx, uint32_t exporter, const char *reason) {
+static void not_checked(void *ctx, const char *check, uint32_t exporter, const char *reason) {
     struct sim_cluster *c = ctx;
-    sim_judges_not_checked(c->judges, "tcp-faults", (int32_t)exporter, reason, 1);
+    sim_judges_not_checked(c->judges, check, (int32_t)exporter, reason, 1);
 }
 
-const struct sim_proxy_hooks sim_cluster_proxy_hooks = {expect_delay, no_timeout, not_checked};
+static bool is_database_fault(uint32_t kind) {
+    return kind >= SIM_PROXY_DB_ERROR && kind <= SIM_PROXY_DB_OVERLOADED;
+}
+
+static bool has_database_faults(void *ctx, uint32_t exporter) {
+    const struct sim_scenario *scenario = ((const struct sim_cluster *)ctx)->scenario;
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct sim_fault_options *fault = &scenario->faults[i];
+        bool waits = fault->trigger == SIM_AFTER_EVENT && sim_trigger_is_of_database(fault->event);
+        any |= (waits || is_database_fault(fault->kind)) &&
+               (fault->exporter < 0 || (uint32_t)fault->exporter == exporter);
+    }
+    for (uint32_t kind = 0; kind < SIM_FAULT_KINDS_MAX; kind++) {
+        any |= is_database_fault(kind) && scenario->nemesis.weights[kind] > 0;
+    }
+    return any;
+}
+
+static void saw_protocols(void *ctx, uint32_t protocols) {
+    ((struct sim_cluster *)ctx)->plugins.protocols |= protocols;
+}
+
+const struct sim_proxy_hooks sim_cluster_proxy_hooks = {expect_delay, no_timeout, not_checked,
+                                                        has_database_faults, saw_protocols};

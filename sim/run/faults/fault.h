@@ -103,7 +103,7 @@ extern const struct sim_fault_row sim_faults_of_process[], sim_faults_of_damage[
     sim_faults_of_disk[], sim_faults_of_clock[], sim_faults_of_network[], sim_faults_of_exporter[],
     sim_faults_of_management[], sim_faults_of_work[], sim_faults_of_store[],
     sim_faults_of_service[], sim_faults_of_file[], sim_faults_of_tcp[], sim_faults_of_commands[],
-    sim_faults_of_disk_calls[];
+    sim_faults_of_disk_calls[], sim_faults_of_database[];
 
 /* Kinds are the numbers below this one. */
 uint32_t sim_fault_count(void);

@@ -11,7 +11,7 @@
 static const char *const points[] = {"before", "inside"};
 
 static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fault) {
-    sim_proxies_mark_connections(c->port, fault->action.exporter);
+    sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_HALF_OPEN);
 }
 
 static void end_outage(struct sim_cluster *c, const struct sim_active_fault *fault) {

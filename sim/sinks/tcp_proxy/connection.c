@@ -29,14 +29,18 @@ enum {
 
 /* --- buffers ---------------------------------------------------------------------------------- */
 
+static void make_room(struct sim_tcp_side *side, size_t bytes) {
+    if (side->capacity - side->len < bytes) {
+        side->capacity = 2 * side->len + bytes;
+        side->bytes = sim_must_realloc(side->bytes, side->capacity);
+    }
+}
+
 /* Returns the number of new bytes. An error counts as the end of the stream. */
 static size_t fill(struct sim_tcp_side *side, size_t limit) {
     size_t before = side->len;
     while (side->fd >= 0 && side->is_readable && !side->has_ended && side->len < limit) {
-        if (side->capacity - side->len < READ_BYTES) {
-            side->capacity = 2 * side->len + READ_BYTES;
-            side->bytes = sim_must_realloc(side->bytes, side->capacity);
-        }
+        make_room(side, READ_BYTES);
         ssize_t got = recv(side->fd, side->bytes + side->len, READ_BYTES, 0);
         if (got > 0) {
             side->len += (size_t)got;
@@ -67,18 +71,86 @@ static bool flush(struct sim_tcp_side *from, int to) {
     return true;
 }
 
-static bool flush_request(struct sim_tcp_connection *connection) {
-    size_t before = connection->client.len;
-    bool is_intact = flush(&connection->client, connection->server.fd);
-    connection->habits->forwarded += before - connection->client.len;
-    return is_intact;
-}
-
 static size_t held(const struct sim_tcp_side *side) { return side->len - side->released; }
 
 /* Whether reading stopped at the limit and there is room again: no socket would report that. */
 static bool can_read_on(const struct sim_tcp_side *side) {
     return side->fd >= 0 && side->is_readable && !side->has_ended && side->len < BUFFER_LIMIT;
+}
+
+/* --- through the protocol --------------------------------------------------------------------- */
+
+static void move_into(struct sim_tcp_side *side, struct text *bytes) {
+    if (bytes->len > 0) {
+        make_room(side, bytes->len);
+        memcpy(side->bytes + side->len, bytes->ptr, bytes->len);
+        side->len += bytes->len;
+        bytes->len = 0;
+    }
+}
+
+static void note_view(const struct sim_tcp_connection *connection) {
+    struct sim_tcp_sightings *seen = &connection->habits->sightings;
+    const struct sim_wire_session *wire = &connection->wire;
+    seen->protocols |= (uint32_t)wire->has_operation << wire->protocol;
+    seen->has_encrypted |= wire->view == SIM_WIRE_ENCRYPTED;
+    seen->has_unknown |= wire->view == SIM_WIRE_UNKNOWN;
+}
+
+/* Hands the released bytes to the protocol, unless the server is far behind. */
+static void rewrite_request(struct sim_tcp_connection *connection) {
+    struct sim_tcp_side *client = &connection->client;
+    struct sim_wire_session *wire = &connection->wire;
+    if (client->released > 0 && connection->rewritten.len < BUFFER_LIMIT) {
+        wire->declines_tls = connection->habits->declines_tls && !connection->habits->requires_tls;
+        sim_wire_from_client(wire, (text_view){(const char *)client->bytes, client->released});
+        client->len -= client->released;
+        memmove(client->bytes, client->bytes + client->released, client->len);
+        client->released = 0;
+    }
+    note_view(connection);
+}
+
+/* The database's operations in the released bytes pass, if they were not decided before. */
+static bool flush_request(struct sim_tcp_connection *connection) {
+    struct sim_tcp_side *rewritten = &connection->rewritten;
+    struct sim_wire_session *wire = &connection->wire;
+    bool has_ended = connection->client.has_ended && connection->client.len == 0;
+    while (wire->has_operation) {
+        sim_wire_decide(wire, SIM_WIRE_NO_FAULT);
+    }
+    if (has_ended) {
+        sim_wire_end_client(wire);
+    }
+    move_into(rewritten, &wire->to_server);
+    size_t before = rewritten->released = rewritten->len;
+    rewritten->has_ended = has_ended || wire->is_closing;
+    bool is_intact = flush(rewritten, connection->server.fd);
+    connection->habits->forwarded += before - rewritten->len;
+    return is_intact;
+}
+
+static void fill_response(struct sim_tcp_connection *connection) {
+    struct sim_tcp_side *server = &connection->server;
+    struct sim_wire_session *wire = &connection->wire;
+    size_t got = fill(server, BUFFER_LIMIT);
+    if (got > 0) {
+        server->len -= got;
+        sim_wire_from_server(wire, (text_view){(const char *)server->bytes + server->len, got});
+    }
+    if (server->has_ended) {
+        sim_wire_end_server(wire);
+    }
+    move_into(server, &wire->to_client);
+    note_view(connection);
+    connection->habits->requires_tls |= wire->awaits_login_without_tls && !wire->is_closing &&
+                                        (server->has_ended || connection->client.has_ended);
+}
+
+/* Whether bytes can move on although no socket will report that. */
+static bool has_work(const struct sim_tcp_connection *connection) {
+    return can_read_on(&connection->client) ||
+           (connection->client.released > 0 && connection->rewritten.len < BUFFER_LIMIT);
 }
 
 /* --- turns ------------------------------------------------------------------------------------ */
@@ -125,17 +197,26 @@ static int64_t response_is_due(struct sim_tcp_connection *connection, int64_t no
 static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
     struct sim_tcp_side *client = &connection->client, *server = &connection->server;
     int64_t due = NEVER;
-    fill(client, BUFFER_LIMIT);
-    if (held(client) > 0 && connection->in_request) {
-        continue_request(connection, now);
+    if (!connection->wire.has_operation) {
+        fill(client, BUFFER_LIMIT);
+        if (held(client) > 0 && connection->in_request) {
+            continue_request(connection, now);
+        }
+        rewrite_request(connection);
+    }
+    if (connection->wire.has_operation) {
+        connection->operation.database = connection->wire.operation;
+        stop_at(connection, SIM_TCP_DATABASE, 0, now);
+        return NEVER;
     }
     bool is_broken = !flush_request(connection);
-    fill(server, BUFFER_LIMIT);
+    fill_response(connection);
     if (!connection->awaits_response) {
         server->released = server->len;
     }
     is_broken = !flush(server, client->fd) || (is_broken && server->len == 0);
-    if (is_broken || (client->end_was_passed && server->end_was_passed)) {
+    if (is_broken ||
+        (client->has_ended && connection->rewritten.end_was_passed && server->end_was_passed)) {
         sim_tcp_close(&client->fd, is_broken);
         sim_tcp_close(&server->fd, false);
         connection->mode = SIM_TCP_MODE_CLOSED;
@@ -144,7 +225,7 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
     } else if (held(server) > 0 && (due = response_is_due(connection, now)) <= now) {
         stop_at(connection, SIM_TCP_RESPONSE, held(server), now);
     }
-    return can_read_on(client) || can_read_on(server) ? now : due;
+    return has_work(connection) || can_read_on(server) ? now : due;
 }
 
 static void pass(struct sim_tcp_connection *connection) {
@@ -156,6 +237,8 @@ static void pass(struct sim_tcp_connection *connection) {
         connection->server.released = connection->server.len;
         connection->held_since = 0;
         connection->habits->turns++;
+    } else if (connection->operation.kind == SIM_TCP_DATABASE) {
+        sim_wire_decide(&connection->wire, SIM_WIRE_NO_FAULT);
     }
 }
 
@@ -175,11 +258,12 @@ static int64_t stay_silent(struct sim_tcp_connection *connection, int64_t now) {
         return now;
     } else if (is_stalled) {
         client->released = client->len;
+        rewrite_request(connection);
         flush_request(connection);
     } else {
         client->len = client->released = 0;
     }
-    return can_read_on(client) ? now : NEVER;
+    return has_work(connection) ? now : NEVER;
 }
 
 static int64_t collect(struct sim_tcp_connection *connection, int64_t now) {
@@ -214,6 +298,8 @@ void sim_tcp_connection_free(struct sim_tcp_connection *connection) {
     sim_tcp_connection_reset(connection);
     free(connection->client.bytes);
     free(connection->server.bytes);
+    free(connection->rewritten.bytes);
+    sim_wire_free(&connection->wire);
     free(connection);
 }
 
@@ -260,6 +346,13 @@ void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_t
     }
 }
 
+void sim_tcp_connection_decide_database(struct sim_tcp_connection *connection,
+                                        enum sim_wire_fault fault) {
+    connection->is_pending = false;
+    connection->since = cli_monotonic_ns();
+    sim_wire_decide(&connection->wire, fault);
+}
+
 void sim_tcp_connection_reset(struct sim_tcp_connection *connection) {
     sim_tcp_close(&connection->client.fd, true);
     sim_tcp_close(&connection->server.fd, true);
@@ -279,8 +372,13 @@ static void deliver(struct sim_tcp_connection *connection) {
     client->is_readable = true;
     fill(client, DELAYED_LIMIT);
     client->released = client->len;
-    client->end_was_passed = true; /* not yet */
-    while (flush_request(connection) && client->len > 0 && cli_monotonic_ns() < deadline) {
+    client->has_ended = true;
+    connection->rewritten.end_was_passed = true; /* not yet */
+    while (cli_monotonic_ns() < deadline) {
+        rewrite_request(connection);
+        if (!flush_request(connection) || client->len + connection->rewritten.len == 0) {
+            break;
+        }
         sim_tcp_wait(server->fd, POLLIN | POLLOUT, deadline);
         discard_responses(server);
     }

@@ -32,16 +32,21 @@ struct sim_tcp_habits {
     uint64_t forwarded; /* bytes that the server has been sent */
     uint32_t turns;
     bool pipelines; /* a small request came in several parts */
+    bool declines_tls, requires_tls;
+    struct sim_tcp_sightings sightings;
 };
 
 struct sim_tcp_connection {
     struct sim_tcp_connection *next;
     struct sim_tcp_side client, server;
+    struct sim_wire_session wire;  /* all bytes pass through it */
+    struct sim_tcp_side rewritten; /* what it has made of the client's bytes; has no socket */
     struct sim_tcp_habits *habits;
     uint32_t owner;
     enum sim_tcp_mode mode;
     struct sim_tcp_operation operation; /* the latest; `id` is 0 until it is handed out */
     bool is_pending;                    /* nothing moves until it is decided */
+    bool is_unattended; /* the last operation passed because its owner did not take it */
     bool in_request, awaits_response;
     bool was_replaced; /* see struct sim_tcp_expiry */
     uint32_t expiries;
@@ -59,6 +64,8 @@ void sim_tcp_connection_free(struct sim_tcp_connection *connection);
  * again even if no socket is ready; INT64_MAX = never. */
 int64_t sim_tcp_connection_step(struct sim_tcp_connection *connection, int64_t now);
 void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_tcp_action action);
+void sim_tcp_connection_decide_database(struct sim_tcp_connection *connection,
+                                        enum sim_wire_fault fault);
 void sim_tcp_connection_reset(struct sim_tcp_connection *connection);
 /* Closes it in order. With `delivers`, the server first gets all that the client has sent. */
 void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool delivers);

@@ -51,6 +51,11 @@ void sim_tcp_describe(const struct sim_tcp_operation *operation, char *text, siz
         snprintf(text, size, "opening of connection %u", operation->connection);
         return;
     }
+    if (operation->kind == SIM_TCP_DATABASE) {
+        snprintf(text, size, "%s on connection %u", operation->database.name,
+                 operation->connection);
+        return;
+    }
     extract_text(operation->head, operation->head_len, excerpt);
     cut_at_credentials(excerpt);
     if (is_tls(operation->head, operation->head_len)) {

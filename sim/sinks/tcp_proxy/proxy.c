@@ -162,7 +162,9 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
 static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
                            const struct sim_tcp_connection *connection, bool has_delayed) {
     if (connection->is_pending) {
-        return connection->since + WAIT_FOR_OWNER;
+        bool has_waited =
+            connection->is_unattended && connection->operation.kind == SIM_TCP_DATABASE;
+        return connection->since + (has_waited ? 0 : WAIT_FOR_OWNER);
     }
     if (is_silent(connection)) {
         return connection->since + (connection->expiries + 1) * proxy->silence_limit;
@@ -174,6 +176,7 @@ static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
 
 static void act_on_deadline(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
     if (connection->is_pending) {
+        connection->is_unattended = true;
         decide(proxy, connection, SIM_TCP_PASS);
     } else if (!is_silent(connection)) {
         sim_tcp_proxy_deliver_delayed(proxy);
@@ -210,6 +213,7 @@ bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
     }
     if (found != NULL) {
         found->operation.id = ++proxy->operations;
+        found->is_unattended = false;
         *ret_operation = found->operation;
     }
     remove_closed(proxy);
@@ -237,6 +241,19 @@ void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
         decide(proxy, connection, action);
         set_timer(proxy, connection->since);
     }
+}
+
+void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operation,
+                                   enum sim_wire_fault fault) {
+    struct sim_tcp_connection *connection = find(proxy, operation);
+    if (connection != NULL) {
+        sim_tcp_connection_decide_database(connection, fault);
+        set_timer(proxy, connection->since);
+    }
+}
+
+void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines) {
+    proxy->habits.declines_tls = declines;
 }
 
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
@@ -364,6 +381,10 @@ uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy) {
 
 uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy) {
     return proxy->habits.forwarded;
+}
+
+struct sim_tcp_sightings sim_tcp_proxy_sightings(const struct sim_tcp_proxy *proxy) {
+    return proxy->habits.sightings;
 }
 
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy) { return proxy->error; }

@@ -1,12 +1,14 @@
 /* A single-threaded TCP proxy on the loopback interface that stops at each operation: a new
  * connection, the start of a request, the start of a response. Its user says what happens to each.
- * It knows no protocol and nothing of the simulator, and it runs in real time.
+ * If sim/sinks/wire knows the protocol, it also stops at the database's operations in a request.
+ * It knows nothing of the simulator, and it runs in real time.
  *
  * Connections belong to an owner: the number of the listener that accepted them. */
 #ifndef SIM_TCP_PROXY_PROXY_H
 #define SIM_TCP_PROXY_PROXY_H
 
 #include "sim/sinks/tcp_proxy/address.h"
+#include "sim/sinks/wire/wire.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -15,7 +17,12 @@
 #define SIM_TCP_SHARED UINT32_MAX        /* as an owner: its connections belong to every owner */
 #define SIM_TCP_NOBODY (UINT32_MAX - 1u) /* as a caller: it is given no operation */
 
-enum sim_tcp_operation_kind { SIM_TCP_CONNECT = 1, SIM_TCP_REQUEST, SIM_TCP_RESPONSE };
+enum sim_tcp_operation_kind {
+    SIM_TCP_CONNECT = 1,
+    SIM_TCP_REQUEST,
+    SIM_TCP_RESPONSE,
+    SIM_TCP_DATABASE
+};
 
 struct sim_tcp_operation {
     uint64_t id;
@@ -24,6 +31,7 @@ struct sim_tcp_operation {
     size_t bytes;        /* that have arrived so far */
     uint8_t head[1024];  /* the start of the request; for a response, of the one it answers */
     size_t head_len;
+    struct sim_wire_operation database; /* of SIM_TCP_DATABASE */
 };
 
 enum sim_tcp_action {
@@ -41,6 +49,12 @@ struct sim_tcp_expiry {
     uint32_t owner, connection;
     uint32_t count;    /* how often it has expired */
     bool was_replaced; /* the owner has sent requests on other connections meanwhile */
+};
+
+/* What the connections have carried so far. */
+struct sim_tcp_sightings {
+    uint32_t protocols; /* bits by index into sim_wire_protocols */
+    bool has_encrypted, has_unknown;
 };
 
 struct sim_tcp_proxy;
@@ -71,6 +85,12 @@ bool sim_tcp_proxy_is_pending(const struct sim_tcp_proxy *proxy, uint64_t operat
 /* Does nothing if the operation is no longer pending. */
 void sim_tcp_proxy_decide(struct sim_tcp_proxy *proxy, uint64_t operation,
                           enum sim_tcp_action action);
+/* The same for SIM_TCP_DATABASE. */
+void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operation,
+                                   enum sim_wire_fault fault);
+/* Whether to decline offers of TLS from now on. Once a login has failed after that, the client or
+ * the server is taken to require TLS, and it passes again. */
+void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines);
 /* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
  * when the server leaves another request unanswered for long, as it may wait for them. */
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
@@ -86,6 +106,7 @@ uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);
 /* The number of bytes that it has sent to the server. */
 uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy);
+struct sim_tcp_sightings sim_tcp_proxy_sightings(const struct sim_tcp_proxy *proxy);
 /* The errno of the first connection that could not be accepted or passed on, or 0. */
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy);
 

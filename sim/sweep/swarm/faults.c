@@ -75,7 +75,7 @@ static text_view draw_family(struct swarm_draw *d) {
         [SWARM_SERVICES] = "service.",
         [SWARM_BACKUPS] = "store.|store.|broker.|network."};
     if (d->has_user_code && swarm_chance(&d->w, 40)) {
-        return swarm_word(&d->w, d->has_proxy ? "tcp." : "file.");
+        return swarm_word(&d->w, d->has_proxy ? "tcp.|db." : "file.");
     }
     bool has_services = d->service_kinds != 0 && swarm_chance(&d->w, 60);
     return swarm_word(&d->w, families[has_services ? SWARM_SERVICES : d->focus]);
@@ -89,6 +89,9 @@ static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
     bool any = false;
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
+        if (!d->has_proxy && is_in_family(row, text_of("db."))) {
+            continue; /* without a draw, so that they do not change what other seeds give */
+        }
         bool is_drawn = swarm_chance(w, is_in_family(row, family) ? 45 : percent);
         uint32_t weight = swarm_between(w, 1, is_in_family(row, family) ? 8 : 4);
         if (text_is(failover, row->name)) {

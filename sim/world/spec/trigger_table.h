@@ -65,7 +65,11 @@
     X(TCP_RESPONSE, "tcp.response", true, "the proxy is about to forward a response")              \
     X(SINK_FAULT, "sink.fault", true, "a fault has hit an operation on an exporter's sink")        \
     X(FILE_NEW_KIND, "file.newKind", true,                                                         \
-      "an exporter is about to do a kind of file operation for the first time")
+      "an exporter is about to do a kind of file operation for the first time")                    \
+    X(DB_CONNECT, "db.connect", true, "the proxy is about to forward a login to a database")       \
+    X(DB_READ, "db.read", true, "the proxy is about to forward a query to a database")             \
+    X(DB_WRITE, "db.write", true, "the proxy is about to forward a write to a database")           \
+    X(DB_COMMIT, "db.commit", true, "the proxy is about to forward a commit to a database")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,
@@ -80,11 +84,16 @@ struct sim_trigger_row {
     const char *what;
 };
 
+static inline bool sim_trigger_is_of_database(uint32_t event) {
+    return event >= SIM_TRIGGER_DB_CONNECT && event <= SIM_TRIGGER_DB_COMMIT;
+}
+
 /* Whether an isolated exporter stands still at the event until the faults that wait for it have
  * begun. */
 static inline bool sim_trigger_holds_exporter(uint32_t event) {
     return event == SIM_TRIGGER_EXPORTER_ACK || event == SIM_TRIGGER_FILE_NEW_KIND ||
-           (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_TCP_RESPONSE);
+           (event >= SIM_TRIGGER_FILE_OPERATION && event <= SIM_TRIGGER_TCP_RESPONSE) ||
+           sim_trigger_is_of_database(event);
 }
 
 /* Row `event`; valid for event < SIM_TRIGGER_COUNT. */

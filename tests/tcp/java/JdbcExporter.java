@@ -13,7 +13,11 @@ import java.util.TreeMap;
 
 /** Upserts batches into PostgreSQL. Correct unless `bug` names a mistake. */
 public class JdbcExporter implements Exporter {
-  public enum Bug { NONE, DROPS_FAILED_BATCH, NEVER_RECONNECTS }
+  public enum Bug {
+    NONE, DROPS_FAILED_BATCH, NEVER_RECONNECTS,
+    // These handle a broken connection correctly, but not an error from the server.
+    SKIPS_FAILED_ROW, DROPS_BAD_DATA, NO_ROLLBACK, KEEPS_CONNECTION
+  }
 
   public static class Config {
     public String url;
@@ -72,10 +76,14 @@ public class JdbcExporter implements Exporter {
       controller.updateLastExportedRecordPosition(batch.lastKey());
       batch.clear();
     } catch (SQLException failure) {
-      if (config.bug == Bug.DROPS_FAILED_BATCH) {
+      if (config.bug == Bug.DROPS_FAILED_BATCH
+          || (config.bug == Bug.DROPS_BAD_DATA && isFromServer(failure))) {
         batch.clear(); // the broker repeats only the current record
       }
-      if (config.bug != Bug.NEVER_RECONNECTS) {
+      if (config.bug == Bug.KEEPS_CONNECTION && isFromServer(failure)) {
+        rollBack();
+      } else if (config.bug != Bug.NEVER_RECONNECTS
+          && !(config.bug == Bug.NO_ROLLBACK && isFromServer(failure))) {
         disconnect();
       }
       throw new ExporterException("Cannot write the batch", failure);
@@ -97,6 +105,22 @@ public class JdbcExporter implements Exporter {
         upsert.addBatch();
       }
       upsert.executeBatch();
+    } catch (SQLException failure) {
+      if (config.bug != Bug.SKIPS_FAILED_ROW || !isFromServer(failure)) {
+        throw failure;
+      }
+    }
+  }
+
+  private boolean isFromServer(SQLException failure) {
+    return connection != null && !failure.getSQLState().startsWith("08");
+  }
+
+  private void rollBack() {
+    try {
+      connection.rollback();
+    } catch (SQLException failure) {
+      disconnect();
     }
   }
 

@@ -1,0 +1,1 @@
+wg_folder_library(sim_wire DEPS sim_base)

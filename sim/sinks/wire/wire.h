@@ -1,0 +1,118 @@
+/* Follows the conversation on one connection to a database, and makes the server reject chosen
+ * operations. Bytes go in and bytes come out: there is no I/O and no clock.
+ *
+ * Invariants
+ *  1. Unless an operation is rejected or TLS is declined, both streams pass unchanged.
+ *  2. A rejected operation leaves the real server in the state that the error implies.
+ *  3. An operation holds nothing that the client wrote, so it cannot reveal credentials. */
+#ifndef SIM_WIRE_WIRE_H
+#define SIM_WIRE_WIRE_H
+
+#include "sim/base/text.h"
+
+#include <stdint.h>
+
+enum sim_wire_request {
+    SIM_WIRE_CONNECT,
+    SIM_WIRE_READ,
+    SIM_WIRE_WRITE,
+    SIM_WIRE_COMMIT,
+    SIM_WIRE_REQUEST_COUNT
+};
+
+/* The first ones are the words of `db.error`, in their order. */
+enum sim_wire_fault {
+    SIM_WIRE_OUT_OF_MEMORY,
+    SIM_WIRE_DISK_FULL,
+    SIM_WIRE_DEADLOCK,
+    SIM_WIRE_CONFLICT,
+    SIM_WIRE_TIMEOUT,
+    SIM_WIRE_LOCK_TIMEOUT,
+    SIM_WIRE_READ_ONLY, /* from now on, for this connection */
+    SIM_WIRE_SHUTDOWN,
+    SIM_WIRE_OVERLOADED,
+    SIM_WIRE_NO_FAULT
+};
+
+#define SIM_WIRE_BIT(fault) (UINT32_C(1) << (fault))
+#define SIM_WIRE_ERRORS (SIM_WIRE_BIT(SIM_WIRE_READ_ONLY) - 1)
+
+struct sim_wire_operation {
+    enum sim_wire_request request;
+    const char *name; /* a literal, such as "INSERT" */
+    uint32_t faults;  /* bits of those that the real server could produce here */
+    bool is_doomed;   /* it is rejected in any case, because the connection is read-only */
+};
+
+enum sim_wire_view {
+    SIM_WIRE_UNDECIDED, /* nobody has sent anything */
+    SIM_WIRE_FOLLOWED,
+    SIM_WIRE_ENCRYPTED,
+    SIM_WIRE_UNKNOWN
+};
+
+struct sim_wire_session;
+
+/* The result of the two functions that find the end of a message. */
+#define SIM_WIRE_INCOMPLETE ((size_t)0)
+#define SIM_WIRE_MALFORMED SIZE_MAX
+
+struct sim_wire_protocol {
+    const char *name;
+    uint32_t faults[SIM_WIRE_REQUEST_COUNT]; /* bits of those that each request can meet */
+    size_t state_size;                       /* the state starts as zeros, and owns no memory */
+    /* `first`: the client's first bytes. Waiting for more could block another protocol. */
+    bool (*recognises)(text_view first);
+    /* The length of the message with which `bytes` begins. */
+    size_t (*request_length)(const struct sim_wire_session *session, text_view bytes);
+    size_t (*response_length)(const struct sim_wire_session *session, text_view bytes);
+    /* Finds the next operation in a message of the client. It is called again after each one that
+     * passes. One of `forward` and `reject` then ends the message. */
+    bool (*next_operation)(struct sim_wire_session *session, text_view message,
+                           struct sim_wire_operation *ret_operation);
+    void (*forward)(struct sim_wire_session *session, text_view message);
+    void (*reject)(struct sim_wire_session *session, text_view message, enum sim_wire_fault fault);
+    /* Passes on, replaces or drops a message of the server. */
+    void (*respond)(struct sim_wire_session *session, text_view message);
+};
+
+extern const struct sim_wire_protocol sim_wire_postgresql;
+extern const struct sim_wire_protocol *const sim_wire_protocols[];
+extern const uint32_t sim_wire_protocol_count;
+
+/* All-zero is a new connection. */
+struct sim_wire_session {
+    struct text to_server, to_client; /* the user sends and removes these bytes */
+    bool declines_tls;                /* set by the user: an offer of TLS gets no as its response */
+    bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
+    bool is_closing; /* the stream to the server ends after `to_server` */
+    bool has_operation;
+    struct sim_wire_operation operation; /* it waits for sim_wire_decide */
+    enum sim_wire_view view;
+    uint32_t protocol; /* index into sim_wire_protocols, once the view has been FOLLOWED */
+
+    /* For the protocols. */
+    void *state;
+    size_t cursor;        /* of next_operation; 0 at the start of each message */
+    struct text farewell; /* the client's last message while `is_closing` */
+
+    struct text from_client, from_server;
+    size_t consumed; /* of `from_client` */
+    bool is_read_only;
+};
+
+/* An error that a protocol provokes in the server quotes this, and is then replaced. */
+#define SIM_WIRE_MARKER "waggle-injected-error"
+
+void sim_wire_from_client(struct sim_wire_session *session, text_view bytes);
+void sim_wire_from_server(struct sim_wire_session *session, text_view bytes);
+/* Decides the waiting operation, and continues to the next one. A fault that is not among the
+ * operation's `faults` counts as none. */
+void sim_wire_decide(struct sim_wire_session *session, enum sim_wire_fault fault);
+/* A stream has ended; an incomplete message is passed on. No operation may be waiting when that of
+ * the client ends. */
+void sim_wire_end_client(struct sim_wire_session *session);
+void sim_wire_end_server(struct sim_wire_session *session);
+void sim_wire_free(struct sim_wire_session *session);
+
+#endif

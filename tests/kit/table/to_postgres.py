@@ -1,0 +1,75 @@
+"""Inserts each batch into the table `records` of PostgreSQL, in one transaction."""
+
+import contextlib
+import sys
+from pathlib import Path
+
+from batching import Batching, host
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
+from postgres_client import SYNC, Connection, ServerError, checked, execute  # type: ignore
+
+DEADLOCK, READ_ONLY, SHUTDOWN, TOO_MANY_CLIENTS = "40P01", "25006", "57P01", "53300"
+# The errors after which a defect treats the batch as finished.
+DROPS_ON = {
+    "drops-batch-as-bad-data": DEADLOCK,
+    "drops-batch-on-shutdown": SHUTDOWN,
+    "drops-batch-on-overload": TOO_MANY_CLIENTS,
+}
+
+
+class Rows(Batching):
+    connection = None
+
+    def disconnect(self):
+        if self.connection:
+            self.connection.close()
+            self.connection = None
+
+    def send(self, *statements):
+        checked(self.connection.exchange(b"".join(map(execute, statements)) + SYNC))
+
+    def write(self, records):
+        if not self.connection:
+            self.connection = Connection((self.args["host"], int(self.args["port"])), 2)
+            checked(self.connection.login())
+        row = f"INSERT INTO records VALUES ('{self.args['run']}', {self.partition}, "
+        inserts = [f"{row}{record['position']}) ON CONFLICT DO NOTHING" for record in records]
+        if self.defect == "skips-failed-row":
+            self.send("BEGIN")
+            for insert in inserts:
+                self.insert_or_skip(insert)
+        else:
+            self.send("BEGIN", *inserts)
+        self.send("COMMIT")
+
+    def insert_or_skip(self, insert):
+        try:
+            self.send(insert)
+        except ServerError as error:
+            if error.severity == "FATAL" or error.code == READ_ONLY:
+                raise
+
+    def store(self, records):
+        try:
+            self.write(records)
+        except ServerError as error:
+            self.recover(error)
+            if error.code != DROPS_ON.get(self.defect):
+                raise
+        except OSError:
+            self.disconnect()
+            raise
+
+    def recover(self, error):
+        is_demoted = error.code == READ_ONLY and self.defect != "keeps-demoted-primary"
+        if error.severity == "FATAL" or is_demoted:
+            self.disconnect()
+        elif self.defect != "no-rollback":
+            with contextlib.suppress(OSError):
+                self.send("ROLLBACK")
+                return
+            self.disconnect()
+
+
+host.serve(Rows)

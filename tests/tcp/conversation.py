@@ -1,0 +1,48 @@
+"""An exporter that holds a scripted conversation with a database at its first record.
+
+Args: `protocol`, `host`, `port`, `requests` (bytes in hexadecimal) and `out`, a file for the
+responses."""
+
+import sys
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parents[1]
+sys.path += [str(TESTS / "kit"), str(TESTS / "lib")]
+import host  # type: ignore  # noqa: E402
+import postgres_client  # type: ignore  # noqa: E402
+
+CLIENTS = {"postgresql": postgres_client.Connection}
+
+
+def talk(connection, requests):
+    responses = []
+    for request in requests:
+        responses.append(connection.exchange(request))
+        if responses[-1][-1] == ("closed",):
+            break
+    return responses
+
+
+class Conversation:
+    def configure(self, call):
+        self.args = call.given["args"]
+
+    def open(self, call):
+        self.is_done = False
+
+    def export(self, call):
+        if not self.is_done:
+            self.is_done = True
+            address = (self.args["host"], int(self.args["port"]))
+            connection = CLIENTS[self.args["protocol"]](address)
+            responses = talk(connection, map(bytes.fromhex, self.args["requests"]))
+            connection.close()
+            Path(self.args["out"]).write_text(repr(responses))
+        call.do("ack", position=call.given["record"]["position"])
+
+    def close(self, call):
+        pass
+
+
+if __name__ == "__main__":
+    host.serve(Conversation)

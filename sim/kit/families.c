@@ -138,6 +138,10 @@ const struct kit_family kit_families[] = {
                     IN_DATABASE(WRITE, LOCK_TIMEOUT, DB_ERROR("lockTimeout"), SHORT),
                     IN_DATABASE(WRITE, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT | FULL),
                     IN_DATABASE(WRITE, DISK_FULL, "db.error, error: diskFull, for: 3s", SHORT),
+                    IN_DATABASE(WRITE, NO_REPLICAS, DB_ERROR("noReplicas"), SHORT),
+                    IN_DATABASE(COMMIT, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT | FULL),
+                    IN_DATABASE(COMMIT, DISK_FULL, DB_ERROR("diskFull"), SHORT),
+                    IN_DATABASE(COMMIT, NO_REPLICAS, DB_ERROR("noReplicas"), SHORT),
                     IN_DATABASE(COMMIT, CONFLICT, DB_ERROR("conflict"), SHORT | FULL),
                     IN_DATABASE(READ, TIMEOUT, DB_ERROR("timeout"), RESTARTED),
                     IN_DATABASE(READ, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT)}},
@@ -146,7 +150,8 @@ const struct kit_family kit_families[] = {
      .advice = "After a failover, open connections still lead to the old primary. On a read-only "
                "error, close the connection, or evict it from the pool. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.readOnly")},
-     .injections = {IN_DATABASE(WRITE, READ_ONLY, "db.readOnly, for: 3s", SHORT | FULL)}},
+     .injections = {IN_DATABASE(WRITE, READ_ONLY, "db.readOnly, for: 3s", SHORT | FULL),
+                    IN_DATABASE(COMMIT, READ_ONLY, "db.readOnly, for: 3s", SHORT)}},
     {.name = "each-db-shutdown",
      .expected = "loses nothing when its database shuts down at any operation",
      .advice = "A server that shuts down rolls back, and closes its connections. Open a new one, "

@@ -10,8 +10,9 @@ TESTS = Path(__file__).resolve().parents[1]
 sys.path += [str(TESTS / "kit"), str(TESTS / "lib")]
 import host  # type: ignore  # noqa: E402
 import postgres_client  # type: ignore  # noqa: E402
+import redis_client  # type: ignore  # noqa: E402
 
-CLIENTS = {"postgresql": postgres_client.Connection}
+CLIENTS = {"postgresql": postgres_client.Connection, "redis": redis_client.Connection}
 
 
 def talk(connection, requests):

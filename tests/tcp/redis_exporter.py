@@ -39,8 +39,8 @@ class Exporter:
         self.connection.sendall("".join(parts).encode())
 
     def receive(self):
-        if self.bug != "acks-without-response" and not self.connection.recv(4096):
-            raise ConnectionError("closed by the server")
+        if self.bug != "acks-without-response" and self.connection.recv(4096)[:1] in (b"", b"-"):
+            raise ConnectionError("closed or rejected by the server")
 
     def connect(self):
         timeout = None if self.bug == "no-timeout" else self.args["timeout"]

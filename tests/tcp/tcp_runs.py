@@ -80,7 +80,7 @@ class Run(harness.Run):
 
 
 def converse(server, protocol, requests, fault):
-    """The responses that a client gets through the proxy, while the fault hits one operation."""
+    """The responses that a client gets through the proxy, while the fault hits `times` times."""
     out = harness.new_folder() / "responses"
     args = {"protocol": protocol, "host": "${sink.host}", "port": "${sink.port}", "out": str(out)}
     exporter = {
@@ -90,5 +90,5 @@ def converse(server, protocol, requests, fault):
         "sink": {"proxy": server.address},
     }
     run = Run(exporter, fault, options=["--repeat", 0]).passes()
-    assert run.count(f"fault.effect.{fault['fault']}") == 1, run.result["counters"]
+    assert run.count(f"fault.effect.{fault['fault']}") == fault["times"], run.result["counters"]
     return ast.literal_eval(out.read_text())

@@ -22,6 +22,9 @@ from tcp_runs import (
     sink_servers,
 )
 
+sys.path.append(str(HERE.parent / "kit"))
+import python_targets  # type: ignore
+
 case = harness.case
 # The clients' timeouts, in seconds. On a loaded machine a short one can expire without any fault,
 # so it is only for runs that must wait for it, and SHORT only where an extra retry does no harm.
@@ -103,6 +106,8 @@ def postgres_survives_database_faults():
         assert run.hits[0]["operation"] == "INSERT on connection 1", run.hits
         assert run.count("db.protocol.postgresql") == 1
     Run(postgres(), {"at": "0s", "fault": "db.overloaded", "for": "3s"}).survives("db.overloaded")
+    cut_login = once("tcp.reset", 1, point="inside")
+    Run(postgres(), cut_login, DEADLOCK | {"at": "4s"}).survives("db.error", 1)
     Run(postgres("drops-failed-batch"), DEADLOCK).finds("ack-soundness").replays()
 
 
@@ -121,10 +126,14 @@ def postgres_optional_tls_is_declined_only_for_database_faults():
     assert "uses TLS" in entry["reason"], entry
 
 
-@case
-def postgres_card_tests_a_database_unless_tls_is_required():
+def skip_unless_full():
     if not os.environ.get("WAGGLE_TEST_FULL"):
         raise SkipTest(harness.cases.ONLY_FULL)
+
+
+@case
+def postgres_card_tests_a_database_unless_tls_is_required():
+    skip_unless_full()
     server = database(*sink_servers.postgres_tls())
     for mode, words in [("prefer", "passed +each-db-overload"), ("require", "overload .*uses TLS")]:
         exporter = postgres()
@@ -219,6 +228,22 @@ def redis_gets_what_each_fault_lets_through():
         Run(exporter, once(fault, 2)).survives(fault, 1).replays()
         assert sorted(set(positions(exporter))) == log
         assert (len(positions(exporter)) > len(log)) == bool(repeats), fault
+
+
+@case
+def redis_survives_database_faults():
+    for design, fault in [("sync", "db.readOnly"), ("retrying", "db.error")]:
+        during = {"at": "2s", "fault": fault, "for": "9s"}
+        Run(redis(design=design), during).survives(fault).replays()
+
+
+@case
+def redis_fuzzing_draws_database_faults():
+    skip_unless_full()
+    folder = harness.new_folder()
+    target = python_targets.redis(folder, "oom-ignored")
+    done = harness.execute(harness.WAGGLE, "plugin", "fuzz", target, "--runs", 200, cwd=folder)
+    assert done.returncode == 1 and "db." in done.stdout, done.stdout + done.stderr
 
 
 @case

@@ -12,7 +12,8 @@
 static const char *const errors[SIM_WIRE_READ_ONLY] = {
     [SIM_WIRE_OUT_OF_MEMORY] = "outOfMemory", [SIM_WIRE_DISK_FULL] = "diskFull",
     [SIM_WIRE_DEADLOCK] = "deadlock",         [SIM_WIRE_CONFLICT] = "conflict",
-    [SIM_WIRE_TIMEOUT] = "timeout",           [SIM_WIRE_LOCK_TIMEOUT] = "lockTimeout"};
+    [SIM_WIRE_TIMEOUT] = "timeout",           [SIM_WIRE_LOCK_TIMEOUT] = "lockTimeout",
+    [SIM_WIRE_NO_REPLICAS] = "noReplicas"};
 
 static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fault) {
     sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_DB_READ_ONLY);

@@ -89,6 +89,7 @@ static void move_into(struct sim_tcp_side *side, struct text *bytes) {
     }
 }
 
+/* Not for bytes that a fault has cut short: they may look like an unknown protocol. */
 static void note_view(const struct sim_tcp_connection *connection) {
     struct sim_tcp_sightings *seen = &connection->habits->sightings;
     const struct sim_wire_session *wire = &connection->wire;
@@ -108,7 +109,6 @@ static void rewrite_request(struct sim_tcp_connection *connection) {
         memmove(client->bytes, client->bytes + client->released, client->len);
         client->released = 0;
     }
-    note_view(connection);
 }
 
 /* The database's operations in the released bytes pass, if they were not decided before. */
@@ -203,6 +203,7 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
             continue_request(connection, now);
         }
         rewrite_request(connection);
+        note_view(connection);
     }
     if (connection->wire.has_operation) {
         connection->operation.database = connection->wire.operation;

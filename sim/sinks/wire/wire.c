@@ -3,7 +3,8 @@
 
 #include <stdlib.h>
 
-const struct sim_wire_protocol *const sim_wire_protocols[] = {&sim_wire_postgresql};
+const struct sim_wire_protocol *const sim_wire_protocols[] = {&sim_wire_postgresql,
+                                                              &sim_wire_redis};
 const uint32_t sim_wire_protocol_count = sizeof sim_wire_protocols / sizeof sim_wire_protocols[0];
 
 static const struct sim_wire_protocol *protocol_of(const struct sim_wire_session *session) {

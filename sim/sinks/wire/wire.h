@@ -28,6 +28,7 @@ enum sim_wire_fault {
     SIM_WIRE_CONFLICT,
     SIM_WIRE_TIMEOUT,
     SIM_WIRE_LOCK_TIMEOUT,
+    SIM_WIRE_NO_REPLICAS,
     SIM_WIRE_READ_ONLY, /* from now on, for this connection */
     SIM_WIRE_SHUTDOWN,
     SIM_WIRE_OVERLOADED,
@@ -76,7 +77,7 @@ struct sim_wire_protocol {
     void (*respond)(struct sim_wire_session *session, text_view message);
 };
 
-extern const struct sim_wire_protocol sim_wire_postgresql;
+extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis;
 extern const struct sim_wire_protocol *const sim_wire_protocols[];
 extern const uint32_t sim_wire_protocol_count;
 

@@ -9,13 +9,9 @@ from batching import Batching, host
 sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
 from postgres_client import SYNC, Connection, ServerError, checked, execute  # type: ignore
 
-DEADLOCK, READ_ONLY, SHUTDOWN, TOO_MANY_CLIENTS = "40P01", "25006", "57P01", "53300"
+READ_ONLY, SHUTDOWN, TOO_MANY_CLIENTS = "25006", "57P01", "53300"
 # The errors after which a defect treats the batch as finished.
-DROPS_ON = {
-    "drops-batch-as-bad-data": DEADLOCK,
-    "drops-batch-on-shutdown": SHUTDOWN,
-    "drops-batch-on-overload": TOO_MANY_CLIENTS,
-}
+DROPS_ON = {"drops-batch-on-shutdown": SHUTDOWN, "drops-batch-on-overload": TOO_MANY_CLIENTS}
 
 
 class Rows(Batching):
@@ -35,20 +31,8 @@ class Rows(Batching):
             checked(self.connection.login())
         row = f"INSERT INTO records VALUES ('{self.args['run']}', {self.partition}, "
         inserts = [f"{row}{record['position']}) ON CONFLICT DO NOTHING" for record in records]
-        if self.defect == "skips-failed-row":
-            self.send("BEGIN")
-            for insert in inserts:
-                self.insert_or_skip(insert)
-        else:
-            self.send("BEGIN", *inserts)
+        self.send("BEGIN", *inserts)
         self.send("COMMIT")
-
-    def insert_or_skip(self, insert):
-        try:
-            self.send(insert)
-        except ServerError as error:
-            if error.severity == "FATAL" or error.code == READ_ONLY:
-                raise
 
     def store(self, records):
         try:
@@ -62,14 +46,11 @@ class Rows(Batching):
             raise
 
     def recover(self, error):
-        is_demoted = error.code == READ_ONLY and self.defect != "keeps-demoted-primary"
-        if error.severity == "FATAL" or is_demoted:
-            self.disconnect()
-        elif self.defect != "no-rollback":
+        if error.severity != "FATAL" and error.code != READ_ONLY:
             with contextlib.suppress(OSError):
                 self.send("ROLLBACK")
                 return
-            self.disconnect()
+        self.disconnect()
 
 
 host.serve(Rows)

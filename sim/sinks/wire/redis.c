@@ -1,0 +1,249 @@
+/* Redis's protocol, RESP2 and RESP3 (wire.h).
+ *
+ * To reject a command, an unknown one is sent in its place. That keeps the order of the replies and
+ * aborts a transaction, and only its error has to be replaced. The command's name holds the fault,
+ * so replies need not be counted, and only their lines and strings are told apart. */
+#include "sim/sinks/wire/wire.h"
+
+#include <strings.h>
+
+#define BIT(fault) SIM_WIRE_BIT(SIM_WIRE_##fault)
+#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define OF_ANY_WRITE (BIT(DISK_FULL) | BIT(NO_REPLICAS) | BIT(READ_ONLY))
+#define OF_GROWTH (OF_ANY_WRITE | BIT(OUT_OF_MEMORY))
+
+enum { DIGITS_MAX = 9 };
+
+struct state {
+    bool has_begun, is_in_multi;
+    uint32_t queued; /* the faults that the transaction's accepted commands can meet */
+    uint64_t awaited; /* provoked errors */
+    bool aborts;     /* the next reply is that of a rejected EXEC */
+    enum sim_wire_fault reason;
+};
+
+/* Writes that need memory, and those that a full server still accepts. */
+static const char *const growing[] = {
+    "APPEND", "BITFIELD", "BITOP", "BLMOVE", "BRPOPLPUSH", "COPY", "DECR", "DECRBY", "GEOADD",
+    "GETSET", "HINCRBY", "HINCRBYFLOAT", "HMSET", "HSET", "HSETNX", "INCR", "INCRBY",
+    "INCRBYFLOAT", "LINSERT", "LMOVE", "LPUSH", "LPUSHX", "LSET", "MSET", "MSETNX", "PFADD",
+    "PFMERGE", "PSETEX", "RESTORE", "RPOPLPUSH", "RPUSH", "RPUSHX", "SADD", "SDIFFSTORE", "SET",
+    "SETBIT", "SETEX", "SETNX", "SETRANGE", "SINTERSTORE", "SUNIONSTORE", "XADD", "XSETID",
+    "ZADD", "ZDIFFSTORE", "ZINCRBY", "ZINTERSTORE", "ZRANGESTORE", "ZUNIONSTORE"};
+static const char *const other_writes[] = {
+    "DEL", "EXPIRE", "EXPIREAT", "FLUSHALL", "FLUSHDB", "GETDEL", "GETEX", "HDEL", "LPOP", "LREM",
+    "LTRIM", "PERSIST", "PEXPIRE", "PEXPIREAT", "RENAME", "RENAMENX", "RPOP", "SMOVE", "SPOP",
+    "SREM", "UNLINK", "XACK", "XDEL", "XREADGROUP", "XTRIM", "ZPOPMAX", "ZPOPMIN", "ZREM",
+    "ZREMRANGEBYLEX", "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE"};
+/* Taken to write. In a transaction, they would fail only while EXEC runs them. */
+static const char *const scripts[] = {"EVAL", "EVALSHA", "FCALL"};
+
+static const char *const errors[SIM_WIRE_NO_FAULT] = {
+    [SIM_WIRE_OUT_OF_MEMORY] = "OOM command not allowed when used memory > 'maxmemory'.",
+    [SIM_WIRE_DISK_FULL] =
+        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist "
+        "to disk. Commands that may modify the data set are disabled, because this instance is "
+        "configured to report errors during writes if RDB snapshotting fails "
+        "(stop-writes-on-bgsave-error option). Please check the Redis logs for details about the "
+        "RDB error.",
+    [SIM_WIRE_NO_REPLICAS] = "NOREPLICAS Not enough good replicas to write.",
+    [SIM_WIRE_READ_ONLY] = "READONLY You can't write against a read only replica."};
+
+/* --- framing: these functions return where something ends that starts at `at` ----------------- */
+
+static bool is_length(size_t end) {
+    return end != SIM_WIRE_INCOMPLETE && end != SIM_WIRE_MALFORMED;
+}
+
+static size_t end_of_line(text_view bytes, size_t at) {
+    const char *end = memchr(bytes.ptr + at, '\n', bytes.len - at);
+    return end == NULL ? SIM_WIRE_INCOMPLETE : (size_t)(end - bytes.ptr) + 1;
+}
+
+/* A type, a number and CRLF. */
+static size_t end_of_header(text_view bytes, size_t at, size_t *ret_number) {
+    size_t end = end_of_line(bytes, at);
+    *ret_number = 0;
+    if (end == SIM_WIRE_INCOMPLETE) {
+        return end;
+    }
+    if (end - at < 4 || end - at > DIGITS_MAX + 3) {
+        return SIM_WIRE_MALFORMED;
+    }
+    for (at++; at < end - 2; at++) {
+        if (bytes.ptr[at] < '0' || bytes.ptr[at] > '9') {
+            return SIM_WIRE_MALFORMED;
+        }
+        *ret_number = *ret_number * 10 + (size_t)(bytes.ptr[at] - '0');
+    }
+    return end;
+}
+
+static size_t end_of_string(text_view bytes, size_t at) {
+    size_t len, end = end_of_header(bytes, at, &len);
+    return !is_length(end) ? end : bytes.len - end < len + 2 ? SIM_WIRE_INCOMPLETE : end + len + 2;
+}
+
+static bool recognises(text_view first) {
+    size_t count, end = first.ptr[0] == '*' ? end_of_header(first, 0, &count) : SIM_WIRE_MALFORMED;
+    return is_length(end) && (end == first.len || first.ptr[end] == '$');
+}
+
+/* An array of strings, or an inline command. */
+static size_t request_length(const struct sim_wire_session *session, text_view bytes) {
+    (void)session;
+    if (bytes.ptr[0] != '*') {
+        return end_of_line(bytes, 0);
+    }
+    size_t count, end = end_of_header(bytes, 0, &count);
+    for (; count > 0 && is_length(end); count--) {
+        end = end_of_string(bytes, end);
+    }
+    return end;
+}
+
+static size_t response_length(const struct sim_wire_session *session, text_view bytes) {
+    bool is_string = bytes.ptr[0] == '$' || bytes.ptr[0] == '=' || bytes.ptr[0] == '!';
+    bool is_null = bytes.len > 1 && bytes.ptr[1] == '-';
+    (void)session;
+    return is_string && !is_null ? end_of_string(bytes, 0) : end_of_line(bytes, 0);
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+/* Empty for an inline command. */
+static text_view name_of(text_view message) {
+    size_t count = 0, len, at = message.ptr[0] == '*' ? end_of_header(message, 0, &count) : 0;
+    if (count == 0) {
+        return TEXT_NONE;
+    }
+    at = end_of_header(message, at, &len);
+    return (text_view){message.ptr + at, len};
+}
+
+static bool is_named(text_view name, const char *word) {
+    return name.len > 0 && name.len == strlen(word) && strncasecmp(name.ptr, word, name.len) == 0;
+}
+
+static bool find_write(text_view name, const char *const *names, size_t count, uint32_t faults,
+                       struct sim_wire_operation *ret_operation) {
+    for (size_t i = 0; i < count; i++) {
+        if (is_named(name, names[i])) {
+            *ret_operation = (struct sim_wire_operation){
+                .request = SIM_WIRE_WRITE, .name = names[i], .faults = faults | BIT(SHUTDOWN)};
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_write(const struct state *state, text_view name,
+                     struct sim_wire_operation *ret_operation) {
+    return find_write(name, growing, COUNT(growing), OF_GROWTH, ret_operation) ||
+           find_write(name, other_writes, COUNT(other_writes), OF_ANY_WRITE, ret_operation) ||
+           (!state->is_in_multi &&
+            find_write(name, scripts, COUNT(scripts), OF_GROWTH, ret_operation));
+}
+
+static bool take_command(const struct state *state, text_view name,
+                         struct sim_wire_operation *ret_operation) {
+    if (is_named(name, "EXEC")) {
+        uint32_t faults = state->queued | BIT(SHUTDOWN);
+        *ret_operation = (struct sim_wire_operation){
+            .request = SIM_WIRE_COMMIT, .name = "EXEC", .faults = faults};
+        return state->is_in_multi;
+    }
+    return is_write(state, name, ret_operation);
+}
+
+/* The first command also stands for the login: only then is the protocol known. */
+static bool next_operation(struct sim_wire_session *session, text_view message,
+                           struct sim_wire_operation *ret_operation) {
+    struct state *state = session->state;
+    if (!state->has_begun) {
+        state->has_begun = true;
+        *ret_operation = (struct sim_wire_operation){
+            .request = SIM_WIRE_CONNECT, .name = "login", .faults = UINT32_MAX};
+        return true;
+    }
+    return session->cursor++ == 0 && take_command(state, name_of(message), ret_operation);
+}
+
+static void forward(struct sim_wire_session *session, text_view message) {
+    struct state *state = session->state;
+    struct sim_wire_operation write;
+    text_view name = name_of(message);
+    text_put(&session->to_server, message);
+    if (is_named(name, "MULTI") && !state->is_in_multi) {
+        state->is_in_multi = true;
+        state->queued = 0;
+    } else if (is_named(name, "EXEC") || is_named(name, "DISCARD") || is_named(name, "RESET")) {
+        state->is_in_multi = false;
+    } else if (state->is_in_multi && is_write(state, name, &write)) {
+        state->queued |= write.faults;
+    }
+}
+
+/* The unknown command ends in two letters: the fault, and whether the client's EXEC follows. */
+static void reject(struct sim_wire_session *session, text_view message, enum sim_wire_fault fault) {
+    struct state *state = session->state;
+    bool is_commit = session->operation.request == SIM_WIRE_COMMIT;
+    if (fault == SIM_WIRE_SHUTDOWN || fault == SIM_WIRE_OVERLOADED) {
+        text_add(&session->farewell,
+                 fault == SIM_WIRE_OVERLOADED ? "-ERR max number of clients reached\r\n" : "");
+        session->is_closing = true;
+        return;
+    }
+    text_format(&session->to_server, "*1\r\n$%zu\r\n" SIM_WIRE_MARKER "-%c%c\r\n",
+                strlen(SIM_WIRE_MARKER) + 3, 'a' + (int)fault, is_commit ? 'y' : 'n');
+    state->awaited++;
+    if (is_commit) {
+        forward(session, message);
+    }
+}
+
+/* --- responses -------------------------------------------------------------------------------- */
+
+/* The two letters of `reject`, if this is the error that it has provoked. */
+static const char *letters_in(text_view message) {
+    static const char prefix[] = SIM_WIRE_MARKER "-";
+    const char *found = message.ptr[0] != '-' || message.len < 2
+                            ? NULL
+                            : memmem(message.ptr, message.len - 2, prefix, sizeof prefix - 1);
+    const char *letters = found == NULL ? NULL : found + sizeof prefix - 1;
+    bool is_known = letters != NULL && letters[0] >= 'a' && letters[0] < 'a' + SIM_WIRE_NO_FAULT &&
+                    errors[letters[0] - 'a'] != NULL;
+    return is_known ? letters : NULL;
+}
+
+static void respond(struct sim_wire_session *session, text_view message) {
+    struct state *state = session->state;
+    const char *letters = state->awaited > 0 ? letters_in(message) : NULL;
+    state->awaited -= letters != NULL;
+    if (state->aborts && message.ptr[0] == '-') {
+        state->aborts = false;
+        text_format(&session->to_client, "-EXECABORT Transaction discarded because of: %s\r\n",
+                    errors[state->reason]);
+    } else if (letters == NULL) {
+        text_put(&session->to_client, message);
+    } else if (letters[1] == 'y') {
+        state->aborts = true;
+        state->reason = (enum sim_wire_fault)(letters[0] - 'a');
+    } else {
+        text_format(&session->to_client, "-%s\r\n", errors[letters[0] - 'a']);
+    }
+}
+
+const struct sim_wire_protocol sim_wire_redis = {
+    .name = "redis",
+    .faults = {[SIM_WIRE_CONNECT] = BIT(SHUTDOWN) | BIT(OVERLOADED),
+               [SIM_WIRE_WRITE] = OF_GROWTH | BIT(SHUTDOWN),
+               [SIM_WIRE_COMMIT] = OF_GROWTH | BIT(SHUTDOWN)},
+    .state_size = sizeof(struct state),
+    .recognises = recognises,
+    .request_length = request_length,
+    .response_length = response_length,
+    .next_operation = next_operation,
+    .forward = forward,
+    .reject = reject,
+    .respond = respond};

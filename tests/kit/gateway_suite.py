@@ -17,6 +17,7 @@ SMALL = {
     "verify": "brief",
 }
 CERTAIN = {"probability": "100%"}
+FAILS = [{"that": "reached", "event": "http.sent", "max": 0}]  # so that the recording is kept
 
 
 def in_turn(*faults):
@@ -81,6 +82,11 @@ class Gateway(Bench):
         for pattern in patterns:
             self.assertRegex(logged, pattern)
 
+    def assert_replays(self, target, run):
+        answers = "out/runs/target/1/answers.bin"
+        replayed = self.json(None, "replay", target, "--seed", "1", "--answers", answers)
+        self.assertEqual(replayed["runs"][0]["hash"], run["hash"])
+
 
 class Clients(Gateway):
     def test_a_client_receives_each_status_and_header(self):
@@ -107,22 +113,22 @@ class Clients(Gateway):
     def test_a_client_notices_each_violation_and_the_run_can_be_replayed(self):
         damages = ("lastChunk", "chunkSize", "garbage")
         faults = in_turn(*(("malformed", {"damage": each, **CERTAIN}) for each in damages))
-        fails = [{"that": "reached", "event": "http.sent", "max": 0}]
-        target = self.client("http.client", self.real_sink(), faults=faults, expect=fails, **SMALL)
+        target = self.client("http.client", self.real_sink(), faults=faults, expect=FAILS, **SMALL)
         run = self.run_of(1, target)
         self.assertEqual([each["invariant"] for each in run["violations"]], ["expectation"])
         self.assert_logged(run, [r"BadStatusLine\('\\x15"])
         incomplete = sum(log["times"] for log in run["logs"] if "IncompleteRead" in log["text"])
         self.assertEqual(incomplete, 2)
-        answers = "out/runs/target/1/answers.bin"
-        replayed = self.json(None, "replay", target, "--seed", "1", "--answers", answers)
-        self.assertEqual(replayed["runs"][0]["hash"], run["hash"])
+        self.assert_replays(target, run)
 
     def test_a_followed_redirect_fails_and_never_reaches_the_server(self):
         faults = in_turn(("redirect", {}))
-        run = self.run_of(0, self.client("urllib", self.real_sink(), faults=faults, **SMALL))
+        target = self.client("urllib", self.real_sink(), faults=faults, expect=FAILS, **SMALL)
+        run = self.run_of(1, target)
+        self.assertEqual([each["invariant"] for each in run["violations"]], ["expectation"])
         self.assert_logged(run, ["503 text/html"])
         self.assertEqual(self.server.asked, {("POST", "/events")})
+        self.assert_replays(target, run)
 
     def test_a_login_page_makes_a_following_client_lose_records(self):
         faults = in_turn(("redirect", {"to": "login"}))

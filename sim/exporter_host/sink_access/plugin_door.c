@@ -13,6 +13,7 @@
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/os/http_door.h"
 #include "sim/os/secrets/masked_pipe.h"
+#include "sim/sinks/services/gateway.h"
 #include "sim/sinks/services/services.h"
 
 #include <errno.h>
@@ -85,7 +86,9 @@ static void record(const struct wg_exporter_ctx *ctx, struct wg_exporter_http_re
     const struct sim_plugin_port_options *port = &ctx->port->options;
     uint64_t len;
     if (port->exporters[ctx->exporter].sink == SIM_SINK_REAL) {
-        request.headers = request.url = text_of(""); /* its answer is recorded anyway */
+        /* The server's response is recorded anyway, but the gateway responds again in a replay. */
+        request.url = text_of(sim_gateway_page_of(request.url));
+        request.headers = text_of("");
     }
     char *packed = wg_pack_request(&request, UINT32_MAX, &len);
     struct text *last = &sim_door_of(ctx)->last_request;

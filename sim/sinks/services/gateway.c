@@ -45,6 +45,11 @@ static bool is_page(text_view path, enum page *ret_page) {
     return false;
 }
 
+const char *sim_gateway_page_of(text_view url) {
+    enum page page;
+    return is_page(text_cut(&url, '?'), &page) ? page_paths[page] : "";
+}
+
 /* --- errors ----------------------------------------------------------------------------------- */
 
 /* Whether a gateway sends this status after the service has received the request. */

@@ -13,6 +13,8 @@ struct sim_gateway_exchange {
     struct sim_http_response *response;
 };
 
+/* The path of the gateway's own page that `url` asks for, which is a literal; "" if it is none. */
+const char *sim_gateway_page_of(text_view url);
 /* Whether the request ends at the gateway, which has then filled the response. */
 bool sim_gateway_responds(const struct sim_gateway_exchange *x);
 /* The service has responded. Returns whether the gateway has replaced or broken that response. */

@@ -167,6 +167,7 @@ def a_demoted_primary_stays_read_only():
 
     script = [[COUNT], ["INSERT INTO t VALUES (1)"], [COUNT], ["UPDATE t SET id = 2"], [COUNT]]
     script += [["BEGIN", "DELETE FROM t"], ["INSERT INTO t VALUES (3)"], ["COMMIT"], [COUNT]]
+    script += [["BEGIN", "DELETE FROM t"], ["ROLLBACK", "INSERT INTO t VALUES (4)"], [COUNT]]
     compare("25006", SECOND_WRITE, provoke, script=script, fault="db.readOnly")
 
 

@@ -177,9 +177,11 @@ static void note_names(struct state *state, text_view message) {
 
 /* --- requests --------------------------------------------------------------------------------- */
 
-/* Whether the statement is an operation. In a failed transaction, the server has its own error. */
-static bool take_statement(struct state *state, const struct sim_sql_verb *verb,
+/* Whether the statement is an operation. In a failed transaction, the server has its own error.
+ * That transaction may have ended within the same pipeline, so a write can still be doomed. */
+static bool take_statement(const struct sim_wire_session *session, const struct sim_sql_verb *verb,
                            struct sim_wire_operation *ret_operation) {
+    struct state *state = session->state;
     if (verb == NULL) {
         return false;
     }
@@ -192,7 +194,8 @@ static bool take_statement(struct state *state, const struct sim_sql_verb *verb,
                    : verb->effect == SIM_SQL_READS ? SIM_WIRE_READ
                                                    : SIM_WIRE_WRITE,
         .name = verb->name,
-        .faults = state->has_failed ? BIT(SHUTDOWN) : UINT32_MAX};
+        .faults = state->has_failed ? BIT(SHUTDOWN) : UINT32_MAX,
+        .is_doomed = session->is_read_only && verb->effect == SIM_SQL_WRITES};
     return is_on_data || commits;
 }
 
@@ -206,12 +209,13 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     }
     text_view body = body_of(message);
     if (message.ptr[0] == 'E' && session->cursor++ == 0) {
-        return take_statement(state, recall(state->portals, PORTALS, text_cut(&body, '\0')),
+        return take_statement(session, recall(state->portals, PORTALS, text_cut(&body, '\0')),
                               ret_operation);
     }
     while (message.ptr[0] == 'Q' && session->cursor < body.len) {
         state->statement_at = session->cursor;
-        if (take_statement(state, sim_sql_next_statement(body, &session->cursor), ret_operation)) {
+        const struct sim_sql_verb *verb = sim_sql_next_statement(body, &session->cursor);
+        if (take_statement(session, verb, ret_operation)) {
             return true;
         }
     }
@@ -278,10 +282,12 @@ static void reject(struct sim_wire_session *session, text_view message, enum sim
         put_header(&session->to_server, 'E', sizeof execute);
         text_put(&session->to_server, (text_view){execute, sizeof execute});
     }
+    if (!state->awaits_error) { /* otherwise the server may skip this statement */
+        state->fault = fault;
+        state->rejected = session->operation.name;
+    }
     state->awaits_error = state->has_failed = true;
-    state->fault = fault;
-    state->rejected = session->operation.name;
-    state->owes_rollback = session->operation.request == SIM_WIRE_COMMIT;
+    state->owes_rollback |= session->operation.request == SIM_WIRE_COMMIT;
     note_sent(session, message.ptr[0]);
 }
 

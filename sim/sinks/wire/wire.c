@@ -68,8 +68,8 @@ static void advance(struct sim_wire_session *session) {
     for (text_view message; (message = next_request(session)).len > 0;) {
         if (protocol_of(session)->next_operation(session, message, operation)) {
             operation->faults &= protocol_of(session)->faults[operation->request];
-            operation->is_doomed = session->is_read_only &&
-                                   (operation->faults & SIM_WIRE_BIT(SIM_WIRE_READ_ONLY)) != 0;
+            operation->is_doomed |= session->is_read_only &&
+                                    (operation->faults & SIM_WIRE_BIT(SIM_WIRE_READ_ONLY)) != 0;
             session->has_operation = true;
             return;
         }

@@ -360,7 +360,8 @@ static void judge_ack_soundness_compares_with_what_a_storage_holds(void **state)
     assert_int_equal(stats.stored_again, 1);
     tell_storage(w, (const wg_position[]){1, 3}, 2);
     world_expect_only(w, "ack-soundness");
-    assert_non_null(strstr(sim_judges_violation(w->judges, 0)->message, "record 2 is not in"));
+    assert_non_null(
+        strstr(sim_judges_violation(w->judges, 0)->message, "record 2 was in its storage before"));
     world_free(w);
 }
 

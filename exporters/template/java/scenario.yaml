@@ -15,6 +15,8 @@ exporters:
       contents: find "${run.folder}" -name '*.ndjson' -exec cat {} +
       # Prints what readers of the sink see. It must not depend on faults.
       state: find "${run.folder}" -name '*.ndjson' -exec cat {} + | sort -u
+      # The files are a log: a record that is delivered again may be stored again.
+      stateMatch: atLeast
 faults:
   - { at: 5s, fault: sink.down, exporter: mine, for: 5s }
   - { at: 15s, fault: broker.kill, target: { leaderOf: 1 }, for: 5s }

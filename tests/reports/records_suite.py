@@ -306,7 +306,8 @@ class Records(Case):
         self.write("n/results.json", json.dumps(results | {"runs": runs}))
         self.write("r.html", self.waggle("report", "n", "--out", "-"))
         self.assertNotIn("not fully checked", self.headline())
-        self.assertIn("backup-end reported no failure, because why (6 times in 2 runs)", self.text("r.html"))
+        line = "backup-end reported no failure, because why (6 times in 2 runs)"
+        self.assertIn(line, self.text("r.html"))
 
     def test_the_summary_leaves_out_what_was_excused_in_the_engine(self):
         args = {"index": {"createTemplate": False}}

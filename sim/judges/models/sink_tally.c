@@ -130,9 +130,8 @@ static void count_record(const struct stream *stream, wg_position at,
     count->stored_twice += is_stored_twice(ledger, at);
     count->skipped += has(&tally->skipped, at) && !has(&tally->stored, at);
     bool lost = is_lost(stream, at);
-    if (lost && judge_stale_rows_at(&ledger->stale_rows, at) > 0) {
-        count->lost_known = false; /* the record may have replaced a row of a discarded log */
-    } else if (lost && has(&tally->doubted, at)) {
+    /* With a stale row at its position, the record may have replaced a row of a discarded log. */
+    if (lost && (judge_stale_rows_at(&ledger->stale_rows, at) > 0 || has(&tally->doubted, at))) {
         count->lost_known = false;
     } else if (lost || has(&tally->missed_alerts, at)) {
         count->first_lost = count->lost++ == 0 ? at : count->first_lost;

@@ -11,14 +11,14 @@ FOLDER = Path(__file__).resolve().parents[2] / "build" / "python-tests"
 
 @functools.cache
 def install(requirement: str) -> Path:
-    """Returns a folder for PYTHONPATH. Example: `install("redis==6.4.0")`."""
+    """Returns a folder for PYTHONPATH. Example: `install("redis==8.2.1")`."""
     target = FOLDER / f"{requirement}-{sys.implementation.cache_tag}"
     if not target.exists():
         FOLDER.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=FOLDER) as scratch:
             packages, tools = Path(scratch, "packages"), Path(scratch, "tools")
             subprocess.run([sys.executable, "-m", "venv", tools], check=True)
-            options = ["--quiet", "--disable-pip-version-check", "--target", packages]
+            options = ["--quiet", "--disable-pip-version-check", "--target", str(packages)]
             subprocess.run([tools / "bin" / "pip", "install", *options, requirement], check=True)
             if not target.exists():  # another suite may have installed it meanwhile
                 packages.rename(target)

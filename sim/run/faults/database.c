@@ -13,7 +13,8 @@ static const char *const errors[SIM_WIRE_READ_ONLY] = {
     [SIM_WIRE_OUT_OF_MEMORY] = "outOfMemory", [SIM_WIRE_DISK_FULL] = "diskFull",
     [SIM_WIRE_DEADLOCK] = "deadlock",         [SIM_WIRE_CONFLICT] = "conflict",
     [SIM_WIRE_TIMEOUT] = "timeout",           [SIM_WIRE_LOCK_TIMEOUT] = "lockTimeout",
-    [SIM_WIRE_NO_REPLICAS] = "noReplicas"};
+    [SIM_WIRE_NO_REPLICAS] = "noReplicas",    [SIM_WIRE_PARTIAL_BATCH] = "partialBatch",
+    [SIM_WIRE_UNCONFIRMED] = "unconfirmed"};
 
 static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fault) {
     sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_DB_READ_ONLY);
@@ -22,7 +23,8 @@ static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fau
 const struct sim_fault_row sim_faults_of_database[] = {
     {OF_DATABASE(SIM_PROXY_DB_ERROR, "db.error"),
      .effect = "The exporter's database rejects a statement, command or commit with a transient "
-               "`error`.",
+               "`error`. With `partialBatch`, only a part of a batch fails; with `unconfirmed`, "
+               "the operation takes effect despite the error.",
      .healing = "The database accepts requests again.",
      .params = {SIM_PARAM_WORD("error", errors)}},
     {OF_DATABASE(SIM_PROXY_DB_READ_ONLY, "db.readOnly"),

@@ -287,6 +287,7 @@ struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, ui
     connection->client.fd = client;
     connection->client.is_readable = true;
     connection->server.fd = -1;
+    connection->wire.proxy_port = sim_tcp_own_port(client);
     connection->habits = habits;
     connection->owner = owner;
     connection->operation.connection = number;

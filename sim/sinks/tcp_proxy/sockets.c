@@ -100,6 +100,12 @@ int sim_tcp_listen(uint16_t *port) {
 
 int sim_tcp_accept(int listener) { return without_delay(accept4(listener, NULL, NULL, FLAGS)); }
 
+uint16_t sim_tcp_own_port(int fd) {
+    struct sockaddr_in address = {0};
+    getsockname(fd, (struct sockaddr *)&address, &(socklen_t){sizeof address});
+    return ntohs(address.sin_port);
+}
+
 int sim_tcp_lock_port(uint16_t port) {
     struct sockaddr_un name = {.sun_family = AF_UNIX}; /* abstract: it ends with the process */
     snprintf(name.sun_path + 1, sizeof name.sun_path - 1, "waggle-proxy-port-%u", port);

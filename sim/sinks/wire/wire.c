@@ -152,6 +152,7 @@ void sim_wire_end_server(struct sim_wire_session *session) {
 void sim_wire_free(struct sim_wire_session *session) {
     text_free(&session->to_server);
     text_free(&session->to_client);
+    text_free(&session->notes);
     text_free(&session->farewell);
     text_free(&session->from_client);
     text_free(&session->from_server);

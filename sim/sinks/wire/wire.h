@@ -2,7 +2,8 @@
  * operations. Bytes go in and bytes come out: there is no I/O and no clock.
  *
  * Invariants
- *  1. Unless an operation is rejected or TLS is declined, both streams pass unchanged.
+ *  1. Unless an operation is rejected, TLS is declined or the server advertises its address, both
+ *     streams pass unchanged.
  *  2. A rejected operation leaves the real server in the state that the error implies.
  *  3. An operation holds nothing that the client wrote, so it cannot reveal credentials. */
 #ifndef SIM_WIRE_WIRE_H
@@ -29,6 +30,8 @@ enum sim_wire_fault {
     SIM_WIRE_TIMEOUT,
     SIM_WIRE_LOCK_TIMEOUT,
     SIM_WIRE_NO_REPLICAS,
+    SIM_WIRE_PARTIAL_BATCH, /* one part of a request fails, and the others take effect */
+    SIM_WIRE_UNCONFIRMED,   /* it takes effect, but too few replicas confirm that */
     SIM_WIRE_READ_ONLY, /* from now on, for this connection */
     SIM_WIRE_SHUTDOWN,
     SIM_WIRE_OVERLOADED,
@@ -81,9 +84,14 @@ extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis;
 extern const struct sim_wire_protocol *const sim_wire_protocols[];
 extern const uint32_t sim_wire_protocol_count;
 
+#define SIM_WIRE_PROXY_HOST "127.0.0.1"
+
 /* All-zero is a new connection. */
 struct sim_wire_session {
     struct text to_server, to_client; /* the user sends and removes these bytes */
+    /* Set by the user: where the client has connected to, on SIM_WIRE_PROXY_HOST. That address
+     * replaces the one that the server advertises. 0 = nothing is replaced. */
+    uint16_t proxy_port;
     bool declines_tls;                /* set by the user: an offer of TLS gets no as its response */
     bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
     bool is_closing; /* the stream to the server ends after `to_server` */
@@ -94,6 +102,7 @@ struct sim_wire_session {
 
     /* For the protocols. */
     void *state;
+    struct text notes;    /* state of variable size */
     size_t cursor;        /* of next_operation; 0 at the start of each message */
     struct text farewell; /* the client's last message while `is_closing` */
 

@@ -15,14 +15,24 @@ static inline void fuzz_wire_decide_all(struct sim_wire_session *session,
     }
 }
 
+static inline bool fuzz_wire_client_starts_with(text_view first) {
+    struct sim_wire_session session = {0};
+    sim_wire_from_client(&session, first);
+    bool is_recognised = session.state != NULL;
+    FUZZ_CHECK(is_recognised || session.to_server.len == first.len);
+    sim_wire_free(&session);
+    return is_recognised;
+}
+
 /* The input is a list of chunks: a byte for the sender (its lowest bit) and the fault, a byte for
  * the length, and the data. Without faults, both streams must pass unchanged. With them, nothing is
  * added for the server once the connection is closing. */
 static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool has_faults) {
     struct sim_wire_session session = {.declines_tls = has_faults};
     struct text sent[2] = {{0}};
-    text_put(&sent[0], greeting);
-    sim_wire_from_client(&session, greeting);
+    bool is_from_server = !fuzz_wire_client_starts_with(greeting);
+    text_put(&sent[is_from_server], greeting);
+    (is_from_server ? sim_wire_from_server : sim_wire_from_client)(&session, greeting);
     FUZZ_CHECK(session.state != NULL);
     fuzz_wire_decide_all(&session, SIM_WIRE_NO_FAULT);
     while (input.len > 0) {
@@ -45,11 +55,12 @@ static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool
     sim_wire_free(&session);
 }
 
-/* `greeting`: the client's first bytes, which select the protocol. */
+/* `greeting`: the connection's first bytes, which select the protocol. */
 static inline void fuzz_wire(text_view greeting, const uint8_t *data, size_t size) {
     struct sim_wire_session fresh = {0};
-    sim_wire_from_client(&fresh, (text_view){(const char *)data, size});
-    FUZZ_CHECK(fresh.state != NULL || fresh.to_server.len == size);
+    fuzz_wire_client_starts_with((text_view){(const char *)data, size});
+    sim_wire_from_server(&fresh, (text_view){(const char *)data, size});
+    FUZZ_CHECK(fresh.state != NULL || fresh.to_client.len == size);
     sim_wire_free(&fresh);
     fuzz_wire_run(greeting, wg_bytes_of(data, size), false);
     fuzz_wire_run(greeting, wg_bytes_of(data, size), true);

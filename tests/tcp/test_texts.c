@@ -60,6 +60,9 @@ static void descriptions_show_text_but_no_credentials(void **state) {
     EXPECT("\1\2\377", "");
     EXPECT("\027\3\3\0\4abcd", " (TLS)");
     EXPECT("p\0\0\0\013hunter\0", " (login)");
+    EXPECT("\7\0\0\3hunter\0", " (login)");
+    EXPECT("\7\0\0\0\021user\0x", " (login)");
+    EXPECT("\7\0\0\0\3COMMIT", ": \"COMMIT\"");
     EXPECT("*2\r\n$4\r\nAUTH\r\n$3\r\nabc\r\n", ": \"AUTH\"");
     EXPECT("GET / HTTP/1.1\r\nAuthorization: Basic YTpi\r\n", ": \"GET / HTTP/1.1 Auth\"");
 }

@@ -98,12 +98,16 @@ static void note_view(const struct sim_tcp_connection *connection) {
     seen->has_unknown |= wire->view == SIM_WIRE_UNKNOWN;
 }
 
+static bool declines_tls(const struct sim_tcp_habits *habits) {
+    return habits->declines_tls && !habits->requires_tls;
+}
+
 /* Hands the released bytes to the protocol, unless the server is far behind. */
 static void rewrite_request(struct sim_tcp_connection *connection) {
     struct sim_tcp_side *client = &connection->client;
     struct sim_wire_session *wire = &connection->wire;
     if (client->released > 0 && connection->rewritten.len < BUFFER_LIMIT) {
-        wire->declines_tls = connection->habits->declines_tls && !connection->habits->requires_tls;
+        wire->declines_tls = declines_tls(connection->habits);
         sim_wire_from_client(wire, (text_view){(const char *)client->bytes, client->released});
         client->len -= client->released;
         memmove(client->bytes, client->bytes + client->released, client->len);
@@ -136,6 +140,7 @@ static void fill_response(struct sim_tcp_connection *connection) {
     size_t got = fill(server, BUFFER_LIMIT);
     if (got > 0) {
         server->len -= got;
+        wire->declines_tls = declines_tls(connection->habits);
         sim_wire_from_server(wire, (text_view){(const char *)server->bytes + server->len, got});
     }
     if (server->has_ended) {

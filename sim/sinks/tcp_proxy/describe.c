@@ -12,10 +12,19 @@ static bool is_tls(const uint8_t *bytes, size_t len) {
     return len >= 3 && bytes[0] >= 20 && bytes[0] <= 23 && bytes[1] == 3 && bytes[2] <= 4;
 }
 
-/* PostgreSQL's password and SASL messages, and the second packet of MySQL's handshake. */
-static bool is_login(const uint8_t *bytes, size_t len) {
+/* The client's packets of the handshake have odd numbers; the command 0x11 starts another one. */
+static bool is_mysql_login(const uint8_t *bytes, size_t len, bool is_cut) {
+    size_t packet_len = bytes[0] + 256u * bytes[1] + 4;
+    bool is_handshake = bytes[3] == 0 ? bytes[4] == 0x11 : bytes[3] % 2 == 1;
+    return is_handshake && bytes[2] == 0 && (packet_len == len || (is_cut && packet_len > len));
+}
+
+/* PostgreSQL's password and SASL messages, and MySQL's handshake. */
+static bool is_login(const struct sim_tcp_operation *operation) {
+    const uint8_t *bytes = operation->head;
+    size_t len = operation->head_len;
     return len >= 5 && ((bytes[0] == 'p' && bytes[1] == 0 && bytes[2] == 0) ||
-                        (bytes[3] == 1 && bytes[0] + 256u * bytes[1] + 4 == len && bytes[2] == 0));
+                        is_mysql_login(bytes, len, len == sizeof operation->head));
 }
 
 /* Joins the runs of printable characters with spaces; shorter ones are lengths and tags. */
@@ -60,7 +69,7 @@ void sim_tcp_describe(const struct sim_tcp_operation *operation, char *text, siz
     cut_at_credentials(excerpt);
     if (is_tls(operation->head, operation->head_len)) {
         snprintf(about, sizeof about, " (TLS)");
-    } else if (is_login(operation->head, operation->head_len)) {
+    } else if (is_login(operation)) {
         snprintf(about, sizeof about, " (login)");
     } else if (excerpt[0] != '\0') {
         snprintf(about, sizeof about, "%s \"%s\"", is_request ? ":" : " to", excerpt);

@@ -134,3 +134,126 @@ const struct sim_sql_verb *sim_sql_next_statement(text_view sql, size_t *at) {
     }
     return verb;
 }
+
+/* --- MySQL ------------------------------------------------------------------------------------ */
+
+static const struct sim_sql_verb mysql_verbs[] = {
+    {"INSERT", SIM_SQL_WRITES},    {"UPDATE", SIM_SQL_WRITES},      {"DELETE", SIM_SQL_WRITES},
+    {"REPLACE", SIM_SQL_WRITES},   {"LOAD", SIM_SQL_WRITES},        {"CALL", SIM_SQL_WRITES},
+    {"CREATE", SIM_SQL_DEFINES},   {"ALTER", SIM_SQL_DEFINES},      {"DROP", SIM_SQL_DEFINES},
+    {"TRUNCATE", SIM_SQL_DEFINES}, {"RENAME", SIM_SQL_DEFINES},     {"SELECT", SIM_SQL_READS},
+    {"WITH", SIM_SQL_READS},       {"BEGIN", SIM_SQL_BEGINS},       {"START", SIM_SQL_BEGINS},
+    {"COMMIT", SIM_SQL_COMMITS},   {"ROLLBACK", SIM_SQL_ROLLS_BACK}};
+
+bool sim_sql_is_one_of(text_view token, const char *words) {
+    for (text_view rest = text_of(words); rest.len > 0;) {
+        text_view word = text_cut(&rest, ' ');
+        if (word.len == token.len && strncasecmp(token.ptr, word.ptr, word.len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static size_t behind(text_view sql, size_t at, const char *chars) {
+    const char *found = memmem(sql.ptr + at, sql.len - at, chars, strlen(chars));
+    return found == NULL ? sql.len : (size_t)(found - sql.ptr) + strlen(chars);
+}
+
+/* Returns `at` if neither white space nor a comment starts there. */
+static size_t end_of_mysql_filler(text_view sql, size_t at) {
+    if (has_at(sql, at, "/*!") || has_at(sql, at, "/*M!")) {
+        for (at = behind(sql, at, "!"); at < sql.len && is_digit(sql.ptr[at]);) {
+            at++;
+        }
+        return at;
+    }
+    if (has_at(sql, at, "/*")) {
+        return behind(sql, at + 2, "*/");
+    }
+    if (has_at(sql, at, "*/") && !has_at(sql, at, "*/*")) {
+        return at + 2;
+    }
+    bool has_dashes =
+        has_at(sql, at, "--") && (at + 2 == sql.len || (uint8_t)sql.ptr[at + 2] <= ' ');
+    if (has_dashes || sql.ptr[at] == '#') {
+        return behind(sql, at, "\n");
+    }
+    return at + ((uint8_t)sql.ptr[at] <= ' ');
+}
+
+static bool is_in_mysql_word(char c) {
+    return is_letter(c) || is_digit(c) || c == '$';
+}
+
+text_view sim_sql_next_mysql_token(enum sim_sql_dialect dialect, text_view sql, size_t *at) {
+    for (size_t end; *at < sql.len && (end = end_of_mysql_filler(sql, *at)) > *at;) {
+        *at = end;
+    }
+    if (*at == sql.len) {
+        return TEXT_NONE;
+    }
+    const char *start = sql.ptr + *at;
+    if (*start == '\'' || *start == '"' || *start == '`') {
+        *at = end_of_quotes(sql, *at, dialect == SIM_SQL_MYSQL && *start != '`');
+    } else {
+        do {
+            ++*at;
+        } while (is_in_mysql_word(*start) && *at < sql.len && is_in_mysql_word(sql.ptr[*at]));
+    }
+    return text_between(start, sql.ptr + *at);
+}
+
+static const struct sim_sql_verb *find_mysql_verb(text_view word) {
+    for (size_t i = 0; i < sizeof mysql_verbs / sizeof mysql_verbs[0]; i++) {
+        if (is_keyword(word, mysql_verbs[i].name)) {
+            return &mysql_verbs[i];
+        }
+    }
+    return NULL;
+}
+
+/* What a later word outside parentheses changes about the effect. */
+static const struct sim_sql_verb *refine_mysql(const struct sim_sql_verb *verb, text_view word) {
+    if (strcmp(verb->name, "WITH") == 0 && sim_sql_is_one_of(word, "SELECT UPDATE DELETE")) {
+        return find_mysql_verb(word);
+    }
+    bool has_no_effect =
+        (verb->effect == SIM_SQL_ROLLS_BACK && is_keyword(word, "TO")) ||
+        (verb->effect == SIM_SQL_BEGINS && is_keyword(word, "ATOMIC")) ||
+        (verb->effect == SIM_SQL_DEFINES && sim_sql_is_one_of(word, "TEMPORARY PREPARE"));
+    return has_no_effect ? NULL : verb;
+}
+
+const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dialect, text_view sql,
+                                                        size_t *at) {
+    const struct sim_sql_verb *verb = NULL;
+    size_t words = 0;
+    bool has_settings = false; /* MariaDB's SET STATEMENT ... FOR, which precedes the verb */
+    bool has_body = false;     /* its semicolons end nothing, so all the rest is taken */
+    int64_t depth = 0;
+    for (text_view token; (token = sim_sql_next_mysql_token(dialect, sql, at)).len > 0;) {
+        depth += (token.ptr[0] == '(') - (token.ptr[0] == ')');
+        if (token.ptr[0] == ';' && !has_body) {
+            break;
+        }
+        if (!is_letter(token.ptr[0]) || has_body || (depth > 0 && words > 0)) {
+            continue;
+        }
+        if (words++ == 0) {
+            verb = find_mysql_verb(token);
+            has_body = sim_sql_is_one_of(token, "IF CASE LOOP WHILE REPEAT FOR");
+        } else if (has_settings && is_keyword(token, "FOR")) {
+            has_settings = false;
+            words = 0;
+        } else if (verb == NULL) {
+            has_settings = has_settings || (words == 2 && is_keyword(token, "STATEMENT"));
+        } else {
+            has_body = (verb->effect == SIM_SQL_BEGINS && is_keyword(token, "ATOMIC")) ||
+                       (verb->effect == SIM_SQL_DEFINES && strcmp(verb->name, "DROP") != 0 &&
+                        sim_sql_is_one_of(token, "PROCEDURE FUNCTION TRIGGER EVENT PACKAGE"));
+            verb = refine_mysql(verb, token);
+        }
+    }
+    return verb;
+}

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-const struct sim_wire_protocol *const sim_wire_protocols[] = {&sim_wire_postgresql,
-                                                              &sim_wire_redis};
+const struct sim_wire_protocol *const sim_wire_protocols[] = {&sim_wire_postgresql, &sim_wire_redis,
+                                                              &sim_wire_mysql};
 const uint32_t sim_wire_protocol_count = sizeof sim_wire_protocols / sizeof sim_wire_protocols[0];
 
 static const struct sim_wire_protocol *protocol_of(const struct sim_wire_session *session) {
@@ -22,11 +22,12 @@ static void remove_front(struct text *text, size_t len) {
     }
 }
 
-static void recognise(struct sim_wire_session *session, text_view first) {
+static void recognise(struct sim_wire_session *session, text_view first, bool is_from_server) {
     bool is_tls = first.len >= 2 && first.ptr[0] == 22 && first.ptr[1] == 3;
     session->view = is_tls ? SIM_WIRE_ENCRYPTED : SIM_WIRE_UNKNOWN;
     for (uint32_t i = 0; i < sim_wire_protocol_count; i++) {
-        if (sim_wire_protocols[i]->recognises(first)) {
+        if (sim_wire_protocols[i]->server_speaks_first == is_from_server &&
+            sim_wire_protocols[i]->recognises(first)) {
             session->view = SIM_WIRE_FOLLOWED;
             session->protocol = i;
             session->state = sim_must_zeros(sim_wire_protocols[i]->state_size);
@@ -85,7 +86,7 @@ static void advance(struct sim_wire_session *session) {
 
 void sim_wire_from_client(struct sim_wire_session *session, text_view bytes) {
     if (session->view == SIM_WIRE_UNDECIDED && bytes.len > 0) {
-        recognise(session, bytes);
+        recognise(session, bytes, false);
     }
     text_put(&session->from_client, bytes);
     if (!session->has_operation) {
@@ -120,7 +121,7 @@ void sim_wire_from_server(struct sim_wire_session *session, text_view bytes) {
     struct text *received = &session->from_server;
     size_t used = 0;
     if (session->view == SIM_WIRE_UNDECIDED && bytes.len > 0) {
-        session->view = SIM_WIRE_UNKNOWN; /* in all known protocols, the client speaks first */
+        recognise(session, bytes, true);
     }
     text_put(received, bytes);
     while (session->view == SIM_WIRE_FOLLOWED && used < received->len) {
@@ -153,6 +154,7 @@ void sim_wire_free(struct sim_wire_session *session) {
     text_free(&session->to_server);
     text_free(&session->to_client);
     text_free(&session->notes);
+    text_free(&session->scratch);
     text_free(&session->farewell);
     text_free(&session->from_client);
     text_free(&session->from_server);

@@ -65,7 +65,8 @@ struct sim_wire_protocol {
     const char *name;
     uint32_t faults[SIM_WIRE_REQUEST_COUNT]; /* bits of those that each request can meet */
     size_t state_size;                       /* the state starts as zeros, and owns no memory */
-    /* `first`: the client's first bytes. Waiting for more could block another protocol. */
+    bool server_speaks_first;
+    /* `first`: the connection's first bytes. Waiting for more could block another protocol. */
     bool (*recognises)(text_view first);
     /* The length of the message with which `bytes` begins. */
     size_t (*request_length)(const struct sim_wire_session *session, text_view bytes);
@@ -80,7 +81,7 @@ struct sim_wire_protocol {
     void (*respond)(struct sim_wire_session *session, text_view message);
 };
 
-extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis;
+extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis, sim_wire_mysql;
 extern const struct sim_wire_protocol *const sim_wire_protocols[];
 extern const uint32_t sim_wire_protocol_count;
 
@@ -92,7 +93,7 @@ struct sim_wire_session {
     /* Set by the user: where the client has connected to, on SIM_WIRE_PROXY_HOST. That address
      * replaces the one that the server advertises. 0 = nothing is replaced. */
     uint16_t proxy_port;
-    bool declines_tls;                /* set by the user: an offer of TLS gets no as its response */
+    bool declines_tls;                /* set by the user: TLS and compression are declined */
     bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
     bool is_closing; /* the stream to the server ends after `to_server` */
     bool has_operation;
@@ -103,6 +104,7 @@ struct sim_wire_session {
     /* For the protocols. */
     void *state;
     struct text notes;    /* state of variable size */
+    struct text scratch;  /* a copy of the current message that the protocol works on */
     size_t cursor;        /* of next_operation; 0 at the start of each message */
     struct text farewell; /* the client's last message while `is_closing` */
 

@@ -62,6 +62,10 @@ LAYERS = {
     "sim/sinks/real_sink": None,
     "sim/sinks/wire": ["sim/base"],
     "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
+    "sim/sinks/database": [
+        API, "engine/base", "sim/base", "reports/dumps", "sim/os", "sim/os/secrets",
+        "sim/sinks/tcp_proxy",
+    ],
     "sim/exporter_host": None,
     "sim/exporter_host/storage_checks": None,
     "sim/run/workload": None,
@@ -99,15 +103,19 @@ GROUPS = {
     "run": ["base/", "os/", "judges/", "world/", "sinks/", "exporter_host/"],
     "zeebe": ["base/", "os/", "world/spec"],  # real data: nothing of the simulated cluster
     "scenario": [
-        "base/", "os/", "judges/", "world/spec", "sinks/tcp_proxy", "run/faults", "zeebe/",
+        "base/", "os/", "judges/", "world/spec", "sinks/tcp_proxy", "sinks/database",
+        "run/faults", "zeebe/",
     ],
-    "sweep": ["base/", "os/", "judges/", "world/", "exporter_host/", "run/", "scenario/"],
+    "sweep": [
+        "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/",
+        "scenario/",
+    ],
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
     ],
     "cli": [
-        "base/", "os/", "judges/", "world/", "exporter_host/", "run/", "zeebe/", "scenario/",
-        "sweep/", "kit/",
+        "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",
+        "scenario/", "sweep/", "kit/",
     ],
 }
 ORDER = list(LAYERS)

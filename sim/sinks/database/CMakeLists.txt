@@ -1,0 +1,15 @@
+wg_folder_library(sim_database DEPS sim_os sim_secrets sim_tcp_proxy wg_base wg_dumps)
+
+# wg_database_driver(name package): builds drivers/NAME*.c if pkg-config finds the headers of the client library,
+# which is loaded when first needed (library.h).
+function(wg_database_driver name package)
+  pkg_check_modules(CLIENT_${name} QUIET ${package})
+  if(CLIENT_${name}_FOUND)
+    file(GLOB sources CONFIGURE_DEPENDS drivers/${name}*.c)
+    target_sources(sim_database PRIVATE ${sources})
+    target_include_directories(sim_database SYSTEM PRIVATE ${CLIENT_${name}_INCLUDE_DIRS})
+  else()
+    message(STATUS "The headers of ${package} are missing: `sink.database` will not support ${name}")
+  endif()
+  target_compile_definitions(sim_database PRIVATE WITH_${name}=$<BOOL:${CLIENT_${name}_FOUND}>)
+endfunction()

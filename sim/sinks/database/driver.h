@@ -1,0 +1,86 @@
+/* What Waggle needs of one kind of database server (docs/reference/databases.md). A driver only
+ * talks to its server. Naming, sorting, recognising records, consent and cleanup are common.
+ *
+ * Invariants
+ *  1. Only `empty` changes a database that `create` has not made.
+ *  2. No call waits longer than SIM_DB_TIMEOUT_S for a response.
+ *
+ * A function that returns false or NULL has appended the cause to `error`: a clause without a final
+ * full stop, and without credentials. `link` is the result of `connect`. `database` is the one in
+ * the URL, or what `create` has returned. */
+#ifndef SIM_DATABASE_DRIVER_H
+#define SIM_DATABASE_DRIVER_H
+
+#include "sim/base/text.h"
+#include "sim/sinks/database/library.h"
+#include "sim/sinks/database/url.h"
+
+#define SIM_DB_TIMEOUT_S 20
+#define SIM_DB_NAME_BYTES 32 /* with the NUL */
+
+/* A column of a row, a top-level field of a document, or a part of a message. */
+struct sim_db_cell {
+    const char *name;
+    text_view value; /* as text; nested values as JSON; `ptr` is NULL for a null */
+    bool is_key;     /* it is part of what identifies the row, so a write can replace the row */
+    /* NULL, or the kind of value that the server chooses here, which is not compared: a literal
+     * such as "a sequence", "a clock" or "a random ID". */
+    const char *generated;
+};
+
+/* A table is also a collection, a topic or a group of keys. Arguments are valid during the call. */
+struct sim_db_reader {
+    void *ctx;
+    uint32_t most_rows; /* more rows of one table need not be read; 0 = all are needed */
+    void (*row)(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count);
+};
+
+struct sim_db_names {
+    char **items;
+    size_t count, capacity;
+};
+bool sim_db_names_have(const struct sim_db_names *names, const char *name);
+/* Adds a copy, unless it is there already. */
+void sim_db_names_add(struct sim_db_names *names, const char *name);
+void sim_db_names_free(struct sim_db_names *names);
+
+struct sim_db_driver {
+    const struct sim_db_library *library; /* it is loaded before `connect` */
+    /* `url` outlives the link. Descriptors should be closed on exec. */
+    void *(*connect)(const struct sim_db_url *url, struct text *error);
+    void (*disconnect)(void *link);
+    /* Passes on every committed row of every table, in any order. */
+    bool (*read)(void *link, const char *database, const struct sim_db_reader *reader,
+                 struct text *error);
+    /* Called only with the user's consent. Removes the rows of those `tables`, which `read` has
+     * named, and keeps the schema. */
+    bool (*empty)(void *link, const char *database, const struct sim_db_names *tables,
+                  struct text *error);
+
+    /* --- A database for each run. All four are NULL if the server cannot provide that. Otherwise
+     * its wire protocol must honour `database` of struct sim_wire_session. --- */
+
+    /* First claims `name` in a way that the server forgets when the link's connection ends, such as
+     * a named lock. Then creates a copy of the URL's database, with its whole schema, and with the
+     * rows of all tables except the `exported` ones. `ret_database` is how clients address it,
+     * usually `name`. After `drop`, it may be called again with the same name and must then give
+     * the same result. After a failure, `drop` is called. */
+    bool (*create)(void *link, const char *name, const struct sim_db_names *exported,
+                   char ret_database[static SIM_DB_NAME_BYTES], struct text *error);
+    /* Also while clients are connected to it. It is no error if there is no such database. */
+    bool (*drop)(void *link, const char *name, struct text *error);
+    /* Adds the names of existing databases. Those that Waggle has not made up are ignored. */
+    bool (*list)(void *link, struct sim_db_names *names, struct text *error);
+    /* Whether some connection to the server holds the claim on `name`; true if in doubt. */
+    bool (*is_claimed)(void *link, const char *name);
+    bool starts_empty; /* `create` copies no rows, so `exported` is empty */
+
+    /* --- For `db.rewind`; both may be NULL. Only called for a database from `create`. --- */
+
+    /* Keeps a copy of all committed data, which replaces an earlier one and ends with the link. */
+    bool (*save)(void *link, const char *database, struct text *error);
+    /* Returns to that copy. The proxy has closed the exporter's connections. */
+    bool (*restore)(void *link, const char *database, struct text *error);
+};
+
+#endif

@@ -1,0 +1,20 @@
+/* The table of servers (servers.h). */
+#include "sim/sinks/database/servers.h"
+
+#include "sim/sinks/database/driver.h"
+
+/* CMakeLists.txt defines WITH_name as 0 or 1. */
+#define DRIVER(name) (WITH_##name ? &sim_db_##name : NULL)
+
+const struct sim_db_server sim_db_servers[] = {
+    {"PostgreSQL", {"postgresql", "postgres"}, 5432, NULL, "libpq-dev", NULL},
+
+    {"Redis", {"redis"}, 6379, "0", "libhiredis-dev", NULL},
+
+    {"MySQL", {"mysql", "mariadb"}, 3306, NULL, "libmariadb-dev", NULL},
+
+    {"MongoDB", {"mongodb"}, 27017, NULL, "libmongoc-dev", NULL},
+
+    {"Kafka", {"kafka"}, 9092, NULL, "librdkafka-dev", NULL},
+};
+const size_t sim_db_server_count = sizeof sim_db_servers / sizeof sim_db_servers[0];

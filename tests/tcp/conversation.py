@@ -1,7 +1,7 @@
 """An exporter that holds a scripted conversation with a database at its first record.
 
-Args: `protocol`, `host`, `port`, `requests` (bytes in hexadecimal) and `out`, a file for the
-responses."""
+Args: `protocol`, `host`, `port`, `requests` (a file with one in hexadecimal on each line) and
+`out`, a file for the responses."""
 
 import sys
 from pathlib import Path
@@ -9,10 +9,15 @@ from pathlib import Path
 TESTS = Path(__file__).resolve().parents[1]
 sys.path += [str(TESTS / "kit"), str(TESTS / "lib")]
 import host  # type: ignore  # noqa: E402
+import mysql_client  # type: ignore  # noqa: E402
 import postgres_client  # type: ignore  # noqa: E402
 import redis_client  # type: ignore  # noqa: E402
 
-CLIENTS = {"postgresql": postgres_client.Connection, "redis": redis_client.Connection}
+CLIENTS = {
+    "postgresql": postgres_client.Connection,
+    "redis": redis_client.Connection,
+    "mysql": mysql_client.Connection,
+}
 
 
 def talk(connection, requests):
@@ -36,7 +41,8 @@ class Conversation:
             self.is_done = True
             address = (self.args["host"], int(self.args["port"]))
             connection = CLIENTS[self.args["protocol"]](address)
-            responses = talk(connection, map(bytes.fromhex, self.args["requests"]))
+            requests = Path(self.args["requests"]).read_text().split("\n")
+            responses = talk(connection, map(bytes.fromhex, requests))
             connection.close()
             Path(self.args["out"]).write_text(repr(responses))
         call.do("ack", position=call.given["record"]["position"])

@@ -83,10 +83,12 @@ def converse(server, protocol, requests, fault):
     """The responses that a client gets through the proxy, while the fault hits `times` times."""
     out = harness.new_folder() / "responses"
     args = {"protocol": protocol, "host": "${sink.host}", "port": "${sink.port}", "out": str(out)}
+    script = out.with_name("requests")
+    script.write_text("\n".join(request.hex() for request in requests))
     exporter = {
         "type": "stdio",
         "command": [sys.executable, "-BS", str(HERE / "conversation.py")],
-        "args": args | {"requests": [request.hex() for request in requests]},
+        "args": args | {"requests": str(script)},
         "sink": {"proxy": server.address},
     }
     run = Run(exporter, fault, options=["--repeat", 0]).passes()

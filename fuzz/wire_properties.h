@@ -28,7 +28,8 @@ static inline bool fuzz_wire_client_starts_with(text_view first) {
  * the length, and the data. Without faults, both streams must pass unchanged. With them, nothing is
  * added for the server once the connection is closing. */
 static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool has_faults) {
-    struct sim_wire_session session = {.declines_tls = has_faults};
+    struct sim_wire_session session = {
+        .declines_tls = has_faults, .proxy_port = has_faults ? 40000 : 0, .repeat_limit = 1};
     struct text sent[2] = {{0}};
     bool is_from_server = !fuzz_wire_client_starts_with(greeting);
     text_put(&sent[is_from_server], greeting);

@@ -48,6 +48,10 @@ char *kit_find_database_points(struct kit_test *test, const struct wg_run_result
     struct cli_job jobs[KIT_LOG_COUNT] = {0};
     const struct wg_run_result *runs[KIT_LOG_COUNT];
     const char *obstacle = NULL;
+    if (test->bypass != NULL && kit_counter(log, "reached.db.connect") > 0 &&
+        kit_counter(log, "reached.db.write") == 0) {
+        return sim_must_copy(test->bypass);
+    }
     if (kit_counter(log, "reached.tcp.request") == 0 || has_some(points) || !is_wanted(test)) {
         return NULL;
     }

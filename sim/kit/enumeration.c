@@ -1,6 +1,7 @@
 /* Runs the enumerated test cases: first each log without faults, then each family's fault points
  * until one fails. */
 #include "sim/base/memory.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
@@ -136,6 +137,8 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
     free(probe.happened);
     const struct kit_condition *unmet =
         kit_first_unmet(run->family->conditions, &run->test->bench->target, &job->result);
+    const struct wg_result_not_checked *hidden =
+        kit_not_checked(&job->result, "db-faults", SIM_PROXY_HIDES_ERROR);
     run->mark->tried +=
         failed || (unmet == NULL && was_injected(run->injections[index], &job->result));
     run->unmet = unmet != NULL ? unmet->otherwise : run->unmet;
@@ -149,6 +152,9 @@ static bool take_point(void *ctx, uint32_t index, bool doubt) {
     } else if (outlasted_stall(&job->result)) {
         mark_no_timeout(run->mark);
         run->is_decided = run->is_unchecked = run->test->saw_no_timeout = true;
+    } else if (hidden != NULL) { /* each further point would take as long, and show as little */
+        kit_mark_not_tested(run->mark, hidden->reason, NULL);
+        run->is_decided = run->is_unchecked = true;
     } else if (!run->is_unchecked) {
         run->is_unchecked = !kit_mark_can_check(run->mark, run->family->claim,
                                                 &run->test->bench->target, &job->result);

@@ -2,7 +2,6 @@
 """The community's Kafka and Hazelcast exporters as published, with real servers. Once they are
 fetched, all of it runs in a network namespace that has loopback and nothing else."""
 
-import functools
 import os
 import shutil
 import socket
@@ -10,19 +9,8 @@ import subprocess
 import sys
 from unittest import SkipTest
 
-from harness import (
-    HERE,
-    KILL,
-    WAGGLE,
-    Run,
-    case,
-    execute,
-    main,
-    must,
-    new_folder,
-    scenario,
-)
-from java_tools import fetch, host, java
+from harness import KILL, WAGGLE, Run, case, execute, main, must, new_folder, scenario
+from java_tools import fetch, host, server
 
 INSIDE = "WAGGLE_TEST_IN_NAMESPACE"
 UNSHARE = ["unshare", "--map-root-user", "--net"]
@@ -34,25 +22,12 @@ def jar(name):
     return str(next(fetch("exporters").glob(f"zeebe-{name}-*.jar")))
 
 
-@functools.cache
-def server(name, class_path):
-    """It ends with its input, and so with us."""
-    folder = new_folder()
-    command = [*java(class_path), "-Xmx512m", HERE / "java" / "servers" / f"{name}.java"]
-    with (folder / "log").open("w") as log:
-        process = subprocess.Popen(
-            command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log
-        )
-    assert b"ready\n" in process.stdout, (folder / "log").read_text()
-    return process
-
-
 def contents(port, name):
     return {"contents": f"curl -sSf --noproxy '*' http://127.0.0.1:{port}/{name}"}
 
 
 def kafka(**keys):
-    server("KafkaServer", fetch("kafka") / "*")
+    server("KafkaServer", fetch("kafka") / "*", 9092, 9093, 8092)
     return {"id": "kafka", "jarPath": jar("kafka"), "className": KAFKA, **keys}
 
 

@@ -3,10 +3,11 @@
 import functools
 import os
 import shutil
+import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from harness import HERE, ROOT, execute, must
+from harness import HERE, ROOT, execute, must, new_folder
 
 SOURCE = ROOT / "exporters" / "java-host"
 HOST = ROOT / "build" / "java-host"
@@ -66,3 +67,17 @@ def fetch(profile):
         must("mvn", *options, goal, variables=variables)
         (folder / "fetched").touch()
     return folder
+
+
+@functools.cache
+def server(name, class_path, *arguments):
+    """Starts java/servers/NAME.java. It ends with its input, and so with us."""
+    folder = new_folder()
+    command = [*java(class_path), "-Xmx512m", HERE / "java" / "servers" / f"{name}.java"]
+    command += map(str, arguments)
+    with (folder / "log").open("w") as log:
+        process = subprocess.Popen(
+            command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log
+        )
+    assert b"ready\n" in process.stdout, (folder / "log").read_text()
+    return process

@@ -2,6 +2,7 @@
 set(here ${CMAKE_CURRENT_SOURCE_DIR})
 wg_test(tcp_proxy SOURCES test_proxy.c DEPS sim_tcp_proxy)
 wg_test(tcp_texts SOURCES test_texts.c DEPS sim_tcp_proxy)
+wg_test(wire_kafka SOURCES test_wire_kafka.c DEPS sim_wire)
 wg_test(wire_postgresql SOURCES test_wire_postgresql.c DEPS sim_wire)
 wg_test(wire_mysql SOURCES test_wire_mysql.c DEPS sim_wire)
 wg_test(wire_redis SOURCES test_wire_redis.c DEPS sim_wire)

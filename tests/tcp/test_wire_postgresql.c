@@ -157,8 +157,8 @@ static void tls_is_declined_only_on_request(void **state) {
 }
 
 static void other_protocols_pass_at_once(void **state) {
-    /* The second is Kafka's request for metadata, which starts like a login. */
-    const text_view firsts[] = {BYTES("\0\0"), BYTES("\0\0\0\x0e\0\3\0\0\0\0\0\1\0\0\0\0\0\0"),
+    /* The second starts like a login, but names no user. */
+    const text_view firsts[] = {BYTES("\0\0"), BYTES("\0\0\0\x0e\0\3\0\0\0\0\0\1\0\0"),
                                 BYTES("GET / HTTP/1.1\r\n")};
     (void)state;
     for (size_t i = 0; i < COUNT(firsts); i++) {

@@ -104,6 +104,8 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
                  options->proxy, cause);
         return false;
     }
+    /* The other half is for the client to recover. */
+    sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);
     proxy->watcher = (struct sim_watcher){
         .fd = sim_tcp_proxy_fd(proxy->tcp), .serve = sim_proxy_serve, .self = proxy};
     sim_watchers_add(&proxy->port->watchers, &proxy->watcher);

@@ -24,6 +24,9 @@ enum sim_proxy_fault {
     SIM_PROXY_DB_OVERLOADED
 };
 
+/* How the reason begins if `db-faults` was not checked because of the client's retries. */
+#define SIM_PROXY_HIDES_ERROR "the client library kept retrying after an injected error"
+
 /* What the proxies need of the run. Their context is that of the port. */
 struct sim_proxy_hooks {
     /* While it is true, a virtual clock that stands still is no hang. */

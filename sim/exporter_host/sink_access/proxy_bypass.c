@@ -87,9 +87,14 @@ static bool has_direct_connection(const struct sim_plugin_proxy *proxy) {
     return to_server_port > (own_port == proxy->server_port ? open : 0);
 }
 
+static bool has_several_servers(const struct sim_plugin_proxy *proxy) {
+    return sim_tcp_proxy_sightings(proxy->tcp).has_several_servers;
+}
+
 static uint64_t finding_of(const struct sim_plugin_proxy *proxy) {
     return proxy->tcp == NULL                        ? 0
            : sim_tcp_proxy_accepted(proxy->tcp) == 0 ? SIM_PROXY_UNUSED
+           : has_several_servers(proxy)              ? SIM_PROXY_SEVERAL_SERVERS
            : has_direct_connection(proxy)            ? SIM_PROXY_BYPASSED
            : proxy->stored_unforwarded               ? SIM_PROXY_STORED_UNFORWARDED
                                                      : 0;
@@ -98,6 +103,10 @@ static uint64_t finding_of(const struct sim_plugin_proxy *proxy) {
 static const char *reason_for(uint64_t flags) {
     if ((flags & SIM_PROXY_UNUSED) != 0) {
         return "the exporter never connected to the proxy at " SIM_SINK_HOST " and " SIM_SINK_PORT;
+    }
+    if ((flags & SIM_PROXY_SEVERAL_SERVERS) != 0) {
+        return "the sink is a cluster of several servers, so the exporter bypasses the proxy; test "
+               "with a single server";
     }
     if ((flags & SIM_PROXY_BYPASSED) != 0) {
         return "a connection to the server bypasses the proxy (see sink.proxyPort)";

@@ -37,7 +37,8 @@ uint64_t sim_proxy_database_flags(const struct sim_plugin_proxy *proxy) {
     struct sim_tcp_sightings seen = sim_tcp_proxy_sightings(proxy->tcp);
     uint64_t obstacle = seen.has_encrypted ? SIM_PROXY_ENCRYPTED
                         : seen.has_unknown ? SIM_PROXY_UNKNOWN_PROTOCOL
-                                           : 0;
+                        : seen.was_outlasted ? SIM_PROXY_ERROR_HIDDEN
+                                             : 0;
     return (uint64_t)seen.protocols << SIM_PROXY_PROTOCOLS_SHIFT |
            (proxy->has_database_faults ? obstacle : 0);
 }
@@ -55,5 +56,11 @@ void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t fl
                   "turn TLS off for tests"
                 : "the proxy does not know the server's protocol, so it cannot inject database "
                   "errors");
+    }
+    if ((flags & SIM_PROXY_ERROR_HIDDEN) != 0) {
+        run->proxy_hooks->not_checked(
+            run->ctx, "db-faults", proxy->exporter,
+            SIM_PROXY_HIDES_ERROR ", so the exporter never saw it; set delivery.timeout.ms below "
+                                  "half of sink.reconnectLimit (by default, below 5 s)");
     }
 }

@@ -57,7 +57,9 @@ enum sim_proxy_flag {
     SIM_PROXY_BYPASSED = 8,
     SIM_PROXY_STORED_UNFORWARDED = 16,
     SIM_PROXY_ENCRYPTED = 32,
-    SIM_PROXY_UNKNOWN_PROTOCOL = 64
+    SIM_PROXY_UNKNOWN_PROTOCOL = 64,
+    SIM_PROXY_SEVERAL_SERVERS = 128,
+    SIM_PROXY_ERROR_HIDDEN = 256
 };
 #define SIM_PROXY_PROTOCOLS_SHIFT 32 /* the upper flags are the protocols that were seen */
 

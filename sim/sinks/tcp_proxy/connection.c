@@ -96,10 +96,19 @@ static void note_view(const struct sim_tcp_connection *connection) {
     seen->protocols |= (uint32_t)wire->has_operation << wire->protocol;
     seen->has_encrypted |= wire->view == SIM_WIRE_ENCRYPTED;
     seen->has_unknown |= wire->view == SIM_WIRE_UNKNOWN;
+    seen->was_outlasted |= wire->was_outlasted;
+    seen->has_several_servers |= wire->has_several_servers;
 }
 
-static bool declines_tls(const struct sim_tcp_habits *habits) {
-    return habits->declines_tls && !habits->requires_tls;
+/* Before the protocol gets bytes. */
+static void update_session(struct sim_tcp_connection *connection) {
+    const struct sim_tcp_habits *habits = connection->habits;
+    struct sim_wire_session *wire = &connection->wire;
+    wire->declines_tls = habits->declines_tls && !habits->requires_tls;
+    wire->now = cli_monotonic_ns();
+    wire->repeat_limit = habits->repeat_limit;
+    wire->was_outlasted |= habits->sightings.was_outlasted;
+    wire->has_several_servers |= habits->sightings.has_several_servers;
 }
 
 /* Hands the released bytes to the protocol, unless the server is far behind. */
@@ -107,7 +116,7 @@ static void rewrite_request(struct sim_tcp_connection *connection) {
     struct sim_tcp_side *client = &connection->client;
     struct sim_wire_session *wire = &connection->wire;
     if (client->released > 0 && connection->rewritten.len < BUFFER_LIMIT) {
-        wire->declines_tls = declines_tls(connection->habits);
+        update_session(connection);
         sim_wire_from_client(wire, (text_view){(const char *)client->bytes, client->released});
         client->len -= client->released;
         memmove(client->bytes, client->bytes + client->released, client->len);
@@ -140,7 +149,7 @@ static void fill_response(struct sim_tcp_connection *connection) {
     size_t got = fill(server, BUFFER_LIMIT);
     if (got > 0) {
         server->len -= got;
-        wire->declines_tls = declines_tls(connection->habits);
+        update_session(connection);
         sim_wire_from_server(wire, (text_view){(const char *)server->bytes + server->len, got});
     }
     if (server->has_ended) {
@@ -174,6 +183,7 @@ static void stop_at_request(struct sim_tcp_connection *connection, int64_t now) 
     struct sim_tcp_operation *operation = &connection->operation;
     size_t bytes = held(client);
     operation->head_len = bytes < sizeof operation->head ? bytes : sizeof operation->head;
+    operation->head_len = connection->wire.awaits_credentials ? 0 : operation->head_len;
     memcpy(operation->head, client->bytes + client->released, operation->head_len);
     connection->request_bytes = bytes;
     connection->heard_at = now;

@@ -33,6 +33,7 @@ struct sim_tcp_habits {
     uint32_t turns;
     bool pipelines; /* a small request came in several parts */
     bool declines_tls, requires_tls;
+    int64_t repeat_limit;
     struct sim_tcp_sightings sightings;
 };
 

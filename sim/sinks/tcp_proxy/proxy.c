@@ -256,6 +256,10 @@ void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines) {
     proxy->habits.declines_tls = declines;
 }
 
+void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns) {
+    proxy->habits.repeat_limit = limit_ns;
+}
+
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
     EACH_CONNECTION(each, proxy) {
         if (is_delayed(each)) {

@@ -55,6 +55,7 @@ struct sim_tcp_expiry {
 struct sim_tcp_sightings {
     uint32_t protocols; /* bits by index into sim_wire_protocols */
     bool has_encrypted, has_unknown;
+    bool has_several_servers, was_outlasted; /* see struct sim_wire_session */
 };
 
 struct sim_tcp_proxy;
@@ -91,6 +92,8 @@ void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operati
 /* Whether to decline offers of TLS from now on. Once a login has failed after that, the client or
  * the server is taken to require TLS, and it passes again. */
 void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines);
+/* See `repeat_limit` in struct sim_wire_session. */
+void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns);
 /* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
  * when the server leaves another request unanswered for long, as it may wait for them. */
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);

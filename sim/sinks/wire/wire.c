@@ -3,8 +3,9 @@
 
 #include <stdlib.h>
 
-const struct sim_wire_protocol *const sim_wire_protocols[] = {&sim_wire_postgresql, &sim_wire_redis,
-                                                              &sim_wire_mysql};
+/* Kafka is first, because one of its requests can pass for the start of PostgreSQL. */
+const struct sim_wire_protocol *const sim_wire_protocols[] = {
+    &sim_wire_kafka, &sim_wire_postgresql, &sim_wire_redis, &sim_wire_mysql};
 const uint32_t sim_wire_protocol_count = sizeof sim_wire_protocols / sizeof sim_wire_protocols[0];
 
 static const struct sim_wire_protocol *protocol_of(const struct sim_wire_session *session) {

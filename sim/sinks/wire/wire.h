@@ -82,6 +82,7 @@ struct sim_wire_protocol {
 };
 
 extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis, sim_wire_mysql;
+extern const struct sim_wire_protocol sim_wire_kafka;
 extern const struct sim_wire_protocol *const sim_wire_protocols[];
 extern const uint32_t sim_wire_protocol_count;
 
@@ -95,6 +96,13 @@ struct sim_wire_session {
     uint16_t proxy_port;
     bool declines_tls;                /* set by the user: TLS and compression are declined */
     bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
+    bool awaits_credentials;          /* the client's next message may hold them */
+    /* Some client libraries hide an error while they retry, so the retries of a rejected write fail
+     * too, for up to `repeat_limit`. The user sets that and `now`, in any unit. */
+    int64_t now, repeat_limit;
+    /* The user passes these two on to its other sessions. */
+    bool was_outlasted;       /* a client retried for longer; no error is repeated any more */
+    bool has_several_servers; /* the server is part of a cluster; no address is replaced */
     bool is_closing; /* the stream to the server ends after `to_server` */
     bool has_operation;
     struct sim_wire_operation operation; /* it waits for sim_wire_decide */

@@ -146,6 +146,7 @@ const struct kit_family kit_families[] = {
                     IN_DATABASE(COMMIT, DISK_FULL, DB_ERROR("diskFull"), SHORT),
                     IN_DATABASE(COMMIT, NO_REPLICAS, DB_ERROR("noReplicas"), SHORT),
                     IN_DATABASE(COMMIT, CONFLICT, DB_ERROR("conflict"), SHORT | FULL),
+                    IN_DATABASE(COMMIT, LOCK_TIMEOUT, DB_ERROR("lockTimeout"), SHORT),
                     IN_DATABASE(READ, TIMEOUT, DB_ERROR("timeout"), RESTARTED),
                     IN_DATABASE(READ, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT)}},
     {.name = "db-failover",

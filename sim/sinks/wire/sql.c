@@ -146,6 +146,9 @@ static const struct sim_sql_verb mysql_verbs[] = {
     {"COMMIT", SIM_SQL_COMMITS},   {"ROLLBACK", SIM_SQL_ROLLS_BACK}};
 
 bool sim_sql_is_one_of(text_view token, const char *words) {
+    if (token.len == 0 || !is_letter(token.ptr[0])) { /* as most tokens of a long INSERT */
+        return false;
+    }
     for (text_view rest = text_of(words); rest.len > 0;) {
         text_view word = text_cut(&rest, ' ');
         if (word.len == token.len && strncasecmp(token.ptr, word.ptr, word.len) == 0) {
@@ -162,6 +165,9 @@ static size_t behind(text_view sql, size_t at, const char *chars) {
 
 /* Returns `at` if neither white space nor a comment starts there. */
 static size_t end_of_mysql_filler(text_view sql, size_t at) {
+    if ((uint8_t)sql.ptr[at] <= ' ' || sql.ptr[at] > '/') {
+        return at + ((uint8_t)sql.ptr[at] <= ' ');
+    }
     if (has_at(sql, at, "/*!") || has_at(sql, at, "/*M!")) {
         for (at = behind(sql, at, "!"); at < sql.len && is_digit(sql.ptr[at]);) {
             at++;
@@ -176,10 +182,7 @@ static size_t end_of_mysql_filler(text_view sql, size_t at) {
     }
     bool has_dashes =
         has_at(sql, at, "--") && (at + 2 == sql.len || (uint8_t)sql.ptr[at + 2] <= ' ');
-    if (has_dashes || sql.ptr[at] == '#') {
-        return behind(sql, at, "\n");
-    }
-    return at + ((uint8_t)sql.ptr[at] <= ' ');
+    return has_dashes || sql.ptr[at] == '#' ? behind(sql, at, "\n") : at;
 }
 
 static bool is_in_mysql_word(char c) {

@@ -7,7 +7,8 @@ variable WAGGLE_SKIP_LOG names. The kinds are:
   data      a file or folder of ../shared is missing
   tool      a program or library is missing
   tier      the test runs only with WAGGLE_TEST_FULL=1, or only in another build
-  platform  the kernel or the permissions do not allow the test"""
+  platform  the kernel or the permissions do not allow the test
+  optional  a program is missing that nobody has to install, because it is not open source"""
 
 import argparse
 import os
@@ -15,7 +16,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-KINDS = ("data", "tool", "tier", "platform")
+KINDS = ("data", "tool", "tier", "platform", "optional")
 FAIL_WHEN_STRICT = ("data", "tool")
 
 

@@ -66,15 +66,20 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
     process.wait()
 
 
-def _start(folder: Path, command: Callable[[int], list[str]], ready: str) -> int:
-    """Returns the port once the server has logged `ready`."""
+def _start(
+    folder: Path, command: Callable[[int], list[str]], ready: str, *, as_caller: bool = False
+) -> int:
+    """Returns the port once the server has logged `ready`.
+
+    `as_caller` is for a program in the caller's home folder, which other accounts may not read."""
+    account = {} if as_caller else _account()
     log = folder / "log"
     for _ in range(START_ATTEMPTS):
         port = free_port()
         # The parent-death signal also ends the server if the test is killed.
         words = ["setpriv", "--pdeathsig", "INT", *command(port)]
         with log.open("wb") as out:
-            process = subprocess.Popen(words, cwd=folder, stdout=out, stderr=out, **_account())
+            process = subprocess.Popen(words, cwd=folder, stdout=out, stderr=out, **account)
         atexit.register(_stop, process)
         deadline = time.monotonic() + START_SECONDS
         while process.poll() is None and time.monotonic() < deadline:

@@ -68,7 +68,7 @@ class Summary(Case):
         )
 
     def test_strict_fails_only_for_data_and_tools(self):
-        for kind, code in {"data": 1, "tool": 1, "tier": 0, "platform": 0}.items():
+        for kind, code in {"data": 1, "tool": 1, "tier": 0, "platform": 0, "optional": 0}.items():
             self.log.write_text(f"tier\tslow\ta\n{kind}\twhy\tb\n")
             self.assertIn(f"({kind}): why", self.summary(code, "--strict").stdout)
 

@@ -17,6 +17,7 @@
 #define QUIET (2 * SIM_TCP_MS)
 #define HOLD_LIMIT (100 * SIM_TCP_MS)   /* for a client that is never quiet */
 #define FINISH_LIMIT (200 * SIM_TCP_MS) /* for each step of closing in order */
+#define PEEK_LIMIT (20 * SIM_TCP_MS)
 #define NEVER INT64_MAX
 
 enum {
@@ -133,13 +134,14 @@ static bool flush_request(struct sim_tcp_connection *connection) {
         sim_wire_decide(wire, SIM_WIRE_NO_FAULT);
     }
     if (has_ended) {
+        sim_wire_abandon(wire);
         sim_wire_end_client(wire);
     }
     move_into(rewritten, &wire->to_server);
     size_t before = rewritten->released = rewritten->len;
     rewritten->has_ended = has_ended || wire->is_closing;
     bool is_intact = flush(rewritten, connection->server.fd);
-    connection->habits->forwarded += before - rewritten->len;
+    connection->habits->forwarded += connection->is_in_background ? 0 : before - rewritten->len;
     return is_intact;
 }
 
@@ -165,6 +167,39 @@ static void fill_response(struct sim_tcp_connection *connection) {
 static bool has_work(const struct sim_tcp_connection *connection) {
     return can_read_on(&connection->client) ||
            (connection->client.released > 0 && connection->rewritten.len < BUFFER_LIMIT);
+}
+
+static void discard_responses(struct sim_tcp_side *server) {
+    server->len = server->released = 0;
+    server->is_readable = true;
+    fill(server, BUFFER_LIMIT);
+}
+
+/* Ends the stream to the server, and waits briefly until the server has ended its own. */
+static void await_end(struct sim_tcp_side *server) {
+    int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
+    shutdown(server->fd, SHUT_WR);
+    while (!server->has_ended && cli_monotonic_ns() < deadline) {
+        sim_tcp_wait(server->fd, POLLIN, deadline);
+        discard_responses(server);
+    }
+}
+
+/* Returns whether the protocol had last requests for the server. */
+static bool abandon(struct sim_tcp_connection *connection) {
+    const struct text *last = &connection->wire.to_server;
+    if (connection->server.fd < 0 || connection->rewritten.len + last->len > 0) {
+        return false;
+    }
+    sim_wire_abandon(&connection->wire);
+    return last->len > 0 && send(connection->server.fd, last->ptr, last->len, MSG_NOSIGNAL) > 0;
+}
+
+static void close_server(struct sim_tcp_connection *connection, bool resets) {
+    if (abandon(connection)) {
+        await_end(&connection->server);
+    }
+    sim_tcp_close(&connection->server.fd, resets);
 }
 
 /* --- turns ------------------------------------------------------------------------------------ */
@@ -197,6 +232,19 @@ static void continue_request(struct sim_tcp_connection *connection, int64_t now)
     connection->heard_at = now;
 }
 
+static bool holds_background(const struct sim_tcp_connection *connection) {
+    const struct sim_tcp_side *client = &connection->client;
+    text_view bytes = {(const char *)client->bytes, client->len};
+    return client->released == 0 && sim_wire_is_background(&connection->wire, bytes);
+}
+
+/* Neither the message nor its responses are operations. */
+static void pass_background(struct sim_tcp_connection *connection) {
+    connection->habits->has_background = connection->is_in_background = true;
+    connection->awaits_response = false;
+    connection->client.released = connection->client.len;
+}
+
 /* When the response that has arrived counts as the end of the request. */
 static int64_t response_is_due(struct sim_tcp_connection *connection, int64_t now) {
     const struct sim_tcp_habits *habits = connection->habits;
@@ -216,6 +264,8 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
         fill(client, BUFFER_LIMIT);
         if (held(client) > 0 && connection->in_request) {
             continue_request(connection, now);
+        } else if (holds_background(connection)) {
+            pass_background(connection);
         }
         rewrite_request(connection);
         note_view(connection);
@@ -234,8 +284,10 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
     if (is_broken ||
         (client->has_ended && connection->rewritten.end_was_passed && server->end_was_passed)) {
         sim_tcp_close(&client->fd, is_broken);
-        sim_tcp_close(&server->fd, false);
+        close_server(connection, false);
         connection->mode = SIM_TCP_MODE_CLOSED;
+    } else if (held(client) > 0 && connection->operation.connection == 0) {
+        stop_at(connection, SIM_TCP_CONNECT, 0, now);
     } else if (held(client) > 0) {
         stop_at_request(connection, now);
     } else if (held(server) > 0 && (due = response_is_due(connection, now)) <= now) {
@@ -247,6 +299,7 @@ static int64_t forward(struct sim_tcp_connection *connection, int64_t now) {
 static void pass(struct sim_tcp_connection *connection) {
     if (connection->operation.kind == SIM_TCP_REQUEST) {
         connection->in_request = connection->awaits_response = true;
+        connection->is_in_background = false;
         connection->client.released = connection->client.len;
     } else if (connection->operation.kind == SIM_TCP_RESPONSE) {
         connection->in_request = connection->awaits_response = false;
@@ -296,7 +349,7 @@ static int64_t collect(struct sim_tcp_connection *connection, int64_t now) {
 
 /* --- interface -------------------------------------------------------------------------------- */
 
-struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, uint32_t number,
+struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner,
                                                   struct sim_tcp_habits *habits) {
     struct sim_tcp_connection *connection = sim_must_zeros(sizeof *connection);
     connection->client.fd = client;
@@ -305,10 +358,16 @@ struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, ui
     connection->wire.proxy_port = sim_tcp_own_port(client);
     connection->habits = habits;
     connection->owner = owner;
-    connection->operation.connection = number;
     connection->awaits_response = true; /* some servers speak first */
     stop_at(connection, SIM_TCP_CONNECT, 0, cli_monotonic_ns());
     return connection;
+}
+
+void sim_tcp_connection_peek(struct sim_tcp_connection *connection) {
+    if (sim_tcp_wait(connection->client.fd, POLLIN, cli_monotonic_ns() + PEEK_LIMIT)) {
+        fill(&connection->client, BUFFER_LIMIT);
+        connection->habits->has_background |= holds_background(connection);
+    }
 }
 
 void sim_tcp_connection_free(struct sim_tcp_connection *connection) {
@@ -354,7 +413,7 @@ void sim_tcp_connection_decide(struct sim_tcp_connection *connection, enum sim_t
         connection->mode = SIM_TCP_MODE_STALLED;
         break;
     case SIM_TCP_HALF_OPEN:
-        sim_tcp_close(&connection->server.fd, true);
+        close_server(connection, true);
         connection->mode = SIM_TCP_MODE_HALF_OPEN;
         break;
     case SIM_TCP_DELAY:
@@ -372,15 +431,9 @@ void sim_tcp_connection_decide_database(struct sim_tcp_connection *connection,
 
 void sim_tcp_connection_reset(struct sim_tcp_connection *connection) {
     sim_tcp_close(&connection->client.fd, true);
-    sim_tcp_close(&connection->server.fd, true);
+    close_server(connection, true);
     connection->mode = SIM_TCP_MODE_CLOSED;
     connection->is_pending = false;
-}
-
-static void discard_responses(struct sim_tcp_side *server) {
-    server->len = server->released = 0;
-    server->is_readable = true;
-    fill(server, BUFFER_LIMIT);
 }
 
 static void deliver(struct sim_tcp_connection *connection) {
@@ -403,7 +456,7 @@ static void deliver(struct sim_tcp_connection *connection) {
 
 void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool delivers) {
     struct sim_tcp_side *server = &connection->server;
-    if (server->fd >= 0) {
+    if (server->fd >= 0 && connection->operation.connection != 0) {
         discard_responses(server);
         if (delivers) {
             deliver(connection);
@@ -412,12 +465,8 @@ void sim_tcp_connection_finish(struct sim_tcp_connection *connection, bool deliv
         if (connection->mode == SIM_TCP_MODE_DELAYED) {
             sim_tcp_wait(server->fd, POLLIN, cli_monotonic_ns() + FINISH_LIMIT);
         }
-        shutdown(server->fd, SHUT_WR);
-        int64_t deadline = cli_monotonic_ns() + FINISH_LIMIT;
-        while (!server->has_ended && cli_monotonic_ns() < deadline) {
-            sim_tcp_wait(server->fd, POLLIN, deadline);
-            discard_responses(server);
-        }
+        abandon(connection);
+        await_end(server);
         sim_tcp_close(&server->fd, false);
     }
     sim_tcp_connection_reset(connection);

@@ -32,6 +32,7 @@ struct sim_tcp_habits {
     uint64_t forwarded; /* bytes that the server has been sent */
     uint32_t turns;
     bool pipelines; /* a small request came in several parts */
+    bool has_background; /* see sim_wire_is_background */
     bool declines_tls, requires_tls;
     int64_t repeat_limit;
     struct sim_tcp_sightings sightings;
@@ -49,6 +50,7 @@ struct sim_tcp_connection {
     bool is_pending;                    /* nothing moves until it is decided */
     bool is_unattended; /* the last operation passed because its owner did not take it */
     bool in_request, awaits_response;
+    bool is_in_background; /* the client's latest message was no request of the exporter */
     bool was_replaced; /* see struct sim_tcp_expiry */
     uint32_t expiries;
     size_t request_bytes;
@@ -57,9 +59,12 @@ struct sim_tcp_connection {
     int64_t held_since; /* when a response arrived that waits for a quiet client; 0 = none */
 };
 
-/* Takes the descriptor. The operation SIM_TCP_CONNECT is pending. */
-struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner, uint32_t number,
+/* Takes the descriptor. The operation SIM_TCP_CONNECT is pending, and the connection has no number.
+ * If the user passes it without giving a number, it is pending again before the first request. */
+struct sim_tcp_connection *sim_tcp_connection_new(int client, uint32_t owner,
                                                   struct sim_tcp_habits *habits);
+/* Waits briefly for the first bytes, and sets `has_background` in the habits if they show that. */
+void sim_tcp_connection_peek(struct sim_tcp_connection *connection);
 void sim_tcp_connection_free(struct sim_tcp_connection *connection);
 /* Moves bytes until a socket would block or an operation is pending. Returns when it must be called
  * again even if no socket is ready; INT64_MAX = never. */

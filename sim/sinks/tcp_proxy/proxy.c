@@ -108,6 +108,33 @@ static void set_timer(struct sim_tcp_proxy *proxy, int64_t at) {
     }
 }
 
+static bool connect_to_server(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
+    if (connection->server.fd >= 0) {
+        return true;
+    }
+    connection->server.fd = sim_tcp_connect(&proxy->server);
+    if (connection->server.fd < 0) {
+        note_error(proxy);
+        return false;
+    }
+    watch(proxy, connection->server.fd);
+    return true;
+}
+
+/* A library that sends heartbeats also opens connections for them, whenever it likes. Then only a
+ * connection's first request shows that the exporter has opened it. */
+static void admit(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
+    if (proxy->accepted == 0 && !proxy->habits.has_background) {
+        sim_tcp_connection_peek(connection);
+    }
+    if (proxy->habits.has_background) {
+        bool is_open = connect_to_server(proxy, connection);
+        sim_tcp_connection_decide(connection, is_open ? SIM_TCP_PASS : SIM_TCP_RESET);
+    } else {
+        connection->operation.connection = ++proxy->accepted;
+    }
+}
+
 static void accept_all(struct sim_tcp_proxy *proxy, struct listener *listener) {
     struct sim_tcp_connection **end = &proxy->connections;
     int fd;
@@ -115,8 +142,9 @@ static void accept_all(struct sim_tcp_proxy *proxy, struct listener *listener) {
         while (*end != NULL) {
             end = &(*end)->next;
         }
-        *end = sim_tcp_connection_new(fd, listener->owner, ++proxy->accepted, &proxy->habits);
+        *end = sim_tcp_connection_new(fd, listener->owner, &proxy->habits);
         watch(proxy, fd);
+        admit(proxy, *end);
     }
     if (errno != EAGAIN && errno != ECONNABORTED) {
         note_error(proxy);
@@ -140,14 +168,9 @@ static void remove_closed(struct sim_tcp_proxy *proxy) {
 
 static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection,
                    enum sim_tcp_action action) {
-    if (connection->operation.kind == SIM_TCP_CONNECT && action == SIM_TCP_PASS) {
-        connection->server.fd = sim_tcp_connect(&proxy->server);
-        if (connection->server.fd >= 0) {
-            watch(proxy, connection->server.fd);
-        } else {
-            note_error(proxy);
-            action = SIM_TCP_RESET;
-        }
+    if (connection->operation.kind == SIM_TCP_CONNECT && action == SIM_TCP_PASS &&
+        !connect_to_server(proxy, connection)) {
+        action = SIM_TCP_RESET;
     }
     EACH_CONNECTION(each, proxy) {
         each->was_replaced |= is_silent(each) && each->owner == connection->owner &&
@@ -203,6 +226,9 @@ bool sim_tcp_proxy_next(struct sim_tcp_proxy *proxy, uint32_t caller,
     int64_t now = cli_monotonic_ns(), due = NEVER;
     EACH_CONNECTION(each, proxy) {
         due = earlier(due, sim_tcp_connection_step(each, now));
+        if (each->is_pending && each->operation.connection == 0) {
+            each->operation.connection = ++proxy->accepted;
+        }
         int64_t deadline = deadline_of(proxy, each, has_delayed);
         if (each->is_pending && each->operation.id == 0 && belongs_to(each, caller)) {
             found = found != NULL ? found : each;

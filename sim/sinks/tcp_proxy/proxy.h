@@ -104,7 +104,8 @@ bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
 bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expiry *ret_expiry);
 /* Resets the connection with that number. */
 void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection);
-/* The number of connections that were accepted so far, and of those that are still open. */
+/* The number of connections that were accepted so far, without those that have carried only
+ * heartbeats, and the number of all that are still open. */
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);
 /* The number of bytes that it has sent to the server. */

@@ -5,7 +5,7 @@
 
 /* Kafka is first, because one of its requests can pass for the start of PostgreSQL. */
 const struct sim_wire_protocol *const sim_wire_protocols[] = {
-    &sim_wire_kafka, &sim_wire_postgresql, &sim_wire_redis, &sim_wire_mysql};
+    &sim_wire_kafka, &sim_wire_postgresql, &sim_wire_redis, &sim_wire_mysql, &sim_wire_mongodb};
 const uint32_t sim_wire_protocol_count = sizeof sim_wire_protocols / sizeof sim_wire_protocols[0];
 
 static const struct sim_wire_protocol *protocol_of(const struct sim_wire_session *session) {
@@ -107,6 +107,25 @@ void sim_wire_decide(struct sim_wire_session *session, enum sim_wire_fault fault
     }
     session->has_operation = false;
     advance(session);
+}
+
+bool sim_wire_is_background(const struct sim_wire_session *session, text_view bytes) {
+    for (uint32_t i = 0; i < sim_wire_protocol_count && bytes.len > 0; i++) {
+        const struct sim_wire_protocol *protocol = sim_wire_protocols[i];
+        bool is_spoken = session->view == SIM_WIRE_UNDECIDED
+                             ? protocol->recognises(bytes)
+                             : session->view == SIM_WIRE_FOLLOWED && session->protocol == i;
+        if (is_spoken && protocol->is_background != NULL) {
+            return session->from_client.len == 0 && protocol->is_background(bytes);
+        }
+    }
+    return false;
+}
+
+void sim_wire_abandon(struct sim_wire_session *session) {
+    if (session->view == SIM_WIRE_FOLLOWED && protocol_of(session)->abandon != NULL) {
+        protocol_of(session)->abandon(session);
+    }
 }
 
 void sim_wire_end_client(struct sim_wire_session *session) { pass_rest_of_client(session); }

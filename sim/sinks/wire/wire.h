@@ -79,10 +79,13 @@ struct sim_wire_protocol {
     void (*reject)(struct sim_wire_session *session, text_view message, enum sim_wire_fault fault);
     /* Passes on, replaces or drops a message of the server. */
     void (*respond)(struct sim_wire_session *session, text_view message);
+    /* These may be NULL. See sim_wire_is_background and sim_wire_abandon. */
+    bool (*is_background)(text_view bytes);
+    void (*abandon)(struct sim_wire_session *session);
 };
 
 extern const struct sim_wire_protocol sim_wire_postgresql, sim_wire_redis, sim_wire_mysql;
-extern const struct sim_wire_protocol sim_wire_kafka;
+extern const struct sim_wire_protocol sim_wire_kafka, sim_wire_mongodb;
 extern const struct sim_wire_protocol *const sim_wire_protocols[];
 extern const uint32_t sim_wire_protocol_count;
 
@@ -129,6 +132,12 @@ void sim_wire_from_server(struct sim_wire_session *session, text_view bytes);
 /* Decides the waiting operation, and continues to the next one. A fault that is not among the
  * operation's `faults` counts as none. */
 void sim_wire_decide(struct sim_wire_session *session, enum sim_wire_fault fault);
+/* Whether the client's next bytes are a message that its library sends by itself, in real time,
+ * such as a heartbeat. It holds no operation, and no fault should hit it. */
+bool sim_wire_is_background(const struct sim_wire_session *session, text_view bytes);
+/* The connection is about to end. Adds requests to `to_server`, which get no response, that end
+ * what would outlive it in the server. */
+void sim_wire_abandon(struct sim_wire_session *session);
 /* A stream has ended; an incomplete message is passed on. No operation may be waiting when that of
  * the client ends. */
 void sim_wire_end_client(struct sim_wire_session *session);

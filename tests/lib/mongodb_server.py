@@ -1,0 +1,81 @@
+"""MongoDB for tests: private instances on free loopback ports, started on first use.
+
+MongoDB is not open source, so it is optional: without it, tests are skipped even under --strict."""
+
+import functools
+import importlib
+import os
+import shutil
+import sys
+import time
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from unittest import SkipTest
+
+import python_packages
+import sink_servers
+
+PYMONGO = "pymongo==4.20.3"
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "waggle" / "mongodb"
+SMALL = ("--wiredTigerCacheSizeGB", "0.25", "--setParameter=diagnosticDataCollectionEnabled=false")
+
+
+@dataclass(frozen=True)
+class Server:
+    port: int
+    admin: Any  # a MongoClient
+
+    @property
+    def address(self) -> str:
+        return f"{sink_servers.HOST}:{self.port}"
+
+
+def _program() -> str:
+    found = shutil.which("mongod") or shutil.which("mongod", path=CACHE / "bin")
+    if found is None:
+        raise SkipTest("optional: MongoDB is missing")
+    return found
+
+
+@functools.cache
+def pymongo() -> Any:
+    _program()
+    sys.path.append(str(python_packages.install(PYMONGO)))
+    return importlib.import_module("pymongo")
+
+
+def _start(*options: str) -> Server:
+    program = [_program(), "--dbpath", ".", "--bind_ip", sink_servers.HOST, "--nounixsocket"]
+    program += [*SMALL, "--setParameter=enableTestCommands=1", *options]
+    port = sink_servers._start(
+        sink_servers._new_folder(),
+        lambda port: [*program, "--port", str(port)],
+        "Waiting for connections",
+        as_caller=True,
+    )
+    return Server(port, pymongo().MongoClient(sink_servers.HOST, port, directConnection=True))
+
+
+@functools.cache
+def standalone(*options: str) -> Server:
+    return _start(*options)
+
+
+@functools.cache
+def replica_set() -> Server:
+    """The only member of the set `rs`. It advertises its own address."""
+    server = _start("--replSet", "rs", "--setParameter=shutdownTimeoutMillisForSignaledShutdown=0")
+    members = [{"_id": 0, "host": server.address}]
+    server.admin.admin.command("replSetInitiate", {"_id": "rs", "members": members})
+    await_primary(server)
+    server.admin.close()  # it has noted that a server without a set has no sessions
+    return Server(server.port, pymongo().MongoClient(server.address, directConnection=True))
+
+
+def await_primary(server: Server) -> None:
+    deadline = time.monotonic() + sink_servers.START_SECONDS
+    while not server.admin.admin.command("hello")["isWritablePrimary"]:
+        if time.monotonic() > deadline:
+            raise RuntimeError("the server did not become the primary")
+        time.sleep(0.02)

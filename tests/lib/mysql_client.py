@@ -1,4 +1,4 @@
-"""A small MySQL client for tests, which shows what the server sends and checks its sequence numbers.
+"""A small MySQL client for tests, which shows the responses and checks their sequence numbers.
 
 A request is any number of packets. The statement ID 0 stands for the one that was prepared last."""
 
@@ -6,8 +6,9 @@ import socket
 import struct
 
 FULL_PACKET = 0xFFFFFF
-# A database, local files, protocol 4.1, a challenge, several statements and results, plugins.
-CAPABILITIES = 1 << 3 | 1 << 7 | 1 << 9 | 1 << 15 | 7 << 16 | 1 << 19
+# Local files, the current protocol, a challenge, several statements and results, plugins.
+CAPABILITIES = 1 << 7 | 1 << 9 | 1 << 15 | 7 << 16 | 1 << 19
+WITH_DATABASE = 1 << 3
 DEPRECATE_EOF = 1 << 24
 BULK_OPERATIONS = 1 << 2  # of MariaDB's own capabilities
 MORE_RESULTS = 1 << 3
@@ -21,9 +22,10 @@ def packets(payload, sequence=0):
 
 
 def login(user, database, capabilities=0):
-    """For a user without a password."""
-    head = struct.pack("<IIB19xI", CAPABILITIES | capabilities, 1 << 30, 45, BULK_OPERATIONS)
-    return packets(head + f"{user}\0\0{database}\0mysql_native_password\0".encode(), 1)
+    """For a user without a password. `database` may be None."""
+    flag, name = (0, "") if database is None else (WITH_DATABASE, f"{database}\0")
+    head = struct.pack("<IIB19xI", CAPABILITIES | capabilities | flag, 1 << 30, 45, BULK_OPERATIONS)
+    return packets(head + f"{user}\0\0{name}mysql_native_password\0".encode(), 1)
 
 
 def query(sql):
@@ -109,7 +111,7 @@ class Connection:
         status = MORE_RESULTS
         while status & MORE_RESULTS:
             first, status = self.read(), 0
-            if command == "login" and first[0] == 0xFE:  # another method of authentication
+            if command in ("login", 0x11) and first[0] == 0xFE:  # another method of authentication
                 self.socket.sendall(packets(b"", self.sequence))
                 self.sequence += 1
                 first = self.read()

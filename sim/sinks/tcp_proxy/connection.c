@@ -165,7 +165,7 @@ static void fill_response(struct sim_tcp_connection *connection) {
 
 /* Whether bytes can move on although no socket will report that. */
 static bool has_work(const struct sim_tcp_connection *connection) {
-    return can_read_on(&connection->client) ||
+    return can_read_on(&connection->client) || connection->wire.to_server.len > 0 ||
            (connection->client.released > 0 && connection->rewritten.len < BUFFER_LIMIT);
 }
 

@@ -80,7 +80,7 @@ static bool take_request(struct sim_wire_session *session, text_view message,
     if (!state->has_sent_login) {
         return take_login(session, ret_operation);
     }
-    if (!is_command(state, message)) {
+    if (!is_command(state, message) || state->is_login_rejected) {
         return false;
     }
     text_view payload = text_all(&session->scratch);
@@ -169,7 +169,9 @@ static void send_request(struct sim_wire_session *session, text_view message,
 static void forward(struct sim_wire_session *session, text_view message) {
     struct sim_mysql_state *state = session->state;
     if (!state->has_sent_login || is_command(state, message)) {
-        send_request(session, message, SIM_WIRE_NO_FAULT);
+        if (!state->is_login_rejected) {
+            send_request(session, message, SIM_WIRE_NO_FAULT);
+        }
         return;
     }
     uint8_t shift = state->expected[state->first_expected % SIM_MYSQL_EXPECTED_MAX].shift;
@@ -212,6 +214,7 @@ static void reject(struct sim_wire_session *session, text_view message, enum sim
     struct sim_mysql_state *state = session->state;
     if (!state->has_sent_login) {
         send_request(session, message, fault);
+        state->is_login_rejected = true;
         return;
     }
     if (fault == SIM_WIRE_SHUTDOWN) {

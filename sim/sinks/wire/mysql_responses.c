@@ -30,7 +30,6 @@ static const struct error {
     [SIM_WIRE_TIMEOUT] = {1317, "70100Query execution was interrupted"},
     [SIM_WIRE_LOCK_TIMEOUT] = {1205, "HY000Lock wait timeout exceeded; try restarting transaction"},
     [SIM_WIRE_READ_ONLY] = {1290, READ_ONLY("MySQL")},
-    [SIM_WIRE_SHUTDOWN] = {1053, "08S01Server shutdown in progress"},
     [SIM_WIRE_OVERLOADED] = {1040, "08004Too many connections"}};
 
 static const struct error mariadb_errors[SIM_WIRE_NO_FAULT] = {
@@ -38,8 +37,8 @@ static const struct error mariadb_errors[SIM_WIRE_NO_FAULT] = {
                           "70100Query execution was interrupted (max_statement_time exceeded)"},
     [SIM_WIRE_READ_ONLY] = {1290, READ_ONLY("MariaDB")}};
 
-void sim_mysql_put_error(const struct sim_mysql_state *state, struct text *out,
-                         enum sim_wire_fault fault, uint8_t sequence) {
+static void put_error(const struct sim_mysql_state *state, struct text *out,
+                      enum sim_wire_fault fault, uint8_t sequence) {
     bool is_special = state->is_mariadb && mariadb_errors[fault].code != 0;
     struct error error = is_special ? mariadb_errors[fault] : errors[fault];
     struct text payload = {0};
@@ -240,8 +239,10 @@ void sim_mysql_respond(struct sim_wire_session *session, text_view message) {
     }
     session->awaits_login_without_tls &= !(is_ok && is_login);
     if (is_ok && expected.fault != SIM_WIRE_NO_FAULT) {
-        sim_mysql_put_error(state, &session->to_client, expected.fault,
-                            (uint8_t)(sim_mysql_sequence(message) + expected.shift));
+        if (expected.fault != SIM_WIRE_SHUTDOWN) { /* which has no message */
+            put_error(state, &session->to_client, expected.fault,
+                      (uint8_t)(sim_mysql_sequence(message) + expected.shift));
+        }
         if (is_login) {
             sim_mysql_quit(session);
         }

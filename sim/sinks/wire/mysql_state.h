@@ -69,7 +69,8 @@ enum { SIM_MYSQL_EXPECTED_MAX = 4096, SIM_MYSQL_STATEMENTS_MAX = 4096 };
 
 struct sim_mysql_state {
     bool was_greeted, has_sent_login, is_mariadb;
-    uint32_t capabilities; /* those that the client was offered, and later those of both sides */
+    bool is_login_rejected; /* commands that the client sends ahead are dropped */
+    uint32_t capabilities;  /* those that the client was offered, and later those of both sides */
     bool lacks_autocommit;
     enum sim_sql_dialect dialect;
     struct sim_mysql_transaction transaction, before_operation;
@@ -94,8 +95,6 @@ bool sim_mysql_is_greeting(text_view first);
 /* After a request was put into `to_server`. */
 void sim_mysql_expect(struct sim_wire_session *session, struct sim_mysql_expected expected);
 void sim_mysql_respond(struct sim_wire_session *session, text_view message);
-void sim_mysql_put_error(const struct sim_mysql_state *state, struct text *out,
-                         enum sim_wire_fault fault, uint8_t sequence);
 /* The server still responds to what it has received, and then rolls back. */
 void sim_mysql_quit(struct sim_wire_session *session);
 

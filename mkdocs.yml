@@ -61,6 +61,7 @@ nav:
       - reference/java.md
       - reference/programs.md
       - reference/storage-checks.md
+      - reference/databases.md
       - reference/file-faults.md
       - reference/tcp-faults.md
       - reference/database-faults.md

@@ -35,6 +35,8 @@ missing_requirements() {
 missing_options() {
     has_library 'libmicrohttpd >= 0.9.75' ||
         echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
+    has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"
+    has_library hiredis || echo "libhiredis-dev:hiredis (optional, for sink.database with Redis)"
 }
 
 # Both read the lines above.

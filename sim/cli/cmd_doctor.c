@@ -3,6 +3,7 @@
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/child_process.h"
+#include "sim/sinks/database/driver.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -156,6 +157,22 @@ static void check_java(struct doctor *doctor) {
     }
 }
 
+/* Only `sink.database` needs these, so nothing here fails. */
+static void check_database_clients(struct doctor *doctor) {
+    for (size_t i = 0; i < sim_db_server_count; i++) {
+        const struct sim_db_server *server = &sim_db_servers[i];
+        struct text error = {0};
+        if (server->driver == NULL) {
+            say(doctor, WARN, server->name, "sink.database needs a build with %s", server->headers);
+        } else if (sim_db_library_load(server->driver->library, &error)) {
+            say(doctor, OK, server->name, "%s", server->driver->library->file);
+        } else {
+            say(doctor, WARN, server->name, "for sink.database: %s", text_terminate(&error));
+        }
+        text_free(&error);
+    }
+}
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     (void)ctx;
     (void)option;
@@ -181,6 +198,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     check_folder(&doctor);
     check_workers(&doctor);
     check_java(&doctor);
+    check_database_clients(&doctor);
     printf("%u ok, %u warnings, %u failed\n", doctor.counts[OK], doctor.counts[WARN],
            doctor.counts[FAIL]);
     return doctor.counts[FAIL] > 0 ? CLI_FAILED : CLI_OK;

@@ -15,6 +15,8 @@
 
 enum option {
     ARGS,
+    DATABASE,
+    DISPOSABLE,
     CONTENTS,
     STATE,
     STATE_MATCH,
@@ -52,6 +54,11 @@ enum option {
 
 static const struct cli_option options[] = {
     [ARGS] = {"args", 0, "YAML", "The exporter's args, such as '{ batch: 10 }'", CLI_ON_EXPORTER},
+    [DATABASE] = {"database", 0, "URL",
+                  "The exporter's database; implies --proxy, --contents, --state and an empty sink",
+                  CLI_ON_SINK},
+    [DISPOSABLE] = {"disposable", 0, NULL,
+                    "Use that database itself, and delete its data before each run", CLI_ON_SINK},
     [CONTENTS] = {"contents", 0, "COMMAND", "Command that lists the stored records", CLI_ON_SINK},
     [STATE] = {"state", 0, "COMMAND",
                "Command that prints the sink's state, which is compared with a fault-free run",
@@ -149,6 +156,7 @@ static bool append(const char **list, const char *value) {
 
 static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
     const char **texts[] = {[ARGS] = &bench->given.args,
+                            [DATABASE] = &bench->given.database,
                             [CONTENTS] = &bench->given.contents,
                             [STATE] = &bench->given.state,
                             [CLEAR] = &bench->given.clear,
@@ -183,6 +191,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return append(bench->given.content_ignore, value);
     case DEBUG:
         return bench->debug = true;
+    case DISPOSABLE:
+        return bench->given.disposable = true;
     case EXHAUSTIVE:
         return bench->is_exhaustive = true;
     case REQUIRE_COMPLETE:

@@ -1,3 +1,3 @@
 wg_folder_library(sim_exporter_host SUBFOLDERS isolation sink_access
                   DEPS sim_os sim_secrets sim_services wg_exporter_process wg_exporter_stdio
-                  sim_file_faults sim_tcp_proxy wg_reports wg_dumps)
+                  sim_file_faults sim_tcp_proxy sim_database wg_reports wg_dumps)

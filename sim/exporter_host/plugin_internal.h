@@ -44,6 +44,7 @@ struct sim_plugin_port {
     bool *accepted;                 /* by exporter: it has taken a record over */
     uint32_t cuts_silences;         /* bit per exporter: it is known whether it has a timeout */
     bool *acknowledged;             /* by exporter: an isolated one has acknowledged something */
+    uint32_t unlisted;              /* bit per exporter: see sim_plugin_port_saw_no_records */
     bool over;                      /* nobody wants to know any more what exporters have stored */
     uint32_t absent; /* bit per exporter: not in the configuration of processes that start now */
     struct sim_plugin_broker *brokers;

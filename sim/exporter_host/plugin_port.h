@@ -29,6 +29,7 @@ struct sim_plugin_exporter {
     const char *proxy; /* these four as in struct sim_exporter_options */
     uint16_t proxy_port;
     wg_time stall_limit, reconnect_limit;
+    struct sim_database *database; /* NULL without `sink.database`, and in a replay */
 };
 
 struct sim_plugin_outcome {
@@ -171,6 +172,9 @@ struct sim_plugin_counters {
     struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);
+
+/* Whether `sink.database` showed no records at the end of the run, so they were not checked. */
+bool sim_plugin_port_saw_no_records(const struct sim_plugin_port *port, uint32_t exporter);
 
 /* What an exporter's sink holds of a partition (sim_sink.h). */
 wg_position sim_plugin_port_stored(const struct sim_plugin_port *port, uint32_t exporter,

@@ -72,6 +72,7 @@ struct totals {
     uint64_t delivered, duplicates, stored_twice;
     uint64_t listed; /* by `contents`, at the end */
     bool is_external; /* its storage */
+    bool is_listed;   /* `contents` has told what it holds */
 };
 
 static struct totals totals_of(const struct wg_run_result *run, const struct kit_target *target) {
@@ -83,6 +84,7 @@ static struct totals totals_of(const struct wg_run_result *run, const struct kit
             totals.duplicates += row->duplicates;
             totals.listed += row->stored;
             totals.is_external = totals.is_external || row->sink != WG_SINK_SIMULATED;
+            totals.is_listed = totals.is_listed || row->sink == WG_SINK_TOLD;
         }
     }
     totals.stored_twice =
@@ -184,7 +186,7 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
 static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
                                        const struct wg_run_result *run) {
     const char *excuse = excuse_for(run, "ack-soundness", SIM_CRASH_NOT_READ);
-    if (target->exporter->contents == NULL) {
+    if (!totals_of(run, target).is_listed) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS);
     }
     if (excuse != NULL) {
@@ -199,7 +201,7 @@ static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_t
 
 bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
                         const struct kit_target *target, const struct wg_run_result *run) {
-    bool lists_records = target->exporter->contents != NULL;
+    bool lists_records = totals_of(run, target).is_listed;
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
         return reject(mark, "no stored document is visible",
                       "--contents COMMAND that prints the stored JSON documents");
@@ -235,7 +237,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
     const char *bypass = excuse_for(run, "tcp-faults", "");
     const char *not_purged = excuse_for(run, "exporter-purge", "");
     if (not_purged != NULL) {
-        bool is_unseen = is_external && target->exporter->contents == NULL &&
+        bool is_unseen = is_external && !totals_of(run, target).is_listed &&
                          strcmp(not_purged, SIM_PURGE_SINK_UNSEEN) == 0;
         kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS : NULL);
     } else if (condition->is_optional) {

@@ -105,7 +105,7 @@ static bool has_items(const char *const *list) { return list != NULL && list[0] 
 static bool has_sink_options(const struct kit_target_words *given) {
     return given->contents != NULL || given->proxy != NULL || given->state != NULL ||
            given->clear != NULL || given->state_at_least || has_items(given->state_ignore) ||
-           has_items(given->content_ignore);
+           has_items(given->content_ignore) || given->database != NULL || given->disposable;
 }
 
 static void put_list(const char *key, const char *const *list, FILE *out) {
@@ -119,6 +119,8 @@ static void put_list(const char *key, const char *const *list, FILE *out) {
 
 static void put_sink(const struct kit_target_words *given, FILE *out) {
     const char *const keys[][2] = {{"contents", given->contents},
+                                   {"database", given->database},
+                                   {"disposable", given->disposable ? "true" : NULL},
                                    {"proxy", given->proxy},
                                    {"state", given->state},
                                    {"clear", given->clear},
@@ -174,8 +176,8 @@ static bool load_source(const struct kit_target_words *given, struct sim_scenari
                       "JARs and existing folders of classes");
     }
     if (is_scenario && (given->args != NULL || has_sink_options(given))) {
-        return refuse("--args, --contents, --state, --clear and --proxy cannot be used with a "
-                      "scenario: set `args` and `sink` of its exporter instead");
+        return refuse("--args, --database, --contents, --state, --clear and --proxy cannot be used "
+                      "with a scenario: set `args` and `sink` of its exporter instead");
     }
     if (!is_scenario && given->own_workload) {
         return refuse("--workload own needs a scenario as the target");

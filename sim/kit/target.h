@@ -10,9 +10,9 @@ struct kit_target_words {
     const char **words; /* a shared object, JAR, scenario or built-in type; else a command */
     uint32_t count;
     const char *args, *contents, *class_name, *class_path, *exporter;
-    const char *proxy, *state, *clear;
+    const char *database, *proxy, *state, *clear;
     const char **state_ignore, **content_ignore; /* each ends with NULL; may be NULL */
-    bool state_at_least;
+    bool state_at_least, disposable;
     bool log_only, own_workload;
     uint64_t max_backlog;
     uint32_t version; /* enum wg_zeebe_version, if has_version */

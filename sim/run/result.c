@@ -125,7 +125,8 @@ static uint32_t sink_of(const struct sim_cluster *c, uint32_t exporter,
     if (!stats->sink_unseen || stats->delivered == 0) {
         return WG_SINK_SIMULATED;
     }
-    if (c->scenario->exporters[exporter].contents != NULL) {
+    if (c->scenario->exporters[exporter].contents != NULL &&
+        !sim_plugin_port_saw_no_records(c->port, exporter)) {
         return WG_SINK_TOLD;
     }
     return sim_storage_checks_compared_state(c->plugins.storage_checks, exporter) ? WG_SINK_COMPARED

@@ -24,6 +24,8 @@ int sim_run_validate(const struct sim_scenario *scenario, struct sim_black_box *
         struct sim_cluster *c = sim_assemble_cluster(&options);
         status = sim_plugins_validate(c, message, size);
         sim_cluster_free(c);
+    } else if (folder.lacks_database) {
+        status = SIM_RUN_BAD_INPUT;
     }
     sim_run_folder_close(&folder);
     if (status != SIM_RUN_OK) {

@@ -1,6 +1,7 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload). */
 #include "sim/base/memory.h"
 #include "sim/scenario/exporter_table.h"
+#include "sim/scenario/load_database.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_storage.h"
 #include "sim/scenario/load_proxy.h"
@@ -510,6 +511,8 @@ static const char *const power_loss_names[] = {"any", "drop", "tear", "keep"};
 static const struct sim_words power_losses = {power_loss_names, SIM_COUNT_OF(power_loss_names)};
 static const char *const tracing_names[] = {"on", "off"};
 static const struct sim_words tracings = {tracing_names, SIM_COUNT_OF(tracing_names)};
+static const char *const flag_names[] = {"false", "true"};
+static const struct sim_words flags = {flag_names, SIM_COUNT_OF(flag_names)};
 
 static const struct sim_field sink_rows[] = {
     {"service", sim_read_service, EXPORTER(service), 0, 0, false, NULL,
@@ -519,6 +522,13 @@ static const struct sim_field sink_rows[] = {
      "The URL of a real server that receives the exporter's requests; `${env.NAME}` is read from "
      "the environment.",
      NULL, NULL, SIM_SHAPE_TEXT},
+    {"database", sim_read_database, EXPORTER(database), 0, 0, false, NULL,
+     "The URL of the exporter's database. It stands for `proxy`, `contents` and `state`, and gives "
+     "each run an empty sink (docs/reference/databases.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"disposable", sim_read_word, EXPORTER(disposable), 0, 0, false, &flags,
+     "`true`: all runs use `database` itself, and Waggle deletes its data before each of them.",
+     "false", NULL, 0},
     {"proxy", sim_read_proxy, EXPORTER(proxy), 0, 0, false, NULL,
      "`HOST:PORT` of the exporter's TCP server, which it reaches through a proxy at `${sink.host}` "
      "and `${sink.port}` (docs/reference/tcp-faults.md). Such an exporter is isolated.",
@@ -628,6 +638,7 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
     sim_check_sink_commands(loader, sim_find_key(node, "sink"), exporter);
     sim_check_run_names(loader, sim_find_key(node, "args"), exporter->args_json);
     bool is_program = sim_load_program(loader, node, exporter);
+    sim_complete_database(loader, node, exporter);
     sim_check_proxy(loader, node, exporter);
     if (is_program) {
         sim_check_run_names(loader, node, exporter->program_json);
@@ -644,10 +655,11 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
     } else if (has_type && exporter->isolated != 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "built-in exporters do not support `sink.%s` or `isolate`",
-                       exporter->proxy != NULL   ? "proxy"
-                       : exporter->state != NULL ? "state"
-                       : exporter->clear != NULL ? "clear"
-                                                 : "contents");
+                       exporter->database != NULL ? "database"
+                       : exporter->proxy != NULL  ? "proxy"
+                       : exporter->state != NULL  ? "state"
+                       : exporter->clear != NULL  ? "clear"
+                                                  : "contents");
     } else if (exporter->place != NULL && exporter->isolated == 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "an exporter with `%s` is always isolated",
                        exporter->contents != NULL ? "contents"

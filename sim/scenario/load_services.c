@@ -385,7 +385,7 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
         exporter->service = sim_provide_service(loader, node, kind_for(exporter->type), 0);
     }
     if (exporter->service == 0 && exporter->url == NULL) {
-        if (loader->diagnostics->errors == 0 &&
+        if (loader->diagnostics->errors == 0 && exporter->database == NULL &&
             strstr(exporter->args_json, "${sink.url}") != NULL) {
             sim_load_error(loader, sim_find_key(node, "args"), SIM_WG_MISSING,
                            "`${sink.url}` needs `service` or `url` under `sink`");

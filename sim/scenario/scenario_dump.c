@@ -11,6 +11,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/writer.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/world/spec/storage.h"
 #include "sim/world/spec/stand_in.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/trigger_table.h"
@@ -228,7 +229,10 @@ static bool sink_key(struct sim_writer *writer, const struct sim_field *field, c
         sim_copy_write_path(writer->copy, exporter->place, sim_write_key(writer, field->key));
     }
     return is(field, "directory") || (is(field, "latency") && exporter->service != 0) ||
-           (is(field, "reconnectLimit") && exporter->proxy == NULL);
+           (is(field, "reconnectLimit") && exporter->proxy == NULL) ||
+           (is(field, "proxy") && sim_is_implied(exporter->proxy)) ||
+           (is(field, "contents") && sim_is_implied(exporter->contents)) ||
+           (is(field, "state") && sim_is_implied(exporter->state));
 }
 
 static void put_sink(struct sim_copy *copy, const struct sim_exporter_options *exporter,

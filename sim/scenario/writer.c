@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/units.h"
+#include "sim/scenario/load_database.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/load_storage.h"
@@ -76,6 +77,7 @@ static const struct type {
     {sim_read_name, sizeof(char *), TEXT},
     {sim_read_invariant, sizeof(char *), TEXT},
     {sim_read_url, sizeof(char *), SECRET_TEXT},
+    {sim_read_database, sizeof(char *), SECRET_TEXT},
     {sim_read_proxy, sizeof(char *), SECRET_TEXT},
     {sim_read_sink_command, sizeof(char *), SECRET_TEXT},
     {sim_read_patterns, sizeof(struct sim_patterns), PATTERNS},

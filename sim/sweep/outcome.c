@@ -5,6 +5,9 @@
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/cleanup.h"
+#include "sim/sinks/database/notes.h"
+#include "sim/world/spec/storage.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/preload.h"
@@ -32,7 +35,7 @@ static void warn_about_variables(const struct sim_scenario *scenario,
 static void announce_command(const struct sim_scenario *scenario,
                              const struct sim_exporter_options *exporter, const char *what,
                              const char *command) {
-    if (command != NULL) {
+    if (command != NULL && !sim_is_implied(command)) {
         char *masked = cli_text("%s", command);
         sim_secrets_mask_text(scenario->secrets, masked);
         fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path, exporter->id, what,
@@ -63,6 +66,10 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             announce_command(scenario, exporter,
                              refuse ? "`sink.clear` is rejected" : "command that empties the sink",
                              exporter->clear);
+            if (!refuse && exporter->database != NULL) {
+                sim_db_notes_share();
+                sim_database_clean_up_at_exit(exporter->database);
+            }
             warn_about_variables(scenario, exporter);
             status = refuse ? CLI_FOREIGN : status;
         }

@@ -1,2 +1,4 @@
 # `sink.database`: its parts alone, and against real servers.
 wg_test(database_url SOURCES test_url.c DEPS sim_database)
+add_test(NAME database COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/database_suite.py $<TARGET_FILE:waggle>)
+set_tests_properties(database PROPERTIES TIMEOUT 600 LABELS integration)

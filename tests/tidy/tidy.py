@@ -28,12 +28,14 @@ BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "g
 BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/formats/",
               "sim/zeebe/backup/", "sim/sweep/", "sim/kit/", "sim/cli/", "exporters/faulty/",
               "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
+              "sim/sinks/database/",
               # these read where scratch files go and how much memory a worker gets
               "sim/base/scratch_file.c", "sim/base/limit.c"]
 BAN_STILL = ("sim/sweep/swarm/", "sim/sweep/capacity/")  # they must be deterministic
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]
-DLOPEN_HOME = ("exporters/loader/", "sim/os/", "sim/base/scratch.c")  # the checkers use the last
+DLOPEN_HOME = ("exporters/loader/", "sim/os/", "sim/sinks/database/library.c",
+               "sim/base/scratch.c")  # the checkers use the last
 MAX_LINE = 100
 MAX_FUNCTION = 70
 

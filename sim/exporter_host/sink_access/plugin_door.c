@@ -41,8 +41,10 @@ bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_op
                    uint32_t exporter, char *message, size_t size) {
     const struct sim_plugin_exporter *options = &port->exporters[exporter];
     *door = (struct sim_plugin_door){.url = SIM_SINK_URL};
-    if (options->isolated && !sim_plugin_tape_replays(port->tape) &&
-        (has_name(options->args_json) || has_name(options->program_json))) {
+    if (options->database != NULL) { /* its proxy fills in the URL */
+        snprintf(door->url, sizeof door->url, NAME);
+    } else if (options->isolated && !sim_plugin_tape_replays(port->tape) &&
+               (has_name(options->args_json) || has_name(options->program_json))) {
         const char *why = NULL;
         uint16_t number = 0;
         if (http_door_is_there(&why)) {

@@ -3,8 +3,11 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
+#include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/database.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
+#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -89,7 +92,9 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     const struct sim_plugin_exporter *options = options_of(proxy);
     struct sim_tcp_address address;
     char cause[128];
-    if (!parse_address(options->proxy, &address, why, size)) {
+    if (options->database != NULL && sim_is_implied(options->proxy)) {
+        address = sim_database_url(options->database)->address;
+    } else if (!parse_address(options->proxy, &address, why, size)) {
         return false;
     }
     /* With a margin for clients whose timeout equals the limit. */
@@ -103,6 +108,11 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
         snprintf(why, size, "cannot connect to %s (sink.proxy): %s; is the server running?",
                  options->proxy, cause);
         return false;
+    }
+    if (options->database != NULL && sim_database_is_routed(options->database)) {
+        proxy->route = (struct sim_wire_route){sim_database_name(options->database),
+                                               sim_database_url(options->database)->database, NULL};
+        sim_tcp_proxy_set_route(proxy->tcp, &proxy->route);
     }
     /* The other half is for the client to recover. */
     sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);
@@ -151,10 +161,13 @@ bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, ui
         }
     }
     if (!sim_plugin_tape_replays(port->options.tape) &&
-        !listen_for(&port->proxies[exporter], process, &number, why, sizeof why)) {
+        !(sim_database_can_be_found(options, why, sizeof why) &&
+          listen_for(&port->proxies[exporter], process, &number, why, sizeof why))) {
         snprintf(message, size, "exporter \"%s\": %s", options->id, why);
         return false;
     }
+    sim_database_insert(options, number, &port->brokers[process].doors[exporter].args_json);
+    sim_database_insert(options, number, &port->brokers[process].doors[exporter].program_json);
     insert_address(&port->brokers[process].doors[exporter].args_json, number);
     insert_address(&port->brokers[process].doors[exporter].program_json, number);
     return true;

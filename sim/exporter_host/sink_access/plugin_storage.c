@@ -3,6 +3,8 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
+#include "sim/sinks/database/database.h"
+#include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
 #include <stdio.h>
@@ -20,6 +22,23 @@ static void pass_document(void *ctx, const struct sim_stored *record, text_view 
                             record->position, text);
 }
 
+/* Until a record has been recognised in a database, an empty list says nothing about it. A
+ * recording then has a single byte in place of the list. */
+enum { UNLISTED_BYTES = 1 };
+
+static bool is_unlisted(const struct sim_plugin_exporter *exporter) {
+    return exporter->database != NULL && sim_is_implied(exporter->contents) &&
+           !sim_database_has_listed(exporter->database);
+}
+
+static void note_unlisted(struct sim_plugin_port *port, uint32_t index, bool is_so) {
+    port->unlisted = (port->unlisted & ~(UINT32_C(1) << index)) | (uint32_t)is_so << index;
+}
+
+bool sim_plugin_port_saw_no_records(const struct sim_plugin_port *port, uint32_t exporter) {
+    return (port->unlisted >> exporter & 1) != 0;
+}
+
 static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_last,
                           struct sim_stored **ret_list, size_t *ret_count, char *message,
                           size_t size) {
@@ -27,7 +46,7 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
     struct listing listing = {&port->options, index};
     const struct sim_contents_options options = {
         .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
-                    port->options.secrets},
+                    port->options.secrets, exporter->database},
         .partitions = port->options.partition_count,
         .document = is_last && port->options.document != NULL ? pass_document : NULL,
         .ctx = &listing};
@@ -41,7 +60,10 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
             *ret_count = 0;
             good = true;
         }
-        if (good) {
+        note_unlisted(port, index, is_unlisted(exporter));
+        if (good && is_unlisted(exporter)) {
+            sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, "", UNLISTED_BYTES);
+        } else if (good) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
         }
         return good;
@@ -53,6 +75,7 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         snprintf(message, size, SIM_TAPE_STRAY);
         return false;
     }
+    note_unlisted(port, index, len == UNLISTED_BYTES);
     *ret_list = sim_must_alloc(len + 1);
     memcpy(*ret_list, bytes, len);
     *ret_count = len / sizeof **ret_list;
@@ -107,7 +130,8 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
             continue;
         }
         if (read_contents(port, i, node == WG_NODE_NONE, &list, &count, message, sizeof message)) {
-            if (sim_crash_contents_are_conclusive(port->options.files, i)) {
+            if (sim_crash_contents_are_conclusive(port->options.files, i) &&
+                !sim_plugin_port_saw_no_records(port, i)) {
                 tell(port, node, i, list, count);
             }
         } else {

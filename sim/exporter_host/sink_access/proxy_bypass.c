@@ -6,6 +6,7 @@
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/sinks/tcp_proxy/bypass.h"
 #include "sim/world/spec/storage.h"
@@ -48,7 +49,8 @@ static bool lists_unforwarded(const struct sim_plugin_proxy *proxy) {
     const struct sim_plugin_exporter *exporter = &run->exporters[proxy->exporter];
     struct sim_contents_flaws flaws = {false, false};
     const struct sim_contents_options options = {
-        .command = {exporter->contents, exporter->place, run->folder, run->run_id, run->secrets},
+        .command = {exporter->contents, exporter->place, run->folder, run->run_id, run->secrets,
+                    exporter->database},
         .partitions = run->partition_count,
         .flaws = &flaws};
     struct sim_stored *list = NULL;
@@ -124,6 +126,7 @@ void sim_proxies_check_use(struct sim_plugin_port *port) {
         struct sim_plugin_proxy *proxy = &port->proxies[i];
         struct sim_proxy_note note = {.flags = finding_of(proxy) | sim_proxy_database_flags(proxy)};
         sim_proxy_exchange_note(port, &note);
+        sim_database_check_arrival(proxy, (note.flags & SIM_PROXY_BYPASSED) != 0);
         if (reason_for(note.flags) != NULL) {
             run->proxy_hooks->not_checked(run->ctx, "tcp-faults", i, reason_for(note.flags));
         }

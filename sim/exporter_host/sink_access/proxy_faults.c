@@ -1,6 +1,7 @@
 /* Announces the operations of a proxy and applies the faults that hit them (plugin_proxy.h). */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
+#include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/sinks/tcp_proxy/describe.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
@@ -262,6 +263,7 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     check_expiry(proxy, is_running ? caller : NULL, caller);
     check_silence(proxy);
     check_server(proxy);
+    sim_database_check_route(proxy);
 }
 
 void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {

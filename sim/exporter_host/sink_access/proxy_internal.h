@@ -23,6 +23,7 @@ struct sim_plugin_proxy {
     uint32_t exporter;
     struct sim_tcp_proxy *tcp; /* NULL: it has no proxy, or this is a replay */
     struct sim_watcher watcher;
+    struct sim_wire_route route; /* `database` is NULL without one */
     uint16_t server_port;
     int port_lock;             /* held while a fixed port is in use, or -1 */
     uint32_t last_old, last_demoted; /* see sim_proxies_mark_connections */

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/sink_access/shell_folder.h"
 #include "sim/os/child_process.h"
 #include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/database.h"
 #include "sim/world/spec/storage.h"
 
 #include <errno.h>
@@ -93,10 +94,14 @@ static const char *describe_end(int status, const struct text *err, char *text, 
 static char *script_of(const struct sim_sink_command *options) {
     struct text script = {0};
     char *named = wg_references_replace(options->command, SIM_RUN_ID, options->run_id);
-    char *expanded = sim_env_expand(named, SIM_ENV_SHELL);
+    char *placed = wg_references_replace(
+        named, SIM_SINK_DATABASE,
+        options->database != NULL ? sim_database_name(options->database) : "");
+    char *expanded = sim_env_expand(placed, SIM_ENV_SHELL);
     text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; ", options->run_id);
     sim_shell_expand_folder(&script, expanded, options->folder);
     free(expanded);
+    free(placed);
     free(named);
     return text_terminate(&script);
 }
@@ -157,9 +162,27 @@ void sim_sink_command_complain(const struct sim_sink_command *options, const cha
     free(command);
 }
 
+static bool ask_database(const struct sim_sink_command *options, struct text *out, char *message,
+                         size_t size) {
+    struct text error = {0};
+    bool good = strcmp(options->command, SIM_IMPLIED_STATE) == 0
+                    ? sim_database_state(options->database, out, &error)
+                    : sim_database_contents(options->database, out, &error);
+    text_terminate(out);
+    if (!good) {
+        snprintf(message, size, "cannot read %s: %s", options->command, text_terminate(&error));
+        sim_secrets_mask_text(options->secrets, message);
+    }
+    text_free(&error);
+    return good;
+}
+
 bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
                           char *message, size_t size) {
     char why[COMPLAINT + 100];
+    if (options->database != NULL && sim_is_implied(options->command)) {
+        return ask_database(options, ret_output, message, size);
+    }
     bool good = run(options, ret_output, why, sizeof why);
     text_terminate(ret_output);
     if (!good) {

@@ -14,6 +14,7 @@ struct sim_sink_command {
     const char *folder;  /* of the run; NULL = none */
     const char *run_id;
     const struct sim_secrets *secrets; /* masked in messages; may be NULL */
+    struct sim_database *database;     /* which answers implied commands; may be NULL */
 };
 
 /* Appends the standard output, unmasked, and terminates it with a NUL. false: the command failed,

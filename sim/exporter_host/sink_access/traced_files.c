@@ -5,6 +5,7 @@
  * thread may hold a lock that the awaited call needs. The crash model sees all of them. */
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/traced_files_internal.h"
 #include "sim/os/real_time.h"
 #include "waggle/base/hash.h"
@@ -149,6 +150,8 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     files->report.keeps_all = power_loss == SIM_POWER_LOSS_KEEP;
     if (files->is_live) {
         sim_tracer_init(&files->tracer, options->folder);
+        files->tracer.forbids = sim_database_forbids;
+        files->tracer.ctx = port;
         files->watcher = (struct sim_watcher){
             .fd = files->tracer.fd, .timeout_ms = timeout_ms, .serve = serve, .self = files};
         sim_watchers_add(&port->watchers, &files->watcher);

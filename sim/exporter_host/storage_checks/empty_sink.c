@@ -8,12 +8,27 @@
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/excerpt.h"
 #include "sim/os/files.h"
+#include "sim/sinks/database/database.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 enum { FIXED_LINES = 3, LINE_WIDTH = 80 };
+
+/* In a shared database, `clear` takes the place of this. */
+bool sim_sink_reset_database(const struct sim_subject *subject, char *message, size_t size) {
+    struct text error = {0};
+    bool good = subject->hosted->database == NULL ||
+                (sim_shares_database(subject->options) && subject->options->clear != NULL) ||
+                sim_database_reset(subject->hosted->database, &error);
+    if (!good) {
+        snprintf(message, size, "exporter \"%s\": cannot empty sink.database: %s",
+                 subject->options->id, text_terminate(&error));
+    }
+    text_free(&error);
+    return good;
+}
 
 bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
                     size_t size) {
@@ -100,16 +115,18 @@ static bool names_file_in(const char *command, const char *folder) {
 
 /* Nothing can be left in a new folder or under a new id, so the command need not run. The path of
  * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
-static bool may_have_leftovers(const char *command) {
-    return command != NULL && strstr(command, SIM_RUN_ID) == NULL &&
+static bool may_have_leftovers(const struct sim_subject *subject, const char *command) {
+    bool has_new_database =
+        subject->options->database != NULL && !sim_shares_database(subject->options);
+    return command != NULL && !has_new_database && strstr(command, SIM_RUN_ID) == NULL &&
            !names_file_in(command, SIM_RUN_FOLDER) && !names_file_in(command, "WAGGLE_RUN_FOLDER");
 }
 
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {
     struct sim_lines state = {0};
-    bool is_empty = (!may_have_leftovers(subject->options->contents) ||
+    bool is_empty = (!may_have_leftovers(subject, subject->options->contents) ||
                      lists_nothing(subject, subject->run, message, size)) &&
-                    (!may_have_leftovers(subject->options->state) ||
+                    (!may_have_leftovers(subject, subject->options->state) ||
                      shows_nothing(subject, subject->run, NULL, &state, message, size));
     sim_lines_done(&state);
     return is_empty;
@@ -121,8 +138,8 @@ bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct s
     *ret_state = (struct sim_lines){0};
     /* A state that stays as it was is no sign of leftovers in a new folder or under a new id. */
     const struct sim_lines *earlier =
-        may_have_leftovers(subject->options->state) ? after_run : NULL;
-    return (!may_have_leftovers(subject->options->contents) ||
+        may_have_leftovers(subject, subject->options->state) ? after_run : NULL;
+    return (!may_have_leftovers(subject, subject->options->contents) ||
             lists_nothing(subject, names, message, size)) &&
            (subject->options->state == NULL ||
             shows_nothing(subject, names, earlier, ret_state, message, size));

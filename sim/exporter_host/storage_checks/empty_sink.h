@@ -7,6 +7,7 @@
 
 /* These return false with a sentence in `message`. A listing command that fails is taken for a
  * table or file that does not exist yet. */
+bool sim_sink_reset_database(const struct sim_subject *subject, char *message, size_t size);
 bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
                     size_t size);
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size);

@@ -33,7 +33,7 @@ static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed 
     const struct sim_exporter_options *e = subject->options;
     const char *const texts[] = {e->id,  e->path,  e->args_json, e->bound_args_json,
                                  e->url, e->proxy, e->contents,  e->program_json,
-                                 e->state, e->clear, e->place};
+                                 e->state, e->clear, e->place, e->database};
     uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
                                 (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -150,11 +150,13 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
     struct sim_lines empty = {0};
     char why[sizeof reference->problem];
     bool has_clear = subject->options->clear != NULL;
-    if (!sim_sink_clear(subject, names, why, sizeof why) ||
+    bool is_emptied = has_clear || subject->options->database != NULL;
+    if (!sim_sink_reset_database(subject, why, sizeof why) ||
+        !sim_sink_clear(subject, names, why, sizeof why) ||
         !sim_sink_is_empty_for_reference(subject, names, after_run, &empty, why, sizeof why)) {
-        reference->is_misconfigured = has_clear;
+        reference->is_misconfigured = is_emptied;
         snprintf(reference->problem, sizeof reference->problem, "%s",
-                 has_clear ? why : SIM_NEEDS_EMPTY_SINK);
+                 is_emptied ? why : SIM_NEEDS_EMPTY_SINK);
     } else {
         if (!has_clear) { /* a listing command may have created a file */
             cli_remove_folder(names.folder);

@@ -7,7 +7,7 @@
 struct sim_sink_lock;
 
 /* Waits until no other run uses a shared sink of this scenario. Sinks are the same if they have the
- * same `clear` command or, without one, the same `contents` or `state` command. *ret_lock is NULL
+ * same `database`, `clear`, `contents` or `state`, whichever is given first. *ret_lock is NULL
  * if no sink is shared. false: `message` says what failed. */
 bool sim_sink_lock(const struct sim_scenario *scenario, struct sim_sink_lock **ret_lock,
                    char *message, size_t size);

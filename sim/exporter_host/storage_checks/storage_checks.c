@@ -81,7 +81,8 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
         return true;
     }
     for (const struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
-        if (!sim_sink_clear(s, s->run, message, size) ||
+        if ((sim_shares_database(s->options) && !sim_sink_reset_database(s, message, size)) ||
+            !sim_sink_clear(s, s->run, message, size) ||
             !sim_sink_is_empty_for_run(s, message, size)) {
             return false;
         }

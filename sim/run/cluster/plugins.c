@@ -289,6 +289,10 @@ static bool has_files(const struct sim_exporter_options *e) {
                                 names_folder(args_of(e)) || names_folder(e->program_json));
 }
 
+static struct sim_database *database_of(const struct sim_run_folder *folder, uint32_t exporter) {
+    return folder != NULL && exporter < folder->database_count ? folder->databases[exporter] : NULL;
+}
+
 static void set_contract(const struct sim_scenario *scenario,
                          struct sim_plugin_port_options *options) {
     options->zeebe_version = scenario->cluster.version;
@@ -318,6 +322,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .is_untraced = e->untraced != 0,
                                          .power_loss = e->power_loss,
                                          .proxy = e->proxy,
+                                         .database = database_of(c->run->folder, i),
                                          .proxy_port = (uint16_t)e->proxy_port,
                                          .stall_limit = e->stall_limit,
                                          .reconnect_limit = e->reconnect_limit,
@@ -419,6 +424,10 @@ int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
     uint32_t upgrades = sim_upgrade_count(c->scenario);
     for (uint32_t i = 0; i <= upgrades && code == WG_LOADER_OK && !c->run->is_validated; i++) {
         code = try_start(c, i, message, size);
+    }
+    if (c->failed_start) { /* this is why an exporter may have rejected its configuration */
+        snprintf(message, size, "%.500s", c->error);
+        return SIM_RUN_BAD_INPUT;
     }
     /* Not here: what it brings to light is a mistake of the exporter, not of its configuration. */
     bool close = (sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_CLOSE_UNOPENED)) != 0;

@@ -5,6 +5,7 @@
 #include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
 #include "sim/run/cluster/run_options.h"
+#include "sim/sinks/database/database.h"
 #include "sim/world/spec/storage.h"
 
 #include <errno.h>
@@ -86,13 +87,34 @@ static bool open_tape(struct sim_run_folder *folder, const struct sim_run_option
     return folder->tape != NULL;
 }
 
+static bool open_databases(struct sim_run_folder *folder, const struct sim_scenario *scenario,
+                           char *message, size_t size) {
+    folder->database_count = scenario->exporter_count;
+    folder->databases = sim_must_zeros(folder->database_count * sizeof(struct sim_database *));
+    for (uint32_t i = 0; i < scenario->exporter_count && !folder->lacks_database; i++) {
+        const struct sim_exporter_options *e = &scenario->exporters[i];
+        struct sim_database_options options = {e->database, sim_shares_database(e), e->id,
+                                               scenario->secrets};
+        struct text error = {0};
+        if (e->database != NULL &&
+            (folder->databases[i] = sim_database_open(&options, &error)) == NULL) {
+            sim_secrets_mask_text(scenario->secrets, text_terminate(&error));
+            snprintf(message, size, "exporter \"%s\": sink.database: %s", e->id, error.ptr);
+            folder->lacks_database = true;
+        }
+        text_free(&error);
+    }
+    return !folder->lacks_database;
+}
+
 /* Waiting for another run is not a hang of this one. */
-static bool lock_sinks(struct sim_run_folder *folder, const struct sim_run_options *run,
+static bool take_sinks(struct sim_run_folder *folder, const struct sim_run_options *run,
                        char *message, size_t size) {
     if (run->black_box != NULL) {
         run->black_box->waits = 1;
     }
-    bool good = sim_sink_lock(run->scenario, &folder->lock, message, size);
+    bool good = sim_sink_lock(run->scenario, &folder->lock, message, size) &&
+                open_databases(folder, run->scenario, message, size);
     if (run->black_box != NULL) {
         run->black_box->waits = 0;
     }
@@ -106,7 +128,7 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     if (!is_foreign(run->scenario)) {
         return true;
     }
-    if (!folder->replays && !lock_sinks(folder, run, message, size)) {
+    if (!folder->replays && !take_sinks(folder, run, message, size)) {
         return false;
     }
     sim_run_id_make(folder->id);
@@ -142,6 +164,10 @@ void sim_run_folder_close(struct sim_run_folder *folder) {
         close(folder->printed);
     }
     sim_plugin_tape_free(folder->tape);
+    for (uint32_t i = 0; i < folder->database_count; i++) {
+        sim_database_close(folder->databases[i]);
+    }
+    free(folder->databases);
     sim_sink_unlock(folder->lock);
     free(folder->storage);
 }

@@ -19,6 +19,9 @@ struct sim_run_folder {
     char *storage; /* absolute; NULL = no exporter could want it */
     char id[SIM_RUN_ID_BYTES];  /* ${run.id} */
     struct sim_sink_lock *lock; /* of sinks that it shares with other runs, or NULL */
+    struct sim_database **databases; /* by exporter; NULL = it has none */
+    uint32_t database_count;         /* 0 in a replay */
+    bool lacks_database; /* that is why it could not be opened */
     bool temporary;
     bool replays;  /* nothing is touched */
     int printed;   /* -1 = standard error */

@@ -13,3 +13,6 @@ function(wg_database_driver name package)
   endif()
   target_compile_definitions(sim_database PRIVATE WITH_${name}=$<BOOL:${CLIENT_${name}_FOUND}>)
 endfunction()
+
+wg_database_driver(postgresql libpq)
+wg_database_driver(redis hiredis)

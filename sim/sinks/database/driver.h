@@ -17,6 +17,9 @@
 
 #define SIM_DB_TIMEOUT_S 20
 #define SIM_DB_NAME_BYTES 32 /* with the NUL */
+/* Ends an error of `create` that consent would avoid. */
+#define SIM_DB_ASK_FOR_CONSENT                                                                     \
+    "If Waggle may delete all data that the URL names, set sink.disposable (--disposable)"
 
 /* A column of a row, a top-level field of a document, or a part of a message. */
 struct sim_db_cell {

@@ -18,11 +18,13 @@ struct sim_db_library {
 
 #define SIM_DB_LIBRARY_MEMBER(name) __typeof__(name) *(name);
 #define SIM_DB_LIBRARY_NAME(name) #name,
-#define SIM_DB_LIBRARY(variable, FUNCTIONS, file, debian_package)                                  \
+#define SIM_DB_FUNCTIONS(variable, FUNCTIONS)                                                      \
     static struct {                                                                                \
         FUNCTIONS(SIM_DB_LIBRARY_MEMBER)                                                           \
     }(variable);                                                                                   \
-    static const char *const variable##_names[] = {FUNCTIONS(SIM_DB_LIBRARY_NAME) NULL};           \
+    static const char *const variable##_names[] = {FUNCTIONS(SIM_DB_LIBRARY_NAME) NULL}
+#define SIM_DB_LIBRARY(variable, FUNCTIONS, file, debian_package)                                  \
+    SIM_DB_FUNCTIONS(variable, FUNCTIONS);                                                         \
     static const struct sim_db_library variable##_library = {(file), (debian_package),             \
                                                              variable##_names, &(variable)}
 

@@ -3,13 +3,15 @@
 
 #include "sim/sinks/database/driver.h"
 
+extern const struct sim_db_driver sim_db_postgresql, sim_db_redis;
+
 /* CMakeLists.txt defines WITH_name as 0 or 1. */
 #define DRIVER(name) (WITH_##name ? &sim_db_##name : NULL)
 
 const struct sim_db_server sim_db_servers[] = {
-    {"PostgreSQL", {"postgresql", "postgres"}, 5432, NULL, "libpq-dev", NULL},
+    {"PostgreSQL", {"postgresql", "postgres"}, 5432, NULL, "libpq-dev", DRIVER(postgresql)},
 
-    {"Redis", {"redis"}, 6379, "0", "libhiredis-dev", NULL},
+    {"Redis", {"redis"}, 6379, "0", "libhiredis-dev", DRIVER(redis)},
 
     {"MySQL", {"mysql", "mariadb"}, 3306, NULL, "libmariadb-dev", NULL},
 

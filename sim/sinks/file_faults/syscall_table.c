@@ -76,7 +76,7 @@ const struct sim_syscall_row *sim_syscall_row(long number) {
 
 /* --- the filter ------------------------------------------------------------------------------- */
 
-enum { STEPS_PER_ROW = 6, OTHER_STEPS = 8 };
+enum { STEPS_PER_ROW = 6, OTHER_STEPS = 10 };
 
 struct program {
     struct sock_filter steps[ROW_COUNT * STEPS_PER_ROW + OTHER_STEPS];
@@ -149,6 +149,8 @@ bool sim_syscall_filter_install(void) {
     load(&program, offsetof(struct seccomp_data, nr));
     branch(&program, BPF_JEQ, SYS_io_uring_setup, 0, 1);
     decide(&program, SECCOMP_RET_ERRNO | ENOSYS);
+    branch(&program, BPF_JEQ, SYS_connect, 0, 1);
+    decide(&program, SECCOMP_RET_TRACE);
     for (size_t i = 0; i < ROW_COUNT; i++) {
         add_row(&program, &rows[i]);
     }

@@ -41,7 +41,8 @@ const struct sim_syscall_row *sim_syscall_row(long number);
 /* Installs the filter in this process, which must be traced. Allocates nothing.
  *
  * Writes to descriptors 1 and 2 do not stop the process, because every response of a program is
- * one. io_uring is reported as missing, so that runtimes fall back to ordinary calls. */
+ * one. io_uring is reported as missing, so that runtimes fall back to ordinary calls. It also
+ * stops at `connect`, which has no row. */
 bool sim_syscall_filter_install(void);
 
 #endif

@@ -352,6 +352,16 @@ static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct si
     }
 }
 
+static void on_connect(const struct sim_tracer *tracer, const struct sim_task *task) {
+    struct sockaddr_storage address = {0};
+    size_t len = (socklen_t)task->call.args[2];
+    if (tracer->forbids != NULL && len <= sizeof address &&
+        sim_tracee_read(task->tid, task->call.args[1], &address, len) &&
+        tracer->forbids(tracer->ctx, &address)) {
+        sim_tracee_skip(task->tid, -EACCES);
+    }
+}
+
 static bool is_unfiltered_write(const struct sim_syscall *call) {
     return (call->number == SYS_write || call->number == SYS_writev) &&
            ((int)call->args[0] == STDOUT_FILENO || (int)call->args[0] == STDERR_FILENO);
@@ -370,6 +380,10 @@ static bool on_syscall(struct sim_tracer *tracer, struct sim_task *task,
     task->call.number = (long)info.entry.nr; /* `seccomp` has the same layout */
     for (int i = 0; i < 6; i++) {
         task->call.args[i] = info.entry.args[i];
+    }
+    if (info.op == PTRACE_SYSCALL_INFO_SECCOMP && task->call.number == SYS_connect) {
+        on_connect(tracer, task);
+        return false;
     }
     return (info.op == PTRACE_SYSCALL_INFO_SECCOMP || is_unfiltered_write(&task->call)) &&
            on_entry(tracer, task, stop);

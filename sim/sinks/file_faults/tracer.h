@@ -10,6 +10,8 @@
 #include "sim/sinks/file_faults/crash_model.h"
 #include "sim/sinks/file_faults/file_operation.h"
 
+#include <sys/socket.h>
+
 /* A thread that waits before an operation. */
 struct sim_file_stop {
     uint64_t id;
@@ -30,6 +32,9 @@ struct sim_tracer {
     bool swaps_outside;  /* a name was exchanged with one outside the folder */
     bool has_more;       /* there may be work although `fd` is not readable */
     bool blocked_signal; /* SIGCHLD, which is unblocked at the end */
+    /* Set by the user, or NULL: whether a connection to that address fails with EACCES. */
+    bool (*forbids)(void *ctx, const struct sockaddr_storage *address);
+    void *ctx;
 };
 
 void sim_tracer_init(struct sim_tracer *tracer, const char *folder);

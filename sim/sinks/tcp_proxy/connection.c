@@ -96,6 +96,7 @@ static void note_view(const struct sim_tcp_connection *connection) {
     const struct sim_wire_session *wire = &connection->wire;
     seen->protocols |= (uint32_t)wire->has_operation << wire->protocol;
     seen->has_encrypted |= wire->view == SIM_WIRE_ENCRYPTED;
+    seen->has_statement |= wire->has_operation && wire->operation.request != SIM_WIRE_CONNECT;
     seen->has_unknown |= wire->view == SIM_WIRE_UNKNOWN;
     seen->was_outlasted |= wire->was_outlasted;
     seen->has_several_servers |= wire->has_several_servers;
@@ -105,7 +106,8 @@ static void note_view(const struct sim_tcp_connection *connection) {
 static void update_session(struct sim_tcp_connection *connection) {
     const struct sim_tcp_habits *habits = connection->habits;
     struct sim_wire_session *wire = &connection->wire;
-    wire->declines_tls = habits->declines_tls && !habits->requires_tls;
+    wire->route = habits->route;
+    wire->declines_tls = habits->route != NULL || (habits->declines_tls && !habits->requires_tls);
     wire->now = cli_monotonic_ns();
     wire->repeat_limit = habits->repeat_limit;
     wire->was_outlasted |= habits->sightings.was_outlasted;

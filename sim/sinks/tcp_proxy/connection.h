@@ -34,6 +34,7 @@ struct sim_tcp_habits {
     bool pipelines; /* a small request came in several parts */
     bool has_background; /* see sim_wire_is_background */
     bool declines_tls, requires_tls;
+    struct sim_wire_route *route;
     int64_t repeat_limit;
     struct sim_tcp_sightings sightings;
 };

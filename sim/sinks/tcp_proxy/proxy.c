@@ -286,6 +286,10 @@ void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns) 
     proxy->habits.repeat_limit = limit_ns;
 }
 
+void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route *route) {
+    proxy->habits.route = route;
+}
+
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy) {
     EACH_CONNECTION(each, proxy) {
         if (is_delayed(each)) {
@@ -399,6 +403,13 @@ void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection) {
     remove_closed(proxy);
 }
 
+void sim_tcp_proxy_reset_all(struct sim_tcp_proxy *proxy) {
+    EACH_CONNECTION(each, proxy) {
+        sim_tcp_connection_finish(each, false);
+    }
+    remove_closed(proxy);
+}
+
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy) { return proxy->accepted; }
 
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy) {
@@ -414,7 +425,9 @@ uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy) {
 }
 
 struct sim_tcp_sightings sim_tcp_proxy_sightings(const struct sim_tcp_proxy *proxy) {
-    return proxy->habits.sightings;
+    struct sim_tcp_sightings seen = proxy->habits.sightings;
+    seen.has_failed_login = proxy->habits.requires_tls;
+    return seen;
 }
 
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy) { return proxy->error; }

@@ -55,6 +55,8 @@ struct sim_tcp_expiry {
 struct sim_tcp_sightings {
     uint32_t protocols; /* bits by index into sim_wire_protocols */
     bool has_encrypted, has_unknown;
+    bool has_statement;    /* an operation of a database other than a login */
+    bool has_failed_login; /* after TLS was declined */
     bool has_several_servers, was_outlasted; /* see struct sim_wire_session */
 };
 
@@ -94,6 +96,8 @@ void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operati
 void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines);
 /* See `repeat_limit` in struct sim_wire_session. */
 void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns);
+/* For all connections; the proxy borrows it. TLS is then always declined. */
+void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route *route);
 /* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
  * when the server leaves another request unanswered for long, as it may wait for them. */
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
@@ -104,6 +108,8 @@ bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
 bool sim_tcp_proxy_take_expiry(struct sim_tcp_proxy *proxy, struct sim_tcp_expiry *ret_expiry);
 /* Resets the connection with that number. */
 void sim_tcp_proxy_reset(struct sim_tcp_proxy *proxy, uint32_t connection);
+/* Resets all connections. Their delayed requests are lost. */
+void sim_tcp_proxy_reset_all(struct sim_tcp_proxy *proxy);
 /* The number of connections that were accepted so far, without those that have carried only
  * heartbeats, and the number of all that are still open. */
 uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);

@@ -239,6 +239,28 @@ static void note_sent(struct sim_wire_session *session, char type) {
     }
 }
 
+/* A session can reach only the database that its startup message names. */
+static void put_first_message(struct sim_wire_session *session, text_view message) {
+    struct text *out = &session->to_server;
+    size_t start = out->len;
+    if (session->route == NULL || number_at(message, 4) >> 16 != MAJOR_VERSION) {
+        text_put(out, message);
+        return;
+    }
+    text_put(out, (text_view){message.ptr, FIRST_HEADER});
+    text_view rest = {message.ptr + FIRST_HEADER, message.len - FIRST_HEADER};
+    for (text_view name; (name = text_cut(&rest, '\0')).len > 0;) {
+        text_view value = text_cut(&rest, '\0');
+        if (!text_is(name, "database")) {
+            text_format(out, "%.*s%c%.*s%c", TEXT_ARG(name), 0, TEXT_ARG(value), 0);
+        }
+    }
+    text_format(out, "database%c%s%c%c", 0, session->route->database, 0, 0);
+    for (size_t i = 0; i < 4; i++) {
+        out->ptr[start + i] = (char)((out->len - start) >> (24 - 8 * i));
+    }
+}
+
 static void forward(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
     if (state->phase == STARTED) {
@@ -249,7 +271,7 @@ static void forward(struct sim_wire_session *session, text_view message) {
         text_add(&session->to_client, "N");
         session->awaits_login_without_tls = true;
     } else {
-        text_put(&session->to_server, message);
+        put_first_message(session, message);
         state->phase = asks_for_tls(message) ? ASKED_FOR_TLS : STARTED;
         state->unanswered = 1;
         session->awaits_login_without_tls &= is_startup(message);

@@ -3,6 +3,7 @@
  * To reject a command, an unknown one is sent in its place. That keeps the order of the replies and
  * aborts a transaction, and only its error has to be replaced. The command's name holds the fault,
  * so replies need not be counted, and only their lines and strings are told apart. */
+#include "sim/sinks/wire/redis_route.h"
 #include "sim/sinks/wire/wire.h"
 
 #include <strings.h>
@@ -15,6 +16,7 @@
 enum { DIGITS_MAX = 9 };
 
 struct state {
+    struct sim_redis_route route;
     bool has_begun, is_in_multi;
     uint32_t queued; /* the faults that the transaction's accepted commands can meet */
     uint64_t awaited; /* provoked errors */
@@ -173,7 +175,11 @@ static void forward(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
     struct sim_wire_operation write;
     text_view name = name_of(message);
-    text_put(&session->to_server, message);
+    if (session->route != NULL) {
+        sim_redis_route_request(session, &state->route, message, state->is_in_multi);
+    } else {
+        text_put(&session->to_server, message);
+    }
     if (is_named(name, "MULTI") && !state->is_in_multi) {
         state->is_in_multi = true;
         state->queued = 0;
@@ -218,6 +224,9 @@ static const char *letters_in(text_view message) {
 
 static void respond(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
+    if (sim_redis_route_takes(session, &state->route, message)) {
+        return;
+    }
     const char *letters = state->awaited > 0 ? letters_in(message) : NULL;
     state->awaited -= letters != NULL;
     if (state->aborts && message.ptr[0] == '-') {

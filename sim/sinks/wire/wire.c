@@ -59,7 +59,7 @@ static void end_request(struct sim_wire_session *session, text_view message) {
 }
 
 static void pass_rest_of_client(struct sim_wire_session *session) {
-    if (!session->is_closing) {
+    if (!session->is_closing && session->route == NULL) {
         text_put(&session->to_server, rest_of(&session->from_client, session->consumed));
     }
     session->from_client.len = session->consumed = 0;
@@ -80,6 +80,7 @@ static void advance(struct sim_wire_session *session) {
     }
     if (session->view != SIM_WIRE_FOLLOWED || session->is_closing) {
         pass_rest_of_client(session);
+        session->is_closing |= session->route != NULL && session->view != SIM_WIRE_UNDECIDED;
     }
     remove_front(&session->from_client, session->consumed);
     session->consumed = 0;
@@ -126,6 +127,11 @@ void sim_wire_abandon(struct sim_wire_session *session) {
     if (session->view == SIM_WIRE_FOLLOWED && protocol_of(session)->abandon != NULL) {
         protocol_of(session)->abandon(session);
     }
+}
+
+void sim_wire_refuse(struct sim_wire_session *session, const char *reason) {
+    session->route->refusal = reason;
+    session->is_closing = true;
 }
 
 void sim_wire_end_client(struct sim_wire_session *session) { pass_rest_of_client(session); }

@@ -2,8 +2,8 @@
  * operations. Bytes go in and bytes come out: there is no I/O and no clock.
  *
  * Invariants
- *  1. Unless an operation is rejected, TLS is declined or the server advertises its address, both
- *     streams pass unchanged.
+ *  1. Unless an operation is rejected, TLS is declined, the server advertises its address or there
+ *     is a route, both streams pass unchanged.
  *  2. A rejected operation leaves the real server in the state that the error implies.
  *  3. An operation holds nothing that the client wrote, so it cannot reveal credentials. */
 #ifndef SIM_WIRE_WIRE_H
@@ -91,12 +91,21 @@ extern const uint32_t sim_wire_protocol_count;
 
 #define SIM_WIRE_PROXY_HOST "127.0.0.1"
 
+/* Confines all connections of an exporter to one database, whichever one they name. The protocol
+ * rewrites their requests, and nothing reaches the server that it has not seen. */
+struct sim_wire_route {
+    const char *database;
+    const char *original; /* the user's database, which that one stands for */
+    const char *refusal;  /* see sim_wire_refuse; NULL = there was none */
+};
+
 /* All-zero is a new connection. */
 struct sim_wire_session {
     struct text to_server, to_client; /* the user sends and removes these bytes */
     /* Set by the user: where the client has connected to, on SIM_WIRE_PROXY_HOST. That address
      * replaces the one that the server advertises. 0 = nothing is replaced. */
     uint16_t proxy_port;
+    struct sim_wire_route *route; /* set by the user; NULL = the client chooses its database */
     bool declines_tls;                /* set by the user: TLS and compression are declined */
     bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
     bool awaits_credentials;          /* the client's next message may hold them */
@@ -142,6 +151,9 @@ void sim_wire_abandon(struct sim_wire_session *session);
  * the client ends. */
 void sim_wire_end_client(struct sim_wire_session *session);
 void sim_wire_end_server(struct sim_wire_session *session);
+/* For a protocol, in place of forwarding a request that would leave the route. Closes the
+ * connection. `reason` is a literal clause about the exporter, such as "it sends ...". */
+void sim_wire_refuse(struct sim_wire_session *session, const char *reason);
 void sim_wire_free(struct sim_wire_session *session);
 
 #endif

@@ -11,10 +11,25 @@ bool sim_names_run_folder(const char *text) {
 bool sim_names_run(const char *text) {
     return sim_names_run_folder(text) ||
            (text != NULL &&
-            (strstr(text, SIM_RUN_ID) != NULL || strstr(text, SIM_RUN_ID_VARIABLE) != NULL));
+            (strstr(text, SIM_RUN_ID) != NULL || strstr(text, SIM_RUN_ID_VARIABLE) != NULL ||
+             strstr(text, SIM_SINK_DATABASE) != NULL));
+}
+
+bool sim_shares_database(const struct sim_exporter_options *exporter) {
+    return exporter->disposable != 0 ||
+           (exporter->clear != NULL && !sim_names_run(exporter->clear));
+}
+
+bool sim_is_implied(const char *value) {
+    return value != NULL &&
+           (strcmp(value, SIM_IMPLIED_PROXY) == 0 || strcmp(value, SIM_IMPLIED_CONTENTS) == 0 ||
+            strcmp(value, SIM_IMPLIED_STATE) == 0);
 }
 
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter) {
+    if (exporter->database != NULL) {
+        return sim_shares_database(exporter) ? SIM_STORAGE_CLEARED : SIM_STORAGE_PER_RUN;
+    }
     /* `clear` decides: an exporter may keep a spool in the run's folder and share its database. */
     if (exporter->clear != NULL) {
         return sim_names_run(exporter->clear) ? SIM_STORAGE_PER_RUN : SIM_STORAGE_CLEARED;

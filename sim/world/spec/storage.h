@@ -12,6 +12,16 @@
 /* For runs in which the id could only reach simulated services, and through them the run hash. */
 #define SIM_FIXED_RUN_ID "w000000000000000"
 
+/* References to `sink.database`, besides the proxy's host and port. */
+#define SIM_SINK_DATABASE "${sink.database}"
+#define SIM_DATABASE_URL "${sink.url}"
+#define SIM_SINK_USER "${sink.user}"
+#define SIM_SINK_PASSWORD "${sink.password}"
+/* The values of the keys that `sink.database` stands for, unless they are given. */
+#define SIM_IMPLIED_PROXY "the server of sink.database"
+#define SIM_IMPLIED_CONTENTS "the records in sink.database"
+#define SIM_IMPLIED_STATE "the state of sink.database"
+
 /* How the reasons of some `not_checked` entries begin; the report card depends on them. */
 #define SIM_FILES_NOT_TESTED "file faults not tested: "
 #define SIM_CRASH_NOT_READ "sink.contents failed after a crash"
@@ -26,7 +36,12 @@ enum sim_storage_kind {
 };
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter);
 
-/* Whether `text`, which may be NULL, uses the folder or the id of the run. */
+/* Whether the user lets all runs use the database that `sink.database` names. */
+bool sim_shares_database(const struct sim_exporter_options *exporter);
+/* Whether `value`, which may be NULL, is one of SIM_IMPLIED_*. */
+bool sim_is_implied(const char *value);
+
+/* Whether `text`, which may be NULL, uses the folder, the id or the database of the run. */
 bool sim_names_run(const char *text);
 /* Whether it refers to the folder. */
 bool sim_names_run_folder(const char *text);

@@ -1,0 +1,136 @@
+/* See database_guard.h.
+ *
+ * There are two ways to the server. The proxy forwards only what it has sent to the run's database,
+ * and the tracer makes every other connection to the server fail before it is opened. */
+#include "sim/exporter_host/sink_access/database_guard.h"
+
+#include "sim/base/references.h"
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+#include "sim/os/secrets/encodings.h"
+#include "sim/sinks/database/database.h"
+#include "sim/world/spec/storage.h"
+
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/un.h>
+
+#define USE_PROXY                                                                                  \
+    "Its args must make it connect to " SIM_SINK_HOST " and " SIM_SINK_PORT                        \
+    ", or to " SIM_DATABASE_URL
+
+static void insert(char **json, const char *reference, const char *value) {
+    char *escaped = sim_encode(value, SIM_ENCODING_JSON);
+    char *replaced = wg_references_replace(*json, reference, escaped);
+    free(escaped);
+    free(*json);
+    *json = replaced;
+}
+
+void sim_database_insert(const struct sim_plugin_exporter *exporter, uint16_t proxy_port,
+                         char **json) {
+    if (exporter->database == NULL || *json == NULL) {
+        return;
+    }
+    const struct sim_db_url *url = sim_database_url(exporter->database);
+    const char *name = sim_database_name(exporter->database);
+    struct text written = {0};
+    sim_db_url_write(url, &(struct sim_tcp_address){SIM_WIRE_PROXY_HOST, proxy_port}, name,
+                     &written);
+    insert(json, SIM_DATABASE_URL, text_terminate(&written));
+    insert(json, SIM_SINK_DATABASE, name);
+    insert(json, SIM_SINK_USER, url->user);
+    insert(json, SIM_SINK_PASSWORD, url->password);
+    text_free(&written);
+}
+
+static bool names_proxy(const char *json) {
+    return json != NULL &&
+           (strstr(json, SIM_SINK_PORT) != NULL || strstr(json, SIM_DATABASE_URL) != NULL);
+}
+
+bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char *why, size_t size) {
+    if (exporter->database == NULL || exporter->proxy_port != 0 ||
+        names_proxy(exporter->args_json) || names_proxy(exporter->program_json)) {
+        return true;
+    }
+    snprintf(why, size,
+             "nothing leads it to the run's database. " USE_PROXY
+             "; if its port is fixed, set sink.proxyPort");
+    return false;
+}
+
+static void stop(const struct sim_plugin_port *port, uint32_t exporter, const char *what,
+                 const char *advice) {
+    char message[512];
+    snprintf(message, sizeof message, "exporter \"%s\" does not reach the run's database: %s. %s",
+             port->options.exporters[exporter].id, what, advice);
+    port->options.fail(port->options.ctx, message);
+}
+
+/* Such as .s.PGSQL.5432, mysqld.sock and redis-server.sock. */
+static bool is_socket_of(const struct sim_db_server *server, const struct sockaddr_un *address) {
+    char path[sizeof address->sun_path + 1] = "";
+    memcpy(path, address->sun_path, sizeof address->sun_path);
+    const char *name = strrchr(path, '/');
+    const char *word = strcmp(server->schemes[0], "postgresql") == 0 ? "PGSQL" : server->schemes[0];
+    return strstr(name != NULL ? name : path, word) != NULL;
+}
+
+/* An exporter that has not understood its args falls back to the usual port. */
+static bool leads_to_server(const struct sim_plugin_proxy *proxy,
+                            const struct sockaddr_storage *address) {
+    const struct sim_plugin_exporter *exporter = &proxy->port->options.exporters[proxy->exporter];
+    const struct sim_db_url *url = sim_database_url(exporter->database);
+    if (address->ss_family == AF_UNIX) {
+        return is_socket_of(url->server, (const struct sockaddr_un *)address);
+    }
+    /* IPv6 has the port in the same place. */
+    uint16_t number = ntohs(((const struct sockaddr_in *)address)->sin_port);
+    bool is_lost = proxy->tcp == NULL || sim_tcp_proxy_accepted(proxy->tcp) == 0;
+    return (address->ss_family == AF_INET || address->ss_family == AF_INET6) &&
+           number != exporter->proxy_port &&
+           (number == url->address.port || number == proxy->server_port ||
+            (is_lost && number == url->server->default_port));
+}
+
+bool sim_database_forbids(void *self, const struct sockaddr_storage *address) {
+    const struct sim_plugin_port *port = self;
+    for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
+        if (port->options.exporters[i].database != NULL &&
+            leads_to_server(&port->proxies[i], address)) {
+            stop(port, i, "it tried to connect to the server directly, which Waggle prevented",
+                 USE_PROXY);
+            return true;
+        }
+    }
+    return false;
+}
+
+void sim_database_check_route(const struct sim_plugin_proxy *proxy) {
+    struct sim_tcp_sightings seen = sim_tcp_proxy_sightings(proxy->tcp);
+    if (proxy->route.database == NULL) {
+        return;
+    }
+    if (proxy->route.refusal != NULL) {
+        stop(proxy->port, proxy->exporter, proxy->route.refusal,
+             "Otherwise use sink.proxy with your own commands");
+    } else if (seen.has_encrypted || seen.has_unknown) {
+        stop(proxy->port, proxy->exporter,
+             seen.has_encrypted ? "its connection uses TLS" : "the proxy cannot read its requests",
+             "Turn off TLS and compression for tests, or use sink.proxy with your own commands");
+    }
+}
+
+void sim_database_check_arrival(const struct sim_plugin_proxy *proxy, bool has_bypassed) {
+    if (proxy->tcp == NULL || proxy->route.database == NULL) {
+        return;
+    }
+    struct sim_tcp_sightings seen = sim_tcp_proxy_sightings(proxy->tcp);
+    if (has_bypassed) {
+        stop(proxy->port, proxy->exporter, "it bypasses the proxy", USE_PROXY);
+    } else if (seen.has_failed_login && !seen.has_statement) {
+        stop(proxy->port, proxy->exporter, "none of its logins succeeded",
+             "Check its credentials, and that neither it nor the server requires TLS");
+    }
+}

@@ -1,0 +1,24 @@
+/* Leads an exporter with `sink.database` to the run's database, and keeps it away from all others
+ * (docs/reference/databases.md). */
+#ifndef SIM_EXPORTER_HOST_DATABASE_GUARD_H
+#define SIM_EXPORTER_HOST_DATABASE_GUARD_H
+
+#include "sim/exporter_host/plugin_port.h"
+
+#include <sys/socket.h>
+
+struct sim_plugin_proxy;
+
+/* Replaces the references to the database in the JSON of args or a program, which may be NULL. */
+void sim_database_insert(const struct sim_plugin_exporter *exporter, uint16_t proxy_port,
+                         char **json);
+/* False: nothing tells the exporter where the proxy is, and `why` says what to change. */
+bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char *why, size_t size);
+/* Whether a traced exporter must not connect to that address. If so, the run has been stopped.
+ * `port` is a struct sim_plugin_port. */
+bool sim_database_forbids(void *port, const struct sockaddr_storage *address);
+/* These stop the run if the exporter has missed its database: at any time, and at the end. */
+void sim_database_check_route(const struct sim_plugin_proxy *proxy);
+void sim_database_check_arrival(const struct sim_plugin_proxy *proxy, bool has_bypassed);
+
+#endif

@@ -1,0 +1,12 @@
+/* `sink.database` and the keys that it stands for (docs/reference/databases.md). */
+#ifndef SIM_SCENARIO_LOAD_DATABASE_H
+#define SIM_SCENARIO_LOAD_DATABASE_H
+
+#include "sim/scenario/loader.h"
+
+SIM_READER(sim_read_database); /* the target is a struct sim_exporter_options */
+/* After all keys of the exporter at `node` were read: fills in those that are not given. */
+void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
+                           struct sim_exporter_options *exporter);
+
+#endif

@@ -1,0 +1,278 @@
+/* Creates, reads and removes the database of a run through its driver (database.h). */
+#include "sim/sinks/database/database.h"
+
+#include "sim/base/fatal.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/driver.h"
+#include "sim/sinks/database/notes.h"
+#include "sim/sinks/database/records.h"
+#include "sim/sinks/database/state.h"
+#include "sim/sinks/database/tables.h"
+#include "waggle/base/hash.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/random.h>
+
+#define PREFIX "waggle_"
+enum { RANDOM_END = sizeof PREFIX - 1 + 16, SAMPLE_ROWS = 100 };
+
+struct sim_database {
+    struct sim_database_options options;
+    struct sim_db_url url;
+    const struct sim_db_driver *driver;
+    void *link;
+    char name[SIM_DB_NAME_BYTES]; /* empty until `create` is called */
+    char address[SIM_DB_NAME_BYTES];
+    struct sim_db_names exported; /* tables of the user's database whose rows are not copied */
+    struct sim_db_state state;
+    struct sim_db_notes notes;
+    bool has_listed, has_copy;
+};
+
+/* --- names: they end in a checksum, so that no database of a user has one by chance ----------- */
+
+static void complete_name(char name[static SIM_DB_NAME_BYTES]) {
+    uint32_t checksum = (uint32_t)wg_hash_bytes(name, RANDOM_END, 0);
+    snprintf(name + RANDOM_END, SIM_DB_NAME_BYTES - RANDOM_END, "%08" PRIx32, checksum);
+}
+
+static void make_name(char ret_name[static SIM_DB_NAME_BYTES]) {
+    uint64_t bits;
+    if (getentropy(&bits, sizeof bits) != 0) {
+        sim_fatal("no random bytes for the name of a database");
+    }
+    snprintf(ret_name, SIM_DB_NAME_BYTES, PREFIX "%016" PRIx64, bits);
+    complete_name(ret_name);
+}
+
+static bool is_made_up(const char *name) {
+    char expected[SIM_DB_NAME_BYTES] = PREFIX;
+    if (strlen(name) != SIM_DB_NAME_BYTES - 1) {
+        return false;
+    }
+    memcpy(expected + strlen(PREFIX), name + strlen(PREFIX), RANDOM_END - strlen(PREFIX));
+    complete_name(expected);
+    return strcmp(name, expected) == 0;
+}
+
+/* --- opening and closing ---------------------------------------------------------------------- */
+
+bool sim_database_resolve(const char *written, struct sim_db_url *ret_url, struct text *error) {
+    char variable[SIM_SECRET_NAME_BYTES];
+    char *expanded = sim_env_expand(written, SIM_ENV_PLAIN);
+    const char *problem = sim_db_url_parse(expanded, ret_url);
+    free(expanded);
+    if (sim_env_find_unset(written, variable)) {
+        text_format(error, "the environment variable %s is not set", variable);
+        return false;
+    }
+    if (problem != NULL) {
+        text_format(error, "the URL is not valid: %s", problem);
+    }
+    return problem == NULL;
+}
+
+static bool connect_to(struct sim_database *database, struct text *error) {
+    const struct sim_db_url *url = &database->url;
+    if (!sim_database_resolve(database->options.url, &database->url, error)) {
+        return false;
+    }
+    database->driver = url->server->driver;
+    if (database->driver == NULL) {
+        text_format(error, "this build does not support %s; install %s and build Waggle again",
+                    url->server->name, url->server->headers);
+        return false;
+    }
+    size_t before = error->len;
+    text_format(error, "cannot connect to %s at %s:%u: ", url->server->name, url->address.host,
+                url->address.port);
+    if (sim_db_library_load(database->driver->library, error)) {
+        database->link = database->driver->connect(url, error);
+    }
+    error->len = database->link != NULL ? before : error->len;
+    return database->link != NULL;
+}
+
+/* A failure is ignored: the database may belong to another account, or be removed by another
+ * process at the same time. */
+static bool remove_orphans(const struct sim_database *database) {
+    const struct sim_db_driver *driver = database->driver;
+    struct sim_db_names names = {0};
+    struct text ignored = {0};
+    bool has_others = false;
+    driver->list(database->link, &names, &ignored);
+    for (size_t i = 0; i < names.count; i++) {
+        const char *name = names.items[i];
+        if (!is_made_up(name) || strcmp(name, database->url.database) == 0) {
+            continue;
+        }
+        if (driver->is_claimed(database->link, name)) {
+            has_others = true;
+        } else {
+            driver->drop(database->link, name, &ignored);
+        }
+    }
+    sim_db_names_free(&names);
+    text_free(&ignored);
+    return has_others;
+}
+
+bool sim_database_remove_orphans(const char *url) {
+    struct sim_database *database = sim_must_zeros(sizeof *database);
+    struct text ignored = {0};
+    database->options.url = url;
+    bool has_others = connect_to(database, &ignored) && database->driver->create != NULL &&
+                      remove_orphans(database);
+    sim_database_close(database);
+    text_free(&ignored);
+    return has_others;
+}
+
+static bool read_rows(const struct sim_database *database, const char *name,
+                      struct sim_db_reader reader, struct text *error) {
+    return database->driver->read(database->link, name, &reader, error);
+}
+
+static bool find_exported_tables(struct sim_database *database, struct text *error) {
+    struct sim_db_reader reader = {&database->exported, SAMPLE_ROWS, sim_db_collect_exported};
+    if (!database->driver->starts_empty &&
+        !read_rows(database, database->url.database, reader, error)) {
+        return false;
+    }
+    for (size_t i = 0; i < database->exported.count; i++) {
+        sim_db_note(&database->notes, "%s holds an earlier export, so its copy starts empty",
+                    database->exported.items[i]);
+    }
+    return true;
+}
+
+static bool create(struct sim_database *database, struct text *error) {
+    struct sim_db_reader reader = {&database->state, 0, sim_db_state_add_initial};
+    sim_db_state_done(&database->state);
+    sim_db_state_init(&database->state, &database->notes);
+    database->has_copy = false;
+    return database->driver->create(database->link, database->name, &database->exported,
+                                    database->address, error) &&
+           read_rows(database, database->address, reader, error);
+}
+
+static bool provide(struct sim_database *database, struct text *error) {
+    const struct sim_db_url *url = &database->url;
+    if (database->options.is_shared) {
+        sim_db_note(&database->notes, "all runs share `%s` in %s at %s:%u, and empty it",
+                    url->database, url->server->name, url->address.host, url->address.port);
+        return true;
+    }
+    if (database->driver->create == NULL) {
+        text_format(error, "%s cannot give each run its own database. " SIM_DB_ASK_FOR_CONSENT,
+                    url->server->name);
+        return false;
+    }
+    sim_db_note(&database->notes, "each run gets %s `%s` in %s at %s:%u",
+                database->driver->starts_empty ? "an unused database in place of" : "a copy of",
+                url->database, url->server->name, url->address.host, url->address.port);
+    remove_orphans(database);
+    if (!find_exported_tables(database, error)) {
+        return false;
+    }
+    make_name(database->name);
+    return create(database, error);
+}
+
+struct sim_database *sim_database_open(const struct sim_database_options *options,
+                                       struct text *error) {
+    struct sim_database *database = sim_must_zeros(sizeof *database);
+    database->options = *options;
+    database->notes = (struct sim_db_notes){options->exporter, options->secrets, {0}};
+    sim_db_state_init(&database->state, &database->notes);
+    if (!connect_to(database, error) || !provide(database, error)) {
+        sim_database_close(database);
+        return NULL;
+    }
+    return database;
+}
+
+void sim_database_close(struct sim_database *database) {
+    struct text ignored = {0}; /* what is left is an orphan from now on */
+    if (database == NULL) {
+        return;
+    }
+    if (database->name[0] != '\0') {
+        database->driver->drop(database->link, database->name, &ignored);
+    }
+    if (database->link != NULL) {
+        database->driver->disconnect(database->link);
+    }
+    text_free(&ignored);
+    sim_db_state_done(&database->state);
+    sim_db_names_free(&database->notes.printed);
+    sim_db_names_free(&database->exported);
+    sim_db_url_free(&database->url);
+    free(database);
+}
+
+/* --- during a run ----------------------------------------------------------------------------- */
+
+const struct sim_db_url *sim_database_url(const struct sim_database *database) {
+    return &database->url;
+}
+
+const char *sim_database_name(const struct sim_database *database) {
+    return database->options.is_shared ? database->url.database : database->address;
+}
+
+bool sim_database_is_routed(const struct sim_database *database) {
+    return database->driver->create != NULL;
+}
+
+bool sim_database_reset(struct sim_database *database, struct text *error) {
+    if (!database->options.is_shared) {
+        return database->driver->drop(database->link, database->name, error) &&
+               create(database, error);
+    }
+    struct sim_db_names tables = {0};
+    struct sim_db_reader reader = {&tables, 1, sim_db_collect_data_tables};
+    bool good = read_rows(database, database->url.database, reader, error) &&
+                (tables.count == 0 ||
+                 database->driver->empty(database->link, database->url.database, &tables, error));
+    sim_db_names_free(&tables);
+    return good;
+}
+
+bool sim_database_state(struct sim_database *database, struct text *out, struct text *error) {
+    struct sim_db_reader reader = {&database->state, 0, sim_db_state_add};
+    sim_db_state_begin(&database->state, out);
+    return read_rows(database, sim_database_name(database), reader, error);
+}
+
+bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error) {
+    struct sim_db_records records = {0};
+    struct sim_db_reader reader = {&records, 0, sim_db_records_add};
+    bool good = read_rows(database, sim_database_name(database), reader, error);
+    database->has_listed |= good && sim_db_records_print(&records, &database->notes, out);
+    sim_db_records_done(&records);
+    return good;
+}
+
+bool sim_database_has_listed(const struct sim_database *database) { return database->has_listed; }
+
+bool sim_database_save(struct sim_database *database, struct text *error) {
+    if (database->options.is_shared) {
+        text_add(error, "Waggle rewinds only databases that it has created");
+    } else if (database->driver->save == NULL) {
+        text_format(error, "Waggle cannot rewind %s", database->url.server->name);
+    } else {
+        database->has_copy = database->driver->save(database->link, database->address, error);
+    }
+    return database->has_copy;
+}
+
+bool sim_database_restore(struct sim_database *database, struct text *error) {
+    if (!database->has_copy) {
+        text_add(error, "there is no copy to return to");
+        return false;
+    }
+    return database->driver->restore(database->link, database->address, error);
+}

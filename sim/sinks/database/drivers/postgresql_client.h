@@ -1,0 +1,35 @@
+/* The few uses of libpq that PostgreSQL's driver needs. Failures append to `error`. */
+#ifndef SIM_DATABASE_POSTGRESQL_CLIENT_H
+#define SIM_DATABASE_POSTGRESQL_CLIENT_H
+
+#include "sim/sinks/database/driver.h"
+
+#include <libpq-fe.h>
+
+/* The rows of a result as text, one after the other. A null is NULL. */
+struct sim_pg_rows {
+    PGresult *result;
+    const char **values;
+    size_t count, width;
+};
+
+extern const struct sim_db_library sim_pg_library;
+
+PGconn *sim_pg_connect(const struct sim_db_url *url, const char *database, struct text *error);
+bool sim_pg_is_connected(const PGconn *connection);
+void sim_pg_disconnect(PGconn *connection); /* NULL is allowed */
+bool sim_pg_run(PGconn *connection, struct text *error, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* `parameter` is $1, or NULL. The caller frees the rows in any case. */
+bool sim_pg_query(PGconn *connection, const char *sql, const char *parameter,
+                  struct sim_pg_rows *ret_rows, struct text *error);
+void sim_pg_rows_free(struct sim_pg_rows *rows);
+/* For `COPY ... TO STDOUT` and `COPY ... FROM STDIN`. */
+bool sim_pg_copy_out(PGconn *connection, const char *sql, struct text *data, struct text *error);
+bool sim_pg_copy_in(PGconn *connection, const char *sql, text_view data, struct text *error);
+
+static inline const char *const *sim_pg_row(const struct sim_pg_rows *rows, size_t index) {
+    return rows->values + index * rows->width;
+}
+
+#endif

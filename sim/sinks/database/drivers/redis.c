@@ -1,0 +1,360 @@
+/* Redis's driver (driver.h). A run gets a numbered database that is empty and that no client has
+ * selected. A key in it marks it as Waggle's, and the name of a connection, NAME/NUMBER, claims it.
+ * The claim also holds after the exporter has deleted that key. */
+#include "sim/sinks/database/driver.h"
+#include "sim/sinks/database/tables.h"
+
+#include <fcntl.h>
+#include <hiredis/hiredis.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define STRING(text) #text
+#define VERSION_OF(number) STRING(number)
+#define FUNCTIONS(X)                                                                               \
+    X(redisConnectWithTimeout) X(redisSetTimeout) X(redisvCommand) X(freeReplyObject) X(redisFree)
+SIM_DB_LIBRARY(hiredis, FUNCTIONS, "libhiredis.so." VERSION_OF(HIREDIS_SONAME),
+               "libhiredis" VERSION_OF(HIREDIS_SONAME));
+
+#define MARKER "waggle:owner"
+enum { RETRY_MS = 100, RETRIES = 30 * 60 * 10, NUMBERS_MAX = 256 };
+
+/* Scripts see one moment of the database. This one returns [key, type, value] for each key. */
+static const char read_script[] =
+    "local all = {} for _, key in ipairs(redis.call('KEYS', '*')) do"
+    " local kind = redis.call('TYPE', key).ok"
+    " local command = ({string = {'GET', key}, hash = {'HGETALL', key}, set = {'SMEMBERS', key},"
+    "  list = {'LRANGE', key, 0, -1}, zset = {'ZRANGE', key, 0, -1, 'WITHSCORES'},"
+    "  stream = {'XRANGE', key, '-', '+'}, ['ReJSON-RL'] = {'JSON.GET', key}})[kind]"
+    " all[#all + 1] = {key, kind, redis.call(unpack(command or {'DUMP', key}))} end return all";
+static const char save_script[] =
+    "local all = {} for _, key in ipairs(redis.call('KEYS', '*')) do"
+    " all[#all + 1] = {key, math.max(redis.call('PTTL', key), 0), redis.call('DUMP', key)} end"
+    " return all";
+static const char mark_script[] =
+    "if redis.call('DBSIZE') > 0 then return 0 end redis.call('SET', KEYS[1], ARGV[1]) return 1";
+static const char unmark_script[] =
+    "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('FLUSHDB') end return 1";
+
+struct link {
+    const struct sim_db_url *url;
+    redisContext *context;
+    char name[SIM_DB_NAME_BYTES]; /* that it has claimed, */
+    int number;                   /* with this database; 0 = none */
+    redisReply *saved;
+};
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+/* `ret_reply` and `error` may be NULL. After a failure, the reply is NULL. */
+static bool ask(const struct link *link, redisReply **ret_reply, struct text *error,
+                const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    redisReply *reply = hiredis.redisvCommand(link->context, format, arguments);
+    va_end(arguments);
+    bool good = reply != NULL && reply->type != REDIS_REPLY_ERROR;
+    if (!good && error != NULL) {
+        text_add(error, reply != NULL ? reply->str : link->context->errstr);
+    }
+    if (ret_reply != NULL) {
+        *ret_reply = good ? reply : NULL;
+    }
+    if (ret_reply == NULL || !good) {
+        hiredis.freeReplyObject(reply);
+    }
+    return good;
+}
+
+static void disconnect(void *self) {
+    struct link *link = self;
+    hiredis.freeReplyObject(link->saved);
+    hiredis.redisFree(link->context);
+    free(link);
+}
+
+static bool log_in(const struct link *link, struct text *error) {
+    const struct sim_db_url *url = link->url;
+    if (url->user[0] != '\0') {
+        return ask(link, NULL, error, "AUTH %s %s", url->user, url->password);
+    }
+    return url->password[0] != '\0' ? ask(link, NULL, error, "AUTH %s", url->password)
+                                    : ask(link, NULL, error, "PING");
+}
+
+static void *connect_to(const struct sim_db_url *url, struct text *error) {
+    const struct timeval timeout = {.tv_sec = SIM_DB_TIMEOUT_S};
+    if (url->database[strspn(url->database, "0123456789")] != '\0') {
+        text_add(error, "the database in the URL must be a number");
+        return NULL;
+    }
+    struct link *link = sim_must_zeros(sizeof *link);
+    link->url = url;
+    link->context =
+        sim_must(hiredis.redisConnectWithTimeout(url->address.host, url->address.port, timeout));
+    if (link->context->err != 0) {
+        text_add(error, link->context->errstr);
+    } else if (hiredis.redisSetTimeout(link->context, timeout) == REDIS_OK && log_in(link, error)) {
+        fcntl(link->context->fd, F_SETFD, FD_CLOEXEC);
+        return link;
+    }
+    disconnect(link);
+    return NULL;
+}
+
+/* --- keys as rows ----------------------------------------------------------------------------- */
+
+static text_view view_of(const redisReply *reply) { return (text_view){reply->str, reply->len}; }
+
+struct key {
+    const struct sim_db_reader *reader;
+    const char *table;
+    struct sim_db_cell cell;
+};
+
+/* One row: `first`, and a cell for each of the alternating names and values. */
+static void pass_fields(const struct key *key, struct sim_db_cell first, const redisReply *fields) {
+    size_t count = 1 + fields->elements / 2;
+    struct sim_db_cell *cells = sim_must_zeros((count + 1) * sizeof *cells);
+    cells[0] = first;
+    for (size_t i = 1; i < count; i++) {
+        struct sim_db_cell cell = {.name = fields->element[2 * i - 2]->str,
+                                   .value = view_of(fields->element[2 * i - 1])};
+        size_t at = i; /* the order of a hash depends on its history */
+        for (; at > 1 && strcmp(cells[at - 1].name, cell.name) > 0; at--) {
+            cells[at] = cells[at - 1];
+        }
+        cells[at] = cell;
+    }
+    if (first.generated != NULL) { /* an entry of a stream, which no write replaces */
+        cells[count++] = (struct sim_db_cell){.name = "stream", .value = key->cell.value};
+    }
+    key->reader->row(key->reader->ctx, key->table, cells, count);
+    free(cells);
+}
+
+/* One row for each element, or for each pair if `second` is not NULL. */
+static void pass_elements(const struct key *key, const redisReply *elements, const char *first,
+                          const char *second) {
+    size_t step = second != NULL ? 2 : 1;
+    struct sim_db_cell cells[] = {key->cell, {.name = first}, {.name = second}};
+    cells[0].is_key = cells[1].is_key = strcmp(first, "item") != 0;
+    for (size_t i = 0; i + step <= elements->elements; i += step) {
+        cells[1].value = view_of(elements->element[i]);
+        cells[2].value = view_of(elements->element[i + step - 1]);
+        key->reader->row(key->reader->ctx, key->table, cells, 1 + step);
+    }
+}
+
+/* Whether the hash describes one thing, and is no collection. */
+static bool has_position(const redisReply *fields) {
+    static const char *const names[] = {"position", "pos", NULL};
+    bool is_found = false;
+    for (size_t i = 0; i < fields->elements && !is_found; i += 2) {
+        is_found = sim_db_is_named(fields->element[i]->str, names);
+    }
+    return is_found;
+}
+
+static void pass_value(const struct key *key, const char *type, const redisReply *value) {
+    if (value->type != REDIS_REPLY_ARRAY) {
+        struct sim_db_cell cells[] = {key->cell, {.name = "value", .value = view_of(value)}};
+        key->reader->row(key->reader->ctx, key->table, cells, 2);
+    } else if (strcmp(type, "stream") == 0) {
+        for (size_t i = 0; i < value->elements; i++) {
+            redisReply *const *entry = value->element[i]->element;
+            pass_fields(key, (struct sim_db_cell){"id", view_of(entry[0]), true, "a clock"},
+                        entry[1]);
+        }
+    } else if (strcmp(type, "hash") == 0 && has_position(value)) {
+        pass_fields(key, key->cell, value);
+    } else if (strcmp(type, "hash") == 0) {
+        pass_elements(key, value, "field", "value");
+    } else {
+        pass_elements(key, value, strcmp(type, "list") == 0 ? "item" : "member",
+                      strcmp(type, "zset") == 0 ? "score" : NULL);
+    }
+}
+
+/* Keys that agree up to their first digit, or else their last colon, are one table. */
+static void name_table(const char *key, struct text *table) {
+    size_t len = strcspn(key, "0123456789");
+    const char *colon = memrchr(key, ':', len);
+    len = colon != NULL ? (size_t)(colon - key) + 1 : len;
+    table->len = 0;
+    text_format(table, "%.*s%s", (int)len, key, key[len] != '\0' ? "*" : "");
+    text_terminate(table);
+}
+
+static bool read_all(void *self, const char *database, const struct sim_db_reader *reader,
+                     struct text *error) {
+    struct link *link = self;
+    struct text table = {0};
+    redisReply *all;
+    if (!ask(link, NULL, error, "SELECT %s", database) ||
+        (link->number != 0 && !ask(link, NULL, error, "SET " MARKER " %s", link->name)) ||
+        !ask(link, &all, error, "EVAL %s 0", read_script)) {
+        return false;
+    }
+    for (size_t i = 0; i < all->elements; i++) {
+        redisReply *const *entry = all->element[i]->element;
+        if (strcmp(entry[0]->str, MARKER) != 0) {
+            name_table(entry[0]->str, &table);
+            struct key key = {reader, table.ptr, {"key", view_of(entry[0]), true, NULL}};
+            pass_value(&key, entry[1]->str, entry[2]);
+        }
+    }
+    hiredis.freeReplyObject(all);
+    text_free(&table);
+    return true;
+}
+
+static bool empty(void *self, const char *database, const struct sim_db_names *tables,
+                  struct text *error) {
+    (void)tables;
+    return ask(self, NULL, error, "SELECT %s", database) && ask(self, NULL, error, "FLUSHDB");
+}
+
+/* --- the databases of runs -------------------------------------------------------------------- */
+
+/* How often the text occurs in the list of clients; -1 = unknown. */
+static int count_in_clients(const struct link *link, const char *text, struct text *error) {
+    redisReply *clients;
+    int count = 0;
+    if (!ask(link, &clients, error, "CLIENT LIST")) {
+        return -1;
+    }
+    for (const char *at = clients->str; (at = strstr(at, text)) != NULL; at++) {
+        count++;
+    }
+    hiredis.freeReplyObject(clients);
+    return count;
+}
+
+/* Whether nobody else has selected or claimed the database that this connection has selected. */
+static bool is_alone(const struct link *link, int number, int own_claims) {
+    char selection[32], claim[32];
+    snprintf(selection, sizeof selection, " db=%d ", number);
+    snprintf(claim, sizeof claim, "/waggle-db-%d ", number);
+    return count_in_clients(link, selection, NULL) == 1 &&
+           count_in_clients(link, claim, NULL) == own_claims;
+}
+
+static bool try_to_take(struct link *link, const char *name, int number) {
+    redisReply *marked = NULL;
+    if (ask(link, NULL, NULL, "CLIENT SETNAME %s/waggle-db-%d", name, number) &&
+        is_alone(link, number, 1) &&
+        ask(link, &marked, NULL, "EVAL %s 1 " MARKER " %s", mark_script, name) &&
+        marked->integer == 1) {
+        link->number = number;
+        snprintf(link->name, sizeof link->name, "%s", name);
+    }
+    hiredis.freeReplyObject(marked);
+    return link->number != 0;
+}
+
+/* From the top, because applications count from 0. */
+static bool take_any(struct link *link, const char *name) {
+    int count = 1, users = (int)strtol(link->url->database, NULL, 10);
+    while (count < NUMBERS_MAX && ask(link, NULL, NULL, "SELECT %d", count)) {
+        count++;
+    }
+    for (int number = count - 1; number > 0; number--) {
+        if (number != users && ask(link, NULL, NULL, "SELECT %d", number) &&
+            try_to_take(link, name, number)) {
+            return true;
+        }
+    }
+    ask(link, NULL, NULL, "CLIENT SETNAME %s", name);
+    ask(link, NULL, NULL, "SELECT 0");
+    return false;
+}
+
+/* While other runs have all free databases, it waits for one of them. */
+static bool create(void *self, const char *name, const struct sim_db_names *exported,
+                   char ret_database[static SIM_DB_NAME_BYTES], struct text *error) {
+    struct link *link = self;
+    int others = count_in_clients(link, "/waggle-db-", error);
+    (void)exported;
+    if (others < 0) {
+        return false;
+    }
+    for (int i = 0; link->number == 0 && !take_any(link, name); i++) {
+        int before = others;
+        others = count_in_clients(link, "/waggle-db-", NULL);
+        if ((before <= 0 && others <= 0 && i > 0) || i == RETRIES) {
+            text_add(error, "Redis has no unused database for the run. " SIM_DB_ASK_FOR_CONSENT);
+            return false;
+        }
+        poll(NULL, 0, RETRY_MS + name[SIM_DB_NAME_BYTES - 2] % 16); /* so that rivals part */
+    }
+    snprintf(ret_database, SIM_DB_NAME_BYTES, "%d", link->number);
+    return ask(link, NULL, error, "SELECT %d", link->number) &&
+           ask(link, NULL, error, "SET " MARKER " %s", name);
+}
+
+static bool list(void *self, struct sim_db_names *names, struct text *error) {
+    (void)error;
+    for (int number = 1; number < NUMBERS_MAX && ask(self, NULL, NULL, "SELECT %d", number);
+         number++) {
+        redisReply *owner;
+        if (ask(self, &owner, NULL, "GET " MARKER) && owner->type == REDIS_REPLY_STRING) {
+            sim_db_names_add(names, owner->str);
+        }
+        hiredis.freeReplyObject(owner);
+    }
+    return ask(self, NULL, NULL, "SELECT 0");
+}
+
+static bool is_claimed(void *self, const char *name) {
+    return count_in_clients(self, name, NULL) != 0;
+}
+
+/* An orphan that a client has selected meanwhile may hold that client's data, and stays. */
+static bool drop(void *self, const char *name, struct text *error) {
+    struct link *link = self;
+    if (link->number != 0 && strcmp(name, link->name) == 0) {
+        return ask(link, NULL, error, "SELECT %d", link->number) &&
+               ask(link, NULL, error, "FLUSHDB");
+    }
+    for (int number = 1; number < NUMBERS_MAX && ask(link, NULL, NULL, "SELECT %d", number);
+         number++) {
+        if (number != strtol(link->url->database, NULL, 10) && is_alone(link, number, 0)) {
+            ask(link, NULL, NULL, "EVAL %s 1 " MARKER " %s", unmark_script, name);
+        }
+    }
+    return ask(link, NULL, error, "SELECT 0");
+}
+
+static bool save(void *self, const char *database, struct text *error) {
+    struct link *link = self;
+    hiredis.freeReplyObject(link->saved);
+    link->saved = NULL;
+    return ask(link, NULL, error, "SELECT %s", database) &&
+           ask(link, &link->saved, error, "EVAL %s 0", save_script);
+}
+
+static bool restore(void *self, const char *database, struct text *error) {
+    struct link *link = self;
+    bool good = empty(link, database, NULL, error);
+    for (size_t i = 0; good && i < link->saved->elements; i++) {
+        redisReply *const *entry = link->saved->element[i]->element;
+        good = ask(link, NULL, error, "RESTORE %b %lld %b", entry[0]->str, entry[0]->len,
+                   entry[1]->integer, entry[2]->str, entry[2]->len);
+    }
+    return good;
+}
+
+const struct sim_db_driver sim_db_redis = {.library = &hiredis_library,
+                                           .connect = connect_to,
+                                           .disconnect = disconnect,
+                                           .read = read_all,
+                                           .empty = empty,
+                                           .create = create,
+                                           .drop = drop,
+                                           .list = list,
+                                           .is_claimed = is_claimed,
+                                           .starts_empty = true,
+                                           .save = save,
+                                           .restore = restore};

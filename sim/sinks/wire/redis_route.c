@@ -1,0 +1,112 @@
+/* See redis_route.h. A SELECT precedes the first command after each login. An unknown command
+ * precedes that SELECT, so that its reply can be found without counting the others. */
+#include "sim/sinks/wire/redis_route.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#define MARKER "waggle-selects-database"
+
+/* `rest` is the unread part of an array of strings, whose framing has been checked. */
+static text_view next_word(text_view *rest) {
+    if (rest->len == 0) {
+        return TEXT_NONE;
+    }
+    size_t len = strtoul(text_cut(rest, '\n').ptr + 1, NULL, 10);
+    text_view word = {rest->ptr, len};
+    *rest = (text_view){rest->ptr + len + 2, rest->len - len - 2};
+    return word;
+}
+
+static bool is(text_view word, const char *name) {
+    return word.len == strlen(name) && strncasecmp(word.ptr, name, word.len) == 0;
+}
+
+static bool reaches_other_database(text_view name) {
+    return is(name, "SWAPDB") || is(name, "MOVE") || is(name, "MIGRATE");
+}
+
+/* Looks for the name of such a command as the first argument of a call. */
+static bool script_leaves(text_view script) {
+    for (text_cut(&script, '('); script.len > 0; text_cut(&script, '(')) {
+        text_view rest = script;
+        while (rest.len > 0 && (unsigned char)rest.ptr[0] <= ' ') {
+            rest = (text_view){rest.ptr + 1, rest.len - 1};
+        }
+        if (rest.len > 0 && (rest.ptr[0] == '\'' || rest.ptr[0] == '"')) {
+            text_view quoted = {rest.ptr + 1, rest.len - 1};
+            text_view name = text_cut(&quoted, rest.ptr[0]);
+            if (reaches_other_database(name) || is(name, "SELECT") || is(name, "FLUSHALL")) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool leaves_database(text_view name, text_view arguments) {
+    bool leaves = reaches_other_database(name);
+    if (is(name, "EVAL")) {
+        return script_leaves(next_word(&arguments));
+    }
+    bool loads = is(name, "SCRIPT") || is(name, "FUNCTION");
+    for (size_t i = 0; (loads || is(name, "COPY")) && arguments.len > 0; i++) {
+        text_view word = next_word(&arguments);
+        leaves |= loads ? script_leaves(word) : i >= 2 && is(word, "DB");
+    }
+    return leaves;
+}
+
+static void put_select(struct sim_wire_session *session) {
+    const char *number = session->route->database;
+    text_format(&session->to_server, "*2\r\n$6\r\nSELECT\r\n$%zu\r\n%s\r\n", strlen(number),
+                number);
+}
+
+void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_route *state,
+                             text_view message, bool is_in_multi) {
+    text_view arguments = message;
+    if (message.ptr[0] != '*') {
+        if (message.len > strlen("\r\n")) {
+            sim_wire_refuse(session, "it sends inline commands, which the proxy does not follow");
+        }
+        return;
+    }
+    text_cut(&arguments, '\n');
+    text_view name = next_word(&arguments);
+    if (leaves_database(name, arguments)) {
+        sim_wire_refuse(session, "it sends a command or a script that can reach other databases");
+        return;
+    }
+    if (is(name, "RESET") || (!is_in_multi && (is(name, "AUTH") || is(name, "HELLO")))) {
+        state->has_selected = false;
+    } else if (!state->has_selected) {
+        text_format(&session->to_server, "*1\r\n$%zu\r\n" MARKER "\r\n", strlen(MARKER));
+        put_select(session);
+        state->has_selected = true;
+        state->unanswered++;
+    }
+    if (is(name, "SELECT")) {
+        put_select(session);
+    } else if (is(name, "FLUSHALL")) {
+        text_add(&session->to_server, "*1\r\n$7\r\nFLUSHDB\r\n");
+    } else {
+        text_put(&session->to_server, message);
+    }
+}
+
+bool sim_redis_route_takes(struct sim_wire_session *session, struct sim_redis_route *state,
+                           text_view reply) {
+    bool is_error = reply.ptr[0] == '-';
+    if (!state->is_next) {
+        state->is_next = state->unanswered > 0 && is_error &&
+                         memmem(reply.ptr, reply.len, MARKER, strlen(MARKER)) != NULL;
+        return state->is_next;
+    }
+    state->is_next = false;
+    state->unanswered--;
+    if (is_error && !is(text_cut(&reply, ' '), "-NOAUTH")) {
+        sim_wire_refuse(session, "the server does not let it use SELECT");
+    }
+    return true;
+}

@@ -1,0 +1,21 @@
+/* Keeps a client of Redis in the database of its session's route (wire.h). */
+#ifndef SIM_WIRE_REDIS_ROUTE_H
+#define SIM_WIRE_REDIS_ROUTE_H
+
+#include "sim/sinks/wire/wire.h"
+
+/* All-zero is a new connection. */
+struct sim_redis_route {
+    bool has_selected;
+    uint32_t unanswered; /* of the proxy's own SELECT commands */
+    bool is_next;        /* the reply to one of them */
+};
+
+/* Sends a complete command to the server, or what replaces it, or refuses it. */
+void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_route *state,
+                             text_view message, bool is_in_multi);
+/* Whether the reply is meant for the proxy, which has then dealt with it. */
+bool sim_redis_route_takes(struct sim_wire_session *session, struct sim_redis_route *state,
+                           text_view reply);
+
+#endif

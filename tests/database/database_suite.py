@@ -1,0 +1,292 @@
+#!/usr/bin/env python3
+"""`sink.database` against a PostgreSQL and a Redis that hold other data."""
+
+import contextlib
+import functools
+import json
+import os
+import shlex
+import signal
+import socket
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "tcp"))
+from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
+
+case = harness.case
+COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
+KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
+NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
+PASSWORD, ENCODED = "s3cr3t/p@ss", "s3cr3t%2Fp%40ss"
+
+
+def exporter(url, sink=None, **args):
+    sink = {"database": url, **(sink or {})}
+    return {"type": "stdio", "command": COMMAND, "args": {"url": "${sink.url}", **args}, "sink": sink}
+
+
+def run(*arguments, **keys):
+    done = Run(*arguments, options=["--repeat", 0], **keys)
+    done.errors += done.result.get("error") or ""
+    return done
+
+
+def verified(done):
+    done.passes()
+    assert not done.result.get("not_checked"), done.result["not_checked"]
+    assert done.count("sink.statesCompared") == 1, done.result["counters"]
+    return done
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
+
+
+class Postgres:
+    def __init__(self):
+        self.server = sink_servers.postgres()
+        self.url = f"postgresql://postgres@{self.server.address}/shop"
+        self.server.query("CREATE DATABASE shop")
+        self.server.query("CREATE DATABASE waggle_0123456789abcdef01234567")  # only looks like ours
+        self.sql((HERE / "users_schema.sql").read_text())
+        self.original = self.data()
+
+    def psql(self, database):
+        return [self.server.client[0], "-d", database, *self.server.client[1:]]
+
+    def sql(self, text, database="shop"):
+        return harness.must(*self.psql(database), text)
+
+    def dump_command(self, database):
+        login = ["-h", sink_servers.HOST, "-p", str(self.server.port), "-U", "postgres"]
+        return [sink_servers.postgres_program("pg_dump"), *login, database]
+
+    def data(self):
+        return statements(harness.must(*self.dump_command("shop")))
+
+    def created(self):
+        query = "SELECT datname FROM pg_database WHERE datname ~ '^waggle_(?!0123456789abcdef)'"
+        return set(self.server.query(query).split())
+
+    def is_as_before(self):
+        assert "waggle_0123456789abcdef" in self.server.query("SELECT datname FROM pg_database")
+        return self.data() == self.original and not self.created()
+
+    @contextlib.contextmanager
+    def visitor(self, database="shop"):
+        """Somebody who stays connected."""
+        with subprocess.Popen(self.psql(database)[:-1], stdin=subprocess.PIPE):
+            count = f"SELECT count(*) FROM pg_stat_activity WHERE datname = '{database}'"
+            wait_until(lambda: self.server.query(count) != "0\n")
+            yield
+
+
+def statements(dump):
+    return [line for line in dump.splitlines() if not line.startswith(("--", "\\r", "\\u"))]
+
+
+class Redis:
+    def __init__(self):
+        self.server = sink_servers.redis()
+        self.url = f"redis://{self.server.address}"
+        self.server.query("MSET", "position:1", "100000", "session", "theirs")
+        self.server.query("-n", "15", "SET", "cache", "theirs")
+        self.original = self.data()
+
+    def data(self):
+        return self.server.query("MGET", "position:1", "session"), self.sizes()
+
+    def sizes(self):
+        return [line.split(",")[0] for line in self.server.query("INFO", "keyspace").split()[2:]]
+
+    def created(self):
+        numbers = {size[2:].split(":")[0] for size in self.sizes()} - {"0", "15"}
+        return {self.server.query("-n", n, "GET", "waggle:owner").strip() for n in numbers} - {""}
+
+    def is_as_before(self):
+        return self.data() == self.original
+
+
+postgres, redis = functools.cache(Postgres), functools.cache(Redis)
+
+
+@case
+def postgres_gets_a_copy_while_others_are_connected():
+    with postgres().visitor():
+        done = verified(Run(exporter(postgres().url), KILL, contract="purge", **NEW))
+    assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
+    for note in (
+        "each run gets a copy of `shop` in PostgreSQL",
+        "exporter_position holds an earlier export",
+        "statuses keeps its rows",
+        "the records are in records, as JSON",
+        "leaves out `id` of records (a sequence)",
+        "leaves out `seen` of records (a clock)",
+        "leaves out `trace` of records (a random ID)",
+    ):
+        assert done.errors.count(note) == 1, (note, done.errors)
+    assert postgres().is_as_before()
+
+
+@case
+def the_copy_lacks_only_the_earlier_export():
+    out = harness.new_folder() / "dump"
+    dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
+    with postgres().visitor():
+        run(exporter(postgres().url, {"clear": dump.replace("NAME", "${sink.database}")})).passes()
+    exported = [line for line in postgres().original if "100000" in line or "earlier" in line]
+    assert len(exported) == 4
+    assert statements(out.read_text()) == [x for x in postgres().original if x not in exported]
+
+
+@case
+def redis_gets_an_unused_database_whatever_the_exporter_selects():
+    mine = exporter(redis().url, first=["SELECT", "15"])
+    done = verified(run(mine, KILL, contract="purge", **NEW))  # the purge is a FLUSHALL
+    assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
+    assert redis().is_as_before()
+
+
+@case
+def redis_commands_for_other_databases_stop_the_run():
+    for command in (["SWAPDB", "0", "15"], ["EVAL", "redis.call( 'flushall')", "0"]):
+        run(exporter(redis().url, first=command)).refuses(2, "can reach other databases")
+    assert redis().is_as_before()
+
+
+@case
+def a_lost_record_is_found_and_replayed_without_the_server():
+    for server in (postgres(), redis()):
+        mine = exporter("${env.DATABASE}", defect="loses-one")
+        done = run(mine, KILL, variables={"DATABASE": server.url})
+        done.finds("ack-soundness").replays()
+
+
+@case
+def projections_are_compared_but_not_taken_for_records():
+    for layout in ("latest", "counts"):
+        done = verified(run(exporter(postgres().url, layout=layout), KILL))
+        assert "the records are" not in done.errors, done.errors
+    target = scenario(exporter(postgres().url, layout="counts"))
+    card = card_of(target, "--only", "kill-at-acknowledge")
+    assert "the stored records are not visible" in card.stdout, card.stdout + card.stderr
+
+
+@case
+def an_exporter_that_misses_the_proxy_exports_nothing():
+    for server in (postgres(), redis()):
+        direct = exporter(server.url) | {"args": {"url": server.url}}
+        run(direct).refuses(2, "nothing leads it to the run's database", "${sink.port}")
+        for eager in (False, True):
+            args = {"url": server.url, "unused": "${sink.port}", "eager": eager}
+            done = run(exporter(server.url) | {"args": args}, contract="purge", **NEW)
+            done.refuses(2, "tried to connect to the server directly", "${sink.port}")
+        assert server.is_as_before()
+
+
+@case
+def the_proxy_replaces_the_database_that_the_exporter_names():
+    mine = exporter(postgres().url)
+    mine["args"] = {"url": "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"}
+    verified(run(mine))
+    assert postgres().is_as_before()
+
+
+@case
+def mistakes_are_explained():
+    with socket.socket() as closed:
+        closed.bind((sink_servers.HOST, 0))
+        nowhere = f"redis://{sink_servers.HOST}:{closed.getsockname()[1]}"
+        run(exporter(nowhere)).refuses(2, "cannot connect to Redis", "refused")
+    run(exporter(postgres().url + "s")).refuses(2, '"shops" does not exist')
+    run(exporter("${env.NO_SUCH_URL}")).refuses(2, "NO_SUCH_URL is not set")
+    run(exporter("localhost:5432")).refuses(2, "must start with postgresql://")
+
+
+@case
+def without_a_database_of_its_own_a_run_needs_consent():
+    postgres().server.query("CREATE ROLE modest LOGIN")
+    postgres().server.query("CREATE DATABASE scratch OWNER modest")
+    url = f"postgresql://modest@{postgres().server.address}/scratch"
+    history = "CREATE TABLE schema_migrations AS SELECT 1"
+    postgres().sql(f"SET ROLE modest; {history}; CREATE TABLE old AS SELECT 2", "scratch")
+    run(exporter(url)).refuses(2, "CREATEDB", "sink.disposable")
+    assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n2\n"
+    for _ in range(2):
+        verified(run(exporter(url, {"disposable": True}, layout="counts")))
+    assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n"
+
+
+@case
+def an_object_that_cannot_be_recreated_needs_the_template():
+    postgres().server.query("CREATE DATABASE exotic")
+    postgres().sql("CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)", "exotic")
+    check = shlex.join([*postgres().psql("NAME"), "SELECT total(1)"])
+    sink = {"clear": check.replace("NAME", "${sink.database}")}
+    mine = exporter(postgres().url.replace("shop", "exotic"), sink)
+    verified(run(mine))
+    with postgres().visitor("exotic"):
+        run(mine).refuses(2, "cannot recreate the function public.total", "other users")
+    assert not postgres().created()
+
+
+@case
+def credentials_appear_nowhere():
+    server = redis().server
+    server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
+    try:
+        args = json.dumps({"url": "${sink.url}", "defect": "loses-one"})
+        for password, code in ((ENCODED, 1), (ENCODED + "x", 2)):
+            out = harness.new_folder()
+            options = ["--database", f"redis://:{password}@{server.address}", "--args", args]
+            done = card_of(*options, "--only", "steady", "--out", out, "--", *COMMAND)
+            assert done.returncode == code, done.stdout + done.stderr
+            files = [path.read_bytes() for path in out.rglob("*") if path.is_file()]
+            assert b"s3cr3t" not in b"".join([*files, (done.stdout + done.stderr).encode()])
+    finally:
+        server.query("-a", PASSWORD, "ACL", "SETUSER", "default", "nopass")
+    assert redis().is_as_before()
+
+
+@contextlib.contextmanager
+def stuck_waggle(server):
+    """A command whose run has its database, and waits. Gives the process and that name."""
+    before, flag = server.created(), harness.new_folder() / "waits"
+    wait = f": ${{sink.database}}; touch {shlex.quote(str(flag))}; sleep 19"
+    target = scenario(exporter(server.url, {"clear": wait}))
+    command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1", "--out", harness.new_folder()]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            wait_until(flag.exists)
+            (name,) = server.created() - before
+            yield process, name
+        finally:
+            process.terminate()
+
+
+@case
+def orphans_are_removed_and_the_databases_of_others_stay():
+    for server in (postgres(), redis()):
+        with stuck_waggle(server) as (_, living), stuck_waggle(server) as (victim, orphan):
+            os.kill(victim.pid, signal.SIGKILL)
+            victim.wait()
+            assert server.created() == {living, orphan}
+            verified(run(exporter(server.url)))
+            assert server.created() == {living}
+        assert server.is_as_before()  # a command that is terminated cleans up itself
+
+
+def card_of(*arguments):
+    command = [harness.WAGGLE, "plugin", "test", "--quiet", *arguments]
+    return harness.execute(*command, cwd=harness.new_folder())
+
+
+if __name__ == "__main__":
+    harness.main()

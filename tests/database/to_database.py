@@ -1,0 +1,240 @@
+#!/usr/bin/env python3
+"""An exporter for tests that stores records and its position in PostgreSQL or Redis.
+
+If the database is behind, as after a failover, it requests a replay. Args:
+  url       of the database
+  port      replaces the port of the URL
+  eager     it connects when it is configured
+  layout    records (default); latest: only the last record of each key; counts: only numbers
+  first     Redis: a command that it sends after each login
+  replays   false: it never requests a replay
+  defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record"""
+
+import contextlib
+import json
+import socket
+import sys
+import uuid
+from typing import Any, BinaryIO
+from urllib.parse import ParseResult, unquote, urlparse
+
+BATCH = 20
+TIMER = {"do": "schedule", "timer": 1, "delayNs": 1_000_000_000}
+Json = dict[str, Any]
+SCHEMA = """
+SELECT pg_advisory_xact_lock(1);
+CREATE TABLE IF NOT EXISTS exporter_position (partition_id int PRIMARY KEY, position bigint);
+CREATE TABLE IF NOT EXISTS counts (intent text PRIMARY KEY, number int);
+CREATE TABLE IF NOT EXISTS latest (key bigint PRIMARY KEY, partition_id int, position bigint);
+CREATE TABLE IF NOT EXISTS records (id serial, partition_id int, position bigint, body text,
+    seen timestamptz DEFAULT now(), trace text, PRIMARY KEY (partition_id, position))"""
+
+
+def quote(text: str) -> str:
+    return "'" + text.replace("'", "''") + "'"
+
+
+class Client:
+    def __init__(self, url: ParseResult, args: Json) -> None:
+        self.args = args
+        self.socket = socket.create_connection((url.hostname, args.get("port", url.port)), 2)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.input: BinaryIO = self.socket.makefile("rb")
+
+    def read(self, count: int) -> bytes:
+        data = self.input.read(count)
+        if len(data) < count:
+            raise ConnectionError("closed by the server")
+        return data
+
+    def close(self) -> None:
+        self.input.close()
+        self.socket.close()
+
+
+class Postgres(Client):
+    def __init__(self, url: ParseResult, args: Json) -> None:
+        super().__init__(url, args)
+        self.password = unquote(url.password or "")
+        self.send(b"", f"\0\3\0\0user\0{url.username}\0database\0{url.path[1:]}\0")
+        self.receive()
+        self.query(SCHEMA)
+
+    def send(self, kind: bytes, text: str) -> None:
+        body = text.encode() + b"\0"
+        self.socket.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
+
+    def receive(self) -> bytes:
+        """The first value of the last row."""
+        value = b""
+        while (head := self.read(5))[:1] != b"Z":
+            body = self.read(int.from_bytes(head[1:], "big") - 4)
+            if head[:1] == b"E":
+                raise ConnectionError(body)
+            if head[:1] == b"R" and body == b"\0\0\0\3":
+                self.send(b"p", self.password)
+            value = body[6:] if head[:1] == b"D" else value
+        self.read(1)
+        return value
+
+    def query(self, sql: str) -> bytes:
+        self.send(b"Q", sql)
+        return self.receive()
+
+    def position(self, partition: int) -> int:
+        sql = f"SELECT position FROM exporter_position WHERE partition_id = {partition}"
+        return int(self.query(sql) or -1)
+
+    def statement(self, record: Json) -> str:
+        place = f"{record['partitionId']}, {record['position']}"
+        if self.args.get("layout") == "counts":
+            return (
+                f"INSERT INTO counts VALUES ('{record['intent']}', 1) "
+                "ON CONFLICT (intent) DO UPDATE SET number = counts.number + 1"
+            )
+        if self.args.get("layout") == "latest":
+            return (
+                f"INSERT INTO latest VALUES ({record['key']}, {place}) "
+                "ON CONFLICT (key) DO UPDATE SET position = excluded.position"
+            )
+        return (
+            "INSERT INTO records (partition_id, position, body, trace) VALUES "
+            f"({place}, {quote(json.dumps(record))}, '{uuid.uuid4()}') ON CONFLICT DO NOTHING"
+        )
+
+    def store(self, records: list[Json], partition: int, position: int) -> None:
+        progress = (
+            f"INSERT INTO exporter_position AS old VALUES ({partition}, {position}) ON CONFLICT "
+            "(partition_id) DO UPDATE SET position = greatest(old.position, excluded.position)"
+        )
+        self.query(";".join([*map(self.statement, records), progress]))
+
+    def purge(self) -> None:
+        self.query("TRUNCATE records, latest, counts, exporter_position CASCADE")
+
+
+class Redis(Client):
+    def __init__(self, url: ParseResult, args: Json) -> None:
+        super().__init__(url, args)
+        if url.password:
+            self.ask(["AUTH", unquote(url.password)])
+        if "first" in args:
+            self.ask(args["first"])
+
+    def reply(self) -> bytes:
+        line = self.input.readline()
+        if line[:1] in (b"", b"-"):
+            raise ConnectionError(line)
+        for _ in range(int(line[1:]) if line[:1] == b"*" else 0):
+            self.reply()
+        return self.read(int(line[1:]) + 2) if line[:1] == b"$" and line[1:2] != b"-" else b""
+
+    def ask(self, *commands: list[Any]) -> bytes:
+        lines = []
+        for command in commands:
+            lines += [f"*{len(command)}", *(f"${len(str(word))}\r\n{word}" for word in command)]
+        self.socket.sendall("\r\n".join([*lines, ""]).encode())
+        replies = [self.reply() for _ in commands]
+        return replies[-1]
+
+    def position(self, partition: int) -> int:
+        return int(self.ask(["GET", f"position:{partition}"]) or -1)
+
+    def store(self, records: list[Json], partition: int, position: int) -> None:
+        writes = [["HSET", f"records:{partition}", r["position"], json.dumps(r)] for r in records]
+        self.ask(["MULTI"], *writes, ["SET", f"position:{partition}", position], ["EXEC"])
+
+    def purge(self) -> None:
+        self.ask(["FLUSHALL"])
+
+
+class Exporter:
+    def __init__(self, args: Json, partition: int) -> None:
+        self.args, self.partition = args, partition
+        self.client: Postgres | Redis | None = None
+        self.pending: dict[int, Json] = {}
+        self.stored = self.flushed = self.acknowledged = -1
+        self.is_behind = False
+
+    def connect(self) -> Postgres | Redis:
+        if self.client is None:
+            url = urlparse(self.args["url"])
+            self.client = (Redis if url.scheme == "redis" else Postgres)(url, self.args)
+        return self.client
+
+    def disconnect(self) -> None:
+        if self.client is not None:
+            self.client.close()
+        self.client = None
+
+    def flush(self) -> None:
+        if not self.pending:
+            return
+        found = self.connect().position(self.partition)
+        notices = self.args.get("replays", True) and self.args.get("defect") != "ignores-rewind"
+        self.is_behind = notices and found < self.stored
+        if not self.is_behind:
+            records = [record for at, record in self.pending.items() if at > found]
+            if self.args.get("defect") == "loses-one" and 0 < found < 2 * BATCH:
+                del records[1:2]
+            self.connect().store(records, self.partition, max(self.pending))
+            self.stored = self.flushed = max(self.pending)
+            self.pending.clear()
+
+    def open(self, call: Json) -> list[Json]:
+        """A replay also brings back the records that were pending before a reopening."""
+        was_behind, self.is_behind = self.is_behind, False
+        self.pending.clear()
+        self.stored, self.acknowledged = -1, max(self.acknowledged, call["position"])
+        with contextlib.suppress(OSError):
+            self.stored = self.connect().position(self.partition)
+            if self.args.get("replays", True) and (was_behind or self.stored < call["position"]):
+                return [{"do": "replay", "position": self.stored}]
+            return []
+        self.disconnect()
+        self.stored = self.acknowledged  # the first flush compares them
+        return []
+
+    def handle(self, call: Json) -> Json:
+        if call["do"] == "export":
+            if self.is_behind:
+                return {"result": "reopen"}
+            self.pending[call["record"]["position"]] = call["record"]
+        if call["do"] == "timer" or (call["do"] == "export" and len(self.pending) >= BATCH):
+            self.flush()
+        elif call["do"] == "configure" and self.args.get("eager"):
+            self.connect()
+        elif call["do"] == "purge":
+            self.connect().purge()
+        elif call["do"] in ("close", "destroy"):
+            self.disconnect()
+        return {"result": "ok"}
+
+    def answer(self, call: Json) -> Json:
+        actions = [TIMER] if call["do"] in ("open", "timer") else []
+        if call["do"] == "open":
+            return {"result": "ok", "actions": actions + self.open(call)}
+        try:
+            answer = self.handle(call)
+        except OSError as error:
+            self.disconnect()
+            answer = {"result": "ok" if actions else "retry", "reason": repr(error)}
+        if call["do"] in ("export", "timer") and self.flushed > self.acknowledged:
+            self.acknowledged = self.flushed
+            actions.append({"do": "ack", "position": self.flushed})
+        return answer | {"actions": actions}
+
+
+def main() -> None:
+    exporters: dict[int, Exporter] = {}
+    for line in sys.stdin:
+        call = json.loads(line)
+        answer = {"call": call["call"]}
+        if call["do"] == "configure":
+            exporters[call["instance"]] = Exporter(call["args"], call["partition"])
+            answer["features"] = ["instances", "purge"]
+        print(json.dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -37,6 +37,8 @@ missing_options() {
         echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
     has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"
     has_library hiredis || echo "libhiredis-dev:hiredis (optional, for sink.database with Redis)"
+    has_library 'rdkafka >= 1.6' ||
+        echo "librdkafka-dev:librdkafka 1.6 or later (optional, for sink.database with Kafka)"
 }
 
 # Both read the lines above.

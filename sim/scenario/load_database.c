@@ -2,7 +2,7 @@
 #include "sim/scenario/load_database.h"
 
 #include "sim/scenario/scenario_errors.h"
-#include "sim/sinks/database/url.h"
+#include "sim/sinks/database/driver.h"
 #include "sim/world/spec/storage.h"
 
 SIM_READER(sim_read_database) {
@@ -53,6 +53,14 @@ static void complete_command(struct sim_loader *loader, const struct sim_yaml_no
     }
 }
 
+static bool only_appends(const char *database) {
+    struct sim_db_url url;
+    sim_db_url_parse(database, &url);
+    const struct sim_db_driver *driver = url.server == NULL ? NULL : url.server->driver;
+    sim_db_url_free(&url);
+    return driver != NULL && driver->only_appends;
+}
+
 void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
                            struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
@@ -73,6 +81,9 @@ void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node
                      SIM_IMPLIED_CONTENTS);
     complete_command(loader, sim_find_key(sink, "state"), is_shared, &exporter->state,
                      SIM_IMPLIED_STATE);
+    if (sim_find_key(sink, "stateMatch") == NULL && only_appends(exporter->database)) {
+        exporter->state_match = SIM_STATE_AT_LEAST;
+    }
     if (exporter->proxy == NULL) {
         exporter->proxy = sim_must_copy(SIM_IMPLIED_PROXY);
     }

@@ -64,7 +64,7 @@ LAYERS = {
     "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
     "sim/sinks/database": [
         API, "engine/base", "sim/base", "reports/dumps", "sim/os", "sim/os/secrets",
-        "sim/sinks/tcp_proxy",
+        "sim/sinks/tcp_proxy", "sim/sinks/wire",
     ],
     "sim/exporter_host": None,
     "sim/exporter_host/storage_checks": None,

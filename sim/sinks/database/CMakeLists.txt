@@ -16,3 +16,4 @@ endfunction()
 
 wg_database_driver(postgresql libpq)
 wg_database_driver(redis hiredis)
+wg_database_driver(kafka rdkafka>=1.6)

@@ -60,6 +60,8 @@ struct sim_db_driver {
     bool (*empty)(void *link, const char *database, const struct sim_db_names *tables,
                   struct text *error);
 
+    bool only_appends; /* no write replaces a row, so `stateMatch` is `atLeast` by default */
+
     /* --- A database for each run. All four are NULL if the server cannot provide that. Otherwise
      * its wire protocol must honour `database` of struct sim_wire_session. --- */
 

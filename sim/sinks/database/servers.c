@@ -4,6 +4,7 @@
 #include "sim/sinks/database/driver.h"
 
 extern const struct sim_db_driver sim_db_postgresql, sim_db_redis;
+extern const struct sim_db_driver sim_db_kafka;
 
 /* CMakeLists.txt defines WITH_name as 0 or 1. */
 #define DRIVER(name) (WITH_##name ? &sim_db_##name : NULL)
@@ -17,6 +18,6 @@ const struct sim_db_server sim_db_servers[] = {
 
     {"MongoDB", {"mongodb"}, 27017, NULL, "libmongoc-dev", NULL},
 
-    {"Kafka", {"kafka"}, 9092, NULL, "librdkafka-dev", NULL},
+    {"Kafka", {"kafka"}, 9092, NULL, "librdkafka-dev", DRIVER(kafka)},
 };
 const size_t sim_db_server_count = sizeof sim_db_servers / sizeof sim_db_servers[0];

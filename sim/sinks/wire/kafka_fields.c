@@ -74,7 +74,7 @@ bool kafka_has_ended(const struct kafka_reader *reader) {
 
 /* --- headers ---------------------------------------------------------------------------------- */
 
-/* False for the requests whose bodies the proxy does not read. */
+/* False for the requests whose bodies Waggle does not read. */
 static bool is_flexible(struct kafka_header header) {
     switch (header.api) {
     case KAFKA_PRODUCE:
@@ -86,7 +86,7 @@ static bool is_flexible(struct kafka_header header) {
     case KAFKA_END_TXN:
         return header.version >= 3;
     default:
-        return header.api == KAFKA_DESCRIBE_CLUSTER;
+        return header.api == KAFKA_DESCRIBE_CLUSTER || header.api == KAFKA_LIST_TRANSACTIONS;
     }
 }
 

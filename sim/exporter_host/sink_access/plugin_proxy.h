@@ -45,7 +45,7 @@ struct sim_proxy_hooks {
 /* What the proxy has seen of one call of an instance. */
 struct sim_proxy_call {
     uint64_t id;
-    bool has_begun, was_slowed, had_response;
+    bool has_begun, was_slowed, was_blocked, had_response;
     bool was_rejected; /* a database operation in its latest request */
     uint32_t hits;
     int64_t began_at; /* real time */

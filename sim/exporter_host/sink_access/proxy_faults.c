@@ -14,6 +14,13 @@
 #define FIRST_RETRY_TAKES (100 * WG_MS)
 #define LONGEST_DELAY (60 * WG_MINUTE) /* a recording with more is damaged */
 
+/* A connection pool blocks each call until its timeout while the server is down. Tests use a short
+ * timeout, which stands for a much longer one. If these calls took no virtual time, an outage of
+ * ten minutes would need hundreds of them. */
+#define LONG_OUTAGE (10 * WG_SECOND) /* virtual */
+#define BLOCKED_AFTER (200 * WG_MS)  /* real */
+#define BLOCKED_CALL_TAKES (20 * WG_SECOND)
+
 enum { DOUBLINGS_MAX = 7, EXPIRIES_MAX = 100 };
 
 /* --- notes ------------------------------------------------------------------------------------ */
@@ -141,6 +148,11 @@ static wg_time decide_tcp(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx
     enum sim_tcp_action action = action_for(proxy, ctx, operation);
     sim_tcp_proxy_decide(proxy->tcp, operation->id, action);
     ctx->proxy_call.was_rejected = false;
+    if (action != SIM_TCP_RESET) {
+        proxy->down_since = 0;
+    } else if (proxy->down_since == 0) {
+        proxy->down_since = ctx->now;
+    }
     return delay_after(ctx, operation->kind, action);
 }
 
@@ -266,11 +278,25 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     sim_database_check_route(proxy);
 }
 
+static void check_blocked_call(const struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
+    struct sim_proxy_call *call = &ctx->proxy_call;
+    if (proxy->down_since != 0 && ctx->now - proxy->down_since >= LONG_OUTAGE &&
+        !call->was_blocked && ctx->call->kind != WG_PLUGIN_CLOSE &&
+        cli_monotonic_ns() - call->began_at >= BLOCKED_AFTER) {
+        call->was_blocked = true;
+        record_and_apply(ctx, (struct sim_proxy_note){.delay = BLOCKED_CALL_TAKES});
+    }
+}
+
 void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_proxy *proxy = &ctx->port->proxies[ctx->exporter];
     struct sim_proxy_call *call = &ctx->proxy_call;
     if (proxy->tcp == NULL || ctx->call == NULL || (ctx->phase & SIM_IN_RUNNING) == 0 ||
-        ctx->wait.is_cut_off || (call->has_begun && call->id == ctx->call->call_id)) {
+        ctx->wait.is_cut_off) {
+        return;
+    }
+    if (call->has_begun && call->id == ctx->call->call_id) {
+        check_blocked_call(proxy, ctx);
         return;
     }
     bool had_response = call->had_response;

@@ -37,6 +37,7 @@ struct sim_plugin_proxy {
     const struct wg_exporter_ctx *last_caller; /* at the last expiry; only compared */
     uint64_t last_call;
     int64_t last_call_seen_at; /* first, in real time */
+    wg_time down_since;   /* virtual: every operation since then was reset; 0 = the last was not */
     wg_time granted;      /* real time so far */
     uint64_t operations;  /* announced so far */
     struct sim_proxy_pacing pacing;

@@ -45,6 +45,11 @@ def pymongo() -> Any:
     return importlib.import_module("pymongo")
 
 
+def environment() -> dict[str, str]:
+    """For an exporter that imports PyMongo."""
+    return {"PYTHONPATH": str(python_packages.install(PYMONGO))}
+
+
 def _start(*options: str) -> Server:
     program = [_program(), "--dbpath", ".", "--bind_ip", sink_servers.HOST, "--nounixsocket"]
     program += [*SMALL, "--setParameter=enableTestCommands=1", *options]

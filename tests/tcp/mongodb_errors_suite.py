@@ -14,7 +14,6 @@ from tcp_runs import HERE, Run, harness, once, sink_servers
 
 # isort: split
 import mongodb_server  # type: ignore
-import python_packages  # type: ignore
 
 case, server = harness.case, mongodb_server.replica_set
 WRITES = ("insert", "update", "delete", "bulkWrite", "findAndModify")
@@ -49,7 +48,7 @@ def start(script, fault, options, on=server):
     exporter = {
         "type": "stdio",
         "command": [sys.executable, "-B", str(HERE / "mongodb_scripts.py")],
-        "environment": {"PYTHONPATH": str(python_packages.install(mongodb_server.PYMONGO))},
+        "environment": mongodb_server.environment(),
         "args": {"url": url, "script": script, "out": str(out)},
         "sink": {"proxy": on().address},
     }

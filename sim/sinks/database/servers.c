@@ -4,7 +4,7 @@
 #include "sim/sinks/database/driver.h"
 
 extern const struct sim_db_driver sim_db_postgresql, sim_db_redis;
-extern const struct sim_db_driver sim_db_kafka;
+extern const struct sim_db_driver sim_db_kafka, sim_db_mongodb;
 
 /* CMakeLists.txt defines WITH_name as 0 or 1. */
 #define DRIVER(name) (WITH_##name ? &sim_db_##name : NULL)
@@ -16,7 +16,7 @@ const struct sim_db_server sim_db_servers[] = {
 
     {"MySQL", {"mysql", "mariadb"}, 3306, NULL, "libmariadb-dev", NULL},
 
-    {"MongoDB", {"mongodb"}, 27017, NULL, "libmongoc-dev", NULL},
+    {"MongoDB", {"mongodb"}, 27017, NULL, "libmongoc-dev", DRIVER(mongodb)},
 
     {"Kafka", {"kafka"}, 9092, NULL, "librdkafka-dev", DRIVER(kafka)},
 };

@@ -7,7 +7,7 @@
  *
  * Errors carry the topologyVersion of the connection's handshake. A driver then knows that its
  * monitor has already seen the change, and does not wait for the next heartbeat in real time. */
-#include "sim/sinks/wire/mongodb_message.h"
+#include "sim/sinks/wire/mongodb_route.h"
 #include "sim/sinks/wire/wire.h"
 
 #include <stdio.h>
@@ -233,13 +233,29 @@ static void abandon(struct sim_wire_session *session) {
 
 /* --- requests --------------------------------------------------------------------------------- */
 
+static void send_request(struct sim_wire_session *session, text_view message) {
+    struct sim_mongodb_message request = sim_mongodb_parse(message);
+    const struct sim_wire_route *route = session->route;
+    if (route == NULL) {
+        text_put(&session->to_server, message);
+    } else if (request.body.len == 0 || (request.is_legacy && !is_hello(request.body))) {
+        sim_wire_refuse(session, "it sends a request that is not a valid OP_MSG; use a driver for "
+                                 "MongoDB 3.6 or later");
+    } else if (!sim_mongodb_can_route(&request)) {
+        sim_wire_refuse(session, "it sends applyOps or an internal command, which can reach other "
+                                 "databases");
+    } else {
+        sim_mongodb_put_routed(&session->to_server, &request, route->database, route->original);
+    }
+}
+
 static void forward(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
-    text_view body = sim_mongodb_parse(message).body;
-    bool ends = SIM_BSON_IS_AMONG(sim_bson_first(body).name, "commitTransaction", "abortTransaction");
+    text_view body = sim_mongodb_parse(message).body, name = sim_bson_first(body).name;
+    bool ends = SIM_BSON_IS_AMONG(name, "commitTransaction", "abortTransaction");
     state->awaits_hello = is_hello(body);
     note_transaction(state, body, !ends);
-    text_put(&session->to_server, message);
+    send_request(session, message);
 }
 
 static void put_invalid_document(struct text *out, text_view item, const void *context) {
@@ -332,9 +348,12 @@ static void reject(struct sim_wire_session *session, text_view message, enum sim
             put_error(&session->farewell, state, 0, TEXT_NONE);
         }
     } else if (fault == SIM_WIRE_UNCONFIRMED) {
-        text_put(&session->to_server, message);
+        send_request(session, message);
     } else if (fault == SIM_WIRE_PARTIAL_BATCH) {
-        state->failed_item = put_partly_invalid(&session->to_server, &request);
+        struct text changed = {0};
+        state->failed_item = put_partly_invalid(&changed, &request);
+        send_request(session, text_all(&changed));
+        text_free(&changed);
     } else {
         put_substitute(&session->to_server, request.id, request.body, true);
     }
@@ -364,7 +383,8 @@ static void put_hello(struct sim_wire_session *session, const struct sim_mongodb
     snprintf(proxy, sizeof proxy, SIM_WIRE_PROXY_HOST ":%u", session->proxy_port);
     keep(&state->topology_version, sim_bson_find(hello->body, "topologyVersion").whole);
     session->has_several_servers |=
-        primary.len > 0 && !text_equal(primary, sim_bson_string(sim_bson_find(hello->body, "me")));
+        session->route == NULL && primary.len > 0 &&
+        !text_equal(primary, sim_bson_string(sim_bson_find(hello->body, "me")));
     if (session->has_several_servers) { /* the client must be able to find the primary */
         text_put(&session->to_client, hello->whole);
     } else {

@@ -1,0 +1,203 @@
+#!/usr/bin/env python3
+"""`sink.database` against a MongoDB that holds other data."""
+
+import contextlib
+import functools
+import shlex
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+TCP = Path(__file__).resolve().parents[1] / "tcp"
+sys.path.append(str(TCP))
+from tcp_runs import Run, harness, scenario  # type: ignore  # noqa: E402
+
+# isort: split
+import mongodb_server  # type: ignore  # noqa: E402
+
+case = harness.case
+KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
+NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
+LOOKS_LIKE_OURS = "waggle_0123456789abcdef01234567"
+THEIRS = {"admin", "config", "local", "shop", "other", LOOKS_LIKE_OURS}
+
+
+def describe(database):
+    """Options, indexes and documents, by collection."""
+    return {
+        one["name"]: (
+            one["options"],
+            [] if one["type"] == "view" else sorted(map(str, database[one["name"]].list_indexes())),
+            list(database[one["name"]].find()),
+        )
+        for one in database.list_collections(filter={"name": {"$not": {"$regex": "^system"}}})
+    }
+
+
+class Shop:
+    def __init__(self):
+        self.client = mongodb_server.replica_set().admin
+        self.url = f"mongodb://{mongodb_server.replica_set().address}/shop?replicaSet=rs"
+        shop = self.client.shop
+        shop.records.insert_one({"partitionId": 1, "position": 100000})
+        shop.records.create_index("intent", partialFilterExpression={"valueType": "JOB"})
+        shop.positions.insert_one({"_id": 1, "position": 100000, "last": 100000})
+        shop.statuses.insert_many({"name": f"status {n}", "a": {"b": [n]}} for n in range(250))
+        shop.statuses.create_index("name", unique=True)
+        shop.command("collMod", "statuses", validator={"name": {"$ne": "status 0"}})
+        shop.changelog.insert_one({"fileName": "0001-create.js"})
+        shop.create_collection("recent", capped=True, size=4096, collation={"locale": "de"})
+        shop.create_collection("ordered", clusteredIndex={"key": {"_id": 1}, "unique": True})
+        shop.create_collection("series", timeseries={"timeField": "at", "metaField": "about"})
+        shop.create_collection("first", viewOn="statuses", pipeline=[{"$limit": 1}])
+        for name in ("other", LOOKS_LIKE_OURS):
+            self.client[name].records.insert_one({"theirs": True})
+        self.original = self.data()
+
+    def data(self):
+        return [describe(self.client[name]) for name in ("shop", "other", LOOKS_LIKE_OURS)]
+
+    def created(self):
+        return set(self.client.list_database_names()) - THEIRS
+
+    def is_as_before(self):
+        return self.data() == self.original and not self.created()
+
+
+shop = functools.cache(Shop)
+
+
+def exporter(database=None, sink=None, **args):
+    return {
+        "type": "stdio",
+        "sink": {"database": database or shop().url, **(sink or {})},
+        "command": [sys.executable, "-B", str(TCP / "mongodb_exporter.py")],
+        "environment": mongodb_server.environment(),
+        "args": {"url": "${sink.url}", **args},
+    }
+
+
+def run(*arguments, **keys):
+    done = Run(*arguments, options=["--repeat", 0], **keys)
+    done.errors += done.result.get("error") or ""
+    return done
+
+
+def verified(done):
+    assert not done.passes().result.get("not_checked"), done.result["not_checked"]
+    assert done.count("sink.statesCompared") == 1, done.result["counters"]
+    return done
+
+
+@contextlib.contextmanager
+def waiting_waggle():
+    """A command whose run has its database, and waits. Gives the process and that name."""
+    before, flag = shop().created(), harness.new_folder() / "waits"
+    wait = f": ${{sink.database}}; touch {shlex.quote(str(flag))}; sleep 19"
+    target = scenario(exporter(sink={"clear": wait}))
+    command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1"]
+    command += ["--out", harness.new_folder()]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            while not flag.exists():
+                assert process.poll() is None
+                time.sleep(0.05)
+            (name,) = shop().created() - before
+            yield process, name
+        finally:
+            process.terminate()
+
+
+@case
+def records_are_compared_without_their_object_ids():
+    done = verified(run(exporter(design="transaction", whole=True), KILL, contract="purge", **NEW))
+    assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
+    for note in (
+        "each run gets a copy of `shop` in MongoDB",
+        "positions holds an earlier export",
+        "statuses keeps its rows",
+        "the records are in records, as JSON",
+        "leaves out `_id` of records (an ObjectId)",
+    ):
+        assert note in done.errors, (note, done.errors)
+    assert shop().is_as_before()
+
+
+@case
+def the_copy_lacks_only_the_earlier_export():
+    with waiting_waggle() as (_, name):
+        copy = describe(shop().client[name])
+    expected = shop().original[0]
+    emptied = {name: (*expected[name][:2], []) for name in ("records", "positions")}
+    assert copy == expected | emptied, (copy, expected)
+    assert shop().is_as_before()
+
+
+@case
+def no_command_reaches_another_database():
+    """Each is a list of pairs, because its first key is its name. All work without the proxy."""
+    target = {"db": "other", "coll": "records"}
+    insertion = {"op": "i", "ns": "other.records", "o": {"_id": 1}}
+    commands = [
+        ["other", {"delete": "records", "deletes": [{"q": {}, "limit": 0}]}],
+        ["shop", {"aggregate": "statuses", "pipeline": [{"$out": target}], "cursor": {}}],
+        ["shop", {"aggregate": "first", "pipeline": [{"$merge": {"into": target}}], "cursor": {}}],
+        ["other", {"drop": "records"}],
+        ["admin", {"renameCollection": "shop.changelog", "to": "other.moved"}],
+        ["admin", {"insert": "mine", "documents": [{"_id": 1}]}],
+    ]
+    operations = {"ops": [{"insert": 0, "document": {"_id": 1}}], "nsInfo": [{"ns": "other.bulk"}]}
+    commands.append(["admin", {"bulkWrite": 1, **operations}])
+    first = [[database, list(command.items())] for database, command in commands]
+    done = verified(run(exporter(first=first, url="mongodb://${sink.host}:${sink.port}/shop")))
+    for name in ("mine", "bulk"):
+        assert f"the state includes {name}" in done.errors, done.errors
+    unroutable = exporter(first=[["shop", [["applyOps", [insertion]]]]])
+    run(unroutable).refuses(2, "applyOps", "can reach other databases")
+    assert shop().is_as_before() and "mine" not in shop().client.admin.list_collection_names()
+
+
+@case
+def an_exporter_that_misses_the_proxy_exports_nothing():
+    direct = exporter(url=shop().url + "&serverSelectionTimeoutMS=500", unused="${sink.port}")
+    run(direct).refuses(2, "tried to connect to the server directly")
+    assert shop().is_as_before()
+
+
+@case
+def orphans_are_removed_and_the_databases_of_others_stay():
+    with waiting_waggle() as (_, living), waiting_waggle() as (victim, orphan):
+        victim.kill()
+        victim.wait()
+        assert shop().created() == {living, orphan}
+        verified(run(exporter()))
+        assert shop().created() == {living}
+    assert shop().is_as_before()
+
+
+@case
+def a_user_logs_in_to_its_own_database_and_needs_consent():
+    server = mongodb_server.standalone("--auth")
+    server.admin.admin.command("createUser", "root", pwd="root", roles=["root"])
+    with mongodb_server.pymongo().MongoClient(f"mongodb://root:root@{server.address}") as root:
+        wide = [{"role": f"{role}AnyDatabase", "db": "admin"} for role in ("readWrite", "dbAdmin")]
+        for user, roles in (("wide", wide), ("modest", ["readWrite"])):
+            keys = {"pwd": "s3cr3t", "roles": roles, "mechanisms": ["SCRAM-SHA-256"]}
+            root.shop.command("createUser", user, **keys)
+        root.shop.old.insert_one({})
+        url = f"mongodb://USER:s3cr3t@{server.address}/shop"
+        verified(run(exporter(url.replace("USER", "wide")), KILL))
+        modest = url.replace("USER", "modest")
+        run(exporter(modest)).refuses(2, "not authorized", "sink.disposable")
+        wrong = run(exporter(modest.replace("s3cr3t", "s3cr3t2")))
+        wrong.refuses(2, "cannot connect to MongoDB", "Authentication failed")
+        assert "s3cr3t" not in wrong.errors and root.shop.list_collection_names() == ["old"]
+        assert root.shop.old.count_documents({}) == 1
+        verified(run(exporter(modest, {"disposable": True})))
+        assert root.shop.old.count_documents({}) == 0 < root.shop.records.count_documents({})
+        assert set(root.list_database_names()) <= THEIRS
+
+
+if __name__ == "__main__":
+    harness.main()

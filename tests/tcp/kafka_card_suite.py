@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+"""The report card for exporters that write to a real Kafka. WAGGLE_TEST_SEEDS is the number of
+further seeds for the database cases; each takes a minute or more. Each run leaves a topic, and the
+broker's memory holds those of about 20 cards."""
+
+import json
+import os
+import shlex
+
+from kafka_runs import broker, exporter
+from tcp_runs import harness
+
+case = harness.case
+DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload"
+SEEDS = int(os.environ.get("WAGGLE_TEST_SEEDS", "0"))
+LARGEST = 8 << 20  # for the case huge-record
+AT_LEAST_ONCE = {"enable.idempotence": False}
+FEW_RETRIES = {"retries": 1, "enable.idempotence": False, "linger.ms": 20}
+
+
+def with_own_topic(library, sink=None, settings=None, **keys):
+    server = broker("num.partitions=2", f"message.max.bytes={LARGEST}")
+    limit = "message.max.bytes" if library == "librdkafka" else "max.request.size"
+    keys["settings"] = {limit: LARGEST, **(settings or {})}
+    usual = {"proxy": server.address, "contents": shlex.join(server.lister("")) + "${run.id}"}
+    return exporter(library, usual | (sink or {}), "${run.id}", **keys)
+
+
+def card(program, *options):
+    """The cases by name."""
+    path = harness.scenario({"id": "mine", **program})
+    usual = ["--format", "json", "--quiet", "-j", 4, "--out", harness.new_folder() / "out"]
+    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
+    assert done.stdout, done.stderr
+    return {each["name"]: each for each in json.loads(done.stdout)["situations"]}
+
+
+def passes_whole_card(program, *options):
+    cases = card(program, *options)
+    assert not [each for each in cases.values() if each["verdict"] in ("failed", "error")], cases
+    assert all(cases[name]["verdict"] == "passed" for name in DATABASE_CASES.split(",")), cases
+
+
+def passes_database_cases(program, seeds):
+    for seed in seeds:
+        cases = card(program, "--only", DATABASE_CASES, "--seed", seed)
+        assert {each["verdict"] for each in cases.values()} == {"passed"}, (seed, cases)
+
+
+def loses_records(program):
+    found = card(program, "--only", "each-db-error")["each-db-error"]
+    assert found["verdict"] == "failed" and found["invariant"] == "ack-soundness", found
+
+
+@case
+def librdkafka_passes():
+    program = with_own_topic("librdkafka", settings=AT_LEAST_ONCE)
+    passes_whole_card(program)
+    passes_database_cases(program, range(1, SEEDS + 1))
+
+
+@case
+def kafka_python_passes():
+    passes_whole_card(with_own_topic("kafka-python"), "--skip", "huge-record")
+    slow_checksums = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
+    huge = card(with_own_topic("kafka-python", settings=slow_checksums), "--only", "huge-record")
+    assert huge["huge-record"]["verdict"] == "passed", huge
+    passes_database_cases(with_own_topic("kafka-python"), range(1, SEEDS + 1))
+
+
+@case
+def a_streaming_exporter_passes():
+    program = with_own_topic("librdkafka", design=["streaming"], settings=AT_LEAST_ONCE)
+    passes_database_cases(program, [1])
+
+
+@case
+def skipping_rejected_records_is_found():
+    loses_records(with_own_topic("kafka-python", defect="skips-rejected", settings=FEW_RETRIES))
+
+
+@case
+def checking_only_the_last_result_is_found():
+    keys = {"defect": "checks-last-result", "settings": {"linger.ms": 20}}
+    loses_records(with_own_topic("kafka-python", **keys))
+
+
+@case
+def acknowledging_the_highest_delivered_record_is_found():
+    keys = {"design": ["streaming"], "defect": "acks-highest-delivered", "settings": AT_LEAST_ONCE}
+    loses_records(with_own_topic("librdkafka", **keys))
+
+
+@case
+def errors_that_the_producer_hides_are_not_tested():
+    settings = AT_LEAST_ONCE | {"delivery.timeout.ms": 300_000}
+    program = with_own_topic("librdkafka", {"reconnectLimit": "2s"}, settings=settings)
+    found = card(program, "--only", "each-db-error")["each-db-error"]
+    assert found["verdict"] == "skipped" and "delivery.timeout.ms" in found["happened"], found
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -36,6 +36,8 @@ missing_options() {
     has_library 'libmicrohttpd >= 0.9.75' ||
         echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
     has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"
+    has_library libmariadb ||
+        echo "libmariadb-dev:libmariadb (optional, for sink.database with MySQL and MariaDB)"
     has_library hiredis || echo "libhiredis-dev:hiredis (optional, for sink.database with Redis)"
     has_library 'rdkafka >= 1.6' ||
         echo "librdkafka-dev:librdkafka 1.6 or later (optional, for sink.database with Kafka)"

@@ -46,6 +46,7 @@ def mariadb(*settings: str) -> Server:
     Example: `mariadb().query("SELECT 1, 2")` returns a line with a tab between the numbers."""
     folder = _new_folder()
     options = ["--no-defaults", f"--datadir={folder}/data", f"--pid-file={folder}/pid"]
+    options += [f"--tmpdir={folder}"]  # a server that starts deletes temporary tables there
     options += [f"--{setting}" for setting in (*USUAL, *settings)]
     if MYSQLD:
         create = [MYSQLD, *options, "--initialize-insecure"]

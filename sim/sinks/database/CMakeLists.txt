@@ -15,6 +15,7 @@ function(wg_database_driver name package)
 endfunction()
 
 wg_database_driver(postgresql libpq)
+wg_database_driver(mysql libmariadb)
 wg_database_driver(redis hiredis)
 wg_database_driver(mongodb libmongoc-1.0)
 wg_database_driver(kafka rdkafka>=1.6)

@@ -3,7 +3,7 @@
 
 #include "sim/sinks/database/driver.h"
 
-extern const struct sim_db_driver sim_db_postgresql, sim_db_redis;
+extern const struct sim_db_driver sim_db_postgresql, sim_db_redis, sim_db_mysql;
 extern const struct sim_db_driver sim_db_kafka, sim_db_mongodb;
 
 /* CMakeLists.txt defines WITH_name as 0 or 1. */
@@ -14,7 +14,7 @@ const struct sim_db_server sim_db_servers[] = {
 
     {"Redis", {"redis"}, 6379, "0", "libhiredis-dev", DRIVER(redis)},
 
-    {"MySQL", {"mysql", "mariadb"}, 3306, NULL, "libmariadb-dev", NULL},
+    {"MySQL", {"mysql", "mariadb"}, 3306, NULL, "libmariadb-dev", DRIVER(mysql)},
 
     {"MongoDB", {"mongodb"}, 27017, NULL, "libmongoc-dev", DRIVER(mongodb)},
 

@@ -77,6 +77,13 @@ static bool take_request(struct sim_wire_session *session, text_view message,
     session->scratch.len = 0;
     sim_mysql_put_payload(&session->scratch, message);
     session->cursor = SIZE_MAX;
+    bool is_routed =
+        session->route != NULL && (!state->has_sent_login || is_command(state, message));
+    const char *refusal = is_routed ? sim_mysql_route(session) : NULL;
+    if (refusal != NULL) {
+        sim_wire_refuse(session, refusal);
+        return false;
+    }
     if (!state->has_sent_login) {
         return take_login(session, ret_operation);
     }
@@ -169,7 +176,7 @@ static void send_request(struct sim_wire_session *session, text_view message,
 static void forward(struct sim_wire_session *session, text_view message) {
     struct sim_mysql_state *state = session->state;
     if (!state->has_sent_login || is_command(state, message)) {
-        if (!state->is_login_rejected) {
+        if (!state->is_login_rejected && !session->is_closing) {
             send_request(session, message, SIM_WIRE_NO_FAULT);
         }
         return;

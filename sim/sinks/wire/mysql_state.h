@@ -98,6 +98,11 @@ void sim_mysql_respond(struct sim_wire_session *session, text_view message);
 /* The server still responds to what it has received, and then rolls back. */
 void sim_mysql_quit(struct sim_wire_session *session);
 
+/* --- mysql_route.c ---------------------------------------------------------------------------- */
+
+/* Rewrites the login or command in `scratch`. Returns NULL, or why it must not be sent. */
+const char *sim_mysql_route(struct sim_wire_session *session);
+
 /* --- mysql_prepared.c ------------------------------------------------------------------------- */
 
 /* Where the SQL starts in the payload of a query. */

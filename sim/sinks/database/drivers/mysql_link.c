@@ -1,0 +1,187 @@
+/* See mysql_link.h. */
+#include "sim/sinks/database/drivers/mysql_link.h"
+
+#include <fcntl.h>
+#include <mysql.h>
+#include <stdlib.h>
+
+#define FUNCTIONS(X)                                                                               \
+    X(mysql_init)                                                                                  \
+    X(mysql_options)                                                                               \
+    X(mysql_real_connect) X(mysql_close) X(mysql_error) X(mysql_errno) X(mysql_get_socket)         \
+        X(mysql_real_query) X(mysql_store_result) X(mysql_num_rows) X(mysql_num_fields)            \
+            X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result)
+SIM_DB_FUNCTIONS(client, FUNCTIONS);
+
+const struct sim_db_library sim_mysql_library = {"libmariadb.so.3", "libmariadb3", client_names,
+                                                 &client};
+
+static MYSQL *handle_of(struct sim_mysql_link *link) {
+    return (MYSQL *)link;
+}
+
+static bool fail(struct sim_mysql_link *link, struct text *error) {
+    text_format(error, "%s (error %u)", client.mysql_error(handle_of(link)),
+                client.mysql_errno(handle_of(link)));
+    return false;
+}
+
+/* --- SQL -------------------------------------------------------------------------------------- */
+
+static void put_quoted(struct text *out, text_view text, char quote) {
+    char *end = text_room(out, 2 * text.len + 2);
+    *end++ = quote;
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.ptr[i] == quote || (text.ptr[i] == '\\' && quote == '\'')) {
+            *end++ = text.ptr[i];
+        }
+        *end++ = text.ptr[i];
+    }
+    *end++ = quote;
+    out->len = (size_t)(end - out->ptr);
+}
+
+static void format(struct text *out, const char *pattern, va_list arguments) {
+    for (const char *mark; (mark = strchr(pattern, '$')) != NULL; pattern = mark + 2) {
+        text_view argument = text_of(va_arg(arguments, const char *));
+        text_put(out, text_between(pattern, mark));
+        if (mark[1] == 's') {
+            text_put(out, argument);
+        } else {
+            put_quoted(out, argument, mark[1] == 'n' ? '`' : '\'');
+        }
+    }
+    text_add(out, pattern);
+}
+
+void sim_mysql_format(struct text *out, const char *pattern, ...) {
+    va_list arguments;
+    va_start(arguments, pattern);
+    format(out, pattern, arguments);
+    va_end(arguments);
+}
+
+bool sim_mysql_send(struct sim_mysql_link *link, text_view sql, struct text *error) {
+    return client.mysql_real_query(handle_of(link), sql.ptr, sql.len) == 0 || fail(link, error);
+}
+
+static bool send_formatted(struct sim_mysql_link *link, struct text *error, const char *pattern,
+                           va_list arguments) {
+    struct text sql = {0};
+    format(&sql, pattern, arguments);
+    bool is_done = sim_mysql_send(link, text_all(&sql), error);
+    text_free(&sql);
+    return is_done;
+}
+
+bool sim_mysql_run(struct sim_mysql_link *link, struct text *error, const char *pattern, ...) {
+    va_list arguments;
+    va_start(arguments, pattern);
+    bool is_done = send_formatted(link, error, pattern, arguments);
+    va_end(arguments);
+    return is_done;
+}
+
+static bool take_rows(struct sim_mysql_link *link, struct sim_mysql_rows *rows,
+                      struct text *error) {
+    MYSQL_RES *result = rows->result = client.mysql_store_result(handle_of(link));
+    if (result == NULL) {
+        return fail(link, error);
+    }
+    rows->count = (size_t)client.mysql_num_rows(result);
+    rows->width = client.mysql_num_fields(result);
+    text_view *value = rows->values =
+        sim_must_zeros((rows->count * rows->width + 1) * sizeof *value);
+    for (MYSQL_ROW row; (row = client.mysql_fetch_row(result)) != NULL;) {
+        const unsigned long *lengths = client.mysql_fetch_lengths(result);
+        for (size_t i = 0; i < rows->width; i++) {
+            *value++ = (text_view){row[i], lengths[i]};
+        }
+    }
+    return true;
+}
+
+bool sim_mysql_select(struct sim_mysql_link *link, struct sim_mysql_rows *ret_rows,
+                      struct text *error, const char *pattern, ...) {
+    va_list arguments;
+    va_start(arguments, pattern);
+    *ret_rows = (struct sim_mysql_rows){0};
+    bool is_done = send_formatted(link, error, pattern, arguments);
+    va_end(arguments);
+    return is_done && take_rows(link, ret_rows, error);
+}
+
+void sim_mysql_rows_free(struct sim_mysql_rows *rows) {
+    if (rows->result != NULL) {
+        client.mysql_free_result(rows->result);
+    }
+    free(rows->values);
+    *rows = (struct sim_mysql_rows){0};
+}
+
+/* --- the connection --------------------------------------------------------------------------- */
+
+/* Rows are copied as they are, in any order. A lock is given up before the library gives up, and an
+ * idle link keeps its claim. */
+bool sim_mysql_reset_mode(struct sim_mysql_link *link, struct text *error) {
+    return sim_mysql_run(link, error,
+                         "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0, "
+                         "time_zone = '+00:00', autocommit = 1, sql_quote_show_create = 1, "
+                         "lock_wait_timeout = 15, innodb_lock_wait_timeout = 15, "
+                         "wait_timeout = 2000000");
+}
+
+struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct text *error) {
+    const unsigned timeout = SIM_DB_TIMEOUT_S, tcp = MYSQL_PROTOCOL_TCP, no = 0;
+    MYSQL *handle = client.mysql_init(NULL);
+    struct sim_mysql_link *link = (struct sim_mysql_link *)handle;
+    if (handle == NULL) {
+        text_add(error, "libmariadb could not be initialised");
+        return NULL;
+    }
+    client.mysql_options(handle, MYSQL_OPT_CONNECT_TIMEOUT, &timeout);
+    client.mysql_options(handle, MYSQL_OPT_READ_TIMEOUT, &timeout);
+    client.mysql_options(handle, MYSQL_OPT_WRITE_TIMEOUT, &timeout);
+    client.mysql_options(handle, MYSQL_OPT_PROTOCOL, &tcp);
+    client.mysql_options(handle, MYSQL_OPT_LOCAL_INFILE, &no);
+    client.mysql_options(handle, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+    if (client.mysql_real_connect(handle, url->address.host, url->user, url->password,
+                                  url->database, url->address.port, NULL, 0) == NULL) {
+        fail(link, error);
+    } else if (sim_mysql_reset_mode(link, error) &&
+               sim_mysql_run(link, error,
+                             "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ")) {
+        fcntl(client.mysql_get_socket(handle), F_SETFD, FD_CLOEXEC);
+        return link;
+    }
+    client.mysql_close(handle);
+    return NULL;
+}
+
+void sim_mysql_disconnect(struct sim_mysql_link *link) {
+    client.mysql_close(handle_of(link));
+}
+
+/* --- the catalogue ---------------------------------------------------------------------------- */
+
+bool sim_mysql_tables(struct sim_mysql_link *link, const char *database,
+                      struct sim_mysql_rows *ret_tables, struct text *error) {
+    return sim_mysql_select(link, ret_tables, error,
+                            "SELECT table_name, table_type, engine FROM information_schema.tables "
+                            "WHERE table_schema = $t "
+                            "ORDER BY table_type <> 'SEQUENCE', table_type = 'VIEW', table_name",
+                            database);
+}
+
+bool sim_mysql_columns(struct sim_mysql_link *link, const char *database, const char *table,
+                       struct sim_mysql_rows *ret_columns, struct text *error) {
+    return sim_mysql_select(
+        link, ret_columns, error,
+        "SELECT column_name, data_type, lower(concat_ws(' ', column_default, extra)), "
+        "coalesce(generation_expression, ''), column_name IN ("
+        "SELECT column_name FROM information_schema.statistics "
+        "WHERE table_schema = $t AND table_name = $t AND non_unique = 0) "
+        "FROM information_schema.columns WHERE table_schema = $t AND table_name = $t "
+        "ORDER BY ordinal_position",
+        database, table, database, table);
+}

@@ -1,0 +1,52 @@
+/* A connection to MySQL or MariaDB through libmariadb, and what the server says about its tables.
+ * Errors are reported as in driver.h. */
+#ifndef SIM_DATABASE_MYSQL_LINK_H
+#define SIM_DATABASE_MYSQL_LINK_H
+
+#include "sim/sinks/database/driver.h"
+
+struct sim_mysql_link;
+
+/* A value's `ptr` is NULL for a null, and ends with a NUL otherwise. */
+struct sim_mysql_rows {
+    text_view *values; /* row after row */
+    size_t count, width;
+    void *result;
+};
+
+static inline const text_view *sim_mysql_row(const struct sim_mysql_rows *rows, size_t index) {
+    return rows->values + index * rows->width;
+}
+
+extern const struct sim_db_library sim_mysql_library;
+
+struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct text *error);
+void sim_mysql_disconnect(struct sim_mysql_link *link);
+
+/* Appends `pattern`, in which $n stands for a quoted name, $t for a quoted text, and $s for SQL. */
+void sim_mysql_format(struct text *out, const char *pattern, ...);
+bool sim_mysql_send(struct sim_mysql_link *link, text_view sql, struct text *error);
+/* These take a pattern as above. The caller frees the rows, also after a failure. */
+bool sim_mysql_run(struct sim_mysql_link *link, struct text *error, const char *pattern, ...);
+bool sim_mysql_select(struct sim_mysql_link *link, struct sim_mysql_rows *ret_rows,
+                      struct text *error, const char *pattern, ...);
+void sim_mysql_rows_free(struct sim_mysql_rows *rows);
+/* Returns to the settings with which the link started. */
+bool sim_mysql_reset_mode(struct sim_mysql_link *link, struct text *error);
+
+enum { SIM_MYSQL_TABLE_NAME, SIM_MYSQL_TABLE_TYPE, SIM_MYSQL_TABLE_ENGINE };
+/* Sequences come first, then tables, then views. */
+bool sim_mysql_tables(struct sim_mysql_link *link, const char *database,
+                      struct sim_mysql_rows *ret_tables, struct text *error);
+
+enum {
+    SIM_MYSQL_COLUMN_NAME,
+    SIM_MYSQL_COLUMN_TYPE,
+    SIM_MYSQL_COLUMN_DEFAULT, /* followed by its attributes, in lower case */
+    SIM_MYSQL_COLUMN_FORMULA, /* empty unless it is computed */
+    SIM_MYSQL_COLUMN_IS_KEY
+};
+bool sim_mysql_columns(struct sim_mysql_link *link, const char *database, const char *table,
+                       struct sim_mysql_rows *ret_columns, struct text *error);
+
+#endif

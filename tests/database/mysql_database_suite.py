@@ -1,0 +1,215 @@
+#!/usr/bin/env python3
+"""`sink.database` with a MariaDB or MySQL server that holds other data."""
+
+import ast
+import contextlib
+import functools
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "tcp"))
+from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
+
+# isort: split
+import mysql_client as client  # type: ignore  # noqa: E402
+from mysql_exporters import PASSWORD, pymysql  # type: ignore  # noqa: E402
+from mysql_servers import MYSQLD, mariadb  # type: ignore  # noqa: E402
+
+case = harness.case
+SCHEMA = r"""
+CREATE USER app IDENTIFIED BY '{password}'; CREATE USER plain;
+GRANT ALL ON `waggle\_%`.* TO app, plain; GRANT ALL ON shop.* TO app, plain;
+GRANT ALL ON bank.* TO app, plain; {routines}
+CREATE DATABASE bank; CREATE TABLE bank.accounts (id int); INSERT INTO bank.accounts VALUES (1);
+CREATE DATABASE waggle_mine; CREATE DATABASE shop COLLATE utf8mb4_bin; USE shop;
+CREATE TABLE schema_migrations (version int); INSERT INTO schema_migrations VALUES (7);
+CREATE TABLE zones (id int AUTO_INCREMENT PRIMARY KEY, name text, share float, flags bit(9),
+    raw blob, at timestamp(3) NULL, place point, twice int AS (2 * id));
+SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO';
+INSERT INTO zones (id, name, share, flags, raw, at, place) VALUES
+    (0, _utf8mb4 x'c3a9275c00f09f909d', 1.2345678, 257, x'ff0027', '2020-01-02 03:04:05.678',
+    point(1, 2)), (5, NULL, NULL, NULL, NULL, NULL, NULL);
+CREATE TABLE records (id int AUTO_INCREMENT PRIMARY KEY, partition_id int, position bigint,
+    value_type text, zone int DEFAULT 5, stored_at datetime(6) DEFAULT current_timestamp(6),
+    token char(36) DEFAULT (uuid()), tail char(9) AS (left(token, 8)),
+    UNIQUE (partition_id, position), FOREIGN KEY (zone) REFERENCES shop.zones (id));
+INSERT INTO records (partition_id, position) VALUES (1, 999999);
+CREATE TABLE audit (what int);
+CREATE TRIGGER audited AFTER INSERT ON zones FOR EACH ROW INSERT INTO shop.audit VALUES (NEW.id);
+INSERT INTO zones (id) VALUES (6);
+CREATE PROCEDURE note(what int) INSERT INTO `shop`.audit VALUES (what);
+CREATE VIEW inner_view AS SELECT what FROM shop.audit;
+CREATE VIEW a_view AS SELECT what FROM shop.inner_view;
+"""
+ZONES = """SELECT md5(group_concat(concat_ws(' ', id, hex(name), share + 0e0, flags + 0, hex(raw),
+    at, hex(place), twice))) FROM zones"""
+
+
+@functools.cache
+def server():
+    started = mariadb()
+    routines = "SHOW_ROUTINE ON *.*" if MYSQLD else "SELECT ON mysql.proc"
+    started.query(SCHEMA.format(password=PASSWORD, routines=f"GRANT {routines} TO app;"))
+    return started
+
+
+def databases():
+    return set(server().query("SHOW DATABASES").split())
+
+
+def snapshot():
+    tables = "bank.accounts, shop.zones, shop.records, shop.audit, shop.schema_migrations"
+    return databases(), server().query(f"CHECKSUM TABLE {tables}; SHOW TABLES FROM shop")
+
+
+@contextlib.contextmanager
+def nothing_changes():
+    """Meanwhile, another client has a transaction open in the user's database."""
+    before = snapshot()
+    with contextlib.closing(client.Connection((sink_servers.HOST, server().port))) as other:
+        other.exchange(client.login("plain", "shop"))
+        other.run("BEGIN; UPDATE zones SET name = 'uncommitted' WHERE id = 5")
+        yield
+        other.run("ROLLBACK")
+    assert snapshot() == before, (snapshot(), before)
+
+
+def url(database="shop"):
+    return f"mysql://app:{PASSWORD}@{server().address}/{database}"
+
+
+def conversation(*requests, login=None):
+    folder = harness.new_folder()
+    everything = [login or client.login("plain", "shop"), *requests]
+    (folder / "requests").write_text("\n".join(request.hex() for request in everything))
+    args = {"protocol": "mysql", "host": "${sink.host}", "port": "${sink.port}"}
+    exporter = {
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(HERE.parent / "tcp" / "conversation.py")],
+        "args": args | {"requests": str(folder / "requests"), "out": str(folder / "out")},
+        "sink": {"database": url()},
+    }
+    return exporter, folder / "out"
+
+
+def converse(*requests, **options):
+    exporter, out = conversation(*requests, **options)
+    with nothing_changes():
+        return Run(exporter, options=["--repeat", 0]), out
+
+
+def rows_of(*requests, **options):
+    run, out = converse(*requests, **options)
+    assert run.code == 0, run
+    responses = [one for each in ast.literal_eval(out.read_text()) for one in each]
+    assert all(one[0] in ("ok", "row", "prepared") for one in responses), responses
+    return [one[1] for one in responses if one[0] == "row"]
+
+
+@case
+def the_copy_has_the_schema_and_the_reference_rows():
+    questions = [ZONES, "SELECT version FROM schema_migrations", "SELECT count(*) FROM a_view"]
+    questions += ["SELECT @@collation_database"]
+    expected = server().query(";".join(["USE shop", *questions])).split()
+    questions += ["SELECT count(*) FROM records"]
+    assert rows_of(*map(client.query, questions)) == [*expected, "0"]
+
+
+@case
+def every_way_to_the_users_database_leads_to_the_copy():
+    write = client.query("INSERT INTO audit VALUES (1)")
+    change_user = client.packets(b"\x11plain\0\0shop\0\x2d\0mysql_native_password\0")
+    ways = [
+        write,
+        client.packets(b"\2shop") + write,
+        client.query("USE `shop`; INSERT INTO audit VALUES (1)"),
+        client.query("CREATE DATABASE IF NOT EXISTS shop; INSERT INTO shop.audit VALUES (1)"),
+        client.prepare("INSERT INTO `shop`.`audit` VALUES (?)"),
+        client.execute(1, has_type=True),
+        client.query("INSERT INTO a_view VALUES (1); CALL shop.note(1)"),
+        client.query("INSERT INTO zones (id) VALUES (9)"),
+        client.query("INSERT INTO" + " " * (client.FULL_PACKET - 40) + "shop.audit VALUES (1)"),
+        change_user,
+        write,
+    ]
+    count = client.query("SELECT count(*) - 1 FROM audit")
+    assert rows_of(*ways, count) == ["10"]
+    for database in ("bank", "", None):
+        assert rows_of(write, count, login=client.login("plain", database)) == ["1"]
+
+
+@case
+def sql_that_could_reach_other_data_is_refused():
+    for sql, words in [
+        ("DELETE FROM bank.accounts", "names a database other than"),
+        ("DROP DATABASE bank", "names a database other than"),
+        ("PREPARE s FROM 'DELETE FROM shop.audit'; EXECUTE s", "PREPARE"),
+    ]:
+        run, _ = converse(client.query(sql))
+        assert run.code == 2 and words in run.result["error"], run
+
+
+@case
+def a_view_of_another_database_is_not_copied():
+    server().query("CREATE VIEW shop.outside AS SELECT id FROM bank.accounts")
+    try:
+        converse()[0].refuses(2, "VIEW `outside`", "names another database")
+    finally:
+        server().query("DROP VIEW shop.outside")
+
+
+@case
+def generated_values_are_left_out():
+    with nothing_changes():
+        run = Run(
+            pymysql(url(), table="shop.records"),
+            {"at": "2s", "fault": "tcp.responseLoss", "times": 1},
+        )
+    run.survives("tcp.responseLoss", 1)
+    assert all(name in run.errors for name in ("stored_at", "token", "tail")), run.errors
+    assert PASSWORD not in run.errors + json.dumps(run.result), run
+
+
+@case
+def a_killed_run_is_cleaned_up_but_a_living_one_is_not():
+    before = databases()
+    path = scenario(conversation(client.query("DO sleep(600)"))[0])
+    options = ["--seed", "1", "--out", f"{path}.out", "--run-timeout", "10m"]
+    command = [harness.WAGGLE, "run", path, *options]
+    sleeper = "SELECT db FROM information_schema.processlist WHERE info LIKE 'DO sleep%'"
+    with nothing_changes():
+        living = subprocess.Popen(command, stderr=subprocess.DEVNULL, start_new_session=True)
+        try:
+            while not (own := set(server().query(sleeper).split())):
+                assert living.poll() is None
+                time.sleep(0.05)
+            Run(pymysql(url())).passes()
+            assert living.poll() is None and databases() - before == own
+        finally:
+            os.killpg(living.pid, signal.SIGKILL)
+            living.wait()
+        while server().query(f"SELECT is_free_lock('{min(own)}')") != "1\n":
+            time.sleep(0.05)
+        assert databases() - before == own
+        Run(pymysql(url())).passes()
+
+
+@case
+def a_disposable_database_is_emptied_except_for_its_migrations():
+    tables = "CREATE TABLE records LIKE shop.records; CREATE TABLE schema_migrations SELECT 7 AS v"
+    server().query(f"CREATE DATABASE scratch; GRANT ALL ON scratch.* TO app; USE scratch; {tables}")
+    server().query("INSERT INTO scratch.records (partition_id, position) VALUES (1, 999999)")
+    with nothing_changes():
+        Run(pymysql(url("scratch"), sink={"disposable": True})).passes()
+    left = "SELECT max(position) < 999999 FROM records; SELECT v FROM schema_migrations"
+    assert server().query(f"USE scratch; {left}").split() == ["1", "7"]
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -45,6 +45,8 @@ struct sim_plugin_port {
     uint32_t cuts_silences;         /* bit per exporter: it is known whether it has a timeout */
     bool *acknowledged;             /* by exporter: an isolated one has acknowledged something */
     uint32_t unlisted;              /* bit per exporter: see sim_plugin_port_saw_no_records */
+    /* Bits per exporter, for database_rewind.c. */
+    uint32_t copied, rewound, replayed, replay_refused;
     bool over;                      /* nobody wants to know any more what exporters have stored */
     uint32_t absent; /* bit per exporter: not in the configuration of processes that start now */
     struct sim_plugin_broker *brokers;

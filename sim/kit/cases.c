@@ -7,6 +7,7 @@
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
+#include "sim/world/spec/storage.h"
 
 #include <inttypes.h>
 
@@ -61,6 +62,10 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
         return false;
     }
     if (!version_has(target, test->capability & ~target->traits.capabilities)) {
+        return false;
+    }
+    if (test->needs_own_database &&
+        (target->exporter->database == NULL || sim_shares_database(target->exporter))) {
         return false;
     }
     if (test->must_get_through && target->exporter->service == 0) {

@@ -33,6 +33,7 @@ struct kit_case {
     const char *service_fault;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
     bool needs_built_in_load;
+    bool needs_own_database; /* it exists only if each run gets one */
     bool needs_simulated_sink;
     bool not_for_files; /* its fault has no counterpart for files */
     bool must_get_through; /* retrying is no failure here, but it does not show the claim either */

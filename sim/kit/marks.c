@@ -2,6 +2,7 @@
 #include "sim/kit/marks.h"
 
 #include "reports/figures.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/purge.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/kit/advice.h"
@@ -209,7 +210,8 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
         return reject(mark, "the exporter stored none of the generated records", NULL);
     }
-    if (!totals_of(run, target).is_external) {
+    /* With a gap that it need not repair, the exporter only has to continue. */
+    if (!totals_of(run, target).is_external || excuse_for(run, "sink-state", SIM_REWOUND) != NULL) {
         return true;
     }
     const char *no_reference = excuse_for(run, "ack-soundness", SIM_REFERENCE_FAILED);

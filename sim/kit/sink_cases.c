@@ -232,6 +232,21 @@ const struct kit_case kit_sink_cases[] = {
      .expected = "continues after the service was restored from an older copy",
      .advice = "Do not rely on finding earlier documents in the service.",
      DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES, KIT_CONTINUED)},
+    /* The first failover meets stopped brokers, and shows whether the exporter requests replays. */
+    {.name = "db-rewind",
+     .expected = "continues after a failover to a lagging replica, and repairs the gap if it uses "
+                 "requestReplay",
+     .advice = "Compare the database's position with your own before each write. If it is behind, "
+               "ask to be reopened, and request a replay.",
+     .needs_own_database = true,
+     .yaml = "steps: [{ at: 5s, do: takeSnapshot }]\nfaults:\n"
+             "  - { at: 2s, fault: db.rewind, for: 5s }\n"
+             "  - { at: 6s, fault: broker.stop, target: all, for: 3s }\n"
+             "  - { at: 13s, fault: db.rewind, for: 3s }\n"
+             "tolerate:\n" TOLERATE("sink-loss", "blame: sink"),
+     .conditions = {KIT_AT_LEAST(2, "fault.effect.db.rewind",
+                                 "the database could not be copied, or had nothing to lose"),
+                    KIT_CONTINUED}},
     {.name = "items-busy",
      .expected = "retries the items of a bulk that got 429",
      .advice = CHECK_ITEMS,

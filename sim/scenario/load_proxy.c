@@ -74,13 +74,15 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
 void sim_check_proxy_fault(struct sim_loader *loader, const struct sim_yaml_node *node,
                            const struct sim_fault_options *fault) {
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
-    bool fits = !row->needs_proxy;
+    bool fits = !row->needs_proxy, needs_database = strcmp(row->name, "db.rewind") == 0;
     for (uint32_t i = 0; i < loader->scenario->exporter_count; i++) {
         bool is_meant = fault->exporter < 0 || (uint32_t)fault->exporter == i;
-        fits = fits || (is_meant && loader->scenario->exporters[i].proxy != NULL);
+        const struct sim_exporter_options *each = &loader->scenario->exporters[i];
+        fits = fits || (is_meant && (needs_database ? each->database : each->proxy) != NULL);
     }
     if (!fits) {
         sim_load_error(loader, node, SIM_WG_REFERENCE,
-                       "`%s` needs an exporter with `proxy` under `sink`", row->name);
+                       "`%s` needs an exporter with `%s` under `sink`", row->name,
+                       needs_database ? "database" : "proxy");
     }
 }

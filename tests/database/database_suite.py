@@ -200,6 +200,19 @@ def the_proxy_replaces_the_database_that_the_exporter_names():
 
 
 @case
+def only_an_exporter_that_requests_replays_must_repair_a_rewind():
+    for server in (postgres(), redis()):
+        for args, code in (({}, 0), ({"replays": False}, 0), ({"defect": "ignores-rewind"}, 1)):
+            card = card_of(scenario(exporter(server.url, **args), **NEW), "--only", "db-rewind")
+            assert card.returncode == code, (args, card.stdout + card.stderr)
+            assert ("ack-soundness" in card.stdout) == (code == 1), card.stdout
+            assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout
+    rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
+    done = run(exporter(redis().url, replays=False), rewind).replays()
+    assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
+
+
+@case
 def mistakes_are_explained():
     with socket.socket() as closed:
         closed.bind((sink_servers.HOST, 0))

@@ -92,6 +92,13 @@ TARGETS = {
         "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
     ),
     "postgres": postgres,
+    "position-table": lambda defect: program(
+        ROOT / "tests/database/to_database.py",
+        sink={"database": f"postgresql://postgres@{database().address}/template1"},
+        url="${sink.url}",
+        defect=defect,
+    )
+    | {"cluster": {"version": "8.10"}},
     "redis": lambda defect: redis(
         HERE / "to_hash.py", defect, contents=["HVALS", "records"], state=["EVAL", LIST_LATEST, "0"]
     ),

@@ -97,7 +97,8 @@
     X(DB_ERROR, "db.error")                                                                        \
     X(DB_READ_ONLY, "db.readOnly")                                                                 \
     X(DB_SHUTDOWN, "db.shutdown")                                                                  \
-    X(DB_OVERLOADED, "db.overloaded")
+    X(DB_OVERLOADED, "db.overloaded")                                                              \
+    X(DB_REWIND, "db.rewind")
 
 enum {
 #define FAULT_KIND(kind, name) SIM_FAULT_##kind,

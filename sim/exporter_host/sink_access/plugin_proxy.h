@@ -21,7 +21,8 @@ enum sim_proxy_fault {
     SIM_PROXY_DB_ERROR = 89,
     SIM_PROXY_DB_READ_ONLY,
     SIM_PROXY_DB_SHUTDOWN,
-    SIM_PROXY_DB_OVERLOADED
+    SIM_PROXY_DB_OVERLOADED,
+    SIM_PROXY_DB_REWIND
 };
 
 /* How the reason begins if `db-faults` was not checked because of the client's retries. */

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/sinks/database/database.h"
 #include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
@@ -36,7 +37,7 @@ static void note_unlisted(struct sim_plugin_port *port, uint32_t index, bool is_
 }
 
 bool sim_plugin_port_saw_no_records(const struct sim_plugin_port *port, uint32_t exporter) {
-    return (port->unlisted >> exporter & 1) != 0;
+    return (port->unlisted >> exporter & 1) != 0 || sim_rewind_left_gap(port, exporter);
 }
 
 static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_last,
@@ -124,6 +125,10 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         const struct sim_plugin_exporter *exporter = &port->options.exporters[i];
         struct sim_stored *list = NULL;
         size_t count = 0;
+        /* After a rewind, records may be missing until the exporter has repaired the gap. */
+        if ((port->rewound >> i & 1) != 0 && node != WG_NODE_NONE) {
+            continue;
+        }
         /* Before its first record there may be no storage to look at. */
         if (exporter->contents == NULL || !port->accepted[i] || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {

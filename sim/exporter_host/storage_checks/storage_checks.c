@@ -2,6 +2,7 @@
 #include "sim/exporter_host/storage_checks/storage_checks.h"
 
 #include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/reference.h"
@@ -168,6 +169,10 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
 
 /* --- at its end ------------------------------------------------------------------------------- */
 
+void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter) {
+    checks->subjects[exporter].has_gap = true;
+}
+
 static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64_t number,
                  const char *text) {
     struct sim_finding finding = {
@@ -182,6 +187,9 @@ static const char *obstacle(const struct sim_subject *subject, const struct sim_
     if (sim_build_after(scenario, sim_upgrade_count(scenario), subject->index) !=
         subject->options) {
         return "several builds of the exporter wrote to the sink";
+    }
+    if (subject->has_gap) {
+        return SIM_REWOUND;
     }
     return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
            : offered->count == 0               ? "the exporter received no records"

@@ -40,6 +40,9 @@ struct sim_stored_document {
 void sim_storage_checks_document(struct sim_storage_checks *checks,
                                  const struct sim_stored_document *document);
 
+/* `db.rewind` has removed data for good, so no reference run can stand for this run. */
+void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter);
+
 /* After the exporters' processes have ended: does the reference runs and tells the checkers.
  * false: `message` says what is wrong with the scenario. */
 bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,

@@ -24,6 +24,7 @@ struct sim_subject {
     struct sim_matchers state_ignore, content_ignore;
     uint64_t documents_compared, large_keys_compared, documents_differing;
     uint32_t reference_runs;
+    bool has_gap; /* see sim_storage_checks_note_gap */
 };
 
 static inline struct sim_sink_command sim_subject_command(const struct sim_subject *subject,

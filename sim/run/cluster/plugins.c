@@ -4,6 +4,7 @@
 
 #include "sim/base/references.h"
 #include "sim/exporter_host/refusals.h"
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/storage_checks.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
@@ -251,8 +252,26 @@ void sim_plugins_prepare_sinks(struct sim_cluster *c) {
     c->run->black_box->waits = 0;
 }
 
+static void report_gap(struct sim_cluster *c, uint32_t exporter) {
+    struct sim_violation violation = {.invariant = "sink-loss",
+                                      .blame = SIM_BLAME_SINK,
+                                      .at = c->now,
+                                      .exporter = (int32_t)exporter};
+    snprintf(violation.message, sizeof violation.message,
+             "the database of exporter %s has lost committed writes in a failover, and no replay "
+             "could bring them back",
+             c->exporters[exporter].id);
+    sim_judges_report(c->judges, sim_reason("lost-after-response"), &violation);
+    sim_storage_checks_note_gap(c->plugins.storage_checks, exporter);
+}
+
 void sim_plugins_check_sinks(struct sim_cluster *c) {
     char message[512];
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        if (sim_rewind_left_gap(c->port, i)) {
+            report_gap(c, i);
+        }
+    }
     c->run->black_box->waits = 1;
     if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, message, sizeof message)) {
         stop_run(c, message);
@@ -291,6 +310,16 @@ static bool has_files(const struct sim_exporter_options *e) {
 
 static struct sim_database *database_of(const struct sim_run_folder *folder, uint32_t exporter) {
     return folder != NULL && exporter < folder->database_count ? folder->databases[exporter] : NULL;
+}
+
+static void set_folder(const struct sim_run_folder *folder,
+                       struct sim_plugin_port_options *options) {
+    if (folder != NULL) {
+        options->folder = folder->storage;
+        options->printed = folder->printed;
+        options->masked = folder->masked;
+        options->tape = folder->tape;
+    }
 }
 
 static void set_contract(const struct sim_scenario *scenario,
@@ -357,12 +386,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.partition_count = c->partition_count;
     options.output_dir = c->run->output_dir;
     options.secrets = c->scenario->secrets;
-    if (c->run->folder != NULL) {
-        options.folder = c->run->folder->storage;
-        options.printed = c->run->folder->printed;
-        options.masked = c->run->folder->masked;
-        options.tape = c->run->folder->tape;
-    }
+    set_folder(c->run->folder, &options);
     init_storage_checks(c, &options);
     if (c->zero_costs) {
         options.export_cost = options.call_cost = 0;

@@ -1,5 +1,6 @@
 /* Errors from the database behind `sink.proxy`. They hit single operations;
  * sim/exporter_host/sink_access/proxy_database.c applies them. */
+#include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
@@ -20,6 +21,28 @@ static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fau
     sim_proxies_mark_connections(c->port, fault->action.exporter, SIM_PROXY_DB_READ_ONLY);
 }
 
+static bool rewinds(const struct sim_cluster *c, const struct sim_active_fault *fault,
+                    uint32_t exporter) {
+    return c->scenario->exporters[exporter].database != NULL &&
+           (fault->action.exporter < 0 || (uint32_t)fault->action.exporter == exporter);
+}
+
+static void copy(struct sim_cluster *c, struct sim_active_fault *fault) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        if (rewinds(c, fault, i)) {
+            sim_rewind_begin(c->port, i);
+        }
+    }
+}
+
+static void fail_over(struct sim_cluster *c, const struct sim_active_fault *fault) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        if (rewinds(c, fault, i) && sim_rewind_end(c->port, i)) {
+            sim_fault_felt(c, fault);
+        }
+    }
+}
+
 const struct sim_fault_row sim_faults_of_database[] = {
     {OF_DATABASE(SIM_PROXY_DB_ERROR, "db.error"),
      .effect = "The exporter's database rejects a statement, command or commit with a transient "
@@ -38,4 +61,9 @@ const struct sim_fault_row sim_faults_of_database[] = {
     {OF_DATABASE(SIM_PROXY_DB_OVERLOADED, "db.overloaded"),
      .effect = "The database rejects new connections because it has too many; open ones work.",
      .healing = "The database accepts connections again."},
+    {.kind = SIM_PROXY_DB_REWIND, .name = "db.rewind", .targets = SIM_TARGETS_EXPORTER,
+     .by_name = true, .needs_proxy = true,
+     .effect = "A replica of `sink.database` stops following; `for` is its lag at the failover.",
+     .healing = "The replica takes over: all connections are reset, and later writes are lost.",
+     .begin = copy, .end = fail_over},
     {.name = NULL}};

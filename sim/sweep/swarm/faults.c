@@ -40,6 +40,7 @@ static bool is_possible(const struct swarm_draw *d, const struct sim_fault_row *
     case SIM_TARGETS_EXPORTER:
         /* An exporter that is not configured during a purge keeps its rows. */
         return d->exporter_count > 0 && (d->has_proxy || !row->needs_proxy) &&
+               strcmp(row->name, "db.rewind") != 0 && /* it would leave the sink unchecked */
                (d->has_user_code || !is_in_family(row, text_of("file."))) &&
                !(d->purges && d->service_kinds != 0 &&
                  strcmp(row->name, "exporter.unconfigure") == 0);

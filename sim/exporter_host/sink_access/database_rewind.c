@@ -1,0 +1,76 @@
+/* See database_rewind.h. */
+#include "sim/exporter_host/sink_access/database_rewind.h"
+
+#include "sim/exporter_host/sink_access/proxy_internal.h"
+#include "sim/sinks/database/database.h"
+#include "waggle/base/hash.h"
+
+#include <stdio.h>
+
+/* The same for any order of the lines. */
+static bool hash_state(struct sim_database *database, uint64_t *ret_hash, struct text *error) {
+    struct text state = {0};
+    bool good = sim_database_state(database, &state, error);
+    *ret_hash = 0;
+    for (text_view rest = text_all(&state); rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        *ret_hash += wg_hash_bytes(line.ptr, line.len, 0);
+    }
+    text_free(&state);
+    return good;
+}
+
+/* In a replay, the recorded value. */
+static bool exchange(struct sim_plugin_port *port, bool value) {
+    struct sim_proxy_note note = {.flags = value ? SIM_PROXY_GRANTED : 0};
+    sim_proxy_exchange_note(port, &note);
+    return note.flags != 0;
+}
+
+void sim_rewind_begin(struct sim_plugin_port *port, uint32_t exporter) {
+    struct sim_database *database = port->options.exporters[exporter].database;
+    struct text error = {0};
+    bool has_copy = exchange(port, database != NULL && sim_database_save(database, &error));
+    port->copied = (port->copied & ~(UINT32_C(1) << exporter)) | (uint32_t)has_copy << exporter;
+    if (!has_copy) {
+        port->options.proxy_hooks->not_checked(
+            port->options.ctx, "db-faults", exporter,
+            "db.rewind needs a database that Waggle has created and can copy");
+    }
+    text_free(&error);
+}
+
+static bool restore(struct sim_plugin_port *port, uint32_t exporter) {
+    const struct sim_plugin_exporter *options = &port->options.exporters[exporter];
+    struct text error = {0};
+    uint64_t before = 0, after = 0;
+    if (port->proxies != NULL && port->proxies[exporter].tcp != NULL) {
+        sim_tcp_proxy_reset_all(port->proxies[exporter].tcp);
+    }
+    if (!hash_state(options->database, &before, &error) ||
+        !sim_database_restore(options->database, &error) ||
+        !hash_state(options->database, &after, &error)) {
+        char message[512];
+        snprintf(message, sizeof message, "exporter \"%s\": cannot rewind sink.database: %s",
+                 options->id, text_terminate(&error));
+        port->options.fail(port->options.ctx, message);
+    }
+    text_free(&error);
+    return before != after;
+}
+
+bool sim_rewind_end(struct sim_plugin_port *port, uint32_t exporter) {
+    uint32_t bit = UINT32_C(1) << exporter;
+    bool is_live = port->options.exporters[exporter].database != NULL;
+    if ((port->copied & bit) == 0 || !exchange(port, is_live && restore(port, exporter))) {
+        return false;
+    }
+    port->rewound |= bit;
+    port->accepted[exporter] = false; /* it can notice the gap only once it gets a record */
+    return true;
+}
+
+bool sim_rewind_left_gap(const struct sim_plugin_port *port, uint32_t exporter) {
+    bool can_repair = ((port->replayed & ~port->replay_refused) >> exporter & 1) != 0;
+    return (port->rewound >> exporter & 1) != 0 && !(can_repair && port->accepted[exporter]);
+}

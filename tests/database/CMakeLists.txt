@@ -14,7 +14,10 @@ if(LIBMARIADB_FOUND)
   set_tests_properties(mysql_card PROPERTIES COST 1500 ENVIRONMENT WAGGLE_MARIADB_EXPORTER=$<TARGET_FILE:mariadb_exporter>)
 endif()
 add_test(NAME database COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/database_suite.py $<TARGET_FILE:waggle>)
-set_tests_properties(database PROPERTIES TIMEOUT 600 LABELS integration)
+# The part of that suite which the default tier runs.
+add_test(NAME database_basics COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/database_suite.py
+                                      $<TARGET_FILE:waggle> postgres_gets redis_gets misses_the_proxy)
+set_tests_properties(database database_basics PROPERTIES TIMEOUT 600 LABELS integration)
 add_test(NAME tcp_mongodb_database
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mongodb_database_suite.py $<TARGET_FILE:waggle>)
 set_tests_properties(tcp_mongodb_database PROPERTIES TIMEOUT 900 LABELS integration)

@@ -26,7 +26,8 @@ PASSWORD, ENCODED = "s3cr3t/p@ss", "s3cr3t%2Fp%40ss"
 
 def exporter(url, sink=None, **args):
     sink = {"database": url, **(sink or {})}
-    return {"type": "stdio", "command": COMMAND, "args": {"url": "${sink.url}", **args}, "sink": sink}
+    args = {"url": "${sink.url}", **args}
+    return {"type": "stdio", "command": COMMAND, "args": args, "sink": sink}
 
 
 def run(*arguments, **keys):
@@ -274,7 +275,8 @@ def stuck_waggle(server):
     before, flag = server.created(), harness.new_folder() / "waits"
     wait = f": ${{sink.database}}; touch {shlex.quote(str(flag))}; sleep 19"
     target = scenario(exporter(server.url, {"clear": wait}))
-    command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1", "--out", harness.new_folder()]
+    options = ["--seed", "7", "-j", "1", "--out", harness.new_folder()]
+    command = [harness.WAGGLE, "run", target, *options]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
         try:
             wait_until(flag.exists)

@@ -17,7 +17,7 @@ exporters:
   - id: rewound
     type: stdio
     command: [python3, -BS, ../database/to_database.py]
-    args: { url: "${sink.url}" }
+    args: { url: "${sink.url}", replays: false }
     sink: { database: "postgresql://postgres@127.0.0.1:${env.POSTGRES_PORT}/template1" }
 tolerate: [{ invariant: sink-loss, blame: sink, max: 1, reason: db.rewind loses writes }]
 faults:

@@ -18,6 +18,7 @@ add_test(NAME database COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/
 add_test(NAME database_basics COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/database_suite.py
                                       $<TARGET_FILE:waggle> postgres_gets redis_gets misses_the_proxy)
 set_tests_properties(database database_basics PROPERTIES TIMEOUT 600 LABELS integration)
+set_tests_properties(database PROPERTIES TIMEOUT 1800 ENVIRONMENT WITHOUT_PTRACE=$<TARGET_FILE:without_ptrace>)
 add_test(NAME tcp_mongodb_database
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mongodb_database_suite.py $<TARGET_FILE:waggle>)
 set_tests_properties(tcp_mongodb_database PROPERTIES TIMEOUT 900 LABELS integration)

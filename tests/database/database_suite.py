@@ -193,6 +193,26 @@ def an_exporter_that_misses_the_proxy_exports_nothing():
 
 
 @case
+def without_tracing_nothing_runs_without_consent():
+    mine = exporter(redis().url, {"fileTracing": "off"})
+    run(mine).refuses(2, "without tracing", "sink.disposable")
+    done = harness.execute(
+        os.environ["WITHOUT_PTRACE"],
+        *(harness.WAGGLE, "run", scenario(exporter(redis().url)), "--out", harness.new_folder()),
+    )
+    assert done.returncode == 2 and "without tracing" in done.stderr, done
+    assert redis().is_as_before()
+
+
+@case
+def a_redis_user_who_may_not_select_writes_nothing():
+    redis().server.query("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-select")
+    mine = exporter(redis().url, first=["AUTH", "limited", "secret"])
+    run(mine).refuses(2, "does not log in with the user that the URL names")
+    assert redis().is_as_before()
+
+
+@case
 def the_proxy_replaces_the_database_that_the_exporter_names():
     mine = exporter(postgres().url)
     mine["args"] = {"url": "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"}

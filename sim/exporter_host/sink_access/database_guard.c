@@ -8,6 +8,7 @@
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/sinks/database/database.h"
+#include "sim/sinks/database/driver.h"
 #include "sim/world/spec/storage.h"
 
 #include <netinet/in.h>
@@ -101,6 +102,24 @@ bool sim_database_forbids(void *self, const struct sockaddr_storage *address) {
             leads_to_server(&port->proxies[i], address)) {
             stop(port, i, "it tried to connect to the server directly, which Waggle prevented",
                  USE_PROXY);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_database_forbids_untraced(const struct sim_plugin_port *port) {
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        const struct sim_database *database = port->options.exporters[i].database;
+        if (database != NULL &&
+            strcmp(sim_database_name(database), sim_database_url(database)->database) != 0) {
+            char message[512];
+            snprintf(message, sizeof message,
+                     "exporter \"%s\": without tracing, Waggle cannot keep it away from the "
+                     "database that sink.database names. Allow ptrace, and do not set fileTracing: "
+                     "off. " SIM_DB_ASK_FOR_CONSENT,
+                     port->options.exporters[i].id);
+            port->options.fail(port->options.ctx, message);
             return true;
         }
     }

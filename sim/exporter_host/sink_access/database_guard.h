@@ -17,6 +17,9 @@ bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char 
 /* Whether a traced exporter must not connect to that address. If so, the run has been stopped.
  * `port` is a struct sim_plugin_port. */
 bool sim_database_forbids(void *port, const struct sockaddr_storage *address);
+/* Call it if a process cannot be traced. True: nothing would keep it from the user's own database,
+ * and the run has been stopped. */
+bool sim_database_forbids_untraced(const struct sim_plugin_port *port);
 /* These stop the run if the exporter has missed its database: at any time, and at the end. */
 void sim_database_check_route(const struct sim_plugin_proxy *proxy);
 void sim_database_check_arrival(const struct sim_plugin_proxy *proxy, bool has_bypassed);

@@ -190,11 +190,21 @@ bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t expo
 pid_t sim_traced_files_start(struct sim_traced_files *files,
                              const struct sim_child_options *options, const void *programs,
                              uint32_t exporter) {
+    if (files != NULL && files->report.is_switched_off &&
+        sim_database_forbids_untraced(files->port)) {
+        errno = EPERM;
+        return -1;
+    }
     if (!sim_traced_files_traces(files, exporter)) {
         return sim_child_start(options);
     }
     struct sim_file_owner *owner = sim_must_alloc(sizeof *owner);
     pid_t pid = sim_tracer_start(&files->tracer, *options, owner);
+    if (pid > 0 && files->tracer.is_refused && sim_database_forbids_untraced(files->port)) {
+        sim_child_end(pid);
+        pid = -1;
+        errno = EPERM;
+    }
     if (pid < 0) {
         int error = errno;
         free(owner);

@@ -57,6 +57,35 @@ static bool leaves_database(text_view name, text_view arguments) {
     return leaves;
 }
 
+/* AUTH [USER] PASSWORD, HELLO VERSION AUTH USER PASSWORD, or RESET. */
+static void note_login(const struct sim_wire_route *route, struct sim_redis_route *state,
+                       text_view name, text_view arguments) {
+    if (is(name, "HELLO")) {
+        while (arguments.len > 0 && !is(name, "AUTH")) {
+            name = next_word(&arguments);
+        }
+        if (!is(name, "AUTH")) {
+            return;
+        }
+    }
+    text_view user = next_word(&arguments);
+    if (arguments.len == 0 || text_is(user, "default")) {
+        state->user = SIM_REDIS_DEFAULT_USER;
+    } else {
+        bool is_known = route->user != NULL && text_is(user, route->user);
+        state->user = is_known ? SIM_REDIS_USER_OF_ROUTE : SIM_REDIS_OTHER_USER;
+    }
+}
+
+/* Commands follow the SELECT at once. If another user may not use it, they reach database 0. */
+static bool may_select(const struct sim_wire_route *route, const struct sim_redis_route *state) {
+    if (route->user == NULL || state->user == SIM_REDIS_USER_OF_ROUTE) {
+        return true;
+    }
+    return state->user == SIM_REDIS_DEFAULT_USER &&
+           (route->user[0] == '\0' || strcmp(route->user, "default") == 0);
+}
+
 static void put_select(struct sim_wire_session *session) {
     const char *number = session->route->database;
     text_format(&session->to_server, "*2\r\n$6\r\nSELECT\r\n$%zu\r\n%s\r\n", strlen(number),
@@ -80,6 +109,10 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
     }
     if (is(name, "RESET") || (!is_in_multi && (is(name, "AUTH") || is(name, "HELLO")))) {
         state->has_selected = false;
+        note_login(session->route, state, name, arguments);
+    } else if (!may_select(session->route, state)) {
+        sim_wire_refuse(session, "it does not log in with the user that the URL names");
+        return;
     } else if (!state->has_selected) {
         text_format(&session->to_server, "*1\r\n$%zu\r\n" MARKER "\r\n", strlen(MARKER));
         put_select(session);

@@ -7,6 +7,7 @@
 /* All-zero is a new connection. */
 struct sim_redis_route {
     bool has_selected;
+    enum { SIM_REDIS_DEFAULT_USER, SIM_REDIS_USER_OF_ROUTE, SIM_REDIS_OTHER_USER } user;
     uint32_t unanswered; /* of the proxy's own SELECT commands */
     bool is_next;        /* the reply to one of them */
 };

@@ -97,6 +97,7 @@ struct sim_wire_route {
     const char *database;
     const char *original; /* the user's database, which that one stands for */
     const char *refusal;  /* see sim_wire_refuse; NULL = there was none */
+    const char *user;     /* with whom Waggle itself has reached the database; NULL = any */
 };
 
 /* All-zero is a new connection. */

@@ -1,0 +1,111 @@
+#!/usr/bin/env python3
+"""The report card on exporters that use the usual client libraries of PostgreSQL and Redis."""
+
+import functools
+import json
+import os
+import sys
+
+from tcp_runs import HERE, harness, sink_servers
+
+# isort: split
+import python_packages  # type: ignore
+from java_tools import fetch, host, javac  # type: ignore
+
+case = harness.case
+ADDRESS = {"host": "${sink.host}", "port": "${sink.port}"}
+DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload,db-rewind"
+
+
+@functools.cache
+def compiled(name, profile):
+    folder, libraries = harness.new_folder(), sorted(map(str, fetch(profile).glob("*.jar")))
+    javac(":".join([host("8.10"), *libraries]), folder, HERE / "java" / f"{name}.java")
+    return {"className": f"example.{name}", "classPath": [str(folder), *libraries]}
+
+
+@functools.cache
+def postgres():
+    server = sink_servers.postgres()
+    server.query("CREATE TABLE events (part int, pos bigint, body text, PRIMARY KEY (part, pos))")
+    server.query("CREATE TABLE positions (part int PRIMARY KEY, pos bigint)")
+    server.query("CREATE TABLE records (run text, part int, pos bigint, UNIQUE (run, part, pos))")
+    return {"database": f"postgresql://postgres@{server.address}/postgres"}
+
+
+def redis():
+    return {"args": ADDRESS, "sink": {"database": f"redis://{sink_servers.redis().address}"}}
+
+
+def position_table(bug="NONE", pool=False):
+    url = "jdbc:postgresql://${sink.host}:${sink.port}/postgres?user=postgres&socketTimeout=2"
+    args = {"url": url, "pool": pool, "bug": bug}
+    return compiled("PositionTableExporter", "jdbc") | {"args": args, "sink": postgres()}
+
+
+def card(exporter, *options):
+    path = harness.scenario({"id": "mine", **exporter}, cluster={"version": "8.10"})
+    options = [*options, "--format", "json", "--out", f"{path}.card"]
+    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+    assert done.returncode in (0, 1), done.stderr
+    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+
+
+def passes(exporter, seeds=3):
+    """The whole card, and its database cases with further seeds."""
+    for seed in range(1, seeds + 1):
+        marks = card(exporter, "--seed", seed, *(["--only", DATABASE_CASES] if seed > 1 else []))
+        failed = [mark for mark in marks.values() if mark["verdict"] not in ("passed", "skipped")]
+        assert not failed, (seed, failed)
+        needed = ["each-db-error", "db-failover", "each-db-shutdown", "sink-down-for-long"]
+        untested = [marks[n] for n in needed if n in marks and marks[n]["verdict"] != "passed"]
+        assert "db-failover" in marks and not untested, (seed, untested)
+
+
+@case
+def libpq_passes():
+    args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
+    library = os.environ["WAGGLE_POSTGRES_EXPORTER"]
+    passes({"path": library, "isolate": "process", "args": args, "sink": postgres()}, seeds=20)
+
+
+@case
+def jdbc_without_a_pool_passes():
+    passes(position_table())
+
+
+@case
+def jdbc_with_a_pool_passes():
+    passes(position_table(pool=True))
+
+
+@case
+def redis_py_passes():
+    modules = f"{python_packages.install('redis==8.2.1')}:{HERE.parent / 'kit'}"
+    command = [sys.executable, str(HERE / "to_redis_py.py")]
+    environment = {"PYTHONPATH": modules, "PYTHONPYCACHEPREFIX": str(harness.new_folder())}
+    passes({"type": "stdio", "command": command, "environment": environment, **redis()}, seeds=20)
+
+
+@case
+def jedis_passes():
+    passes(compiled("JedisExporter", "jedis") | redis())
+
+
+@case
+def defects_of_a_position_table_are_found():
+    for bug, name in [
+        ("AUTOCOMMIT", "each-db-error"),
+        ("QUEUES_TWICE", "each-db-error"),
+        ("TIMER_IGNORES_MISMATCH", "each-lost-response"),
+        ("IGNORES_REWIND", "db-rewind"),
+    ]:
+        exporter = position_table(bug)
+        exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
+        marks = card(exporter, "--only", f"steady,{name}")
+        assert marks["steady"]["verdict"] == "passed", marks["steady"]
+        assert "(blame: plugin)" in marks[name]["happened"], (bug, marks[name])
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -30,3 +30,10 @@ void sim_database_clean_up_at_exit(const char *url) {
     }
     sim_db_names_add(&urls, url);
 }
+
+/* The latest handler runs first, and leaves nothing to do for the earlier ones. */
+void sim_database_clean_up_first(void) {
+    if (getpid() == owner) {
+        atexit(clean_up);
+    }
+}

@@ -4,5 +4,8 @@
 
 /* When this process exits, it removes the orphans on the server of that URL. */
 void sim_database_clean_up_at_exit(const char *url);
+/* Call after connecting. Libraries such as OpenSSL free their state in exit handlers of their own,
+ * and the cleanup, which needs them, must run before those. */
+void sim_database_clean_up_first(void);
 
 #endif

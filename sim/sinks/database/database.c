@@ -3,6 +3,7 @@
 
 #include "sim/base/fatal.h"
 #include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/cleanup.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/notes.h"
 #include "sim/sinks/database/records.h"
@@ -90,6 +91,7 @@ static bool connect_to(struct sim_database *database, struct text *error) {
                 url->address.port);
     if (sim_db_library_load(database->driver->library, error)) {
         database->link = database->driver->connect(url, error);
+        sim_database_clean_up_first();
     }
     error->len = database->link != NULL ? before : error->len;
     return database->link != NULL;

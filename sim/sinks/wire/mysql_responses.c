@@ -86,7 +86,7 @@ static void greet(struct sim_wire_session *session, text_view message) {
     }
     uint8_t *bits = (uint8_t *)session->to_client.ptr + session->to_client.len - message.len +
                     SIM_MYSQL_HEADER + capabilities_offset(greeting);
-    uint32_t offered = bits[0] | bits[1] << 8 | bits[5] << 16 | (uint32_t)bits[6] << 24;
+    uint32_t offered = (uint32_t)(bits[0] | bits[1] << 8 | bits[5] << 16) | (uint32_t)bits[6] << 24;
     uint32_t declined = session->declines_tls ? SIM_MYSQL_TLS | SIM_MYSQL_COMPRESSION : 0;
     session->awaits_login_without_tls = (offered & declined & SIM_MYSQL_TLS) != 0;
     state->capabilities = offered & ~declined;

@@ -22,8 +22,8 @@ static const char *const with_databases[] = {
     "CREATE TABLE IF NOT EXISTS ~.t (shop int, bank int REFERENCES ~.u (a))",
     "CREATE INDEX shop ON ~.t (bank)",
     "ALTER TABLE t ALTER shop SET DEFAULT 1, ADD bank int, RENAME TO ~.u",
-    "CREATE TRIGGER shop AFTER INSERT ON ~.t FOR EACH ROW BEGIN IF NEW.a THEN CALL ~.p(NEW.a); "
-    "END IF; INSERT INTO ~.u (bank) VALUES (NEW.b); END",
+    ("CREATE TRIGGER shop AFTER INSERT ON ~.t FOR EACH ROW BEGIN IF NEW.a THEN CALL ~.p(NEW.a); "
+     "END IF; INSERT INTO ~.u (bank) VALUES (NEW.b); END"),
     "SELECT NEXT VALUE FOR ~.s",
     "CREATE DATABASE IF NOT EXISTS ~",
     "DROP SCHEMA ~"};

@@ -56,7 +56,8 @@ static uint32_t draw(uint32_t *seed, uint32_t below) {
 static void draw_text(uint32_t *seed, char *text, uint32_t least) {
     uint32_t len = least + draw(seed, 12);
     for (uint32_t i = 0; i < len; i++) {
-        text[i] = draw(seed, 2) == 0 ? ":/?#@%&=,"[draw(seed, 9)] : (char)(1 + draw(seed, 255));
+        text[i] =
+            (char)(draw(seed, 2) == 0 ? ":/?#@%&=,"[draw(seed, 9)] : 1 + (int)draw(seed, 255));
     }
     text[len] = '\0';
 }

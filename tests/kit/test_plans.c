@@ -25,7 +25,7 @@ static const struct sink {
     {EXPORTER("type: recorder"), ""},
     {PROGRAM("contents: \"cat ${run.folder}/rows\""), "file."},
     {PROGRAM("proxy: \"127.0.0.1:1\""), "tcp."},
-    {PROGRAM("proxy: \"127.0.0.1:1\""), "db."},
+    {PROGRAM("database: \"postgresql://127.0.0.1:1/mine\""), "db."},
     {SERVICE("topic") IN_SERVICE, "http."},
     {SERVICE("table") IN_SERVICE, "http."},
     {SERVICE("ring") IN_SERVICE, "http."},
@@ -95,7 +95,8 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "reached.tcp.request",     "reached.tcp.response", "reached.http.sent",
         "reached.http.served",     "reached.file.newKind", "reached.db.connect",
         "reached.db.read",         "reached.db.write",     "reached.db.commit",
-        "db.protocol.postgresql",  "db.protocol.redis"};
+        "db.protocol.postgresql",  "db.protocol.redis",    "db.protocol.mysql",
+        "db.protocol.kafka",       "db.protocol.mongodb"};
     struct wg_result_counter counters[KIT_COUNT(names)];
     for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
         bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);

@@ -2,11 +2,10 @@
 
 import json
 
+import host  # type: ignore
 import redis  # type: ignore
 from redis.backoff import NoBackoff  # type: ignore
 from redis.retry import Retry  # type: ignore
-
-import host  # type: ignore
 
 
 class Streams:

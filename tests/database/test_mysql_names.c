@@ -25,6 +25,10 @@ static const char *const with_databases[] = {
     ("CREATE TRIGGER shop AFTER INSERT ON ~.t FOR EACH ROW BEGIN IF NEW.a THEN CALL ~.p(NEW.a); "
      "END IF; INSERT INTO ~.u (bank) VALUES (NEW.b); END"),
     "SELECT NEXT VALUE FOR ~.s",
+    "INSERT INTO shop (bank) VALUES (NEXT VALUE FOR ~.s), (NEXTVAL(~.s)), (SETVAL(~.s, 1))",
+    "CREATE TABLE shop (bank text CHARACTER SET utf8mb4, a int DEFAULT nextval(~.s))",
+    "UPDATE t JOIN u ON IF(t.a, 1, 0), ~.v SET shop = bank",
+    "UPDATE t JOIN u ON CASE t.a WHEN u.a THEN 1 END, ~.v SET shop = bank",
     "CREATE DATABASE IF NOT EXISTS ~",
     "DROP SCHEMA ~"};
 
@@ -35,6 +39,7 @@ static const char *const without_databases[] = {
     "SELECT t.a FROM t LEFT JOIN u ON (u.a = t.a AND f(u.b, t.b)) JOIN v ON v.a = REPLACE(t.a)",
     "SET @@session.autocommit = 0, @a.b = 1",
     "INSERT INTO t (t.a, t.b) SELECT j.a, 1 FROM u, JSON_TABLE(u.doc, '$' COLUMNS (a int)) j",
+    "BEGIN DECLARE a int; DECLARE b int DEFAULT NEW.b; CASE NEW.a WHEN 1 THEN DO 0; END CASE; END",
     "DELETE shop.* FROM shop",
     "SELECT user FROM mysql.user",
     "SHOW COLUMNS FROM shop",

@@ -106,6 +106,14 @@ static bool is_declared(const struct scan *scan, text_view name) {
     return false;
 }
 
+/* A sequence is named like a table, although it stands in an expression. */
+static bool expects_sequence(const struct statement *statement) {
+    return text_is(statement->previous, "(")
+               ? sim_sql_is_one_of(statement->before_previous, "NEXTVAL LASTVAL SETVAL")
+               : sim_sql_is_one_of(statement->previous, "FOR") &&
+                     sim_sql_is_one_of(statement->before_previous, "VALUE");
+}
+
 /* Moves behind the rest of the name. */
 static void take_qualified(struct scan *scan, text_view first) {
     size_t parts = 1;
@@ -117,6 +125,7 @@ static void take_qualified(struct scan *scan, text_view first) {
     bool is_variable = text_is(scan->statement.previous, "@");
     bool is_row = !is_original(scan, name) && sim_sql_is_one_of(name, "NEW OLD"); /* in a trigger */
     bool is_column = parts == 2 && !text_is(peek(scan, scan->at), "(") &&
+                     !expects_sequence(&scan->statement) &&
                      (clause_of(&scan->statement) >= JOIN_CONDITION || text_is(last, "*"));
     if (!is_variable && !(is_column && (is_row || is_declared(scan, name)))) {
         take_database(scan, first);
@@ -129,9 +138,12 @@ static void take_qualified(struct scan *scan, text_view first) {
 static enum clause next_clause(const struct statement *statement, text_view token, text_view next) {
     enum clause clause = clause_of(statement);
     text_view previous = statement->previous;
-    if (sim_sql_is_one_of(token, "SELECT SET WHERE VALUES BY HAVING RETURN RETURNING WHEN WHILE") ||
+    bool is_condition = clause != JOIN_CONDITION && !sim_sql_is_one_of(previous, "END") &&
+                        sim_sql_is_one_of(token, "IF ELSEIF CASE WHEN");
+    if (sim_sql_is_one_of(token, "SELECT SET WHERE VALUES BY HAVING RETURN RETURNING WHILE") ||
         (sim_sql_is_one_of(token, "UPDATE") && sim_sql_is_one_of(previous, "KEY")) ||
-        (sim_sql_is_one_of(token, "IF ELSEIF") && !sim_sql_is_one_of(previous, "END"))) {
+        (sim_sql_is_one_of(token, "DEFAULT") && sim_sql_is_one_of(next, "NEW OLD")) ||
+        is_condition) {
         return EXPRESSION;
     }
     if (sim_sql_is_one_of(token, "JOIN STRAIGHT_JOIN") && !sim_sql_is_one_of(previous, "SELECT")) {

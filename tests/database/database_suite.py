@@ -193,6 +193,14 @@ def an_exporter_that_misses_the_proxy_exports_nothing():
 
 
 @case
+def a_reference_run_cannot_miss_the_proxy_either():
+    later = {"url": redis().url, "run": "${run.id}", "file": str(harness.new_folder() / "run")}
+    done = run(exporter(redis().url, later=later), KILL)
+    assert "tried to connect to the server directly" in done.errors + json.dumps(done.result), done
+    assert redis().is_as_before()
+
+
+@case
 def without_tracing_nothing_runs_without_consent():
     mine = exporter(redis().url, {"fileTracing": "off"})
     run(mine).refuses(2, "without tracing", "sink.disposable")

@@ -4,6 +4,7 @@
 If the database is behind, as after a failover, it requests a replay. Args:
   url       of the database
   port      replaces the port of the URL
+  later     { url, run, file }: all runs but the first, which it notes in the file, use that URL
   eager     it connects when it is configured
   layout    records (default); latest: only the last record of each key; counts: only numbers
   first     Redis: a command that it sends after each login
@@ -15,6 +16,7 @@ import json
 import socket
 import sys
 import uuid
+from pathlib import Path
 from typing import Any, BinaryIO
 from urllib.parse import ParseResult, unquote, urlparse
 
@@ -156,9 +158,16 @@ class Exporter:
         self.stored = self.flushed = self.acknowledged = -1
         self.is_behind = False
 
+    def url(self) -> Any:
+        later = self.args.get("later")
+        if later and not Path(later["file"]).exists():
+            Path(later["file"]).write_text(later["run"])
+        is_later = later and Path(later["file"]).read_text() != later["run"]
+        return (later if is_later else self.args)["url"]
+
     def connect(self) -> Postgres | Redis:
         if self.client is None:
-            url = urlparse(self.args["url"])
+            url = urlparse(self.url())
             self.client = (Redis if url.scheme == "redis" else Postgres)(url, self.args)
         return self.client
 

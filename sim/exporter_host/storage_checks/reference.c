@@ -74,7 +74,8 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     hosted.args_json = args;
     hosted.program_json = program;
     hosted.contents = NULL;
-    hosted.has_files = false; /* no fault will hit them, so they need no tracing */
+    /* No fault will hit its files, but only tracing keeps it away from the user's database. */
+    hosted.has_files = hosted.has_files && hosted.database != NULL;
     struct sim_feed_options options = {subject->scenario, subject->index, &hosted, names.folder,
                                        names.id,          feed,           variant};
     char error[SIM_FEED_ERROR_BYTES];

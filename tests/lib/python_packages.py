@@ -20,6 +20,9 @@ def install(requirement: str) -> Path:
             subprocess.run([sys.executable, "-m", "venv", tools], check=True)
             options = ["--quiet", "--disable-pip-version-check", "--target", str(packages)]
             subprocess.run([tools / "bin" / "pip", "install", *options, requirement], check=True)
-            if not target.exists():  # another suite may have installed it meanwhile
+            try:
                 packages.rename(target)
+            except OSError:
+                if not target.exists():  # else another suite has installed it meanwhile
+                    raise
     return target

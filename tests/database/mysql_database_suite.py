@@ -165,6 +165,15 @@ def a_view_of_another_database_is_not_copied():
 
 
 @case
+def a_value_that_is_too_large_to_copy_is_an_error():
+    server().query("CREATE TABLE shop.large AS SELECT repeat(x'ff', @@max_allowed_packet / 2) AS b")
+    try:
+        converse()[0].refuses(2, "TABLE `large`", "max_allowed_packet")
+    finally:
+        server().query("DROP TABLE shop.large")
+
+
+@case
 def generated_values_are_left_out():
     with nothing_changes():
         run = Run(
@@ -172,7 +181,7 @@ def generated_values_are_left_out():
             {"at": "2s", "fault": "tcp.responseLoss", "times": 1},
         )
     run.survives("tcp.responseLoss", 1)
-    assert all(name in run.errors for name in ("stored_at", "token", "tail")), run.errors
+    assert all(name in run.errors for name in ("stored_at", "token", "tail", "zone")), run.errors
     assert PASSWORD not in run.errors + json.dumps(run.result), run
 
 

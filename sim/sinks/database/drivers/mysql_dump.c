@@ -107,7 +107,7 @@ static void put_literal_of(struct text *out, const text_view *column) {
     if (sim_sql_is_one_of(type, "binary varbinary tinyblob blob mediumblob longblob vector "
                                 "geometry point linestring polygon multipoint multilinestring "
                                 "multipolygon geometrycollection geomcollection")) {
-        sim_mysql_format(out, "coalesce(concat('x''', hex($n), ''''), 'NULL')", name);
+        sim_mysql_format(out, "if($n IS NULL, 'NULL', concat('x''', hex($n), ''''))", name, name);
     } else if (sim_sql_is_one_of(type, "float bit")) {
         sim_mysql_format(out, "coalesce($n + 0$s, 'NULL')", name, text_is(type, "bit") ? "" : "e0");
     } else {
@@ -148,6 +148,10 @@ static bool add_rows(const struct job *job, const char *table) {
     }
     is_done = is_done && sim_mysql_select(job->link, &rows, job->error, "SELECT $s FROM $n",
                                           text_terminate(&literals), table);
+    for (size_t i = 0; is_done && i < rows.count * rows.width; i++) {
+        is_done = rows.values[i].ptr != NULL ||
+                  cannot_copy(job, "TABLE", table, "a value is too large for max_allowed_packet");
+    }
     add_inserts(job->dump, table, text_terminate(&names), &rows);
     sim_mysql_rows_free(&columns);
     sim_mysql_rows_free(&rows);

@@ -177,11 +177,16 @@ bool sim_mysql_columns(struct sim_mysql_link *link, const char *database, const 
                        struct sim_mysql_rows *ret_columns, struct text *error) {
     return sim_mysql_select(
         link, ret_columns, error,
-        "SELECT column_name, data_type, lower(concat_ws(' ', column_default, extra)), "
+        "SELECT column_name, data_type, lower(concat_ws(' ', column_default, extra, ("
+        "SELECT max(concat_ws(' ', p.column_default, p.extra)) "
+        "FROM information_schema.key_column_usage k JOIN information_schema.columns p "
+        "ON p.table_name = k.referenced_table_name AND p.column_name = k.referenced_column_name "
+        "WHERE k.table_schema = $t AND k.table_name = $t AND p.table_schema = $t "
+        "AND k.column_name = own.column_name))), "
         "coalesce(generation_expression, ''), column_name IN ("
         "SELECT column_name FROM information_schema.statistics "
         "WHERE table_schema = $t AND table_name = $t AND non_unique = 0) "
-        "FROM information_schema.columns WHERE table_schema = $t AND table_name = $t "
+        "FROM information_schema.columns own WHERE table_schema = $t AND table_name = $t "
         "ORDER BY ordinal_position",
-        database, table, database, table);
+        database, table, database, database, table, database, table);
 }

@@ -42,7 +42,7 @@ bool sim_mysql_tables(struct sim_mysql_link *link, const char *database,
 enum {
     SIM_MYSQL_COLUMN_NAME,
     SIM_MYSQL_COLUMN_TYPE,
-    SIM_MYSQL_COLUMN_DEFAULT, /* followed by its attributes, in lower case */
+    SIM_MYSQL_COLUMN_DEFAULT, /* and attributes, also of a column it refers to; lower case */
     SIM_MYSQL_COLUMN_FORMULA, /* empty unless it is computed */
     SIM_MYSQL_COLUMN_IS_KEY
 };

@@ -159,7 +159,7 @@ class Exporter:
         self.is_behind = False
 
     def url(self) -> Any:
-        later = self.args.get("later")
+        later = self.args.get("later", {})
         if later and not Path(later["file"]).exists():
             Path(later["file"]).write_text(later["run"])
         is_later = later and Path(later["file"]).read_text() != later["run"]

@@ -365,12 +365,8 @@ static wg_time next_due(const struct wg_director *director) {
     wg_time timer = wg_exporter_timers_next(&director->timers);
     due = timer < due ? timer : due;
     due = director->next_distribution < due ? director->next_distribution : due;
-    bool retries = director->in_record && director->attempts > 0 && !director->awaiting &&
-                   wg_director_may_go_on(director);
-    if (retries && director->retry_at < due) {
-        due = director->retry_at;
-    }
-    return due;
+    wg_time retry = wg_director_next_retry(director);
+    return retry < due ? retry : due;
 }
 
 static void end_step(struct wg_director *director) {

@@ -168,6 +168,8 @@ void wg_director_drop_record(struct wg_director *director);
 void wg_director_forget_turn(struct wg_director *director, uint32_t at);
 /* Whether the record under way may go on to the next exporter or attempt. */
 bool wg_director_may_go_on(const struct wg_director *director);
+/* When the failed record is offered again; WG_TIME_NEVER if none waits for that. */
+wg_time wg_director_next_retry(const struct wg_director *director);
 
 /* director.c: applies what the plugin did during a call, in order. */
 void wg_director_apply(struct wg_director *director, uint32_t container,

@@ -33,6 +33,12 @@ bool wg_director_may_go_on(const struct wg_director *director) {
            wg_has_quirk(director->options, WG_QUIRK_PAUSED_RECORD_GOES_ON);
 }
 
+wg_time wg_director_next_retry(const struct wg_director *director) {
+    bool retries = director->in_record && director->attempts > 0 && !director->awaiting &&
+                   wg_director_may_go_on(director);
+    return retries ? director->retry_at : WG_TIME_NEVER;
+}
+
 void wg_director_forget_turn(struct wg_director *director, uint32_t at) {
     if (!director->in_record) {
         return;
@@ -207,9 +213,20 @@ static void store_all(struct wg_director *director) {
     }
 }
 
+/* Timers and retries that take longer than their delays are always due, and would keep a waiting
+ * request from ever being read. So they follow a timer only in the next job, which end_step arms. */
+static bool yields_after_timer(const struct wg_director *director, wg_time now) {
+    return director->budget == 0 && director->pending.kind == WG_PLUGIN_TIMER &&
+           (wg_exporter_timers_next(&director->timers) <= now ||
+            wg_director_next_retry(director) <= now);
+}
+
 wg_status wg_director_export_step(struct wg_director *director, bool *ret_more) {
     wg_time now = director->env->now;
-    *ret_more = true;
+    *ret_more = !yields_after_timer(director, now);
+    if (!*ret_more) {
+        return WG_OK;
+    }
     if (wg_exporter_timers_next(&director->timers) <= now) {
         struct wg_exporter_timer due = wg_exporter_timers_pop(&director->timers);
         if (wg_director_retries(director)) {

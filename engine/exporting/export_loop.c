@@ -214,7 +214,7 @@ static void store_all(struct wg_director *director) {
 }
 
 /* Timers and retries that take longer than their delays are always due, and would keep a waiting
- * request from ever being read. So they follow a timer only in the next job, which end_step arms. */
+ * request from ever being read. So after a timer they wait for the job that end_step arms. */
 static bool yields_after_timer(const struct wg_director *director, wg_time now) {
     return director->budget == 0 && director->pending.kind == WG_PLUGIN_TIMER &&
            (wg_exporter_timers_next(&director->timers) <= now ||

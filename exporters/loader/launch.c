@@ -93,7 +93,8 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
 /* Java exporters read variables of their own over their args. One that happens to be set here could
  * send a test to a production server. */
 static bool reaches_jars(const char *variable) {
-    static const char *const names[] = {"PATH=", "HOME=", "TMPDIR=", "WAGGLE_RUN_ID="};
+    static const char *const names[] = {"PATH=", "HOME=", "TMPDIR=", "WAGGLE_RUN_ID=",
+                                        WG_COVERAGE_FOLDER "=", WG_COVERAGE_OWN_CODE "="};
     for (size_t i = 0; i < COUNT_OF(names); i++) {
         if (strncmp(variable, names[i], strlen(names[i])) == 0) {
             return true;
@@ -139,6 +140,26 @@ static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
     }
 }
 
+/* Python imports the first sitecustomize.py on its path, and the coverage folder has one. */
+static void add_coverage_hook(char ***variables) {
+    static const char name[] = "PYTHONPATH=";
+    const char *folder = getenv(WG_COVERAGE_FOLDER);
+    if (folder == NULL) {
+        return;
+    }
+    for (char **each = *variables; each != NULL && *each != NULL; each++) {
+        if (strncmp(*each, name, sizeof name - 1) == 0) {
+            char *old = *each;
+            if (asprintf(each, "%s%s:%s", name, folder, old + sizeof name - 1) < 0) {
+                abort();
+            }
+            free(old);
+            return;
+        }
+    }
+    add(variables, "%s%s", name, folder);
+}
+
 bool wg_launch_is_java(const json_t *program) {
     return json_object_get(program, "className") != NULL;
 }
@@ -155,6 +176,9 @@ bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *messa
         }
     }
     add_inherited(&launch->variables, declared, is_java);
+    if (!is_java) {
+        add_coverage_hook(&launch->variables);
+    }
     for (size_t i = 0; i < json_array_size(command); i++) {
         const char *word = json_string_value(json_array_get(command, i));
         add_expanded(&launch->argv, NULL, word, message, size);

@@ -11,6 +11,11 @@
 #define WG_LAUNCH_DEBUG_PORT "debugPort"
 #define WG_LAUNCH_DEBUG_HOST "127.0.0.1"
 
+/* In the environment while code coverage is measured: the folder in which exporters record what
+ * ran, and the user's list of packages or paths, if there is one. */
+#define WG_COVERAGE_FOLDER "WAGGLE_COVERAGE"
+#define WG_COVERAGE_OWN_CODE "WAGGLE_OWN_CODE"
+
 struct wg_launch {
     char **argv, **variables; /* NULL ends each */
 };

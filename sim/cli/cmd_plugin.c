@@ -42,6 +42,10 @@ enum option {
     SKIP,
     EXHAUSTIVE,
     REQUIRE_COMPLETE,
+    CODE_COVERAGE,
+    NO_CODE_COVERAGE,
+    OWN_CODE,
+    REQUIRE_HANDLERS,
     MAX_BACKLOG,
     DEBUG,
     HTML,
@@ -111,6 +115,16 @@ static const struct cli_option options[] = {
     [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
     [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
                           CLI_ON_VERDICT, "test"},
+    [CODE_COVERAGE] = {"code-coverage", 0, NULL,
+                       "Report the exporter's code that never ran (default for Java)",
+                       CLI_ON_OUTPUT, "test"},
+    [NO_CODE_COVERAGE] = {"no-code-coverage", 0, NULL, "Do not measure code coverage",
+                          CLI_ON_OUTPUT, "test"},
+    [OWN_CODE] = {"own-code", 0, "A,B", "Java packages, or paths, whose code coverage counts",
+                  CLI_ON_OUTPUT, "test"},
+    [REQUIRE_HANDLERS] = {"require-handlers", 0, NULL,
+                          "Fail if an error handler of the exporter never ran", CLI_ON_VERDICT,
+                          "test"},
     [MAX_BACKLOG] =
         {"max-backlog", 0, "N",
          "Records that the exporter may buffer during an outage (default: 20000)",
@@ -154,7 +168,7 @@ static bool append(const char **list, const char *value) {
     return value[0] != '\0';
 }
 
-static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
+static bool take_text(struct cli_bench *bench, enum option option, const char *value) {
     const char **texts[] = {[ARGS] = &bench->given.args,
                             [DATABASE] = &bench->given.database,
                             [CONTENTS] = &bench->given.contents,
@@ -163,6 +177,7 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
                             [PROXY] = &bench->given.proxy,
                             [SKIP] = &bench->skip,
                             [HTML] = &bench->html,
+                            [OWN_CODE] = &bench->own_code,
                             [CLASS] = &bench->given.class_name,
                             [CLASS_PATH] = &bench->given.class_path,
                             [EXPORTER] = &bench->given.exporter,
@@ -170,6 +185,11 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
                             [ONLY] = &bench->only,
                             [JUNIT] = &bench->junit,
                             [CORPUS] = &bench->corpus};
+    *texts[option] = value;
+    return value[0] != '\0';
+}
+
+static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
     switch (option) {
     case ZEEBE_VERSION:
         bench->given.has_version = cli_find_zeebe_version(value) >= 0;
@@ -197,6 +217,11 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return bench->is_exhaustive = true;
     case REQUIRE_COMPLETE:
         return bench->requires_complete = true;
+    case REQUIRE_HANDLERS:
+        return bench->requires_handlers = true;
+    case CODE_COVERAGE:
+    case NO_CODE_COVERAGE:
+        return true; /* see choose_coverage */
     case MAX_BACKLOG:
         return cli_parse_u64(value, BACKLOG_MAX, &bench->given.max_backlog) &&
                bench->given.max_backlog > 0;
@@ -219,8 +244,7 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         bench->shrink_ns = 0;
         return strcmp(value, "off") == 0 || cli_parse_duration(value, &bench->shrink_ns);
     default:
-        *texts[option] = value;
-        return value[0] != '\0';
+        return take_text(bench, option, value);
     }
 }
 
@@ -260,6 +284,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 static int open_and_run(const struct verb *verb, struct cli_bench *bench) {
     int status = cli_bench_open(bench);
     status = status == CLI_OK ? verb->run(bench) : status;
+    kit_coverage_done(&bench->coverage);
     kit_target_done(&bench->target);
     return cli_worse(status, bench->stopped);
 }
@@ -278,6 +303,24 @@ static int run_in_scratch(const struct verb *verb, struct cli_bench *bench) {
     return status;
 }
 
+static bool has_option(const struct arguments *arguments, enum option option) {
+    return (arguments->options >> option & 1) != 0;
+}
+
+static int choose_coverage(struct arguments *arguments) {
+    bool is_needed = has_option(arguments, CODE_COVERAGE) || has_option(arguments, OWN_CODE) ||
+                     has_option(arguments, REQUIRE_HANDLERS);
+    bool is_off = has_option(arguments, NO_CODE_COVERAGE);
+    if (is_needed && is_off) {
+        return cli_usage_error("--no-code-coverage contradicts --code-coverage, --own-code and "
+                               "--require-handlers");
+    }
+    if (arguments->verb->run == cli_plugin_test && !is_off) {
+        arguments->bench.measures = is_needed ? CLI_COVERAGE_ON : CLI_COVERAGE_OF_JAVA;
+    }
+    return CLI_OK;
+}
+
 static int run_verb(struct arguments *arguments) {
     const struct verb *verb = arguments->verb;
     struct kit_target_words *given = &arguments->bench.given;
@@ -293,6 +336,9 @@ static int run_verb(struct arguments *arguments) {
             return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
                                    options[i].name);
         }
+    }
+    if (choose_coverage(arguments) != CLI_OK) {
+        return CLI_USAGE;
     }
     return verb->run == cli_plugin_info ? run_in_scratch(verb, &arguments->bench)
                                         : open_and_run(verb, &arguments->bench);

@@ -1,1 +1,5 @@
-wg_folder_library(sim_kit DEPS sim_shrink)
+wg_folder_library(sim_kit SUBFOLDERS coverage DEPS sim_shrink)
+foreach(file sitecustomize.py waggle_probes.py waggle_report.py)
+  list(APPEND tools python:${file}:exporters/python-coverage/${file})
+endforeach()
+wg_embed_files(sim_kit kit_coverage_tool sim/kit/coverage/coverage.h ${tools})

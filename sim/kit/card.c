@@ -208,6 +208,7 @@ void kit_card_print_end(const struct kit_card *card, FILE *out) {
     struct kit_card_totals totals = kit_card_totals(card);
     fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
     kit_card_limits(card, print_line, out);
+    kit_coverage_print(card->coverage, out);
     fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed,
             totals.skipped);
 }
@@ -256,9 +257,9 @@ json_t *kit_card_json(const struct kit_card *card) {
     for (uint32_t i = 0; i < card->count; i++) {
         json_array_append_new(list, mark_json(&card->marks[i]));
     }
-    return json_pack("{sssssbsbso?so}", "schema", "waggle.plugin-test/1", "zeebe_version",
+    return json_pack("{sssssbsbso?soso*}", "schema", "waggle.plugin-test/1", "zeebe_version",
                      card->zeebe_version, "sink_seen", kit_card_sees_sink(card), "complete",
                      kit_card_totals(card).not_tested == 0, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
-                     "situations", list);
+                     "situations", list, "code_coverage", kit_coverage_json(card->coverage));
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_CARD_H
 #define SIM_KIT_CARD_H
 
+#include "sim/kit/coverage/coverage.h"
 #include "sim/kit/marks.h"
 
 #define KIT_LOGS_SHOWN 3u
@@ -19,6 +20,7 @@ struct kit_card {
     bool is_exhaustive;
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
+    const struct kit_coverage *coverage;
 };
 
 struct kit_card_totals {

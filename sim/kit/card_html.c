@@ -105,6 +105,7 @@ void kit_card_html(const struct kit_card *card, FILE *out) {
         fprintf(out, "<h2>Limits of this card</h2>\n<ul class=\"seeds\">\n%s</ul>\n", limits.bytes);
     }
     free(limits.bytes);
+    kit_coverage_html(card->coverage, out);
     put_cases(card, out);
     wg_html_end(out, "waggle " CLI_VERSION);
 }

@@ -3,6 +3,7 @@
 #define SIM_CLI_CMD_PLUGIN_H
 
 #include "sim/base/exit_codes.h"
+#include "sim/kit/coverage/coverage.h"
 #include "sim/kit/plan.h"
 #include "sim/sweep/sweep.h"
 
@@ -19,9 +20,13 @@ struct cli_bench {
     uint64_t seed, runs, workers; /* runs 0 = as many as time allows */
     int64_t time_ns, shrink_ns, run_timeout_ns, case_timeout_ns;
     bool json, ignores_leaks, is_exhaustive, requires_complete, debug;
+    enum { CLI_COVERAGE_OFF, CLI_COVERAGE_OF_JAVA, CLI_COVERAGE_ON } measures;
+    const char *own_code;
+    bool requires_handlers;
     bool is_scratch; /* its folder is a temporary one */
     /* once it is open */
     struct kit_target target;
+    struct kit_coverage coverage;
     char folder[PATH_MAX - 128];
     bool reuses_programs; /* until a failure turns out to depend on that */
     bool default_workers; /* -j was not given */

@@ -227,6 +227,13 @@ static int try_target(struct cli_bench *bench) {
     return status;
 }
 
+/* A debugger should show the user's own code, without probes. */
+static bool measures_coverage(const struct cli_bench *bench) {
+    bool is_default = kit_target_is_jar(&bench->target) && !bench->debug;
+    return bench->measures == CLI_COVERAGE_ON ||
+           (bench->measures == CLI_COVERAGE_OF_JAVA && is_default);
+}
+
 int cli_bench_open(struct cli_bench *bench) {
     if (!kit_target_load(&bench->given, &bench->target)) {
         return CLI_USAGE;
@@ -251,5 +258,8 @@ int cli_bench_open(struct cli_bench *bench) {
                                strerror(errno));
     }
     set_defaults(bench);
-    return try_target(bench);
+    if (measures_coverage(bench)) {
+        status = kit_coverage_start(&bench->coverage, &bench->target, bench->own_code);
+    }
+    return status == CLI_OK ? try_target(bench) : status;
 }

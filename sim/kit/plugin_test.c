@@ -288,6 +288,22 @@ static int write_report(const struct kit_test *test, const char *path,
     return CLI_OK;
 }
 
+static bool misses_required_handlers(const struct cli_bench *bench) {
+    const struct kit_coverage *coverage = &bench->coverage;
+    if (!bench->requires_handlers) {
+        return false;
+    }
+    bool is_unknown = coverage->problem != NULL || coverage->handlers == NULL ||
+                      json_array_size(coverage->unmeasured) > 0;
+    bool is_missed = kit_coverage_unreached_handlers(coverage) > 0;
+    if (is_missed || is_unknown) {
+        fprintf(stderr, "waggle: --require-handlers fails the card: %s\n",
+                is_missed ? "an error handler never ran"
+                          : "it is not known whether all error handlers ran");
+    }
+    return is_missed || is_unknown;
+}
+
 static int exit_of(const struct kit_test *test) {
     struct kit_card_totals totals = kit_card_totals(&test->card);
     int status = totals.failed > 0 || (test->bench->requires_complete && totals.not_tested > 0)
@@ -312,6 +328,7 @@ static int report(struct kit_test *test) {
     if (test->card.count > 0) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
+    kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
     int status = cli_worse(exit_of(test), write_report(test, html, put_html));
     fprintf(stderr, "waggle: the report card in HTML: %s\n", html);
     if (bench->json) {
@@ -319,6 +336,8 @@ static int report(struct kit_test *test) {
     } else {
         kit_card_print_end(&test->card, stdout);
     }
+    fflush(stdout);
+    status = misses_required_handlers(bench) ? cli_worse(status, CLI_FAILED) : status;
     return bench->junit == NULL ? status
                                 : cli_worse(status, write_report(test, bench->junit, put_junit));
 }
@@ -339,6 +358,7 @@ int cli_plugin_test(struct cli_bench *bench) {
     test.card.zeebe_version = kit_target_version(&bench->target);
     test.card.is_exhaustive = bench->is_exhaustive;
     test.card.seed = bench->seed;
+    test.card.coverage = &bench->coverage;
     test.card.is_scenario = kit_target_is_scenario(&bench->given);
     test.card.has_state = bench->target.exporter->state != NULL;
     test.card.marks =

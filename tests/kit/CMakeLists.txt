@@ -1,5 +1,6 @@
 # `waggle plugin`, and what leads an exporter's author to his line of code.
 wg_test(kit_records SOURCES test_records.c DEPS sim_kit)
+wg_test(kit_lcov SOURCES test_lcov.c DEPS sim_kit)
 wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
 
 function(wg_kit_suite name)
@@ -16,5 +17,6 @@ else()
                 storage_card table tutorial)
     wg_kit_suite(${suite})
   endforeach()
+  wg_kit_suite(code_coverage $<TARGET_FILE:waggle>)
   set_tests_properties(kit_examples kit_storage_card kit_table PROPERTIES COST 300)
 endif()

@@ -47,6 +47,18 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- EPL-2.0 -->
+      <id>jacoco</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.jacoco</groupId>
+          <artifactId>org.jacoco.agent</artifactId>
+          <version>0.8.16</version>
+          <classifier>runtime</classifier>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>java-time</id>
       <dependencies>
         <dependency>

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,10 @@ public final class Host {
   public static void main(String[] arguments) throws IOException {
     if (List.of(arguments).equals(List.of("--rehearse"))) {
       Rehearsal.play();
+      return;
+    }
+    if (arguments.length == 2 && arguments[0].equals("--report-coverage")) {
+      CoverageReport.write(Path.of(arguments[1]));
       return;
     }
     var calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -84,6 +89,7 @@ public final class Host {
       Linkage.note(failure);
     }
     Conversation.endCall();
+    Coverage.save();
     addMistakes(answer);
     Thread.interrupted(); // an exporter's interrupt must not reach the next call
     ArrayNode actions = answer.putArray("actions");

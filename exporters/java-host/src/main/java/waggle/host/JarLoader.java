@@ -32,6 +32,7 @@ final class JarLoader extends URLClassLoader {
     for (Path entry : entries) {
       checkReadable(entry);
       addURL(entry.toUri().toURL());
+      Coverage.noteClassPath(entry);
     }
   }
 
@@ -57,6 +58,7 @@ final class JarLoader extends URLClassLoader {
 
   Exporter newExporter(String className) throws ReflectiveOperationException {
     OwnPackages.addThatOf(className);
+    Coverage.noteOwnCode();
     Class<?> type = loadClass(className);
     if (!Exporter.class.isAssignableFrom(type)) {
       throw new ClassCastException(className + " does not implement " + Exporter.class.getName());
@@ -84,7 +86,8 @@ final class JarLoader extends URLClassLoader {
       if (file == null || comesFromHost(name)) {
         return getParent().loadClass(name);
       }
-      return OwnPackages.have(name) ? defineRewritten(name, file) : findClass(name);
+      boolean isRewritten = OwnPackages.have(name) || Coverage.measures(name);
+      return isRewritten ? defineRewritten(name, file) : findClass(name);
     }
   }
 
@@ -92,8 +95,11 @@ final class JarLoader extends URLClassLoader {
     try {
       URLConnection connection = file.openConnection();
       try (InputStream in = connection.getInputStream()) {
-        byte[] bytes = TimeRewriter.rewrite(in.readAllBytes());
-        return defineClass(name, bytes, 0, bytes.length, sourceOf(name, connection));
+        // Coverage comes first, because JaCoCo identifies a class by its original bytes.
+        byte[] bytes = Coverage.instrument(name, in.readAllBytes());
+        bytes = OwnPackages.have(name) ? TimeRewriter.rewrite(bytes) : bytes;
+        CodeSource source = sourceOf(name, connection);
+        return defineClass(name, bytes, 0, bytes.length, Coverage.hides(name) ? null : source);
       }
     } catch (IOException failure) {
       throw new ClassNotFoundException(name, failure);

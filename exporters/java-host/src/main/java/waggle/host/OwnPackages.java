@@ -1,5 +1,6 @@
 package waggle.host;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -22,8 +23,16 @@ final class OwnPackages {
     }
   }
 
+  static Collection<String> all() {
+    return PACKAGES;
+  }
+
   static boolean have(String className) {
-    for (String own : PACKAGES) {
+    return contain(PACKAGES, className);
+  }
+
+  static boolean contain(Collection<String> packages, String className) {
+    for (String own : packages) {
       if (own.isEmpty() ? !className.contains(".") : className.startsWith(own + ".")) {
         return !className.contains(".shaded.");
       }

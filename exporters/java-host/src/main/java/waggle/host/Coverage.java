@@ -1,0 +1,137 @@
+package waggle.host;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+
+/**
+ * Records which of the exporter's code has run. All JVMs of a report card append lines of
+ * tab-separated fields to one log, after each call and on entering a handler, because they end with
+ * a kill. CoverageReport reads it.
+ */
+public final class Coverage {
+  static final String LOG = "java.log";
+
+  private static final String FOLDER = System.getenv("WAGGLE_COVERAGE");
+  private static final String NAMED = System.getenv("WAGGLE_OWN_CODE");
+  private static final List<String> OWN_CODE = NAMED == null ? null : List.of(NAMED.split(", *"));
+  private static final Path AGENT_FILE = FOLDER == null ? null : agentFile();
+  private static final Map<Long, Probes> PROBES = new ConcurrentHashMap<>();
+  private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+  private record Probes(String heading, boolean[] hit, boolean[] saved) {}
+
+  private Coverage() {}
+
+  /** Where a JaCoCo agent that the user has attached would write; null without one. */
+  private static Path agentFile() {
+    String options = System.getenv("JAVA_TOOL_OPTIONS") + " " + System.getenv("JDK_JAVA_OPTIONS");
+    if (!options.contains("-javaagent:") || !options.contains("jacoco")) {
+      return null;
+    }
+    Matcher named = Pattern.compile("[=,]destfile=([^,\\s\"']+)").matcher(options);
+    return Path.of(named.find() ? named.group(1) : "jacoco.exec").toAbsolutePath();
+  }
+
+  /** Instrumented code calls this to get JaCoCo's probes of its class. */
+  public static synchronized boolean[] probes(long classId, String name, int count) {
+    if (!PROBES.containsKey(classId)) {
+      String heading = "probes\t" + classId + "\t" + name + "\t" + count;
+      PROBES.put(classId, new Probes(heading, new boolean[count], new boolean[count]));
+    }
+    return PROBES.get(classId).hit();
+  }
+
+  /** Instrumented code calls this at the start of each handler. */
+  public static void caught(Throwable failure, String handler) {
+    logOnce("caught\t" + handler + "\t" + failure.getClass().getName());
+  }
+
+  static void noteClassPath(Path entry) {
+    logOnce("path\t" + entry.toAbsolutePath());
+  }
+
+  static void noteOwnCode() {
+    for (String own : OWN_CODE == null ? OwnPackages.all() : OWN_CODE) {
+      logOnce("own\t" + own);
+    }
+    if (AGENT_FILE != null) {
+      logOnce("agent\t" + AGENT_FILE);
+    }
+  }
+
+  static boolean measures(String className) {
+    return FOLDER != null
+        && OwnPackages.contain(OWN_CODE == null ? OwnPackages.all() : OWN_CODE, className);
+  }
+
+  /** The user's JaCoCo agent cannot instrument a class again. It skips one without a source. */
+  static boolean hides(String className) {
+    return AGENT_FILE != null && measures(className);
+  }
+
+  /** The result is kept in the folder, so that only the first JVM has to load JaCoCo. */
+  static byte[] instrument(String className, byte[] original) throws IOException {
+    if (!measures(className)) {
+      return original;
+    }
+    var checksum = new CRC32();
+    checksum.update(original);
+    Path kept = Path.of(FOLDER, Integer.toHexString(className.hashCode()) + "-"
+        + Long.toHexString(checksum.getValue()) + ".class");
+    if (Files.exists(kept)) {
+      return Files.readAllBytes(kept);
+    }
+    try {
+      byte[] bytes = CoverageInstrumenter.instrument(className, original);
+      Path part = Path.of(kept + "." + ProcessHandle.current().pid());
+      Files.move(Files.write(part, bytes), kept, StandardCopyOption.ATOMIC_MOVE);
+      return bytes;
+    } catch (IOException | RuntimeException failure) {
+      logOnce("unmeasured\t" + className);
+      return original;
+    }
+  }
+
+  /** Logs the probes that were hit since the last time. */
+  static synchronized void save() {
+    for (Probes probes : PROBES.values()) {
+      StringBuilder line = null;
+      for (int i = 0; i < probes.hit().length; i++) {
+        if (probes.hit()[i] && !probes.saved()[i]) {
+          probes.saved()[i] = true;
+          line = line != null ? line : new StringBuilder(probes.heading());
+          line.append('\t').append(i);
+        }
+      }
+      if (line != null) {
+        log(line.toString());
+      }
+    }
+  }
+
+  private static void logOnce(String line) {
+    if (FOLDER != null && LOGGED.add(line)) {
+      log(line);
+    }
+  }
+
+  /** One write, so that lines of different JVMs do not mix. Streams ignore interrupts. */
+  private static void log(String line) {
+    try (var out = new FileOutputStream(FOLDER + "/" + LOG, true)) {
+      out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException failure) {
+      System.err.println("waggle: cannot record code coverage: " + failure);
+    }
+  }
+}

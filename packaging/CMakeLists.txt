@@ -70,9 +70,11 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Loaded when a command first needs them, so no tool can see them.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0")
 # For Java exporters, and for `sink.database`.
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "java21-sdk-headless, maven, libpq5, libmariadb3, libhiredis0.14, libmongoc-1.0-0, librdkafka1")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "java21-sdk-headless, libpq5, libmariadb3, libhiredis0.14, libmongoc-1.0-0, librdkafka1")
 configure_file(archive/README.txt.in README.txt @ONLY)
 set(CPACK_WAGGLE_ARCHIVE_FILES ${CMAKE_CURRENT_BINARY_DIR}/README.txt
                                ${CMAKE_CURRENT_SOURCE_DIR}/archive/check-requirements)
-set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/archive/add-files.cmake)
+set(CPACK_WAGGLE_HOST_BUILDER ${top}/exporters/java-host/build)
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/archive/add-files.cmake
+                            ${CMAKE_CURRENT_SOURCE_DIR}/add-java-host.cmake)
 include(CPack)

@@ -40,6 +40,7 @@ enum option {
     WORKLOAD,
     ONLY,
     SKIP,
+    QUICK,
     EXHAUSTIVE,
     REQUIRE_COMPLETE,
     CODE_COVERAGE,
@@ -80,7 +81,8 @@ static const struct cli_option options[] = {
                CLI_ON_SINK},
     [CLASS] = {"class", 0, "NAME", "The exporter's class in a JAR", CLI_ON_EXPORTER},
     [CLASS_PATH] = {"class-path", 0, "A:B",
-                    "Further JARs and folders of classes; may replace the target", CLI_ON_EXPORTER},
+                    "Further JARs and folders of classes; may replace the target, and replaces a "
+                    "scenario's", CLI_ON_EXPORTER},
     [EXPORTER] = {"exporter", 0, "ID", "Which of the scenario's exporters to use", CLI_ON_EXPORTER},
     [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                        "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)",
@@ -112,6 +114,8 @@ static const struct cli_option options[] = {
                   CLI_ON_SELECTION, "test, fuzz"},
     [ONLY] = {"only", 0, "NAME,...", "Run only these test cases", CLI_ON_SELECTION, "test"},
     [SKIP] = {"skip", 0, "NAME,...", "Leave out these test cases", CLI_ON_SELECTION, "test"},
+    [QUICK] = {"quick", 0, NULL, "Run a fixed selection of the cases, with fewer fault points",
+               CLI_ON_SELECTION, "test"},
     [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
     [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
                           CLI_ON_VERDICT, "test"},
@@ -213,6 +217,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return bench->debug = true;
     case DISPOSABLE:
         return bench->given.disposable = true;
+    case QUICK:
+        return bench->is_quick = true;
     case EXHAUSTIVE:
         return bench->is_exhaustive = true;
     case REQUIRE_COMPLETE:

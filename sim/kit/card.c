@@ -137,6 +137,11 @@ void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, 
                            card->tried, card->points, has_more ? "; --exhaustive tries all" : ""),
                   put, out);
     }
+    if (card->left_out.len > 0) {
+        put_owned(cli_text("not tested, because of --quick:%.*s", (int)card->left_out.len - 1,
+                           card->left_out.ptr + 1),
+                  put, out);
+    }
     if (!kit_card_sees_sink(card)) {
         put_owned(kit_describe_unseen_sink(card->has_state, card->is_scenario), put, out);
     }
@@ -259,7 +264,8 @@ json_t *kit_card_json(const struct kit_card *card) {
     }
     return json_pack("{sssssbsbso?soso*}", "schema", "waggle.plugin-test/1", "zeebe_version",
                      card->zeebe_version, "sink_seen", kit_card_sees_sink(card), "complete",
-                     kit_card_totals(card).not_tested == 0, "fault_points",
+                     kit_card_totals(card).not_tested == 0 && card->left_out.len == 0,
+                     "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
                      "situations", list, "code_coverage", kit_coverage_json(card->coverage));
 }

@@ -18,6 +18,7 @@ struct kit_card {
     bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
     char steady_invariant[64]; /* that it violates, or "" */
     bool is_exhaustive;
+    struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
     const struct kit_coverage *coverage;

@@ -18,6 +18,8 @@ static void put_head(const struct kit_card *card, FILE *out) {
     } else if (totals.not_tested > 0) {
         wg_html(out, "<h1>No failures, but %u of %u cases were not tested</h1>\n",
                 totals.not_tested, card->count);
+    } else if (card->left_out.len > 0) {
+        wg_html(out, "<h1>The %u test cases of --quick passed</h1>\n", totals.passed);
     } else {
         wg_html(out, "<h1>All %u test cases that apply passed</h1>\n", totals.passed);
     }

@@ -6,6 +6,7 @@
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
 #include "sim/kit/fault_points.h"
+#include "sim/kit/quick.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
@@ -231,6 +232,9 @@ static uint64_t budget_of(const struct cli_bench *bench) {
     if (bench->is_exhaustive) {
         return UINT64_MAX;
     }
+    if (bench->is_quick) {
+        return KIT_QUICK_POINTS;
+    }
     return bench->target.exporter->isolated != 0 ? POINTS_ISOLATED : POINTS_IN_PROCESS;
 }
 
@@ -243,7 +247,8 @@ static void add_marks(struct kit_test *test, struct kit_points *points,
         uint64_t count = points_in(points, family);
         bool is_blocked = obstacle != NULL && kit_family_needs_database(family);
         if (!kit_test_wants(test, family->name) ||
-            (count == 0 && !is_blocked && test->bench->only == NULL)) {
+            (count == 0 && !is_blocked && test->bench->only == NULL) ||
+            kit_test_leaves_out(test, family->name)) {
             kit_points_drop(points, family);
             continue;
         }

@@ -195,7 +195,8 @@ static void add_other_cases(struct batch *batch) {
     for (uint32_t i = 1; i < kit_case_count(); i++) {
         const struct kit_case *each = kit_case_at(i);
         bool fits = kit_case_fits(each, target);
-        if (!kit_test_wants(test, each->name) || (!fits && test->bench->only == NULL)) {
+        if (!kit_test_wants(test, each->name) || (!fits && test->bench->only == NULL) ||
+            kit_test_leaves_out(test, each->name)) {
             continue;
         }
         struct kit_mark *mark = kit_test_add(test, each->name, each->expected, each->advice);
@@ -378,6 +379,7 @@ int cli_plugin_test(struct cli_bench *bench) {
         free(mark->repeat);
     }
     free(test.card.marks);
+    text_free(&test.card.left_out);
     free(test.bypass);
     close(test.messages);
     return status;

@@ -168,8 +168,8 @@ bool kit_target_is_scenario(const struct kit_target_words *given) {
 static bool load_source(const struct kit_target_words *given, struct sim_scenario **ret) {
     const char *only = given->count == 1 ? given->words[0] : "";
     bool is_scenario = kit_target_is_scenario(given);
-    if (given->class_path != NULL && given->class_name == NULL) {
-        return refuse("--class-path needs --class; in a scenario, set `classPath` instead");
+    if (given->class_path != NULL && given->class_name == NULL && !is_scenario) {
+        return refuse("--class-path needs --class, or a scenario");
     }
     if (is_java_code(given) != (given->class_name != NULL)) {
         return refuse("a JAR needs --class with the exporter's class name; --class applies only to "
@@ -308,6 +308,31 @@ static char *file_in_project(const struct kit_target_words *given, const char *p
     return NULL;
 }
 
+/* A build tool knows the class path better than the scenario does. */
+static bool replace_class_path(struct sim_exporter_options *exporter, const char *list) {
+    if (exporter->bound_args_json == NULL) {
+        return refuse("--class-path applies only to Java exporters");
+    }
+    json_t *program = json_loads(exporter->program_json, 0, NULL), *entries = json_array();
+    char *copy = sim_must_copy(list), *here = sim_must(getcwd(NULL, 0)), *rest;
+    for (char *entry = strtok_r(copy, ":", &rest); entry != NULL;
+         entry = strtok_r(NULL, ":", &rest)) {
+        char *path = sim_path_join(here, entry);
+        json_array_append_new(entries, wg_json_text(path));
+        free(path);
+    }
+    json_object_del(program, "jarPath");
+    json_object_set_new(program, "classPath", entries);
+    free(exporter->path);
+    exporter->path = sim_must_copy(json_string_value(json_object_get(program, "className")));
+    free(exporter->program_json);
+    exporter->program_json = sim_must(json_dumps(program, JSON_COMPACT));
+    json_decref(program);
+    free(here);
+    free(copy);
+    return true;
+}
+
 bool kit_target_load(const struct kit_target_words *given, struct kit_target *ret_target) {
     *ret_target = (struct kit_target){0};
     if (!load_source(given, &ret_target->source)) {
@@ -315,6 +340,10 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     }
     struct sim_exporter_options *exporter = pick(ret_target->source, given->exporter);
     if (exporter == NULL) {
+        return false;
+    }
+    if (given->class_path != NULL && kit_target_is_scenario(given) &&
+        !replace_class_path(exporter, given->class_path)) {
         return false;
     }
     if (given->has_version) {

@@ -4,6 +4,7 @@
 
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
+#include "sim/kit/quick.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 
@@ -44,6 +45,14 @@ bool kit_test_wants(const struct kit_test *test, const char *name) {
     const struct cli_bench *bench = test->bench;
     return (bench->only == NULL || is_listed(bench->only, name)) &&
            (bench->skip == NULL || !is_listed(bench->skip, name));
+}
+
+bool kit_test_leaves_out(struct kit_test *test, const char *name) {
+    if (!test->bench->is_quick || test->bench->only != NULL || kit_is_quick_case(name)) {
+        return false;
+    }
+    text_format(&test->card.left_out, ", %s", name);
+    return true;
 }
 
 struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,

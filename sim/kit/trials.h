@@ -33,6 +33,8 @@ void kit_run_trials(struct kit_test *test, const struct kit_trials *trials);
 bool kit_test_is_over(const struct kit_test *test);
 /* Whether --only and --skip leave the case with this name. */
 bool kit_test_wants(const struct kit_test *test, const char *name);
+/* Whether --quick leaves out this case, which applies to the exporter. The card then lists it. */
+bool kit_test_leaves_out(struct kit_test *test, const char *name);
 /* Appends a case that has not run yet. */
 struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
                               const char *advice);

@@ -1,0 +1,105 @@
+package waggle.junit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** Finds the Waggle program, which is unpacked from the class path into the user's cache once. */
+final class Program {
+  private static final List<String> EXECUTABLES =
+      List.of("bin/waggle", "share/waggle/java-host/build");
+  private static final int HASH_CHARACTERS = 16;
+  private static final String OTHER_SYSTEM = """
+      Waggle runs on Linux only, and this is %s. Run the same build in one of these:
+      - A container. In the project's folder:
+          docker run --rm -v "$PWD:/work" -v "$HOME/.m2:/root/.m2" -w /work \\
+            maven:3-eclipse-temurin-21 mvn test
+        There, a database on this machine has the host name host.docker.internal.
+      - A dev container. `waggle init --language java` writes .devcontainer/devcontainer.json.
+      - On Windows: WSL 2, with Maven and a JDK 21 installed in it.
+      To leave this test out here, annotate it with @EnabledOnOs(OS.LINUX).""";
+
+  private Program() {}
+
+  static String path() {
+    String system = System.getProperty("os.name");
+    if (!system.equals("Linux")) {
+      throw CaseResult.withoutStack(new IllegalStateException(OTHER_SYSTEM.formatted(system)));
+    }
+    String named = Card.setting("waggle.program");
+    try {
+      return named.isEmpty() ? unpacked().resolve(EXECUTABLES.getFirst()).toString() : named;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(
+          "Cannot unpack Waggle into " + cache() + "; set XDG_CACHE_HOME to another folder",
+          failure);
+    }
+  }
+
+  private static InputStream resource(String extension) {
+    String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
+    InputStream in = Program.class.getResourceAsStream("/waggle/linux-" + architecture + extension);
+    if (in == null) {
+      throw new IllegalStateException("The class path has no Waggle for " + architecture
+          + ". There are builds for x86_64 and aarch64: script/install-junit x86_64 aarch64");
+    }
+    return in;
+  }
+
+  /** Not the temporary folder, which may forbid running programs. */
+  private static Path cache() {
+    String named = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    return (named.isEmpty() ? Path.of(home, ".cache") : Path.of(named)).resolve("waggle/runtime");
+  }
+
+  /** The folder appears whole or not at all, also if several builds unpack it at once. */
+  private static Path unpacked() throws IOException {
+    Path folder;
+    try (InputStream in = resource(".sha256")) {
+      folder = cache().resolve(new String(in.readNBytes(HASH_CHARACTERS), StandardCharsets.UTF_8));
+    }
+    if (Files.isDirectory(folder)) {
+      return folder;
+    }
+    Path part = Files.createTempDirectory(Files.createDirectories(cache()), "part-");
+    try {
+      unpackInto(part);
+      Files.move(part, folder, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException failure) {
+      delete(part);
+      if (!Files.isDirectory(folder)) {
+        throw failure;
+      }
+    }
+    return folder;
+  }
+
+  private static void unpackInto(Path folder) throws IOException {
+    try (var zip = new ZipInputStream(resource(".zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = folder.resolve(entry.getName());
+        Files.createDirectories(file.getParent());
+        Files.copy(zip, file);
+        file.toFile().setExecutable(EXECUTABLES.contains(entry.getName()));
+      }
+    }
+  }
+
+  private static void delete(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

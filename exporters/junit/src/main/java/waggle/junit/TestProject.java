@@ -1,0 +1,93 @@
+package waggle.junit;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.StackWalker.StackFrame;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the JVM of the test tells about the user's project. */
+final class TestProject {
+  private static final String API_PROPERTIES =
+      "META-INF/maven/io.camunda/zeebe-exporter-api/pom.properties";
+  private static final Set<String> BUILD_FOLDERS = Set.of("target", "build", "out");
+
+  private final Class<?> testClass;
+  private final String testMethod;
+  private final Class<?> exporter;
+
+  /** The exporter is null if a scenario names it. */
+  TestProject(StackFrame test, Class<?> exporter) {
+    testClass = test.getDeclaringClass();
+    testMethod = test.getMethodName();
+    this.exporter = exporter;
+  }
+
+  String testClassName() {
+    return testClass.getName();
+  }
+
+  URI htmlCard() {
+    return outputFolder().resolve("card.html").toUri();
+  }
+
+  /** Without the test classes, which would count as code that never ran. */
+  String classPath() {
+    Path tests = locationOf(testClass);
+    boolean needsTests = exporter != null && locationOf(exporter).equals(tests);
+    String modules = System.getProperty("jdk.module.path", "");
+    String entries = modules + File.pathSeparator + System.getProperty("java.class.path");
+    return Stream.concat(
+            Stream.ofNullable(exporter).map(TestProject::locationOf),
+            Stream.of(entries.split(File.pathSeparator)).filter(entry -> !entry.isEmpty())
+                .map(entry -> Path.of(entry).toAbsolutePath().normalize()))
+        .filter(entry -> Files.isDirectory(entry) || entry.toString().endsWith(".jar"))
+        .filter(entry -> Files.exists(entry) && (needsTests || !entry.equals(tests)))
+        .distinct().map(Path::toString).collect(Collectors.joining(":"));
+  }
+
+  String zeebeVersion() {
+    var properties = new Properties();
+    try (InputStream in = testClass.getClassLoader().getResourceAsStream(API_PROPERTIES)) {
+      if (in != null) {
+        properties.load(in);
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    Matcher version = Pattern.compile("\\d+\\.\\d+").matcher(properties.getProperty("version", ""));
+    if (!version.lookingAt()) {
+      throw new IllegalStateException("The test class path has no zeebe-exporter-api JAR. Add it,"
+          + " or name the version: .options(\"--zeebe-version\", \"8.8\")");
+    }
+    return version.group();
+  }
+
+  /** For example target/waggle/ReportCardTest.card. */
+  Path outputFolder() {
+    Path build = locationOf(testClass);
+    while (build.getNameCount() > 0 && !BUILD_FOLDERS.contains(build.getFileName().toString())) {
+      build = build.getParent();
+    }
+    Path folder = build.getNameCount() > 0 ? build.resolve("waggle") : Path.of("waggle-out");
+    return folder.resolve(testClass.getSimpleName() + "." + testMethod);
+  }
+
+  private static Path locationOf(Class<?> type) {
+    try {
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).normalize();
+    } catch (URISyntaxException failure) {
+      throw new IllegalStateException("Cannot tell where " + type + " was loaded from", failure);
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package waggle.junit;
+
+import java.lang.StackWalker.StackFrame;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Runs Waggle's report card on an exporter, with one JUnit test for each of its cases.
+ *
+ * <pre>{@code
+ * @TestFactory
+ * DynamicNode card() {
+ *   return Waggle.card(MyExporter.class)
+ *       .arg("url", "jdbc:postgresql://${sink.host}:${sink.port}/test?user=postgres")
+ *       .database("postgresql://postgres@localhost/test")
+ *       .tests();
+ * }
+ * }</pre>
+ */
+public final class Waggle {
+  private Waggle() {}
+
+  /** The card of an exporter on the test class path. */
+  public static Card card(Class<?> exporter) {
+    return new Card(new TestProject(caller(), exporter), List.of("--class", exporter.getName()));
+  }
+
+  /** The card of a scenario's Java exporter, which is loaded from the test class path. */
+  public static Card card(Path scenario) {
+    String path = scenario.toAbsolutePath().toString();
+    return new Card(new TestProject(caller(), null), List.of(path));
+  }
+
+  private static StackFrame caller() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(frames -> frames.filter(each -> each.getDeclaringClass() != Waggle.class).findFirst())
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,87 @@
+"""Where the libraries for one architecture come from: this system, or downloaded packages."""
+
+import functools
+import os
+import platform
+import shutil
+import subprocess
+from pathlib import Path
+
+DEBIAN_NAMES = {"x86_64": "amd64", "aarch64": "arm64"}
+HEADERS = """libc6-dev libyaml-dev libxml2-dev libjansson-dev libcurl4-openssl-dev libssl-dev
+    libzstd-dev zlib1g-dev libmicrohttpd-dev libpq-dev libhiredis-dev libmariadb-dev librdkafka-dev
+    libmongoc-dev"""
+
+
+def output_of(*command: object, cwd: Path | None = None) -> str:
+    words = [str(word) for word in command]
+    return subprocess.run(words, stdout=subprocess.PIPE, text=True, check=True, cwd=cwd).stdout
+
+
+class DebianRoot:
+    def __init__(self, architecture: str, work: Path) -> None:
+        self.architecture = architecture
+        self.is_native = architecture == platform.machine()
+        self.work = work
+        self.path = Path("/") if self.is_native else work / "root"
+        if not self.is_native and not (work / "unpacked").exists():
+            self.download()
+            self.unpack()
+            (work / "unpacked").touch()
+
+    def download(self) -> None:
+        """With apt's sources, but with a state of its own, so that the system stays as it is."""
+        for folder in ("lists/partial", "archives/partial"):
+            (self.work / folder).mkdir(parents=True, exist_ok=True)
+        (self.work / "status").touch()
+        name = DEBIAN_NAMES[self.architecture]
+        settings = {
+            "APT::Architecture": name,
+            "APT::Architectures": name,
+            "APT::Sandbox::User": "root",
+            "Dir::State": self.work,
+            "Dir::State::status": self.work / "status",
+            "Dir::Cache": self.work,
+        }
+        apt = ["apt-get", "-qq", *(f"-o{key}={value}" for key, value in settings.items())]
+        subprocess.run([*apt, "update"], check=False)  # some sources may lack the architecture
+        output_of(*apt, "install", "--download-only", "--no-install-recommends", *HEADERS.split())
+
+    def packages(self) -> list[Path]:
+        return sorted(self.work.glob("archives/*.deb"))
+
+    def unpack(self) -> None:
+        shutil.rmtree(self.path, ignore_errors=True)
+        (self.path / "usr/lib").mkdir(parents=True)
+        (self.path / "lib").symlink_to("usr/lib")
+        for package in self.packages():
+            archive = subprocess.check_output(["dpkg-deb", "--fsys-tarfile", package])
+            extract = ["tar", "--extract", "--keep-directory-symlink", f"--directory={self.path}"]
+            subprocess.run(extract, input=archive, check=True)
+        for link in [path for path in self.path.rglob("*") if path.is_symlink()]:
+            if link.readlink().is_absolute():
+                target = self.path / link.readlink().relative_to("/")
+                link.unlink()
+                link.symlink_to(os.path.relpath(target, link.parent))
+
+    def library(self, name: str) -> Path:
+        return (self.path / f"usr/lib/{self.architecture}-linux-gnu" / name).resolve(strict=True)
+
+    @functools.cached_property
+    def owners(self) -> dict[str, str]:
+        """The downloaded package that has a file, by the file's name."""
+        return {
+            line.rpartition("/")[2]: package.name.partition("_")[0]
+            for package in self.packages()
+            for line in output_of("dpkg-deb", "--contents", package).splitlines()
+            if line.startswith("-")
+        }
+
+    def package_of(self, library: Path) -> str:
+        if not self.is_native:
+            return self.owners[library.name]
+        pattern = f"*/{self.architecture}-linux-gnu/{library.name}"
+        return output_of("dpkg-query", "--search", pattern).partition(":")[0]
+
+    def copyright_of(self, package: str) -> Path:
+        return self.path / "usr/share/doc" / package / "copyright"

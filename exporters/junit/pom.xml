@@ -35,6 +35,9 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.4.2</version>
+        <configuration>
+          <archive><manifest><mainClass>waggle.junit.Program</mainClass></manifest></archive>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -9,7 +9,8 @@ set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
 foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
              javascript/exporter.mjs javascript/scenario.yaml python/exporter.py python/scenario.yaml
              java/pom.xml java/scenario.yaml java/src/main/java/example/MyExporter.java
-             java/src/main/java/example/Store.java java/src/test/java/example/ReportCardIT.java)
+             java/src/main/java/example/Store.java java/src/test/java/example/ReportCardTest.java
+             java/.devcontainer/devcontainer.json)
   string(REGEX REPLACE "^([a-z]+)/(.*)$" "\\1:\\2:exporters/template/${file}" entry ${file})
   list(APPEND projects ${entry})
 endforeach()

@@ -14,7 +14,7 @@
 #define CARD "waggle plugin test scenario.yaml"
 
 static const char *next_command(const char *language) {
-    static const char *const commands[][2] = {{"java", "mvn verify"},
+    static const char *const commands[][2] = {{"java", "mvn test"},
                                               {"python", CARD},
                                               {"go", "go build && " CARD},
                                               {"javascript", CARD},

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
-"""`waggle init --language`: each project builds and passes with the command that init prints."""
+"""`waggle init --language`: each project builds and passes with the command that init prints.
+
+The project in Java is tested in tests/junit."""
 
 import os
 import shutil
 from pathlib import Path
 from unittest import SkipTest
-from xml.etree import ElementTree
 
 from harness import WAGGLE, case, execute, main, must, new_folder
-from java_tools import jdk
 
 ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 
@@ -46,41 +46,6 @@ def javascript():
 @case
 def go():
     passes("go", "go")
-
-
-def verify(folder, options):
-    """The exit code, and the element that each JUnit test has as its outcome."""
-    variables = {**ON_PATH, "JAVA_HOME": str(jdk())}
-    done = execute(
-        "mvn", "-B", "verify", f"-Dwaggle.options={options}", cwd=folder, variables=variables
-    )
-    report = folder / "target/failsafe-reports/TEST-example.ReportCardIT.xml"
-    assert report.exists(), done.stdout[-3000:]
-    tests = ElementTree.parse(report).iter("testcase")
-    kinds = ("failure", "error", "skipped")
-    return done.returncode, {
-        one.get("name").split()[-1]: [kind for kind in kinds if one.find(kind) is not None]
-        for one in tests
-    }
-
-
-@case
-def java():
-    folder, command = created("java", "mvn")
-    assert command == "mvn verify"
-    code, tests = verify(folder, "--require-complete")
-    assert code == 0 and len(tests) > 40 and tests["each-power-loss"] == [], tests
-    must(WAGGLE, "run", "scenario.yaml", cwd=folder)
-
-
-@case
-def junit_shows_each_verdict():
-    folder, _ = created("java", "mvn")
-    store = folder / "src/main/java/example/Store.java"
-    store.write_text(store.read_text().replace("channel.force(true);", "channel.size();"))
-    outcomes = {"restart": [], "power-loss": ["failure"], "slow-sink": ["skipped"]}
-    assert verify(folder, "--only " + ",".join(outcomes)) == (1, outcomes)
-    assert verify(folder, "--only no-such-case")[0] == 1
 
 
 @case

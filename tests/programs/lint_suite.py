@@ -14,7 +14,7 @@ TEMPLATES = ROOT / "exporters" / "template"
 def checkstyle():
     program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
     folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
-    folders += [HERE.parent / "kit" / "code-coverage"]
+    folders += [SOURCE.parent / "junit" / "src", HERE.parent / "kit" / "code-coverage"]
     told = must(*program, "-c", "/google_checks.xml", *folders)
     assert "[WARN]" not in told, told
 

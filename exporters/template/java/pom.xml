@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- `mvn verify` builds target/exporter.jar and runs Waggle's report card on it. -->
+<!-- `mvn test` runs Waggle's report card. `mvn package` also builds target/exporter.jar. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The API to compile against. `cluster.version` in scenario.yaml selects the one to run with. -->
+    <!-- The API to compile against. The report card runs with the same version. -->
     <zeebe.version>8.10.0</zeebe.version>
   </properties>
 
@@ -40,6 +40,13 @@
       <version>5.14.2</version>
       <scope>test</scope>
     </dependency>
+    <!-- `script/install-junit` in Waggle's repository installs it. -->
+    <dependency>
+      <groupId>waggle</groupId>
+      <artifactId>waggle-junit</artifactId>
+      <version>0.3.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -67,21 +74,6 @@
         </configuration>
         <executions>
           <execution><goals><goal>shade</goal></goals></execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
-        <configuration>
-          <!-- Reports name each test after its case. -->
-          <statelessTestsetReporter
-              implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
-            <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
-          </statelessTestsetReporter>
-          <trimStackTrace>true</trimStackTrace>
-        </configuration>
-        <executions>
-          <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
       </plugin>
     </plugins>

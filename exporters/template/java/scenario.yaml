@@ -1,4 +1,4 @@
-# `mvn verify` runs the report card for this exporter. `waggle run scenario.yaml` runs the faults below.
+# `mvn test` runs the report card for this exporter. `waggle run scenario.yaml` runs the faults below.
 apiVersion: waggle/v1alpha1
 name: my-exporter
 question: Does my exporter store every record when leaders crash and its sink fails?

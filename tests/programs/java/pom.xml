@@ -59,6 +59,17 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- EPL-2.0 -->
+      <id>junit-console</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-console-standalone</artifactId>
+          <version>1.14.2</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>java-time</id>
       <dependencies>
         <dependency>

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
@@ -24,7 +23,7 @@ public final class Card {
   private final List<String> options;
   private final Map<String, Object> args = new LinkedHashMap<>();
   private final Map<String, String> environment = new LinkedHashMap<>();
-  private boolean isWhole = Boolean.parseBoolean(setting("waggle.whole"));
+  private boolean isWhole = Boolean.parseBoolean(Program.setting("waggle.whole"));
 
   Card(TestProject project, List<String> target) {
     this.project = project;
@@ -81,7 +80,7 @@ public final class Card {
 
   private CardProcess start(List<String> selection) {
     List<String> words = new ArrayList<>(options);
-    String given = setting("waggle.options").strip();
+    String given = Program.setting("waggle.options").strip();
     words.addAll(given.isEmpty() ? List.of() : List.of(given.split("\\s+")));
     words.addAll(selection);
     if (!isWhole && !words.contains("--only") && !words.contains("--exhaustive")) {
@@ -96,12 +95,6 @@ public final class Card {
     words.addAll(List.of("--class-path", project.classPath()));
     words.addAll(List.of("--out", project.outputFolder().toString()));
     return new CardProcess(words, environment);
-  }
-
-  /** A system property, or else its variable. Gradle passes only variables on to tests. */
-  static String setting(String property) {
-    String variable = property.replace('.', '_').toUpperCase(Locale.ROOT);
-    return System.getProperty(property, System.getenv().getOrDefault(variable, ""));
   }
 
   private static String encoded(String text) {

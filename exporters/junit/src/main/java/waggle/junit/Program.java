@@ -3,12 +3,15 @@ package waggle.junit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -30,12 +33,25 @@ final class Program {
 
   private Program() {}
 
+  /** Makes the JAR in a Maven repository the command {@code waggle}. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    var builder = new ProcessBuilder(new ArrayList<>(List.of(path()))).inheritIO();
+    builder.command().addAll(List.of(arguments));
+    System.exit(builder.start().waitFor());
+  }
+
+  /** A system property, or else its variable. Gradle passes only variables on to tests. */
+  static String setting(String property) {
+    String variable = property.replace('.', '_').toUpperCase(Locale.ROOT);
+    return System.getProperty(property, System.getenv().getOrDefault(variable, ""));
+  }
+
   static String path() {
     String system = System.getProperty("os.name");
     if (!system.equals("Linux")) {
-      throw CaseResult.withoutStack(new IllegalStateException(OTHER_SYSTEM.formatted(system)));
+      throw new IllegalStateException(OTHER_SYSTEM.formatted(system));
     }
-    String named = Card.setting("waggle.program");
+    String named = setting("waggle.program");
     try {
       return named.isEmpty() ? unpacked().resolve(EXECUTABLES.getFirst()).toString() : named;
     } catch (IOException failure) {
@@ -45,14 +61,19 @@ final class Program {
     }
   }
 
-  private static InputStream resource(String extension) {
-    String architecture = System.getProperty("os.arch").replace("amd64", "x86_64");
-    InputStream in = Program.class.getResourceAsStream("/waggle/linux-" + architecture + extension);
-    if (in == null) {
-      throw new IllegalStateException("The class path has no Waggle for " + architecture
+  /** From the class path, or else from the artifact beside this one in a Maven repository. */
+  private static InputStream resource(String extension) throws IOException {
+    String platform = "linux-" + System.getProperty("os.arch").replace("amd64", "x86_64");
+    String name = "/waggle/" + platform + extension;
+    InputStream in = Program.class.getResourceAsStream(name);
+    String jar = Program.class.getProtectionDomain().getCodeSource().getLocation().toString()
+        .replaceFirst("junit(/[^/]+/waggle-)junit(?=[^/]+$)", platform + "$1" + platform);
+    try {
+      return in != null ? in : URI.create("jar:" + jar + "!" + name).toURL().openStream();
+    } catch (IOException missing) {
+      throw new IllegalStateException("The class path has no Waggle for " + platform
           + ". There are builds for x86_64 and aarch64: script/install-junit x86_64 aarch64");
     }
-    return in;
   }
 
   /** Not the temporary folder, which may forbid running programs. */

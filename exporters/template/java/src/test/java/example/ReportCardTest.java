@@ -1,0 +1,14 @@
+package example;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.TestFactory;
+import waggle.junit.Waggle;
+
+/** Runs the quick report card, with one test for each case. -Dwaggle.whole=true runs all. */
+final class ReportCardTest {
+  @TestFactory
+  DynamicNode card() {
+    return Waggle.card(Path.of("scenario.yaml")).tests();
+  }
+}

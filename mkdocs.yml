@@ -60,6 +60,7 @@ nav:
   - "Reference: exporters and sinks":
       - reference/exporter-api.md
       - reference/java.md
+      - reference/junit.md
       - reference/programs.md
       - reference/storage-checks.md
       - reference/databases.md

@@ -4,16 +4,18 @@
 import json
 import os
 import platform
+import shlex
 import shutil
-import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from junit_projects import LIBRARY, REPOSITORY, Maven, install, outcomes, template
+from junit_projects import LIBRARY, REPOSITORY, Maven, install, template
 
 # isort: split
 import harness  # type: ignore
+import manual_pages  # type: ignore
 import sink_servers  # type: ignore
+from java_tools import fetch, host, javac  # type: ignore
 
 case = harness.case
 WORK = harness.ROOT / "build/junit"
@@ -68,23 +70,49 @@ def minimal_debian():
     return root
 
 
-def inside(root, project, command, **variables):
-    """The mounts exist only for this command."""
-    script = """
-        mount --bind "$1" "$0/root/.m2/repository" && mount --bind "$2" "$0/srv" &&
+def commands_inside(root):
+    """A folder with `waggle` and `mvn`, which run in that system, in the current folder."""
+    folder = harness.new_folder()
+    mounts = f"""
+        mount --bind "{REPOSITORY}" "$0/root/.m2/repository" && mount --bind . "$0/srv" &&
         mount --bind /proc "$0/proc" && mount --rbind /dev "$0/dev" &&
-        exec /usr/sbin/chroot "$0" sh -c "cd /srv && $3"
+        exec /usr/sbin/chroot "$0" env -i -C /srv HOME=/root JAVA_HOME=/opt/jdk \\
+            PATH=/opt/maven/bin:/opt/jdk/bin:/usr/bin "$@"
     """
+    library = Path("/root/.m2/repository") / LIBRARY.relative_to(REPOSITORY)
     (root / "root/.m2/repository").mkdir(parents=True, exist_ok=True)
-    path = "/opt/maven/bin:/opt/jdk/bin:/usr/bin"
-    return subprocess.run(
-        ["unshare", "--mount", "sh", "-c", script, root, REPOSITORY, project, command],
-        env={"PATH": path, "HOME": "/root", "JAVA_HOME": "/opt/jdk", **variables},
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        check=False,
-    )
+    shutil.rmtree(root / "root/.cache", ignore_errors=True)
+    for name, program in (("waggle", f"java -jar {library}"), ("mvn", "mvn --offline")):
+        enter = shlex.join(["unshare", "--mount", "sh", "-c", mounts, str(root)])
+        (folder / name).write_text(f'#!/bin/sh\nexec {enter} {program} "$@"\n')
+        (folder / name).chmod(0o755)
+    return folder
+
+
+@case
+def the_java_tutorial_works_in_a_minimal_debian():
+    Maven(template(), "test", "-Dwaggle.options=--only steady")  # these fill the Maven repository
+    get = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:get"
+    harness.must("mvn", "-B", get, "-Dartifact=org.postgresql:postgresql:42.7.8")
+    root, port = minimal_debian(), sink_servers.postgres().port
+    assert not list(root.glob("usr/lib/*/libpq.so*")) and not (root / "usr/bin/cc").exists()
+    page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
+    environment = os.environ | {"PATH": f"{commands_inside(root)}:{os.environ['PATH']}"}
+    page = page.replace("5432", str(port))
+    assert manual_pages.follow(page, harness.new_folder(), environment) == 5
+
+
+@case
+def redis_works_in_a_minimal_debian():
+    install()
+    folder, commands = harness.new_folder(), commands_inside(minimal_debian())
+    libraries = shutil.copytree(fetch("jedis"), folder / "lib")
+    source = harness.ROOT / "tests/tcp/java/JedisExporter.java"
+    javac(f"{host()}:" + ":".join(map(str, libraries.glob("*.jar"))), folder / "classes", source)
+    options = ["--class", "example.JedisExporter", "--class-path", "classes:lib/*"]
+    options += ["--args", '{ host: "${sink.host}", port: "${sink.port}" }', "--only", "sink-down"]
+    options += ["--database", f"redis://{sink_servers.redis().address}"]
+    assert "1 passed" in harness.must(commands / "waggle", "plugin", "test", *options, cwd=folder)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ add_test(NAME tcp_postgres_errors COMMAND Python3::Interpreter ${here}/postgres_
 add_test(NAME tcp_jdbc COMMAND Python3::Interpreter ${here}/jdbc_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME tcp COMMAND Python3::Interpreter ${here}/tcp_suite.py $<TARGET_FILE:waggle>)
 set_tests_properties(tcp tcp_jdbc tcp_postgres_errors tcp_redis_errors PROPERTIES TIMEOUT 600 LABELS integration)
-set_tests_properties(tcp_jdbc PROPERTIES COST 600 TIMEOUT 1800) # the tutorial runs a whole card, one run at a time
+set_tests_properties(tcp_jdbc PROPERTIES COST 300 TIMEOUT 1800)
 add_test(NAME tcp_mysql_errors COMMAND Python3::Interpreter ${here}/mysql_errors_suite.py $<TARGET_FILE:waggle>)
 set_tests_properties(tcp_mysql_errors PROPERTIES TIMEOUT 600 LABELS integration)
 pkg_check_modules(LIBPQ QUIET IMPORTED_TARGET libpq)

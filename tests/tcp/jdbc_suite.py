@@ -3,16 +3,13 @@
 
 import functools
 import json
-import os
 import shlex
 import shutil
 import zipfile
-from pathlib import Path
 
 from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, scenario
 
 # isort: split
-import manual_pages  # type: ignore
 from java_tools import fetch, host, jdk  # type: ignore
 
 case = harness.case
@@ -91,15 +88,6 @@ def the_card_finds_mistakes_in_handling_sql_errors():
         marks = card(bug, f"sink-down,{name}")
         assert marks["sink-down"]["verdict"] == "passed", marks["sink-down"]
         assert marks[name]["happened"].startswith(f"{invariant} (blame: plugin)"), marks[name]
-
-
-@case
-def the_java_tutorial_prints_what_it_shows():
-    folder, server = harness.new_folder(), database()
-    page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
-    programs = (Path(harness.WAGGLE).parent, Path(server.client[0]).parent, os.environ["PATH"])
-    environment = {**os.environ, "PATH": ":".join(map(str, programs)), "JAVA_HOME": str(jdk())}
-    assert manual_pages.follow(page.replace("5432", str(server.port)), folder, environment) == 5
 
 
 if __name__ == "__main__":

@@ -42,6 +42,7 @@ enum option {
     SKIP,
     QUICK,
     EXHAUSTIVE,
+    FAIL_FAST,
     REQUIRE_COMPLETE,
     CODE_COVERAGE,
     NO_CODE_COVERAGE,
@@ -117,6 +118,8 @@ static const struct cli_option options[] = {
     [QUICK] = {"quick", 0, NULL, "Run a fixed selection of the cases, with fewer fault points",
                CLI_ON_SELECTION, "test"},
     [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
+    [FAIL_FAST] = {"fail-fast", 0, NULL, "Stop after the first case that fails", CLI_ON_EXECUTION,
+                   "test"},
     [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
                           CLI_ON_VERDICT, "test"},
     [CODE_COVERAGE] = {"code-coverage", 0, NULL,
@@ -221,6 +224,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return bench->is_quick = true;
     case EXHAUSTIVE:
         return bench->is_exhaustive = true;
+    case FAIL_FAST:
+        return bench->fails_fast = true;
     case REQUIRE_COMPLETE:
         return bench->requires_complete = true;
     case REQUIRE_HANDLERS:

@@ -30,6 +30,7 @@ struct sim_black_box {
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
+    uint32_t is_stalled; /* 1 while a proxy keeps a connection silent */
     uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */
     uint32_t stop;      /* set by the parent: nobody is to be waited for any more */
     uint32_t in_call;   /* 1 while foreign or exporter code runs; written last on entry */

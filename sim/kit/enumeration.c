@@ -1,76 +1,81 @@
-/* Runs the enumerated test cases: first each log without faults, then each family's fault points
- * until one fails. */
+/* See enumeration.h. First each log runs without faults, then each family's fault points run until
+ * one fails. */
+#include "sim/kit/enumeration.h"
+
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
-#include "sim/kit/fault_points.h"
-#include "sim/kit/quick.h"
-#include "sim/kit/trials.h"
+#include "sim/kit/order.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define BATCH 256u /* scenarios that exist at a time */
-
 /* Fault points of the default card. Fixed, so that a verdict does not depend on the machine. */
 #define POINTS_IN_PROCESS 400u
 #define POINTS_ISOLATED 260u /* at least 250 remain if a few turn out not to be reached */
 
 struct logs {
-    struct kit_mark *mark;
     struct cli_job jobs[2 * KIT_LOG_COUNT]; /* the second half only behind a proxy */
-    bool is_too_slow;
+    uint32_t passed;
 };
 
 struct family_run {
-    struct kit_test *test;
-    const struct kit_family *family;
-    struct kit_mark *mark;
-    struct cli_job jobs[BATCH];
-    const struct kit_injection *injections[BATCH];
-    uint32_t count;
+    const struct kit_points *points;
+    struct kit_mark first_mark; /* what is known before any run; no name = not on the card */
+    bool can_run;
     const char *unmet; /* why some point did not count, or NULL */
-    bool is_decided; /* by a failure, or by a run that took too long */
+    bool is_decided;   /* by a failure, or by a run that took too long */
     bool is_unchecked; /* some run could not check the claim; the mark says why */
 };
 
-static void keep_job(struct kit_mark *mark, struct cli_job *job) {
-    cli_bench_job_done(&mark->job, true);
-    mark->job = *job;
-    *job = (struct cli_job){0};
-}
-
-static void run_jobs(struct kit_test *test, struct cli_job *jobs, struct kit_trials trials) {
-    struct cli_job *list[BATCH];
-    for (uint32_t i = 0; i < trials.count; i++) {
-        list[i] = &jobs[i];
-    }
-    trials.jobs = list;
-    kit_run_trials(test, &trials);
-}
+struct kit_enumeration {
+    struct kit_test *test;
+    struct kit_points points;
+    struct family_run families[];
+};
 
 /* --- without faults --------------------------------------------------------------------------- */
 
-static bool take_log(void *ctx, uint32_t index, bool doubt) {
-    struct logs *logs = ctx;
-    struct kit_mark probe = {.job = logs->jobs[index]};
+static bool make_log(struct kit_test *test, const struct kit_trials *trials,
+                     struct kit_trial *trial) {
+    static const char *const names[KIT_LOG_COUNT] = {"short", "restarted", "full", "replicated"};
+    enum kit_log log = (enum kit_log)(trial->index % KIT_LOG_COUNT);
+    struct kit_plan plan = kit_log_plan(&test->bench->target, log);
+    char *name = cli_text("log-%s%s", names[log], trial->index < KIT_LOG_COUNT ? "" : "-2");
+    (void)trials;
+    plan.seed = test->bench->seed;
+    bool is_made = cli_bench_job(test->bench, &plan, name, true, &trial->job);
+    kit_plan_done(&plan);
+    free(name);
+    return is_made;
+}
+
+/* If the run has failed, it becomes the mark's. */
+static bool take_failure(struct kit_mark *mark, struct kit_trial *trial) {
+    struct kit_mark probe = {.job = trial->job};
     bool failed = kit_mark_failure(&probe);
     free(probe.happened);
     if (failed) {
-        keep_job(logs->mark, &logs->jobs[index]);
-        doubt ? kit_mark_unconfirmed(logs->mark) : (void)kit_mark_failure(logs->mark);
+        kit_mark_keep(mark, &trial->job);
+        trial->is_in_doubt ? kit_mark_unconfirmed(mark) : (void)kit_mark_failure(mark);
     }
-    logs->is_too_slow = kit_mark_too_slow(logs->mark, &logs->jobs[index]);
-    return !failed && !logs->is_too_slow;
+    return failed;
 }
 
-static struct kit_mark *mark_of_log(void *ctx, uint32_t index) {
-    (void)index;
-    return ((struct logs *)ctx)->mark;
+static bool take_log(struct kit_test *test, const struct kit_trials *trials,
+                     struct kit_trial *trial) {
+    struct logs *logs = trials->ctx;
+    (void)test;
+    if (take_failure(trials->mark, trial) || kit_mark_too_slow(trials->mark, &trial->job)) {
+        return false;
+    }
+    logs->jobs[logs->passed++] = trial->job;
+    trial->job = (struct cli_job){0};
+    return true;
 }
 
 /* How a client's bytes split into requests is a heuristic: only what both runs have is used. */
@@ -81,27 +86,30 @@ static void keep_common_counts(struct wg_run_result *run, const struct wg_run_re
     }
 }
 
-static bool run_logs(struct kit_test *test, struct logs *logs) {
-    static const char *const names[KIT_LOG_COUNT] = {"short", "restarted", "full", "replicated"};
-    struct cli_bench *bench = test->bench;
-    uint32_t count = bench->target.exporter->proxy != NULL ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT;
-    for (uint32_t i = 0; i < count && bench->stopped == 0; i++) {
-        struct kit_plan plan = kit_log_plan(&bench->target, (enum kit_log)(i % KIT_LOG_COUNT));
-        char *name = cli_text("log-%s%s", names[i % KIT_LOG_COUNT], i < KIT_LOG_COUNT ? "" : "-2");
-        plan.seed = bench->seed;
-        cli_bench_job(bench, &plan, name, true, &logs->jobs[i]);
-        kit_plan_done(&plan);
-        free(name);
+static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
+    struct logs *logs = trials->ctx;
+    (void)test;
+    if (logs->passed < trials->count) {
+        return;
     }
-    test->progress.total += count;
-    run_jobs(test, logs->jobs, (struct kit_trials){NULL, count, take_log, logs, mark_of_log});
-    if (logs->mark->job.scenario != NULL || logs->is_too_slow || kit_test_is_over(test)) {
-        return false;
-    }
-    for (uint32_t i = KIT_LOG_COUNT; i < count; i++) {
+    for (uint32_t i = KIT_LOG_COUNT; i < logs->passed; i++) {
         keep_common_counts(&logs->jobs[i - KIT_LOG_COUNT].result, &logs->jobs[i].result);
     }
-    return true;
+    kit_mark_passed(trials->mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
+                                           logs->jobs[KIT_LOG_SHORT].result.exported,
+                                           logs->jobs[KIT_LOG_FULL].result.exported));
+}
+
+static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *logs) {
+    bool has_proxy = test->bench->target.exporter->proxy != NULL;
+    struct kit_trials trials = {.mark = mark,
+                                .count = has_proxy ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT,
+                                .make = make_log,
+                                .take = take_log,
+                                .end = end_logs,
+                                .ctx = logs};
+    kit_run_trials(test, &trials, 1);
+    return mark->verdict == WG_PASSED;
 }
 
 /* --- one family ------------------------------------------------------------------------------- */
@@ -130,92 +138,90 @@ static void mark_no_timeout(struct kit_mark *mark) {
                         "a socket timeout below sink.stallLimit (30s)");
 }
 
-static bool take_point(void *ctx, uint32_t index, bool doubt) {
-    struct family_run *run = ctx;
-    struct cli_job *job = &run->jobs[index];
-    struct kit_mark probe = {.job = *job};
-    bool failed = kit_mark_failure(&probe);
-    free(probe.happened);
+/* The group of the family's run number `*index`, which becomes the number within that group. */
+static const struct kit_point_group *group_of(const struct kit_trials *trials, uint64_t *index) {
+    const struct kit_point_group *group = ((struct family_run *)trials->ctx)->points->groups;
+    for (; group->family != trials->subject || *index >= group->chosen; group++) {
+        *index -= group->family == trials->subject ? group->chosen : 0;
+    }
+    return group;
+}
+
+/* Each further stall of a client without a timeout would take the whole limit. */
+static bool is_in_vain(const struct kit_test *test, const struct kit_trials *trials) {
+    const struct kit_family *family = trials->subject;
+    return family->slow_points > 0 && test->saw_no_timeout;
+}
+
+static bool make_point(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    struct cli_bench *bench = test->bench;
+    if (is_in_vain(test, trials)) {
+        return false;
+    }
+    uint64_t index = trial->index;
+    const struct kit_point_group *group = group_of(trials, &index);
+    struct kit_plan plan = kit_point_plan(&bench->target, group, index, bench->seed);
+    char *name = cli_text("%s-%" PRIu64, group->family->name, trial->index + 1);
+    bool is_made = cli_bench_job(bench, &plan, name, true, &trial->job);
+    kit_plan_done(&plan);
+    free(name);
+    return is_made;
+}
+
+static bool take_point(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    if (is_in_vain(test, trials)) { /* whether it was started depends on the number of workers */
+        return false;
+    }
+    struct family_run *run = trials->ctx;
+    struct kit_mark *mark = trials->mark;
+    const struct wg_run_result *result = &trial->job.result;
+    uint64_t index = trial->index;
+    const struct kit_point_group *group = group_of(trials, &index);
     const struct kit_condition *unmet =
-        kit_first_unmet(run->family->conditions, &run->test->bench->target, &job->result);
+        kit_first_unmet(group->family->conditions, &test->bench->target, result);
     const struct wg_result_not_checked *hidden =
-        kit_not_checked(&job->result, "db-faults", SIM_PROXY_HIDES_ERROR);
-    run->mark->tried +=
-        failed || (unmet == NULL && was_injected(run->injections[index], &job->result));
+        kit_not_checked(result, "db-faults", SIM_PROXY_HIDES_ERROR);
+    bool counts = unmet == NULL && was_injected(group->injection, result);
     run->unmet = unmet != NULL ? unmet->otherwise : run->unmet;
-    if (failed) {
-        keep_job(run->mark, job);
-        doubt ? kit_mark_unconfirmed(run->mark) : (void)kit_mark_failure(run->mark);
-        run->is_decided = !doubt;
-        run->is_unchecked = true;
-    } else if (kit_mark_too_slow(run->mark, job)) {
+    if (take_failure(mark, trial)) {
+        run->is_decided = !trial->is_in_doubt;
+        run->is_unchecked = counts = true;
+    } else if (kit_mark_too_slow(mark, &trial->job)) {
         run->is_decided = run->is_unchecked = true;
-    } else if (outlasted_stall(&job->result)) {
-        mark_no_timeout(run->mark);
-        run->is_decided = run->is_unchecked = run->test->saw_no_timeout = true;
+    } else if (outlasted_stall(result)) {
+        mark_no_timeout(mark);
+        run->is_decided = run->is_unchecked = test->saw_no_timeout = true;
     } else if (hidden != NULL) { /* each further point would take as long, and show as little */
-        kit_mark_not_tested(run->mark, hidden->reason, NULL);
+        kit_mark_not_tested(mark, hidden->reason, NULL);
         run->is_decided = run->is_unchecked = true;
     } else if (!run->is_unchecked) {
-        run->is_unchecked = !kit_mark_can_check(run->mark, run->family->claim,
-                                                &run->test->bench->target, &job->result);
+        run->is_unchecked =
+            !kit_mark_can_check(mark, group->family->claim, &test->bench->target, result);
     }
+    mark->tried += counts;
+    test->card.tried += counts;
     return !run->is_decided;
 }
 
-static struct kit_mark *mark_of_point(void *ctx, uint32_t index) {
-    (void)index;
-    return ((struct family_run *)ctx)->mark;
-}
-
-static void run_batch(struct family_run *run) {
-    run_jobs(run->test, run->jobs,
-             (struct kit_trials){NULL, run->count, take_point, run, mark_of_point});
-    for (; run->count > 0; run->count--) {
-        cli_bench_job_done(&run->jobs[run->count - 1], false);
+static void end_family(struct kit_test *test, const struct kit_trials *trials) {
+    const struct family_run *run = trials->ctx;
+    struct kit_mark *mark = trials->mark;
+    if (run->is_unchecked) {
+        return;
     }
-}
-
-static void add_point(struct family_run *run, const struct kit_point_group *group, uint64_t index,
-                      uint64_t number) {
-    struct cli_bench *bench = run->test->bench;
-    struct kit_plan plan = kit_point_plan(&bench->target, group, index, bench->seed);
-    char *name = cli_text("%s-%" PRIu64, run->family->name, number);
-    run->injections[run->count] = group->injection;
-    cli_bench_job(bench, &plan, name, true, &run->jobs[run->count++]);
-    kit_plan_done(&plan);
-    free(name);
-    if (run->count == BATCH) {
-        run_batch(run);
-    }
-}
-
-static void run_family(struct kit_test *test, struct kit_mark *mark,
-                       const struct kit_family *family, const struct kit_points *points) {
-    struct family_run *run = sim_must_zeros(sizeof *run);
-    uint64_t number = 0;
-    run->test = test;
-    run->family = family;
-    run->mark = mark;
-    for (const struct kit_point_group *group = points->groups;
-         group < points->groups + points->count; group++) {
-        for (uint64_t i = 0; group->family == family && i < group->chosen && !run->is_decided &&
-                             !kit_test_is_over(test);
-             i++) {
-            add_point(run, group, i, ++number);
-        }
-    }
-    run_batch(run);
-    if (!run->is_unchecked && !kit_test_is_over(test) && mark->tried == 0) {
+    if (is_in_vain(test, trials)) {
+        mark_no_timeout(mark);
+    } else if (mark->tried == 0) {
         kit_mark_not_tested(
             mark, run->unmet != NULL ? run->unmet : "the fault hit no operation of the exporter",
             NULL);
-    } else if (!run->is_unchecked && !kit_test_is_over(test)) {
+    } else {
         kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " possible faults tried",
                                        mark->tried, mark->points));
     }
-    kit_mark_bypassed_family(test, mark, family);
-    free(run);
+    kit_mark_bypassed_family(test, mark, trials->subject);
 }
 
 /* --- all -------------------------------------------------------------------------------------- */
@@ -238,58 +244,50 @@ static uint64_t budget_of(const struct cli_bench *bench) {
     return bench->target.exporter->isolated != 0 ? POINTS_ISOLATED : POINTS_IN_PROCESS;
 }
 
-/* A mark for each family that has points; those whose claim can be checked are to be run. */
-static void add_marks(struct kit_test *test, struct kit_points *points,
-                      const struct wg_run_result *log, struct kit_mark **marks) {
-    char *obstacle = kit_find_database_points(test, log, points);
+/* Decides which families are on the card, and which of these can check their claim. */
+static void prepare_families(struct kit_enumeration *all, const struct wg_run_result *log) {
+    struct kit_test *test = all->test;
+    char *obstacle = kit_find_database_points(test, log, &all->points);
     for (uint32_t i = 0; i < kit_family_count; i++) {
         const struct kit_family *family = &kit_families[i];
-        uint64_t count = points_in(points, family);
+        struct family_run *run = &all->families[i];
+        struct kit_mark *mark = &run->first_mark;
+        uint64_t count = points_in(&all->points, family);
         bool is_blocked = obstacle != NULL && kit_family_needs_database(family);
-        if (!kit_test_wants(test, family->name) ||
-            (count == 0 && !is_blocked && test->bench->only == NULL) ||
-            kit_test_leaves_out(test, family->name)) {
-            kit_points_drop(points, family);
-            continue;
+        if (kit_test_wants(test, family->name) &&
+            (count > 0 || is_blocked || test->bench->only != NULL) &&
+            !kit_test_leaves_out(test, family->name)) {
+            *mark = kit_new_mark(family->name, family->expected, family->advice);
+            mark->points = count;
+            if (is_blocked) {
+                kit_mark_not_tested(mark, obstacle, NULL);
+            } else if (count == 0) {
+                kit_mark_no_points(mark, &test->bench->target, log);
+            } else {
+                run->can_run = kit_mark_can_check(mark, family->claim, &test->bench->target, log);
+            }
         }
-        struct kit_mark *mark = kit_test_add(test, family->name, family->expected, family->advice);
-        mark->points = count;
-        test->card.points += count;
-        if (is_blocked) {
-            kit_mark_not_tested(mark, obstacle, NULL);
-        } else if (count == 0) {
-            kit_mark_no_points(mark, &test->bench->target, log);
-        } else if (kit_mark_can_check(mark, family->claim, &test->bench->target, log)) {
-            marks[i] = mark;
-        } else {
-            kit_points_drop(points, family);
+        if (!run->can_run) {
+            kit_points_drop(&all->points, family);
         }
     }
     free(obstacle);
 }
 
-static void run_families(struct kit_test *test, const struct logs *logs) {
+static struct kit_enumeration *choose_points(struct kit_test *test, const struct logs *logs) {
     const struct wg_run_result *runs[KIT_LOG_COUNT];
-    struct kit_mark **marks = sim_must_zeros(kit_family_count * sizeof(struct kit_mark *));
     for (uint32_t i = 0; i < KIT_LOG_COUNT; i++) {
         runs[i] = &logs->jobs[i].result;
     }
-    struct kit_points points = kit_points_of(&test->bench->target, runs);
+    struct kit_enumeration *all =
+        sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);
+    all->test = test;
+    all->points = kit_points_of(&test->bench->target, runs);
     test->card.is_enumerated = true;
-    add_marks(test, &points, runs[KIT_LOG_SHORT], marks);
-    test->progress.total += (uint32_t)kit_points_choose(&points, budget_of(test->bench),
-                                                        kit_target_is_jar(&test->bench->target));
-    for (uint32_t i = 0; i < kit_family_count; i++) {
-        if (marks[i] != NULL && kit_families[i].slow_points > 0 && test->saw_no_timeout) {
-            mark_no_timeout(marks[i]);
-        } else if (marks[i] != NULL) {
-            run_family(test, marks[i], &kit_families[i], &points);
-            test->card.tried += marks[i]->tried;
-            kit_test_show(test, marks[i]);
-        }
-    }
-    free(points.groups);
-    free(marks);
+    prepare_families(all, runs[KIT_LOG_SHORT]);
+    kit_points_choose(&all->points, budget_of(test->bench),
+                      kit_target_is_jar(&test->bench->target));
+    return all;
 }
 
 static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
@@ -310,19 +308,48 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
     return kit_mark_can_check(mark, KIT_CLAIM_STORED, target, steady);
 }
 
-void kit_enumerate(struct kit_test *test, const struct wg_run_result *steady) {
-    struct logs logs = {
-        .mark = kit_test_add(test, KIT_LOGS_CASE,
-                             "stores, without faults, the logs that the each-... cases use",
-                             "Fix this case first: the each-... cases build on it.")};
-    if (can_enumerate(test, logs.mark, steady) && run_logs(test, &logs)) {
-        kit_mark_passed(logs.mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
-                                            logs.jobs[KIT_LOG_SHORT].result.exported,
-                                            logs.jobs[KIT_LOG_FULL].result.exported));
-        kit_test_show(test, logs.mark);
-        run_families(test, &logs);
-    }
-    for (uint32_t i = 0; i < KIT_COUNT(logs.jobs); i++) {
+struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
+                                            const struct wg_run_result *steady) {
+    struct kit_mark *mark = kit_test_add(
+        test, KIT_LOGS_CASE, "stores, without faults, the logs that the each-... cases use",
+        "Fix this case first: the each-... cases build on it.");
+    struct logs logs = {0};
+    struct kit_enumeration *all = can_enumerate(test, mark, steady) && run_logs(test, mark, &logs)
+                                      ? choose_points(test, &logs)
+                                      : NULL;
+    for (uint32_t i = 0; i < logs.passed; i++) {
         cli_bench_job_done(&logs.jobs[i], true);
+    }
+    return all;
+}
+
+bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_family *family,
+                         struct kit_trials *ret_trials) {
+    struct family_run *run = &enumeration->families[family - kit_families];
+    struct kit_card *card = &enumeration->test->card;
+    if (run->first_mark.name == NULL) {
+        return false;
+    }
+    struct kit_mark *mark = &card->marks[card->count++];
+    *mark = run->first_mark;
+    card->points += mark->points;
+    run->points = &enumeration->points;
+    *ret_trials = (struct kit_trials){.mark = mark,
+                                      .make = make_point,
+                                      .take = take_point,
+                                      .end = end_family,
+                                      .subject = family,
+                                      .ctx = run};
+    for (uint32_t i = 0; i < run->points->count; i++) {
+        const struct kit_point_group *group = &run->points->groups[i];
+        ret_trials->count += group->family == family ? group->chosen : 0;
+    }
+    return run->can_run;
+}
+
+void kit_enumeration_free(struct kit_enumeration *enumeration) {
+    if (enumeration != NULL) {
+        free(enumeration->points.groups);
+        free(enumeration);
     }
 }

@@ -1,4 +1,4 @@
-/* `waggle plugin test`: the fault-free case first, then the others, then the enumerated ones. */
+/* `waggle plugin test`: the fault-free runs first, then the other cases, then the report. */
 #include "sim/kit/plugin.h"
 
 #include "reports/figures.h"
@@ -6,9 +6,10 @@
 #include "sim/base/text.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
-#include "sim/kit/fault_points.h"
+#include "sim/kit/enumeration.h"
+#include "sim/kit/order.h"
+#include "sim/kit/single_runs.h"
 #include "sim/kit/text_stream.h"
-#include "sim/kit/trials.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 #include "sim/sweep/outcome.h"
@@ -20,16 +21,6 @@
 #include <unistd.h>
 
 #define CARD_FILE "card.html"
-
-/* Test cases that are run together. */
-struct batch {
-    struct kit_test *test;
-    const struct kit_case **cases;
-    struct kit_mark **marks;
-    struct cli_job **jobs;
-    uint32_t count;
-    bool is_shown;
-};
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -80,95 +71,7 @@ static bool wants_enumeration(const struct kit_test *test) {
     return wanted;
 }
 
-/* --- single runs ------------------------------------------------------------------------------ */
-
-struct recovery {
-    struct kit_mark *mark;
-    struct cli_job job;
-};
-
-static bool take_recovery(void *ctx, uint32_t index, bool doubt) {
-    struct recovery *recovery = ctx;
-    const struct wg_result_violation *violation = kit_main_violation(&recovery->job.result);
-    (void)index;
-    if (!doubt && violation != NULL && !kit_is_backlog(violation) &&
-        strcmp(violation->invariant, "liveness") != 0) {
-        struct cli_job first = recovery->mark->job;
-        recovery->mark->job = recovery->job;
-        recovery->job = first;
-        kit_mark_failure(recovery->mark);
-    }
-    return true;
-}
-
-static struct kit_mark *no_mark(void *ctx, uint32_t index) {
-    (void)ctx;
-    (void)index;
-    return NULL;
-}
-
-/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
- * tells them apart, which takes too long to do for every exporter. */
-static void look_for_loss(struct kit_test *test, const struct kit_case *each,
-                          struct kit_mark *mark) {
-    struct kit_case with_recovery = *each;
-    with_recovery.yaml = each->yaml_with_recovery;
-    struct kit_plan plan = kit_case_plan(&with_recovery, &test->bench->target);
-    struct recovery recovery = {.mark = mark};
-    struct cli_job *job = &recovery.job;
-    char *name = cli_text("%s-and-recovery", each->name);
-    plan.seed = test->bench->seed;
-    if (cli_bench_job(test->bench, &plan, name, true, job)) {
-        test->progress.total++;
-        kit_run_trials(test, &(struct kit_trials){&job, 1, take_recovery, &recovery, no_mark});
-    }
-    cli_bench_job_done(job, true);
-    kit_plan_done(&plan);
-    free(name);
-}
-
-static bool take_case(void *ctx, uint32_t index, bool doubt) {
-    struct batch *batch = ctx;
-    struct kit_mark *mark = batch->marks[index];
-    const struct kit_target *target = &batch->test->bench->target;
-    if (doubt) {
-        kit_mark_unconfirmed(mark);
-    } else if (!kit_mark_too_slow(mark, &mark->job)) {
-        kit_mark_case(mark, batch->cases[index], target);
-        kit_mark_bypassed_case(batch->test, mark);
-    }
-    if (batch->cases[index]->yaml_with_recovery != NULL &&
-        kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target)) {
-        look_for_loss(batch->test, batch->cases[index], mark);
-    }
-    if (batch->is_shown) {
-        kit_test_show(batch->test, mark);
-    }
-    return true;
-}
-
-static struct kit_mark *mark_of_case(void *ctx, uint32_t index) {
-    return ((struct batch *)ctx)->marks[index];
-}
-
-static void add_case(struct batch *batch, const struct kit_case *test, struct kit_mark *mark) {
-    struct cli_bench *bench = batch->test->bench;
-    struct kit_plan plan = kit_case_plan(test, &bench->target);
-    plan.seed = bench->seed;
-    if (cli_bench_job(bench, &plan, test->name, true, &mark->job)) {
-        batch->cases[batch->count] = test;
-        batch->marks[batch->count] = mark;
-        batch->jobs[batch->count++] = &mark->job;
-    }
-    kit_plan_done(&plan);
-}
-
-static void run_batch(struct batch *batch) {
-    batch->test->progress.total += batch->count;
-    kit_run_trials(batch->test,
-                   &(struct kit_trials){batch->jobs, batch->count, take_case, batch, mark_of_case});
-    batch->count = 0;
-}
+/* --- running ---------------------------------------------------------------------------------- */
 
 /* What the other cases need to know about the exporter. */
 static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
@@ -189,68 +92,59 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     }
 }
 
-static void add_other_cases(struct batch *batch) {
-    struct kit_test *test = batch->test;
-    const struct kit_target *target = &test->bench->target;
-    for (uint32_t i = 1; i < kit_case_count(); i++) {
-        const struct kit_case *each = kit_case_at(i);
-        bool fits = kit_case_fits(each, target);
-        if (!kit_test_wants(test, each->name) || (!fits && test->bench->only == NULL) ||
-            kit_test_leaves_out(test, each->name)) {
+static bool is_purge(const struct kit_entry *entry) {
+    return entry->single != NULL && entry->single->capability == WG_EXPORTER_CAN_PURGE;
+}
+
+/* Adds either the purges or all other cases to the card, and their runs to `list`. */
+static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumeration, bool purges,
+                          struct kit_trials *list) {
+    struct kit_entry *order = kit_order();
+    uint32_t count = 0;
+    for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
+        if (is_purge(each) != purges) {
             continue;
         }
-        struct kit_mark *mark = kit_test_add(test, each->name, each->expected, each->advice);
-        char *unused = kit_case_unused(each, target);
-        if (unused != NULL) {
-            kit_mark_not_applicable(mark, unused);
-            free(unused);
-        } else if (!fits) {
-            kit_mark_not_applicable(mark, each->records != NULL
-                                              ? "the exporter gets no generated records"
-                                              : "its sink is no simulated service with this fault");
-        } else if (each->claim == KIT_CLAIM_RESOURCES && test->bench->ignores_leaks) {
-            kit_mark_not_applicable(mark, "switched off by --leaks ignore");
-        } else if (each->needs_simulated_sink && target->has_external_storage) {
-            kit_mark_not_applicable(mark, "for a real sink, the each-... cases test this");
-        } else if (each->not_for_files && kit_target_has_files(target)) {
-            kit_mark_not_applicable(mark, "the exporter writes to local files");
-        } else if (test->bench->stopped == 0) {
-            if (each->capability == WG_EXPORTER_CAN_PURGE && batch->count > 0) {
-                run_batch(batch); /* or it might delete their records from a shared server */
-            }
-            add_case(batch, each, mark);
-        }
+        bool has_runs = each->single != NULL
+                            ? kit_single_add(test, each->single, &list[count])
+                            : enumeration != NULL &&
+                                  kit_enumeration_add(enumeration, each->family, &list[count]);
+        test->progress.total += has_runs ? (uint32_t)list[count++].count : 0;
     }
+    free(order);
+    return count;
+}
+
+/* A purge runs last and alone, or it might delete other runs' records from a shared server. */
+static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
+    struct kit_enumeration *enumeration =
+        wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
+    struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
+    uint32_t others = add_cases(test, enumeration, false, list);
+    uint32_t purges = add_cases(test, enumeration, true, list + others);
+    kit_run_trials(test, list, others);
+    kit_run_trials(test, list + others, purges);
+    free(list);
+    kit_enumeration_free(enumeration);
 }
 
 static void run_cases(struct kit_test *test) {
     const struct kit_case *first = kit_case_at(0);
     struct kit_mark hidden = {0};
-    struct batch batch = {.test = test, .is_shown = kit_test_wants(test, first->name)};
+    bool is_shown = kit_test_wants(test, first->name);
     struct kit_mark *steady =
-        batch.is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
-    batch.cases = sim_must_zeros(kit_case_count() * sizeof(struct kit_case *));
-    batch.marks = sim_must_zeros(kit_case_count() * sizeof(struct kit_mark *));
-    batch.jobs = sim_must_zeros(kit_case_count() * sizeof(struct cli_job *));
-    add_case(&batch, first, steady);
-    run_batch(&batch);
+        is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
+    struct kit_trials trials = kit_single_trials(first, steady);
+    kit_run_trials(test, &trials, 1);
     learn_from(&steady->job.result, test->bench);
     kit_card_note_steady(&test->card, steady);
-    if (steady->job.time_verdict == CLI_STUCK && batch.is_shown) {
+    if (steady->job.time_verdict == CLI_STUCK && is_shown) {
         kit_test_give_up(test);
     }
     kit_find_bypass(test, &steady->job.result);
-    batch.is_shown = true;
-    add_other_cases(&batch);
-    run_batch(&batch);
-    if (wants_enumeration(test)) {
-        kit_enumerate(test, &steady->job.result);
-    }
+    run_other_cases(test, &steady->job.result);
     cli_bench_job_done(&hidden.job, true);
     free(hidden.happened);
-    free(batch.cases);
-    free(batch.marks);
-    free(batch.jobs);
 }
 
 /* --- reports ---------------------------------------------------------------------------------- */

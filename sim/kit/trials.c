@@ -2,9 +2,10 @@
  * depend on the number of workers. A failure pauses the sweep until it has been confirmed. */
 #include "sim/kit/trials.h"
 
+#include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
-#include "sim/kit/quick.h"
+#include "sim/kit/order.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 
@@ -14,18 +15,35 @@
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
 #define CONFIRMATIONS 3u
 #define CONFIRMING "confirming the failure of"
+#define NOT_RUN "not run"
+#define SPARE_WORKERS 4u
+
+/* A run that has been started, but not taken. */
+struct started {
+    struct kit_trial trial;
+    uint32_t of_case; /* index into the list */
+    struct started *next;
+};
 
 struct state {
     struct kit_test *test;
-    const struct kit_trials *trials;
+    const struct kit_trials *list;
+    uint32_t count;
+    uint32_t ended, making; /* cases: so many are over, and the next run belongs to this one */
+    uint64_t next_index;
+    uint64_t taken;       /* runs of the case `ended` */
+    uint64_t done_before; /* all runs of the earlier cases */
+    struct started *oldest, *newest;
     struct cli_sweep sweep;
-    uint32_t started, taken;
-    bool is_ended;
     bool has_reused; /* processes of programs, in the last sweep */
 };
 
+static bool has_failed_fast(const struct kit_test *test) {
+    return test->bench->fails_fast && test->has_failure;
+}
+
 bool kit_test_is_over(const struct kit_test *test) {
-    return test->bench->stopped != 0 || test->hangs >= HANGS_MAX;
+    return test->bench->stopped != 0 || test->hangs >= HANGS_MAX || has_failed_fast(test);
 }
 
 void kit_test_give_up(struct kit_test *test) { test->hangs = HANGS_MAX; }
@@ -55,29 +73,57 @@ bool kit_test_leaves_out(struct kit_test *test, const char *name) {
     return true;
 }
 
-struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
-                              const char *advice) {
-    struct kit_mark *mark = &test->card.marks[test->card.count++];
-    *mark = (struct kit_mark){.name = name, .expected = expected, .advice = advice};
-    kit_mark_not_tested(mark, "not run", NULL);
+struct kit_mark kit_new_mark(const char *name, const char *expected, const char *advice) {
+    struct kit_mark mark = {.name = name, .expected = expected, .advice = advice};
+    kit_mark_not_tested(&mark, NOT_RUN, NULL);
     return mark;
 }
 
-void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
-    for (; &test->card.marks[test->printed] <= mark; test->printed++) {
-        struct kit_mark *each = &test->card.marks[test->printed];
-        if (each->job.scenario != NULL) {
-            each->repeat = cli_bench_repeat_line(test->bench, &each->job);
-        }
-        kit_mark_explain(each, &test->card, test->bench);
-        if (test->progress.terminal) {
-            dprintf(test->messages, "\r\033[K");
-        }
-        /* The last lines list what an interrupt has kept from running. */
-        if (!test->bench->json && (each->verdict != WG_SKIPPED || test->bench->stopped == 0)) {
-            kit_card_print_mark(&test->card, each, stdout);
+struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
+                              const char *advice) {
+    struct kit_mark *mark = &test->card.marks[test->card.count++];
+    *mark = kit_new_mark(name, expected, advice);
+    return mark;
+}
+
+static bool is_on_card(const struct kit_card *card, const struct kit_mark *mark) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        if (&card->marks[i] == mark) {
+            return true;
         }
     }
+    return false;
+}
+
+static void show(struct kit_test *test, struct kit_mark *mark) {
+    /* The last lines list what has not run because the card was cut short. */
+    bool is_cut_short = test->bench->stopped != 0 || has_failed_fast(test);
+    if (has_failed_fast(test) && strcmp(mark->happened, NOT_RUN) == 0) {
+        kit_mark_not_tested(mark, NOT_RUN ", because of --fail-fast", NULL);
+    }
+    if (mark->job.scenario != NULL) {
+        mark->repeat = cli_bench_repeat_line(test->bench, &mark->job);
+    }
+    kit_mark_explain(mark, &test->card, test->bench);
+    if (test->progress.terminal) {
+        dprintf(test->messages, "\r\033[K");
+    }
+    if (!test->bench->json && (mark->verdict != WG_SKIPPED || !is_cut_short)) {
+        kit_card_print_mark(&test->card, mark, stdout);
+    }
+    test->has_failure |= mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+}
+
+void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
+    while (is_on_card(&test->card, mark) && &test->card.marks[test->printed] <= mark) {
+        show(test, &test->card.marks[test->printed++]);
+    }
+}
+
+void kit_mark_keep(struct kit_mark *mark, struct cli_job *job) {
+    cli_bench_job_done(&mark->job, true);
+    mark->job = *job;
+    *job = (struct cli_job){0};
 }
 
 void kit_mark_unconfirmed(struct kit_mark *mark) {
@@ -118,7 +164,7 @@ static bool needs_confirmation(const struct state *state, const struct cli_job *
         return false; /* it would take another half a minute to see the same */
     }
     if (job->time_verdict == CLI_STUCK) { /* the first job of all had a new process */
-        return state->has_reused && job != state->trials->jobs[0];
+        return state->has_reused && (state->ended > 0 || state->taken > 0);
     }
     return state->has_reused ||
            (kit_target_can_repeat(&test->bench->target) && job->result.verdict != WG_ERROR &&
@@ -183,50 +229,130 @@ static bool is_in_doubt(struct state *state, struct cli_job *job) {
 
 /* --- running ---------------------------------------------------------------------------------- */
 
-static struct cli_job *next_job(void *ctx) {
-    struct state *state = ctx;
-    return state->trials->jobs[state->started++];
-}
-
-static struct cli_job *due_job(const struct state *state) {
-    bool is_due = !state->is_ended && state->taken < state->started &&
-                  state->trials->jobs[state->taken]->done;
-    return is_due ? state->trials->jobs[state->taken] : NULL;
-}
-
-static void take(struct state *state, bool doubt) {
-    state->is_ended = !state->trials->take(state->trials->ctx, state->taken++, doubt);
-}
-
-static void show_progress(struct kit_test *test) {
+/* Runs redirect standard error. Returns what `mute` needs. */
+static int unmute(const struct kit_test *test) {
     int muted = dup(STDERR_FILENO);
     dup2(test->messages, STDERR_FILENO);
-    cli_progress_update(&test->progress, test->progress.done + 1,
-                        kit_card_totals(&test->card).failed,
-                        (struct cli_running){0});
+    return muted;
+}
+
+static void mute(int muted) {
     dup2(muted, STDERR_FILENO);
     close(muted);
+}
+
+/* NULL if that run is left out. */
+static struct cli_job *start(struct state *state, uint64_t index) {
+    const struct kit_trials *trials = &state->list[state->making];
+    struct started *run = sim_must_zeros(sizeof *run);
+    *run = (struct started){.trial.index = index, .of_case = state->making};
+    int muted = unmute(state->test);
+    bool is_made = trials->make(state->test, trials, &run->trial);
+    mute(muted);
+    if (!is_made) {
+        cli_bench_job_done(&run->trial.job, true);
+        free(run);
+        return NULL;
+    }
+    *(state->oldest == NULL ? &state->oldest : &state->newest->next) = run;
+    state->newest = run;
+    return &run->trial.job;
+}
+
+static struct cli_job *next_job(void *ctx) {
+    struct state *state = ctx;
+    struct cli_job *job = NULL;
+    while (job == NULL && state->making < state->count && !kit_test_is_over(state->test)) {
+        uint64_t count = state->list[state->making].count;
+        job = state->next_index < count ? start(state, state->next_index++) : NULL;
+        if (state->next_index == count) {
+            state->making++;
+            state->next_index = 0;
+        }
+    }
+    state->sweep.is_enough |= job == NULL;
+    return job;
+}
+
+static void end_case(struct state *state) {
+    const struct kit_trials *trials = &state->list[state->ended++];
+    if (trials->end != NULL) {
+        trials->end(state->test, trials);
+    }
+    kit_test_show(state->test, trials->mark);
+    state->done_before += trials->count;
+    state->taken = 0;
+    if (state->making < state->ended) {
+        state->making = state->ended;
+        state->next_index = 0;
+    }
+}
+
+static void drop_oldest(struct state *state) {
+    struct started *run = state->oldest;
+    state->oldest = run->next;
+    cli_bench_job_done(&run->trial.job, false);
+    free(run);
+}
+
+/* Ends the cases that have no runs left. Returns the run that is to be taken now, or NULL. */
+static struct kit_trial *due_trial(struct state *state) {
+    while (!has_failed_fast(state->test)) {
+        struct started *run = state->oldest;
+        if (state->ended < (run == NULL ? state->making : run->of_case)) {
+            end_case(state);
+        } else if (run == NULL || !run->trial.job.done) {
+            return NULL;
+        } else if (run->of_case < state->ended) { /* an earlier run has decided its case */
+            drop_oldest(state);
+        } else {
+            return &run->trial;
+        }
+    }
+    return NULL;
+}
+
+static void take(struct state *state, struct kit_trial *trial) {
+    const struct kit_trials *trials = &state->list[state->ended];
+    bool continues = trials->take(state->test, trials, trial);
+    state->taken++;
+    drop_oldest(state);
+    if (!continues) {
+        end_case(state);
+    }
+}
+
+/* Runs that a decided case no longer needs count as done, so that the total stays the same. */
+static void show_progress(const struct state *state) {
+    struct kit_test *test = state->test;
+    if (test->progress.total == 0) {
+        return;
+    }
+    int muted = unmute(test);
+    cli_progress_update(&test->progress, (uint32_t)(state->done_before + state->taken),
+                        kit_card_totals(&test->card).failed, (struct cli_running){0});
+    mute(muted);
 }
 
 static void on_finished(void *ctx, const struct cli_job *job) {
     struct state *state = ctx;
     state->sweep.is_enough |= has_failed(job);
-    while (due_job(state) != NULL && !has_failed(due_job(state))) {
-        take(state, false);
+    struct kit_trial *due = due_trial(state);
+    for (; due != NULL && !has_failed(&due->job); due = due_trial(state)) {
+        take(state, due);
     }
-    state->sweep.is_enough |= state->is_ended;
-    if (due_job(state) == NULL) {
-        show_progress(state->test);
-    } else { /* a failure awaits confirmation, so the count of failures would be too low */
-        state->test->progress.done++;
+    if (due == NULL) { /* else a failure awaits confirmation, and their count would be too low */
+        show_progress(state);
     }
 }
 
 static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
-    for (struct cli_job *job = due_job(state); job != NULL; job = due_job(state)) {
-        bool doubt = needs_confirmation(state, job) && is_in_doubt(state, job);
-        if ((doubt && test->bench->stopped != 0) || test->bench->stopped == CLI_INTERNAL) {
+    for (struct kit_trial *due = due_trial(state); due != NULL; due = due_trial(state)) {
+        struct cli_job *job = &due->job;
+        due->is_in_doubt = needs_confirmation(state, job) && is_in_doubt(state, job);
+        if ((due->is_in_doubt && test->bench->stopped != 0) ||
+            test->bench->stopped == CLI_INTERNAL) {
             return; /* interrupted before it was confirmed, or the machine is at fault */
         }
         if (job->status == SIM_RUN_BAD_INPUT) {
@@ -234,35 +360,43 @@ static void take_paused(struct state *state) {
             return;
         }
         test->hangs += timed_out(test, job) || job->time_verdict == CLI_STUCK;
-        take(state, doubt);
+        take(state, due);
     }
 }
 
-static void mark_interrupted(const struct state *state) {
+static void drop_rest(struct state *state) {
     int stopped = state->test->bench->stopped;
     bool by_signal = stopped == CLI_INTERRUPTED || stopped == CLI_TERMINATED;
-    for (uint32_t i = state->taken; by_signal && !state->is_ended && i < state->started; i++) {
-        struct kit_mark *mark = state->trials->mark_of(state->trials->ctx, i);
-        if (mark != NULL) {
+    for (; state->oldest != NULL; drop_oldest(state)) {
+        struct kit_mark *mark = state->list[state->oldest->of_case].mark;
+        if (by_signal && mark != NULL && state->oldest->of_case >= state->ended) {
             kit_mark_not_tested(mark, "interrupted", NULL);
         }
     }
 }
 
-void kit_run_trials(struct kit_test *test, const struct kit_trials *trials) {
-    struct state state = {.test = test, .trials = trials};
-    while (state.started < trials->count && !state.is_ended && !kit_test_is_over(test)) {
-        state.sweep = (struct cli_sweep){.next_job = next_job,
-                                         .source = &state,
-                                         .pending = trials->count - state.started,
-                                         .finished = on_finished,
-                                         .ctx = &state};
-        state.has_reused = state.sweep.worker.reuses_programs = test->bench->reuses_programs;
-        if (!kit_target_can_repeat(&test->bench->target)) {
-            state.sweep.worker.run_dir = test->bench->folder;
-        }
-        cli_bench_run(test->bench, &state.sweep);
+static void run_sweep(struct state *state) {
+    struct cli_bench *bench = state->test->bench;
+    state->sweep = (struct cli_sweep){.next_job = next_job,
+                                      .source = state,
+                                      .pending = UINT32_MAX,
+                                      .spare_workers = bench->workers > 1 ? SPARE_WORKERS : 0,
+                                      .finished = on_finished,
+                                      .ctx = state};
+    state->has_reused = state->sweep.worker.reuses_programs = bench->reuses_programs;
+    if (!kit_target_can_repeat(&bench->target)) {
+        state->sweep.worker.run_dir = bench->folder;
+    }
+    cli_bench_run(bench, &state->sweep);
+}
+
+void kit_run_trials(struct kit_test *test, const struct kit_trials *list, uint32_t count) {
+    struct state state = {.test = test, .list = list, .count = count};
+    state.done_before = test->runs_done;
+    while (state.making < count && !kit_test_is_over(test)) {
+        run_sweep(&state);
         take_paused(&state);
     }
-    mark_interrupted(&state);
+    drop_rest(&state);
+    test->runs_done = test->progress.total == 0 ? 0 : state.done_before;
 }

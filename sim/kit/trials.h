@@ -14,20 +14,34 @@ struct kit_test {
     uint32_t hangs;
     bool saw_no_timeout; /* of a TCP client; each further stall would cost the whole limit */
     char *bypass;        /* how the exporter bypasses its TCP proxy, or NULL */
-    struct cli_progress progress;
+    bool has_failure;    /* among the marks that were shown */
+    struct cli_progress progress; /* its total is 0 until all runs are known */
+    uint64_t runs_done;           /* of that total */
     int messages; /* standard error, which runs redirect */
 };
 
-struct kit_trials {
-    struct cli_job **jobs;
-    uint32_t count;
-    /* Told of each job in their order. `doubt`: it failed once, but not again; its result is then
-     * that of the failure. Returns whether to continue. */
-    bool (*take)(void *ctx, uint32_t index, bool doubt);
-    void *ctx;
-    struct kit_mark *(*mark_of)(void *ctx, uint32_t index); /* the case that the job belongs to */
+/* One run. */
+struct kit_trial {
+    struct cli_job job;
+    uint64_t index;   /* among the runs of its case */
+    bool is_in_doubt; /* it failed once, but not again; its result is that of the failure */
 };
-void kit_run_trials(struct kit_test *test, const struct kit_trials *trials);
+
+/* The runs of one case. */
+struct kit_trials {
+    struct kit_mark *mark; /* is shown after the last run; NULL = none */
+    uint64_t count;
+    /* Makes the job. false: this run is left out. */
+    bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
+    /* Told of each run in their order; may move its job away. Returns whether to continue. */
+    bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
+    /* Called after the last `take`, unless the card was cut short before. May be NULL. */
+    void (*end)(struct kit_test *test, const struct kit_trials *trials);
+    const void *subject;
+    void *ctx;
+};
+/* Runs several cases on the same workers, so that programs are started only once. */
+void kit_run_trials(struct kit_test *test, const struct kit_trials *list, uint32_t count);
 
 /* Whether no further run should begin. */
 bool kit_test_is_over(const struct kit_test *test);
@@ -35,19 +49,18 @@ bool kit_test_is_over(const struct kit_test *test);
 bool kit_test_wants(const struct kit_test *test, const char *name);
 /* Whether --quick leaves out this case, which applies to the exporter. The card then lists it. */
 bool kit_test_leaves_out(struct kit_test *test, const char *name);
-/* Appends a case that has not run yet. */
+/* Of a case that has not run yet. `kit_test_add` appends it to the card. */
+struct kit_mark kit_new_mark(const char *name, const char *expected, const char *advice);
 struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
                               const char *advice);
-/* The mark is final, and so are those before it. */
+/* The mark is final, and so are those before it. Does nothing for one that is not on the card. */
 void kit_test_show(struct kit_test *test, struct kit_mark *mark);
+/* Moves the job into the mark. */
+void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
 void kit_mark_unconfirmed(struct kit_mark *mark);
 /* Whether the run was stopped at the limit on real time. The case is then not tested. */
 bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job);
 /* Ends the card: every further case would only wait as long again. */
 void kit_test_give_up(struct kit_test *test);
-
-#define KIT_LOGS_CASE "short-logs"
-/* enumeration.c: adds and runs the enumerated cases. `steady`: the fault-free run. */
-void kit_enumerate(struct kit_test *test, const struct wg_run_result *steady);
 
 #endif

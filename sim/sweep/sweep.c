@@ -50,7 +50,7 @@ struct state {
     struct slot slots[WORKERS_MAX];
     bool dismissed; /* the client from outside: a first signal ends his visit, not the run */
     bool has_lost_runs; /* whose workers could not remove their temporary folders */
-    uint32_t count, next, done, failed;
+    uint32_t slot_count, count, next, done, failed;
     int64_t started_ns;
 };
 
@@ -493,11 +493,21 @@ static void start_job(struct state *state, struct slot *slot, struct cli_job *jo
     }
 }
 
+static uint32_t count_working(const struct state *state) {
+    uint32_t count = 0;
+    for (const struct slot *slot = state->slots; slot < state->slots + state->slot_count; slot++) {
+        count += slot->job != NULL &&
+                 __atomic_load_n(&slot->process.box->is_stalled, __ATOMIC_RELAXED) == 0;
+    }
+    return count;
+}
+
 static bool start_jobs(struct state *state) {
     bool busy = false;
-    for (uint32_t i = 0; i < state->sweep->workers; i++) {
+    for (uint32_t i = 0; i < state->slot_count; i++) {
         struct slot *slot = &state->slots[i];
-        if (slot->job == NULL && may_start(state)) {
+        if (slot->job == NULL && may_start(state) &&
+            (state->sweep->spare_workers == 0 || count_working(state) < state->sweep->workers)) {
             struct cli_sweep *sweep = state->sweep;
             struct cli_job *job = sweep->next_job != NULL ? sweep->next_job(sweep->source)
                                                           : &sweep->jobs[state->next];
@@ -591,7 +601,7 @@ static void wait_for_answers(struct state *state) {
     struct slot *slots[WORKERS_MAX];
     bool dead[WORKERS_MAX]; /* before the poll: then all that it wrote is there to be read */
     nfds_t count = 0;
-    for (uint32_t i = 0; i < state->sweep->workers; i++) {
+    for (uint32_t i = 0; i < state->slot_count; i++) {
         if (state->slots[i].job != NULL) {
             slots[count] = &state->slots[i];
             dead[count] = cli_worker_is_dead(&state->slots[i].process);
@@ -635,7 +645,7 @@ static void dismiss_visitor(struct state *state) {
 
 /* What still runs is given up; its jobs stay skipped. */
 static void give_up(struct state *state) {
-    for (uint32_t i = 0; i < state->sweep->workers; i++) {
+    for (uint32_t i = 0; i < state->slot_count; i++) {
         if (state->slots[i].job != NULL) {
             cli_worker_reap(&state->slots[i].process, true);
             abandon(state, &state->slots[i]);
@@ -675,7 +685,7 @@ void cli_sweep_count_rest(struct cli_sweep *sweep) {
 
 static struct cli_running running_of(const struct state *state) {
     struct cli_running running = {.started_ns = INT64_MAX};
-    for (uint32_t i = 0; i < state->sweep->workers; i++) {
+    for (uint32_t i = 0; i < state->slot_count; i++) {
         const struct slot *slot = &state->slots[i];
         const struct sim_black_box *box = slot->job != NULL ? slot->process.box : NULL;
         int64_t end = box == NULL ? 0 : __atomic_load_n(&box->heals_at_ns, __ATOMIC_RELAXED);
@@ -695,8 +705,7 @@ static struct cli_running running_of(const struct state *state) {
 /* Names the run that began first. */
 static void remind(const struct state *state, struct cli_running running) {
     const struct slot *first = NULL;
-    for (const struct slot *slot = state->slots; slot < state->slots + state->sweep->workers;
-         slot++) {
+    for (const struct slot *slot = state->slots; slot < state->slots + state->slot_count; slot++) {
         if (slot->job != NULL && (first == NULL || slot->started_ns < first->started_ns)) {
             first = slot;
         }
@@ -714,6 +723,8 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     state->sweep = sweep;
     state->started_ns = cli_monotonic_ns();
     sweep->workers = sweep->workers > WORKERS_MAX ? WORKERS_MAX : sweep->workers;
+    state->slot_count = sweep->workers + sweep->spare_workers;
+    state->slot_count = state->slot_count > WORKERS_MAX ? WORKERS_MAX : state->slot_count;
     catch_signals(&before);
     cli_workers_adopt();
     sim_scratch_make_tag(sweep->worker.scratch_tag);
@@ -730,7 +741,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     sweep->stopped_by = limit_reached(state);
     cli_progress_end(&progress);
     cli_sweep_count_rest(sweep);
-    for (uint32_t i = 0; i < sweep->workers; i++) {
+    for (uint32_t i = 0; i < state->slot_count; i++) {
         cli_worker_done(&state->slots[i].process);
     }
     cli_workers_bury();

@@ -9,6 +9,7 @@
 static void expect_delay(void *ctx, bool is_expected) {
     const struct sim_cluster *c = ctx;
     __atomic_store_n(&c->run->black_box->waits, is_expected, __ATOMIC_RELAXED);
+    __atomic_store_n(&c->run->black_box->is_stalled, is_expected, __ATOMIC_RELAXED);
 }
 
 static void no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call *call) {

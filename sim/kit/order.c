@@ -1,0 +1,51 @@
+/* See order.h. */
+#include "sim/kit/order.h"
+
+#include "sim/base/memory.h"
+
+#include <string.h>
+
+/* Chosen by what they find in the project's exporters with defects, and by what they cost. */
+static const char *const first[] = {
+    "sink-down",       "kill",           "re-delivery",   "restart",
+    "content",         "quiet-log",      "two-partitions", "close-without-open",
+    "close-with-sink-down", "rejections", "every-type",    "odd-texts",
+    "each-db-error",   "db-failover",    "each-failed-request", "each-lost-response",
+    "each-reset",      "each-file-error", "each-acknowledgement", "each-restart",
+    "each-outage",     "each-power-loss"};
+
+bool kit_is_quick_case(const char *name) {
+    for (size_t i = 0; i < KIT_COUNT(first); i++) {
+        if (strcmp(first[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Appends the case with this name; NULL = all that are not among the first. Returns the new end. */
+static struct kit_entry *append(struct kit_entry *end, const char *wanted) {
+    for (uint32_t i = 1; i < kit_case_count() + kit_family_count; i++) {
+        struct kit_entry entry = {0};
+        if (i < kit_case_count()) {
+            entry.single = kit_case_at(i);
+        } else {
+            entry.family = &kit_families[i - kit_case_count()];
+        }
+        const char *name = entry.single != NULL ? entry.single->name : entry.family->name;
+        if (wanted == NULL ? !kit_is_quick_case(name) : strcmp(name, wanted) == 0) {
+            *end++ = entry;
+        }
+    }
+    return end;
+}
+
+struct kit_entry *kit_order(void) {
+    struct kit_entry *all = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *all);
+    struct kit_entry *end = all;
+    for (size_t i = 0; i < KIT_COUNT(first); i++) {
+        end = append(end, first[i]);
+    }
+    append(end, NULL);
+    return all;
+}

@@ -1,0 +1,19 @@
+/* The order of the test cases: those that fail most often come first, and make up `--quick`. */
+#ifndef SIM_KIT_ORDER_H
+#define SIM_KIT_ORDER_H
+
+#include "sim/kit/fault_points.h"
+
+#define KIT_QUICK_POINTS 60u /* fault points */
+
+/* One of the two is NULL. */
+struct kit_entry {
+    const struct kit_case *single;
+    const struct kit_family *family;
+};
+
+/* All but the fault-free case, up to an entry that is all-zero. To be freed. */
+struct kit_entry *kit_order(void);
+bool kit_is_quick_case(const char *name);
+
+#endif

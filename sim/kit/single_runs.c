@@ -1,0 +1,124 @@
+/* See single_runs.h. */
+#include "sim/kit/single_runs.h"
+
+#include "sim/kit/advice.h"
+#include "sim/kit/bypass.h"
+#include "sim/os/files.h"
+
+#include <stdlib.h>
+
+static bool make_named(struct cli_bench *bench, const struct kit_case *single, const char *name,
+                       struct cli_job *ret_job) {
+    struct kit_plan plan = kit_case_plan(single, &bench->target);
+    plan.seed = bench->seed;
+    bool is_made = cli_bench_job(bench, &plan, name, true, ret_job);
+    kit_plan_done(&plan);
+    return is_made;
+}
+
+/* --- with recovery ---------------------------------------------------------------------------- */
+
+static bool make_recovery(struct kit_test *test, const struct kit_trials *trials,
+                          struct kit_trial *trial) {
+    struct kit_case with_recovery = *(const struct kit_case *)trials->subject;
+    with_recovery.yaml = with_recovery.yaml_with_recovery;
+    char *name = cli_text("%s-and-recovery", with_recovery.name);
+    bool is_made = make_named(test->bench, &with_recovery, name, &trial->job);
+    free(name);
+    return is_made;
+}
+
+static bool take_recovery(struct kit_test *test, const struct kit_trials *trials,
+                          struct kit_trial *trial) {
+    const struct wg_result_violation *violation = kit_main_violation(&trial->job.result);
+    (void)test;
+    if (!trial->is_in_doubt && violation != NULL && !kit_is_backlog(violation) &&
+        strcmp(violation->invariant, "liveness") != 0) {
+        kit_mark_keep(trials->ctx, &trial->job);
+        kit_mark_failure(trials->ctx);
+    }
+    return true;
+}
+
+/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
+ * tells them apart, which takes too long to do for every exporter. */
+static void look_for_loss(struct kit_test *test, const struct kit_trials *first) {
+    struct kit_trials trials = {.count = 1,
+                                .make = make_recovery,
+                                .take = take_recovery,
+                                .subject = first->subject,
+                                .ctx = first->mark};
+    kit_run_trials(test, &trials, 1);
+}
+
+/* --- the case's own run ----------------------------------------------------------------------- */
+
+static bool make_case(struct kit_test *test, const struct kit_trials *trials,
+                      struct kit_trial *trial) {
+    const struct kit_case *single = trials->subject;
+    return make_named(test->bench, single, single->name, &trial->job);
+}
+
+static bool take_case(struct kit_test *test, const struct kit_trials *trials,
+                      struct kit_trial *trial) {
+    const struct kit_case *single = trials->subject;
+    const struct kit_target *target = &test->bench->target;
+    struct kit_mark *mark = trials->mark;
+    kit_mark_keep(mark, &trial->job);
+    if (trial->is_in_doubt) {
+        kit_mark_unconfirmed(mark);
+    } else if (!kit_mark_too_slow(mark, &mark->job)) {
+        kit_mark_case(mark, single, target);
+        kit_mark_bypassed_case(test, mark);
+    }
+    if (single->yaml_with_recovery != NULL && kit_is_backlog(kit_mark_violation(mark)) &&
+        kit_target_can_repeat(target)) {
+        look_for_loss(test, trials);
+    }
+    return true;
+}
+
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark) {
+    return (struct kit_trials){
+        .mark = mark, .count = 1, .make = make_case, .take = take_case, .subject = single};
+}
+
+/* NULL if it does apply. */
+static const char *why_not_applicable(const struct kit_case *single,
+                                      const struct cli_bench *bench) {
+    const struct kit_target *target = &bench->target;
+    if (!kit_case_fits(single, target)) {
+        return single->records != NULL ? "the exporter gets no generated records"
+                                       : "its sink is no simulated service with this fault";
+    }
+    if (single->claim == KIT_CLAIM_RESOURCES && bench->ignores_leaks) {
+        return "switched off by --leaks ignore";
+    }
+    if (single->needs_simulated_sink && target->has_external_storage) {
+        return "for a real sink, the each-... cases test this";
+    }
+    if (single->not_for_files && kit_target_has_files(target)) {
+        return "the exporter writes to local files";
+    }
+    return NULL;
+}
+
+bool kit_single_add(struct kit_test *test, const struct kit_case *single,
+                    struct kit_trials *ret_trials) {
+    const struct cli_bench *bench = test->bench;
+    if (!kit_test_wants(test, single->name) ||
+        (!kit_case_fits(single, &bench->target) && bench->only == NULL) ||
+        kit_test_leaves_out(test, single->name)) {
+        return false;
+    }
+    struct kit_mark *mark = kit_test_add(test, single->name, single->expected, single->advice);
+    char *unused = kit_case_unused(single, &bench->target);
+    const char *reason = unused != NULL ? unused : why_not_applicable(single, bench);
+    bool applies = reason == NULL;
+    if (!applies) {
+        kit_mark_not_applicable(mark, reason);
+    }
+    free(unused);
+    *ret_trials = kit_single_trials(single, mark);
+    return applies;
+}

@@ -1,0 +1,13 @@
+/* The test cases of a report card that consist of one run each. */
+#ifndef SIM_KIT_SINGLE_RUNS_H
+#define SIM_KIT_SINGLE_RUNS_H
+
+#include "sim/kit/trials.h"
+
+/* Adds the case to the card, unless it is left out. Returns whether it is to be run. */
+bool kit_single_add(struct kit_test *test, const struct kit_case *single,
+                    struct kit_trials *ret_trials);
+/* The run of a case, whose verdict goes to `mark`. */
+struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark);
+
+#endif

@@ -2,10 +2,10 @@
 #ifndef SIM_WORLD_PLUGIN_INTERNAL_H
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
+#include "sim/base/operation_kinds.h"
 #include "sim/exporter_host/close_limit.h"
 #include "sim/exporter_host/sink_access/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
-#include "sim/exporter_host/sink_access/operation_kinds.h"
 #include "sim/exporter_host/sink_access/plugin_file.h"
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/isolation/plugin_process.h"
@@ -60,7 +60,7 @@ struct sim_plugin_port {
     struct sim_plugin_metric *metrics;
     uint32_t metric_count;
     struct sim_watchers watchers;
-    struct sim_operation_kinds file_kinds;
+    struct sim_operation_kinds file_kinds, statement_kinds;
     struct sim_plugin_proxy *proxies; /* by exporter; NULL = none has a proxy */
 };
 
@@ -116,7 +116,7 @@ struct wg_exporter_ctx {
     wg_position acknowledged;     /* the highest position */
     uint64_t backlog;             /* records accepted since then, if the scenario limits them */
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
-    uint64_t last_file_kind;            /* for sim_operation_kinds_add */
+    uint64_t last_file_kind;            /* of its latest file operation */
 };
 
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its

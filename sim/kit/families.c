@@ -17,15 +17,26 @@
 #define AT(when, what, where) .event = (when), .fault = (what), .logs = (where)
 #define RESUMED .replay = KIT_REPLAY_LATEST
 #define THEN_KILL RESUMED, .then = AFTER_HIT("1200ms", KILL)
+#define THEN_CLOSE RESUMED, .then = AFTER_HIT("1ms", "broker.stop, for: 1s")
+#define AFTER_BACKLOG .after_backlog = true
 #define IN_PAIRS .in_pairs = true
 
 #define ON_CONNECT "db.connect"
 #define ON_READ "db.read"
 #define ON_WRITE "db.write"
 #define ON_COMMIT "db.commit"
+#define IF_POSSIBLE(request, kind) .database = {SIM_WIRE_##request, SIM_WIRE_##kind}
 #define IN_DATABASE(request, kind, what, where)                                                    \
-    {AT(ON_##request, what, where), .database = {SIM_WIRE_##request, SIM_WIRE_##kind}}
+    {AT(ON_##request, what, where), IF_POSSIBLE(request, kind)}
 #define DB_ERROR(word) "db.error, error: " word ONCE
+/* An error at each distinct statement, and at the first write after a backlog, the first one after
+ * a reconnection, and the last one before `close`. */
+#define AT_EACH_KIND(kind, word)                                                                   \
+    {AT("db.newKind", DB_ERROR(word), FULL | RESTARTED), IF_POSSIBLE(WRITE, kind)},                \
+        {AT(ON_WRITE, DB_ERROR(word), FULL), IF_POSSIBLE(WRITE, kind), AFTER_BACKLOG},             \
+        {AT(ON_WRITE, "tcp.reset" ONCE, SHORT), IF_POSSIBLE(WRITE, kind),                          \
+         .then = AFTER_HIT("1us", "db.error, error: " word ", times: 1, for: 10s")},               \
+        {AT(ON_WRITE, DB_ERROR(word), SHORT), IF_POSSIBLE(WRITE, kind), THEN_CLOSE}
 
 #define KEEP_BATCH                                                                                 \
     "Keep a batch until the sink has confirmed it, and acknowledge only then. After a failure, "   \
@@ -63,12 +74,14 @@ const struct kit_family kit_families[] = {
      .expected = "loses nothing when any file operation fails",
      .advice = "Check the result of every write, sync, rename and close. " KEEP_BATCH,
      .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
-                    {AT(KIT_RARE_EVENT, "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
+                    {AT("file.newKind", "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
                     {AT("file.operation", "file.error, errno: ENOSPC, for: 3s", SHORT | FULL)},
                     {AT("file.sync", "file.syncError" ONCE, SHORT | FULL)},
                     {AT("file.sync", "file.syncError" ONCE, SHORT),
                      .then = AFTER_HIT("1ms", POWER_LOSS)},
-                    {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_KILL}}},
+                    {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_KILL},
+                    {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_CLOSE},
+                    {AT("file.operation", "file.error, errno: EIO" ONCE, FULL), AFTER_BACKLOG}}},
     {.name = "each-short-write",
      .expected = "loses nothing when a write stores only part of its bytes",
      .advice = "write() may return less than it was given: continue with the rest. If that fails, "
@@ -85,7 +98,7 @@ const struct kit_family kit_families[] = {
      .advice = "Sync a file before you rename it and before you acknowledge, and sync the folder "
                "after a rename. In open, remove a torn last line.",
      .injections = {{AT("file.operation", POWER_LOSS, ALL), RESUMED},
-                    {AT(KIT_RARE_EVENT, POWER_LOSS, FULL), RESUMED}}},
+                    {AT("file.newKind", POWER_LOSS, FULL), RESUMED}}},
 
     {.name = "each-reset",
      .expected = "loses nothing when its connection is reset at any request",
@@ -94,12 +107,16 @@ const struct kit_family kit_families[] = {
                     {AT("tcp.request", "tcp.reset, point: inside" ONCE, SHORT)},
                     {AT("tcp.request", "tcp.refuse, for: 3s", ALL)},
                     {AT("tcp.connect", "tcp.refuse, for: 3s", ALL)},
-                    {AT("tcp.request", "tcp.reset" ONCE, SHORT), THEN_KILL}}},
+                    {AT("tcp.request", "tcp.reset" ONCE, SHORT), THEN_KILL},
+                    {AT("tcp.request", "tcp.reset" ONCE, SHORT), THEN_CLOSE},
+                    {AT("tcp.request", "tcp.reset, times: 2, for: 10s", SHORT)},
+                    {AT("tcp.request", "tcp.reset" ONCE, FULL), AFTER_BACKLOG}}},
     {.name = "each-lost-response",
      .expected = "loses nothing when any response is lost",
      .advice = "A request without a response may have taken effect, even a commit. " KEEP_BATCH,
      .injections = {{AT("tcp.response", "tcp.responseLoss" ONCE, ALL)},
-                    {AT("tcp.response", "tcp.responseLoss" ONCE, SHORT), THEN_KILL}}},
+                    {AT("tcp.response", "tcp.responseLoss" ONCE, SHORT), THEN_KILL},
+                    {AT("db.newKind", "tcp.responseLoss" ONCE, RESTARTED)}}},
     {.name = "each-request-kill",
      .expected = "recovers from a kill at any request or response",
      .advice = "Write what belongs together in one transaction, and acknowledge after its commit.",
@@ -112,8 +129,7 @@ const struct kit_family kit_families[] = {
      .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
                "that were queued behind it.",
      .slow_points = 4,
-     .injections = {{AT("tcp.response", "tcp.stall, times: 1, for: 30s", FULL),
-                     .after_backlog = true},
+     .injections = {{AT("tcp.response", "tcp.stall, times: 1, for: 30s", FULL), AFTER_BACKLOG},
                     {AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
     {.name = "each-late-request",
      .expected = "stores the same when a request arrives after its own retry",
@@ -148,7 +164,9 @@ const struct kit_family kit_families[] = {
                     IN_DATABASE(COMMIT, CONFLICT, DB_ERROR("conflict"), SHORT | FULL),
                     IN_DATABASE(COMMIT, LOCK_TIMEOUT, DB_ERROR("lockTimeout"), SHORT),
                     IN_DATABASE(READ, TIMEOUT, DB_ERROR("timeout"), RESTARTED),
-                    IN_DATABASE(READ, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT)}},
+                    IN_DATABASE(READ, OUT_OF_MEMORY, DB_ERROR("outOfMemory"), SHORT),
+                    AT_EACH_KIND(TIMEOUT, "timeout"),
+                    AT_EACH_KIND(NO_REPLICAS, "noReplicas")}},
     {.name = "db-failover",
      .expected = "reconnects, and loses nothing, when its primary becomes read-only at any write",
      .advice = "After a failover, open connections still lead to the old primary. On a read-only "
@@ -189,7 +207,10 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.readOnly" ONCE, SHORT)},
                     {AT("http.sent", "service.itemBusy, probability: 30%" ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.itemError" CERTAIN ONCE, SHORT | FULL)},
-                    {AT("http.sent", "service.error" ONCE, SHORT), THEN_KILL}}},
+                    {AT("http.sent", "service.error" ONCE, SHORT), THEN_KILL},
+                    {AT("http.sent", "service.error" ONCE, SHORT), THEN_CLOSE},
+                    {AT("http.sent", "service.error" ONCE, FULL), AFTER_BACKLOG},
+                    {AT("http.newKind", "service.error" ONCE, RESTARTED)}}},
     {.name = "each-request-pair",
      .expected = "loses nothing when two HTTP requests fail",
      .advice = "A retry, and each part of a split batch, can fail too. " KEEP_BATCH,

@@ -10,7 +10,8 @@
 #define FULL_RECORDS 1200u
 #define SHORT_SECONDS 4u
 #define SLOW_STARTS 4u /* points of a group, while there are cheaper ones */
-#define DATABASE_POINTS 4u /* by which each such group raises the budget */
+#define DATABASE_SHARE 64u /* each group of a database raises the budget by this part of it */
+#define REQUEST_KINDS 24u /* so many kinds of request are tried in any case */
 #define FIRST_SNAPSHOT_MS 1350u
 #define SNAPSHOT_EVERY_MS 500u
 #define SNAPSHOT_MOMENTS 4u /* of KIT_REPLAY_EACH: one each second of the short log */
@@ -153,6 +154,11 @@ void kit_points_drop(struct kit_points *points, const struct kit_family *family)
     points->count = kept;
 }
 
+/* Whether its points are the first operations of their kind, among which are the rare ones. */
+static bool is_by_kind(const struct kit_point_group *group) {
+    return strstr(group->injection->event, ".newKind") != NULL;
+}
+
 /* Single faults at the operations of the short log are the cheapest runs, and find the most.
  * Rare operations have few points, and should all be tried. */
 static uint64_t share_of(const struct kit_point_group *group) {
@@ -160,7 +166,7 @@ static uint64_t share_of(const struct kit_point_group *group) {
     if (kit_family_needs_database(group->family)) {
         return 1; /* there are many groups, one for each error */
     }
-    if (strcmp(group->injection->event, KIT_RARE_EVENT) == 0) {
+    if (is_by_kind(group)) {
         return 4;
     }
     return group->log == KIT_LOG_SHORT && group->injection->then == NULL && is_at_operation ? 3 : 1;
@@ -182,7 +188,7 @@ static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_w
             uint64_t most = group->family->slow_points != 0 ? group->family->slow_points
                             : starts_process(group)         ? most_with_start
                                                             : UINT64_MAX;
-            uint64_t left = clamp(most, 0, group->points) - group->chosen;
+            uint64_t left = clamp(most, group->chosen, group->points) - group->chosen;
             uint64_t more = clamp(clamp(share_of(group), 0, left), 0, budget);
             group->chosen += more;
             budget -= more;
@@ -194,11 +200,17 @@ static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_w
 uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly) {
     uint64_t total = 0;
     if (budget != UINT64_MAX) {
+        uint64_t per_database_group = clamp(budget / DATABASE_SHARE, 1, 4);
         for (uint32_t i = 0; i < points->count; i++) {
-            budget += kit_family_needs_database(points->groups[i].family) ? DATABASE_POINTS : 0;
+            struct kit_point_group *group = &points->groups[i];
+            if (is_by_kind(group) && strncmp(group->injection->event, "file.", 5) != 0) {
+                total += group->chosen = clamp(group->points, 0, REQUEST_KINDS);
+            } else if (kit_family_needs_database(group->family)) {
+                budget += per_database_group;
+            }
         }
         uint64_t left = starts_slowly ? deal(points, budget, SLOW_STARTS) : budget;
-        return budget - deal(points, left, UINT64_MAX);
+        return total + budget - deal(points, left, UINT64_MAX);
     }
     for (uint32_t i = 0; i < points->count; i++) {
         total += points->groups[i].chosen = points->groups[i].points;

@@ -40,10 +40,7 @@ struct kit_injection {
     } database;
 };
 
-/* A subset of the file operations. Its points make a sample include the rare ones. */
-#define KIT_RARE_EVENT "file.newKind"
-
-#define KIT_INJECTIONS_MAX 20
+#define KIT_INJECTIONS_MAX 26
 
 struct kit_family {
     const char *name, *expected, *advice;
@@ -85,8 +82,8 @@ struct kit_points kit_points_of(const struct kit_target *target,
 void kit_points_add_of_database(struct kit_points *points,
                                 const struct wg_run_result *const runs[KIT_LOG_COUNT]);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
-/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database come on
- * top, so that they do not thin out the others. Returns how many.
+/* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database, and one
+ * at each kind of request, come on top, so that they do not thin out the others. Returns how many.
  * `starts_slowly`: prefers points at which no further process is started. */
 uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly);
 /* The plan of the group's chosen point number `index`; the seed decides which points are chosen. */

@@ -325,7 +325,7 @@ static void take(struct state *state, struct kit_trial *trial) {
 /* Runs that a decided case no longer needs count as done, so that the total stays the same. */
 static void show_progress(const struct state *state) {
     struct kit_test *test = state->test;
-    if (test->progress.total == 0) {
+    if (test->progress.total == 0 || state->list->mark == NULL) {
         return;
     }
     int muted = unmute(test);

@@ -29,7 +29,7 @@ struct kit_trial {
 
 /* The runs of one case. */
 struct kit_trials {
-    struct kit_mark *mark; /* is shown after the last run; NULL = none */
+    struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
     uint64_t count;
     /* Makes the job. false: this run is left out. */
     bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);

@@ -13,7 +13,7 @@ wg_kit_suite(verdict)
 if(WG_SANITIZE)
   wg_kit_suite(card Usage)
 else()
-  foreach(suite card conditions contract evidence examples fuzz gateway real_time storage
+  foreach(suite card conditions contract evidence examples fuzz gateway order real_time storage
                 storage_card table tutorial)
     wg_kit_suite(${suite})
   endforeach()

@@ -207,7 +207,7 @@ class Honesty(Card):
             child.terminate()
             card = json.loads(child.communicate()[0])
         self.assertFalse(card["complete"])
-        self.assertEqual([one["name"] for one in card["situations"]], ["burst", "short-logs"])
+        self.assertEqual([one["name"] for one in card["situations"]], ["short-logs", "burst"])
         self.assertNotIn("s3cret", (self.folder / "out/card.html").read_text())
 
     def test_a_shared_sink_needs_clear(self):

@@ -58,6 +58,14 @@ class Table(Bench):
         mark = self.marks(row, "none")[row.case]
         self.assertEqual(mark["verdict"], "passed", mark["happened"])
 
+    @full_tier
+    def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
+        target = targets.scenario("postgres", "ignores-error-of-rare-statement")
+        (self.folder / "target.yaml").write_text(json.dumps(target))
+        words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED]
+        done = self.waggle(1, "plugin", "test", "target.yaml", *words)
+        self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")
+
 
 def add_test(row, check):
     def test(self):

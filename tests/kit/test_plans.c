@@ -96,7 +96,8 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "reached.http.served",     "reached.file.newKind", "reached.db.connect",
         "reached.db.read",         "reached.db.write",     "reached.db.commit",
         "db.protocol.postgresql",  "db.protocol.redis",    "db.protocol.mysql",
-        "db.protocol.kafka",       "db.protocol.mongodb"};
+        "db.protocol.kafka",       "db.protocol.mongodb",  "reached.db.newKind",
+        "reached.http.newKind"};
     struct wg_result_counter counters[KIT_COUNT(names)];
     for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
         bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);

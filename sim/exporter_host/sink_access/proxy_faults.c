@@ -4,6 +4,7 @@
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/sinks/tcp_proxy/describe.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -168,6 +169,17 @@ static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporte
     return delay_after_failure(&ctx->proxy_call);
 }
 
+/* The same statement in another kind of call is usually sent by other code. */
+static bool is_new_kind(struct wg_exporter_ctx *ctx, const struct sim_tcp_operation *operation) {
+    const struct sim_wire_operation *wire = &operation->database;
+    if (operation->kind != SIM_TCP_DATABASE || wire->request == SIM_WIRE_CONNECT) {
+        return false;
+    }
+    uint64_t kind = wg_hash_mix(wire->shape, (uint64_t)ctx->call->kind);
+    return sim_operation_kinds_add(&ctx->port->statement_kinds,
+                                   sim_operation_kind(kind, text_of(wire->name)));
+}
+
 static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                    struct sim_tcp_operation *operation) {
     char description[SIM_OPERATION_TEXT];
@@ -177,6 +189,9 @@ static void handle(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
         sim_secrets_mask(ctx->port->options.secrets, (char *)operation->head, operation->head_len);
     }
     sim_tcp_describe(operation, description, sizeof description);
+    if (is_new_kind(ctx, operation)) {
+        sim_sink_operation(ctx, SIM_TRIGGER_DB_NEW_KIND, description);
+    }
     if (!sim_sink_operation(ctx, event_of(operation), description) ||
         !sim_tcp_proxy_is_pending(proxy->tcp, operation->id)) {
         return;

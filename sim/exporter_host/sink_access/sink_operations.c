@@ -2,6 +2,7 @@
 #include "sim/exporter_host/sink_access/sink_operations.h"
 
 #include "sim/exporter_host/plugin_internal.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -80,6 +81,14 @@ static bool is_at_work(const struct wg_exporter_ctx *ctx) {
            ctx->call != NULL && ctx->phase != SIM_IN_OFF && !ctx->wait.is_cut_off;
 }
 
+/* A kind consists of an operation and the one before it. */
+static bool is_new_file_kind(struct wg_exporter_ctx *ctx) {
+    uint64_t previous = ctx->last_file_kind;
+    ctx->last_file_kind = sim_operation_kind(0, text_of(ctx->operation));
+    return sim_operation_kinds_add(&ctx->port->file_kinds,
+                                   wg_hash_mix(wg_hash_mix(0, previous), ctx->last_file_kind));
+}
+
 bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char *description) {
     if (!is_at_work(ctx)) {
         return !ctx->wait.is_cut_off;
@@ -92,8 +101,7 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
         event = SIM_TRIGGER_FILE_OPERATION;
         is_awaited = report_event(ctx, event) || is_awaited;
     }
-    if (event == SIM_TRIGGER_FILE_OPERATION &&
-        sim_operation_kinds_add(&ctx->port->file_kinds, &ctx->last_file_kind, ctx->operation)) {
+    if (event == SIM_TRIGGER_FILE_OPERATION && is_new_file_kind(ctx)) {
         is_awaited = report_event(ctx, SIM_TRIGGER_FILE_NEW_KIND) || is_awaited;
     }
     if (is_awaited && can_hold(ctx)) {

@@ -194,6 +194,10 @@ void sim_service_line_fact(struct sim_cluster *c, const struct sim_fact *fact) {
     bool failed = fact->c == SIM_HTTP_ENDED && fact->d >> 16 != WG_EXPORTER_HTTP_ANSWERED;
     sim_cluster_trigger(c, failed ? SIM_TRIGGER_HTTP_UNANSWERED : events[fact->c], (int32_t)fact->b,
                         fact->node, fact->partition);
+    if (fact->c == SIM_HTTP_SENT && sim_services_sent_new_kind(c->services)) {
+        sim_cluster_trigger(c, SIM_TRIGGER_HTTP_NEW_KIND, (int32_t)fact->b, fact->node,
+                            fact->partition);
+    }
 }
 
 /* By the queue and the mailbox, so that a process that stands still hears of it when it goes on. */

@@ -405,10 +405,22 @@ static bool is_swallowed(struct sim_exchange *x, bool outwards) {
     return x->is_silenced;
 }
 
+static uint64_t kind_of(const struct sim_exchange *x) {
+    const char *path = path_of(x->request.url);
+    uint64_t kind = sim_operation_kind(x->caller.exporter, text_of(x->request.method));
+    return sim_operation_kind(kind, text_between(path, path + strcspn(path, "?")));
+}
+
+bool sim_services_sent_new_kind(const struct sim_services *services) {
+    return services->is_new_kind;
+}
+
 static void leave(struct sim_exchange *x) {
     if (x->caller.ended != NULL) {
+        struct sim_services *all = x->service->all;
         x->service->requests++;
-        x->ordinal = ++x->service->all->sent;
+        x->ordinal = ++all->sent;
+        all->is_new_kind = sim_operation_kinds_add(&all->request_kinds, kind_of(x));
         tell(x, SIM_HTTP_SENT, x->request.body_bytes);
         go_on(x, SIM_DUE_ARRIVE, 0);
     }

@@ -2,6 +2,7 @@
 #ifndef SIM_SERVICES_INTERNAL_H
 #define SIM_SERVICES_INTERNAL_H
 
+#include "sim/base/operation_kinds.h"
 #include "sim/base/grow.h"
 #include "sim/sinks/services/services.h"
 
@@ -72,6 +73,8 @@ struct sim_services {
     struct sim_exchange *current; /* whose moment it is; NULL = none's */
     uint64_t sent, latest_request;
     wg_time latest_at;
+    struct sim_operation_kinds request_kinds;
+    bool is_new_kind; /* of the request that was sent last */
 };
 
 struct sim_service *sim_service_of(const struct sim_services *services, uint32_t exporter);

@@ -74,6 +74,8 @@ struct sim_services;
 struct sim_services *sim_services_new(const struct sim_services_ports *ports);
 void sim_services_free(struct sim_services *services);
 void sim_services_due(struct sim_services *services, uint32_t what, uint64_t which);
+/* Whether the request that was sent last is the first with its method and path. */
+bool sim_services_sent_new_kind(const struct sim_services *services);
 /* Hears of phases, and of what exporters are handed and acknowledge. */
 void sim_services_fact(struct sim_services *services, const struct sim_fact *fact);
 

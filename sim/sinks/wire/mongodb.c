@@ -7,6 +7,7 @@
  *
  * Errors carry the topologyVersion of the connection's handshake. A driver then knows that its
  * monitor has already seen the change, and does not wait for the next heartbeat in real time. */
+#include "sim/base/operation_kinds.h"
 #include "sim/sinks/wire/mongodb_route.h"
 #include "sim/sinks/wire/wire.h"
 
@@ -163,6 +164,7 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     *ret_operation = (struct sim_wire_operation){
         .request = stores_its_result(request.body) ? SIM_WIRE_WRITE : command->request,
         .name = command->name,
+        .shape = sim_operation_kind(0, sim_bson_string(sim_bson_first(request.body))),
         .faults = faults_of(&request, command)};
     return true;
 }

@@ -32,7 +32,7 @@ static bool is_execution(text_view payload) {
 
 /* Whether the statement is an operation. A commit can only fail if there is something to commit. */
 static bool take_statement(struct sim_mysql_state *state, const struct sim_sql_verb *verb,
-                           struct sim_wire_operation *ret_operation) {
+                           uint64_t shape, struct sim_wire_operation *ret_operation) {
     if (verb == NULL) {
         return false;
     }
@@ -50,6 +50,7 @@ static bool take_statement(struct sim_mysql_state *state, const struct sim_sql_v
                                                             : writes ? SIM_WIRE_WRITE
                                                                      : SIM_WIRE_READ,
                                                  .name = verb->name,
+                                                 .shape = shape,
                                                  .faults = UINT32_MAX};
     return writes || commits || verb->effect == SIM_SQL_READS;
 }
@@ -96,7 +97,8 @@ static bool take_request(struct sim_wire_session *session, text_view message,
     } else if (is_execution(payload)) {
         const struct sim_mysql_statement *statement = sim_mysql_statement_of(state, payload);
         sim_mysql_restore_types(session, &session->scratch);
-        return statement != NULL && take_statement(state, statement->verb, ret_operation);
+        return statement != NULL &&
+               take_statement(state, statement->verb, statement->shape, ret_operation);
     }
     return false;
 }
@@ -111,7 +113,9 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
         state->statement_at = session->cursor;
         const struct sim_sql_verb *verb = sim_sql_next_mysql_statement(
             state->dialect, text_all(&session->scratch), &session->cursor);
-        if (take_statement(state, verb, ret_operation)) {
+        uint64_t shape = sim_sql_shape(text_between(session->scratch.ptr + state->statement_at,
+                                                    session->scratch.ptr + session->cursor));
+        if (take_statement(state, verb, shape, ret_operation)) {
             return true;
         }
     }
@@ -134,8 +138,9 @@ static bool note_command(struct sim_mysql_state *state, text_view payload,
     case SIM_MYSQL_PREPARE:
         expected->response = SIM_MYSQL_PREPARED;
         expected->verb = sim_sql_next_mysql_statement(state->dialect, payload, &sql_at);
-        state->latest = (struct sim_mysql_statement){.serial = state->latest.serial + 1,
-                                                     .verb = expected->verb};
+        expected->shape = sim_sql_shape(text_between(payload.ptr + 1, payload.ptr + sql_at));
+        state->latest = (struct sim_mysql_statement){
+            .serial = state->latest.serial + 1, .verb = expected->verb, .shape = expected->shape};
         return true;
     case SIM_MYSQL_FETCH:
     case SIM_MYSQL_FIELD_LIST:

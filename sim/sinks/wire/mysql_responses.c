@@ -108,7 +108,7 @@ void sim_mysql_expect(struct sim_wire_session *session, struct sim_mysql_expecte
     struct sim_mysql_expected *last = expected_at(state, state->expected_count - 1);
     if (state->expected_count > 0 && last->response == expected.response &&
         last->fault == expected.fault && last->verb == expected.verb &&
-        last->shift == expected.shift) {
+        last->shape == expected.shape && last->shift == expected.shift) {
         last->count++;
     } else if (state->expected_count < SIM_MYSQL_EXPECTED_MAX) {
         expected.count = 1;
@@ -181,7 +181,8 @@ static bool follow_prepared(struct sim_mysql_state *state, text_view head) {
         return --state->packets_left == 0;
     }
     struct sim_mysql_statement statement = {.serial = state->answered_prepares + 1,
-                                            .verb = expected_at(state, 0)->verb};
+                                            .verb = expected_at(state, 0)->verb,
+                                            .shape = expected_at(state, 0)->shape};
     statement.id = (uint32_t)(sim_mysql_take_number(&head, 5) >> 8);
     uint32_t columns = (uint32_t)sim_mysql_take_number(&head, 2);
     statement.parameters = (uint16_t)sim_mysql_take_number(&head, 2);

@@ -49,6 +49,7 @@ struct sim_mysql_expected {
     enum sim_mysql_response response;
     enum sim_wire_fault fault;       /* its error replaces the last OK */
     const struct sim_sql_verb *verb; /* of a statement that is being prepared */
+    uint64_t shape;                  /* of that statement */
     uint8_t shift;                   /* the client sent so many more packets than the server got */
     uint64_t count;
 };
@@ -58,6 +59,7 @@ struct sim_mysql_statement {
     uint32_t id;
     uint16_t parameters;
     const struct sim_sql_verb *verb;
+    uint64_t shape;
 };
 
 /* Predicted from the requests, and corrected whenever the server is idle. */

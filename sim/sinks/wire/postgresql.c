@@ -27,10 +27,15 @@ enum {
 
 enum phase { BEFORE_STARTUP, ASKED_FOR_TLS, STARTED };
 
+struct statement {
+    const struct sim_sql_verb *verb; /* NULL = it is no operation */
+    uint64_t shape;
+};
+
 /* A name replaces an older one with the same slot, whose executions are then no operations. */
 struct named {
     uint64_t hash;
-    const struct sim_sql_verb *verb;
+    struct statement statement;
 };
 
 struct state {
@@ -153,13 +158,19 @@ static uint64_t hash_of(text_view name) {
 }
 
 static void remember(struct named *slots, size_t count, text_view name,
-                     const struct sim_sql_verb *verb) {
-    slots[hash_of(name) % count] = (struct named){hash_of(name), verb};
+                     struct statement statement) {
+    slots[hash_of(name) % count] = (struct named){hash_of(name), statement};
 }
 
-static const struct sim_sql_verb *recall(const struct named *slots, size_t count, text_view name) {
+static struct statement recall(const struct named *slots, size_t count, text_view name) {
     const struct named *slot = &slots[hash_of(name) % count];
-    return slot->hash == hash_of(name) ? slot->verb : NULL;
+    return slot->hash == hash_of(name) ? slot->statement : (struct statement){0};
+}
+
+static struct statement next_statement(text_view sql, size_t *at) {
+    const char *start = sql.ptr + *at;
+    const struct sim_sql_verb *verb = sim_sql_next_statement(sql, at);
+    return (struct statement){verb, sim_sql_shape(text_between(start, sql.ptr + *at))};
 }
 
 static void note_names(struct state *state, text_view message) {
@@ -167,8 +178,7 @@ static void note_names(struct state *state, text_view message) {
     text_view name = text_cut(&rest, '\0');
     size_t at = 0;
     if (message.ptr[0] == 'P') {
-        remember(state->statements, STATEMENTS, name,
-                 sim_sql_next_statement(text_cut(&rest, '\0'), &at));
+        remember(state->statements, STATEMENTS, name, next_statement(text_cut(&rest, '\0'), &at));
     } else if (message.ptr[0] == 'B') {
         remember(state->portals, PORTALS, name,
                  recall(state->statements, STATEMENTS, text_cut(&rest, '\0')));
@@ -179,9 +189,10 @@ static void note_names(struct state *state, text_view message) {
 
 /* Whether the statement is an operation. In a failed transaction, the server has its own error.
  * That transaction may have ended within the same pipeline, so a write can still be doomed. */
-static bool take_statement(const struct sim_wire_session *session, const struct sim_sql_verb *verb,
+static bool take_statement(const struct sim_wire_session *session, struct statement statement,
                            struct sim_wire_operation *ret_operation) {
     struct state *state = session->state;
+    const struct sim_sql_verb *verb = statement.verb;
     if (verb == NULL) {
         return false;
     }
@@ -194,6 +205,7 @@ static bool take_statement(const struct sim_wire_session *session, const struct 
                    : verb->effect == SIM_SQL_READS ? SIM_WIRE_READ
                                                    : SIM_WIRE_WRITE,
         .name = verb->name,
+        .shape = statement.shape,
         .faults = state->has_failed ? BIT(SHUTDOWN) : UINT32_MAX,
         .is_doomed = session->is_read_only && verb->effect == SIM_SQL_WRITES};
     return is_on_data || commits;
@@ -214,8 +226,7 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     }
     while (message.ptr[0] == 'Q' && session->cursor < body.len) {
         state->statement_at = session->cursor;
-        const struct sim_sql_verb *verb = sim_sql_next_statement(body, &session->cursor);
-        if (take_statement(session, verb, ret_operation)) {
+        if (take_statement(session, next_statement(body, &session->cursor), ret_operation)) {
             return true;
         }
     }

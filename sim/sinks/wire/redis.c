@@ -3,6 +3,7 @@
  * To reject a command, an unknown one is sent in its place. That keeps the order of the replies and
  * aborts a transaction, and only its error has to be replaced. The command's name holds the fault,
  * so replies need not be counted, and only their lines and strings are told apart. */
+#include "sim/base/operation_kinds.h"
 #include "sim/sinks/wire/redis_route.h"
 #include "sim/sinks/wire/wire.h"
 
@@ -123,6 +124,18 @@ static text_view name_of(text_view message) {
     return (text_view){message.ptr + at, len};
 }
 
+/* Of the command's first argument, usually a key, without its last part, which may be an ID. */
+static uint64_t shape_of(text_view message) {
+    text_view name = name_of(message);
+    size_t len, at = name.len == 0 ? message.len : (size_t)(name.ptr - message.ptr) + name.len + 2;
+    if (at == message.len) {
+        return 0;
+    }
+    const char *key = message.ptr + end_of_header(message, at, &len);
+    const char *colon = memrchr(key, ':', len);
+    return sim_operation_kind(0, text_between(key, colon == NULL ? key + len : colon));
+}
+
 static bool is_named(text_view name, const char *word) {
     return name.len > 0 && name.len == strlen(word) && strncasecmp(name.ptr, word, name.len) == 0;
 }
@@ -168,7 +181,11 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
             .request = SIM_WIRE_CONNECT, .name = "login", .faults = UINT32_MAX};
         return true;
     }
-    return session->cursor++ == 0 && take_command(state, name_of(message), ret_operation);
+    if (session->cursor++ > 0 || !take_command(state, name_of(message), ret_operation)) {
+        return false;
+    }
+    ret_operation->shape = shape_of(message);
+    return true;
 }
 
 static void forward(struct sim_wire_session *session, text_view message) {

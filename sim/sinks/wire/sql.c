@@ -1,9 +1,12 @@
 /* See sql.h. Only keywords, quotes, comments and parentheses matter here. */
 #include "sim/sinks/wire/sql.h"
 
+#include "sim/base/operation_kinds.h"
+
 #include <strings.h>
 
 enum { CHANGES_OF_ROWS = 4 }; /* the first verbs; they can also stand inside WITH */
+enum { SHAPE_BYTES = 1000 };
 
 static const struct sim_sql_verb verbs[] = {
     {"INSERT", SIM_SQL_WRITES},  {"UPDATE", SIM_SQL_WRITES},       {"DELETE", SIM_SQL_WRITES},
@@ -133,6 +136,21 @@ const struct sim_sql_verb *sim_sql_next_statement(text_view sql, size_t *at) {
         }
     }
     return verb;
+}
+
+uint64_t sim_sql_shape(text_view statement) {
+    uint64_t shape = 0;
+    for (size_t at = 0; at < statement.len && at < SHAPE_BYTES;) {
+        text_view token =
+            text_between(statement.ptr + at, statement.ptr + end_of_token(statement, at));
+        if (token.ptr[token.len - 1] == '\'' || is_keyword(token, "VALUES")) {
+            break;
+        }
+        bool is_name = is_letter(token.ptr[0]) || token.ptr[0] == '"';
+        shape = is_name ? sim_operation_kind(shape, token) : shape;
+        at += token.len;
+    }
+    return shape;
 }
 
 /* --- MySQL ------------------------------------------------------------------------------------ */

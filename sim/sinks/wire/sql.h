@@ -4,6 +4,8 @@
 
 #include "sim/base/text.h"
 
+#include <stdint.h>
+
 enum sim_sql_dialect {
     SIM_SQL_MYSQL,
     SIM_SQL_MYSQL_WITHOUT_ESCAPES /* the mode NO_BACKSLASH_ESCAPES */
@@ -32,6 +34,8 @@ const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dia
 /* The next word, quoted text or other character of MySQL's SQL, without white space and comments.
  * The contents of an executable comment count as SQL. Empty at the end. */
 text_view sim_sql_next_mysql_token(enum sim_sql_dialect dialect, text_view sql, size_t *at);
+/* A hash of the text before the statement's first value, in any dialect. */
+uint64_t sim_sql_shape(text_view statement);
 /* `words`: separated by spaces. Case is ignored. */
 bool sim_sql_is_one_of(text_view token, const char *words);
 

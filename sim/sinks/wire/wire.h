@@ -44,6 +44,7 @@ enum sim_wire_fault {
 struct sim_wire_operation {
     enum sim_wire_request request;
     const char *name; /* a literal, such as "INSERT" */
+    uint64_t shape;   /* a hash of what it acts on, such as its table, without the values */
     uint32_t faults;  /* bits of those that the real server could produce here */
     bool is_doomed;   /* it is rejected in any case, because the connection is read-only */
 };

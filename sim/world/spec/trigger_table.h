@@ -69,7 +69,11 @@
     X(DB_CONNECT, "db.connect", true, "the proxy is about to forward a login to a database")       \
     X(DB_READ, "db.read", true, "the proxy is about to forward a query to a database")             \
     X(DB_WRITE, "db.write", true, "the proxy is about to forward a write to a database")           \
-    X(DB_COMMIT, "db.commit", true, "the proxy is about to forward a commit to a database")
+    X(DB_COMMIT, "db.commit", true, "the proxy is about to forward a commit to a database")        \
+    X(DB_NEW_KIND, "db.newKind", true,                                                             \
+      "the proxy is about to forward a kind of statement for the first time")                      \
+    X(HTTP_NEW_KIND, "http.newKind", true,                                                         \
+      "a kind of request has left an exporter's broker for the first time")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,
@@ -85,7 +89,7 @@ struct sim_trigger_row {
 };
 
 static inline bool sim_trigger_is_of_database(uint32_t event) {
-    return event >= SIM_TRIGGER_DB_CONNECT && event <= SIM_TRIGGER_DB_COMMIT;
+    return event >= SIM_TRIGGER_DB_CONNECT && event <= SIM_TRIGGER_DB_NEW_KIND;
 }
 
 /* Whether an isolated exporter stands still at the event until the faults that wait for it have

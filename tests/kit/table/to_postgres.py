@@ -16,6 +16,7 @@ DROPS_ON = {"drops-batch-on-shutdown": SHUTDOWN, "drops-batch-on-overload": TOO_
 
 class Rows(Batching):
     connection = None
+    has_seen_job = False
 
     def disconnect(self):
         if self.connection:
@@ -25,10 +26,22 @@ class Rows(Batching):
     def send(self, *statements):
         checked(self.connection.exchange(b"".join(map(execute, statements)) + SYNC))
 
+    def write_alone(self, record):
+        """The first completed job has a statement of its own, whose errors are ignored."""
+        if self.has_seen_job or (record["valueType"], record["intent"]) != ("JOB", "COMPLETED"):
+            return False
+        self.has_seen_job = True
+        values = f"'{self.args['run']}', {self.partition}, {record['position']}"
+        with contextlib.suppress(ServerError):
+            self.send(f"INSERT INTO records (run, part, pos) VALUES ({values})")
+        return True
+
     def write(self, records):
         if not self.connection:
             self.connection = Connection((self.args["host"], int(self.args["port"])), 2)
             checked(self.connection.login())
+        if self.defect == "ignores-error-of-rare-statement":
+            records = [record for record in records if not self.write_alone(record)]
         row = f"INSERT INTO records VALUES ('{self.args['run']}', {self.partition}, "
         inserts = [f"{row}{record['position']}) ON CONFLICT DO NOTHING" for record in records]
         self.send("BEGIN", *inserts)

@@ -1,0 +1,51 @@
+"""The order of the report card's cases, `--fail-fast`, `--quick` and the progress line."""
+
+import os
+import pty
+import re
+import subprocess
+
+from bench import WAGGLE, Bench, cases
+
+ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
+
+
+class Order(Bench):
+    def card(self, code, *words):
+        return self.json(code, "plugin", "test", *words)
+
+    def test_the_quick_cases_are_the_first_of_the_whole_card(self):
+        quick = self.card(0, "recorder", "--quick")
+        names = [mark["name"] for mark in quick["situations"]]
+        whole = self.card(0, "recorder", "--only", ",".join(["chaos", *sorted(names)]))
+        self.assertEqual([mark["name"] for mark in whole["situations"]], [*names, "chaos"])
+        self.assertEqual(names[:3], ["steady", "short-logs", "sink-down"])
+        self.assertFalse(quick["complete"])
+
+    def test_fail_fast_ends_after_the_same_case_with_any_number_of_workers(self):
+        cards = [self.card(1, *ACKS_EARLY, "--fail-fast", "-j", n) for n in (1, 4)]
+        one, four = ([(m["name"], m["verdict"]) for m in card["situations"]] for card in cards)
+        self.assertEqual(one, four)
+        verdicts = [verdict for _, verdict in one]
+        self.assertEqual(set(verdicts[verdicts.index("failed") + 1 :]), {"skipped"})
+        reasons = {mark["happened"] for mark in cards[0]["situations"]}
+        self.assertIn("not run, because of --fail-fast", reasons)
+
+    def test_the_total_on_a_terminal_stays_the_same(self):
+        ours, theirs = pty.openpty()
+        command = [WAGGLE, "plugin", "test", "recorder", "--quick", "-j", "1"]
+        shown = b""
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=theirs):
+            os.close(theirs)
+            try:
+                while more := os.read(ours, 4096):
+                    shown += more
+            except OSError:  # the terminal has been closed
+                os.close(ours)
+        counts = [tuple(map(int, pair)) for pair in re.findall(rb"(\d+)/(\d+) runs", shown)]
+        self.assertEqual(len({total for _, total in counts}), 1, shown)
+        self.assertEqual(counts, sorted(counts))
+
+
+if __name__ == "__main__":
+    cases.main()

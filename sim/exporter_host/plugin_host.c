@@ -390,6 +390,7 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
     if (has_service(ctx)) {
         return sink_result(sim_plugin_http_put(ctx, position, document));
     }
+    sim_retry_await_default_sink(ctx, position);
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
                               (size_t)document.len);
@@ -409,6 +410,7 @@ static int32_t flush(struct wg_exporter_ctx *ctx) {
     if (has_service(ctx)) {
         return sink_result(sim_plugin_http_flush(ctx));
     }
+    sim_retry_await_default_sink(ctx, WG_POSITION_NONE);
     wg_time waited = 0;
     bool done = allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush") &&
                 sim_sink_flush(&ctx->session, ctx->now, &waited);
@@ -418,6 +420,7 @@ static int32_t flush(struct wg_exporter_ctx *ctx) {
 
 static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str name,
                            int64_t position, struct wg_exporter_str bytes) {
+    sim_retry_await_default_sink(ctx, position);
     if (!allowed(ctx, SIM_IN_RUNNING, "file_append")) {
         return WG_EXPORTER_RETRY;
     }
@@ -434,6 +437,7 @@ static int32_t file_append(struct wg_exporter_ctx *ctx, struct wg_exporter_str n
 }
 
 static int32_t file_sync(struct wg_exporter_ctx *ctx, struct wg_exporter_str name) {
+    sim_retry_await_default_sink(ctx, WG_POSITION_NONE);
     if (!allowed(ctx, SIM_IN_RUNNING, "file_sync")) {
         return WG_EXPORTER_RETRY;
     }

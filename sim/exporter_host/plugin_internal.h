@@ -11,6 +11,7 @@
 #include "sim/exporter_host/isolation/plugin_process.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/exporter_host/plugin_wait.h"
+#include "sim/exporter_host/sink_access/retries.h"
 #include "sim/exporter_host/sink_access/sink_operations.h"
 #include "sim/exporter_host/sink_access/traced_files.h"
 #include "sim/exporter_host/sink_access/watchers.h"
@@ -107,6 +108,7 @@ struct wg_exporter_ctx {
     wg_node_id broker; /* its place in port->brokers */
     struct sim_plugin_wait wait;
     struct sim_plugin_http *http; /* NULL before its first request */
+    struct sim_retries retries;
     struct sim_proxy_call proxy_call;
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */

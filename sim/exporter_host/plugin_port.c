@@ -625,6 +625,7 @@ static void begin_call(struct wg_exporter_ctx *ctx, const struct wg_plugin_call 
     ctx->wall_ms = wall_ms;
     ctx->spent = call->kind == WG_PLUGIN_EXPORT ? options->export_cost : options->call_cost;
     ctx->waited = 0;
+    ctx->retries = (struct sim_retries){0};
     ctx->hangs = false;
     ctx->error[0] = '\0';
 }
@@ -699,8 +700,7 @@ static bool run_call(struct sim_plugin_port *port, struct wg_exporter_ctx *ctx,
     sim_plugin_fact(ctx, SIM_FACT_PLUGIN_CALL, call->kind, position, shown, metadata.len);
     tell_outside(ctx);
     before(port, ctx->node, call, ctx->now);
-    bool may_wait = port->options.services != NULL || port->options.holds_calls;
-    if (may_wait && sim_wait_is_possible(ctx)) {
+    if (sim_wait_is_possible(ctx)) {
         return sim_wait_run(ctx, enter_plugin);
     }
     ctx->wait.answer = enter_plugin(ctx);

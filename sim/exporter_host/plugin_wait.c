@@ -17,7 +17,8 @@ static struct wg_exporter_ctx **line_of(const struct wg_exporter_ctx *ctx) {
 
 bool sim_wait_is_possible(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].sink != SIM_SINK_OWN ||
-           (is_isolated(ctx) && (*line_of(ctx) != NULL || ctx->port->options.holds_calls));
+           (is_isolated(ctx) && (*line_of(ctx) != NULL || ctx->port->options.holds_calls)) ||
+           sim_retry_is_possible(ctx);
 }
 
 static void swap_json(struct wg_exporter_ctx *ctx) {

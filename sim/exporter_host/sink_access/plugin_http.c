@@ -166,6 +166,11 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
 }
 
+/* Unlike 404 or 413, which an exporter may provoke many times in a call that makes progress. */
+static bool shows_outage(uint32_t status) {
+    return status == 0 || status == 401 || status == 403 || status == 429 || status >= 500;
+}
+
 /* false: the broker has died meanwhile. */
 static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request request) {
     struct errand *errand = &state_of(ctx)->blocking;
@@ -178,6 +183,12 @@ static bool send_and_wait(struct wg_exporter_ctx *ctx, struct sim_http_request r
     }
     send_off(errand, request);
     sim_wait_until(ctx, ctx->now + ctx->spent + request.timeout);
+    /* Each exchange takes some virtual time, and within our process it costs little real time. */
+    if (ctx->process != NULL && shows_outage(errand->response.status)) {
+        sim_retry_note_failure(ctx);
+    } else {
+        ctx->retries.failures = 0;
+    }
     return !ctx->wait.is_cut_off;
 }
 
@@ -235,8 +246,9 @@ int32_t sim_plugin_http(struct wg_exporter_ctx *ctx, const struct wg_exporter_ht
     if (!can_send(ctx, request)) {
         return WG_EXPORTER_FATAL;
     }
-    return send_and_wait(ctx, copy_of(request)) ? show(&ctx->http->blocking.response, response)
-                                                : WG_EXPORTER_RETRY;
+    sim_retry_await(ctx);
+    bool is_alive = !ctx->wait.is_cut_off && send_and_wait(ctx, copy_of(request));
+    return is_alive ? show(&ctx->http->blocking.response, response) : WG_EXPORTER_RETRY;
 }
 
 bool sim_plugin_http_was_silenced(const struct wg_exporter_ctx *ctx) {
@@ -367,6 +379,7 @@ static struct sim_http_request request_of_puts(const struct sim_plugin_http *htt
 }
 
 int32_t sim_plugin_http_flush(struct wg_exporter_ctx *ctx) {
+    sim_retry_await(ctx);
     if (!sim_plugin_allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush")) {
         sim_wait_ask_in_vain(ctx);
         return WG_EXPORTER_RETRY;

@@ -12,7 +12,6 @@
 /* Virtual time that passes in a call after a hit. Without it, a fault would never end for a client
  * that retries inside one call, and no backlog would build up behind a stall. */
 #define SILENCE_TAKES (5 * WG_SECOND)
-#define FIRST_RETRY_TAKES (100 * WG_MS)
 #define LONGEST_DELAY (60 * WG_MINUTE) /* a recording with more is damaged */
 
 /* A connection pool blocks each call until its timeout while the server is down. Tests use a short
@@ -22,7 +21,7 @@
 #define BLOCKED_AFTER (200 * WG_MS)  /* real */
 #define BLOCKED_CALL_TAKES (20 * WG_SECOND)
 
-enum { DOUBLINGS_MAX = 7, EXPIRIES_MAX = 100 };
+enum { EXPIRIES_MAX = 100 };
 
 /* --- notes ------------------------------------------------------------------------------------ */
 
@@ -105,14 +104,6 @@ static enum sim_tcp_action action_for(struct sim_plugin_proxy *proxy, struct wg_
     return SIM_TCP_PASS;
 }
 
-static wg_time delay_after_failure(struct sim_proxy_call *call) {
-    uint32_t earlier = call->hits++;
-    if (earlier == 0) {
-        return 0;
-    }
-    return FIRST_RETRY_TAKES << (earlier > DOUBLINGS_MAX ? DOUBLINGS_MAX : earlier - 1);
-}
-
 /* The virtual time that the call loses. `sink.slow` counts once in a call, as for a flush. */
 static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_kind kind,
                            enum sim_tcp_action action) {
@@ -126,7 +117,7 @@ static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_k
     if (action == SIM_TCP_STALL || action == SIM_TCP_HALF_OPEN) {
         return SILENCE_TAKES;
     }
-    return delay_after_failure(call);
+    return sim_retry_delay(call->hits++);
 }
 
 /* --- serving ---------------------------------------------------------------------------------- */
@@ -166,7 +157,7 @@ static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporte
         return 0;
     }
     ctx->proxy_call.was_rejected = true;
-    return delay_after_failure(&ctx->proxy_call);
+    return sim_retry_delay(ctx->proxy_call.hits++);
 }
 
 /* The same statement in another kind of call is usually sent by other code. */

@@ -65,6 +65,7 @@ bool sim_sink_delete_all(struct sim_sink *sink) {
 }
 
 void sim_sink_set_down(struct sim_sink *sink, bool down) { sink->down = down; }
+bool sim_sink_is_down(const struct sim_sink *sink) { return sink->down; }
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra) { sink->slow = extra; }
 
 bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay) {

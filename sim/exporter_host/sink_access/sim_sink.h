@@ -20,6 +20,7 @@ struct sim_sink *sim_sink_new(const struct sim_sink_options *options);
 void sim_sink_free(struct sim_sink *sink);
 /* Faults. While down, put and flush fail; slow adds to every flush, 0 ends it. */
 void sim_sink_set_down(struct sim_sink *sink, bool down);
+bool sim_sink_is_down(const struct sim_sink *sink);
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra);
 /* For a request to a service instead: whether the faults let it through, and how much later. */
 bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay);

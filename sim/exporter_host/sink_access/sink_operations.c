@@ -34,11 +34,16 @@ static struct sim_operation operation_of(const struct wg_exporter_ctx *ctx) {
                                   .description = ctx->operation};
 }
 
-static void hold(struct wg_exporter_ctx *ctx) {
+static void wait_for(struct wg_exporter_ctx *ctx, wg_time delay) {
     const struct sim_plugin_port_options *port = &ctx->port->options;
-    wg_time until = ctx->now + ctx->spent + 1; /* after everything that is due now */
+    wg_time until = ctx->now + ctx->spent + delay;
     port->hooks->resume_at(port->ctx, ctx->node, ctx->broker, ctx->call, until);
     sim_wait_until(ctx, until);
+}
+
+static void hold(struct wg_exporter_ctx *ctx) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    wait_for(ctx, 1); /* for everything that is due now */
     if (ctx->wait.is_cut_off) {
         struct sim_operation operation = operation_of(ctx);
         port->hooks->killed(port->ctx, &operation);
@@ -65,6 +70,14 @@ void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
         snprintf(ctx->operation, sizeof ctx->operation, "acknowledgement of position %lld",
                  (long long)position);
         hold(ctx);
+    }
+}
+
+void sim_sink_pause(struct wg_exporter_ctx *ctx, wg_time delay) {
+    const struct sim_plugin_port_options *port = &ctx->port->options;
+    if (delay > 0 && port->hooks != NULL && ctx->wait.stack != NULL && !ctx->hangs &&
+        (ctx->process == NULL || exchange_hold(port->tape))) {
+        wait_for(ctx, delay);
     }
 }
 
@@ -96,6 +109,10 @@ bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char 
     snprintf(ctx->operation, sizeof ctx->operation, "%s", description);
     sim_secrets_mask_text(ctx->port->options.secrets, ctx->operation);
     record(ctx, SIM_TAPE_OPERATION, event, ctx->operation);
+    sim_retry_await(ctx);
+    if (ctx->wait.is_cut_off) {
+        return false;
+    }
     bool is_awaited = report_event(ctx, event);
     if (event == SIM_TRIGGER_FILE_WRITE || event == SIM_TRIGGER_FILE_SYNC) {
         event = SIM_TRIGGER_FILE_OPERATION;
@@ -117,7 +134,12 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
     }
     record(ctx, SIM_TAPE_HIT, fault_kind, "");
     struct sim_operation operation = operation_of(ctx);
-    return port->hooks->hits(port->ctx, fault_kind, &operation);
+    const uint64_t *params = port->hooks->hits(port->ctx, fault_kind, &operation);
+    uint32_t kind = SIM_HIT_KIND(fault_kind);
+    if (params != NULL && (kind == SIM_KIND_FILE_ERROR || kind == SIM_KIND_FILE_SYNC_ERROR)) {
+        sim_retry_note_failure(ctx);
+    }
+    return params;
 }
 
 bool sim_sink_replay_next(struct wg_exporter_ctx *ctx) {

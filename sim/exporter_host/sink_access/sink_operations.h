@@ -26,6 +26,8 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
 #define SIM_HIT_KIND(fault_kind) ((fault_kind) & 0xffffu)
 /* The instance acknowledges: holds it if a fault waits for that. */
 void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position);
+/* Lets virtual time pass in the call, if that can wait. The broker may die meanwhile. */
+void sim_sink_pause(struct wg_exporter_ctx *ctx, wg_time delay);
 /* In a replay: repeats the next recorded entry if it is an operation or a hit. */
 bool sim_sink_replay_next(struct wg_exporter_ctx *ctx);
 

@@ -51,7 +51,7 @@ final class Alarms {
     callBegan = System.nanoTime();
   }
 
-  /** Returns the virtual time that the call has slept. */
+  /** Returns the virtual time that the call has slept, and that Waggle does not know of yet. */
   static synchronized long endCall() {
     callBegan = NEVER;
     return slept;
@@ -127,8 +127,10 @@ final class Alarms {
     if (hasOtherThreads()) { // it may be polling for one of them
       TimeUnit.NANOSECONDS.sleep(Math.min(duration, TICK));
     }
+    // An exporter that sleeps between retries needs its outage to go on, and to end.
+    boolean isSpent = Conversation.spend(duration);
     synchronized (Alarms.class) {
-      slept += duration;
+      slept += isSpent ? 0 : duration;
       pass(duration);
     }
     ring();

@@ -40,6 +40,17 @@ final class Conversation {
     return Thread.currentThread() == caller && current == controller;
   }
 
+  /** Lets the caller's sleep take virtual time now. Returns false if it has to wait for the end. */
+  static boolean spend(long nanos) {
+    if (current == null || !isInCallOf(current)) {
+      return false;
+    }
+    ArrayNode actions = Json.MAPPER.createArrayNode();
+    Json.action(actions, "spend").put("ns", nanos);
+    send(actions);
+    return true;
+  }
+
   /** Returns whether the result of the last action is `ok`. */
   static boolean send(ArrayNode actions) {
     if (actions.isEmpty()) {

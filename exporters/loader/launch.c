@@ -140,24 +140,20 @@ static void add_inherited(char ***list, const json_t *declared, bool is_jar) {
     }
 }
 
-/* Python imports the first sitecustomize.py on its path, and the coverage folder has one. */
-static void add_coverage_hook(char ***variables) {
-    static const char name[] = "PYTHONPATH=";
-    const char *folder = getenv(WG_COVERAGE_FOLDER);
-    if (folder == NULL) {
-        return;
-    }
-    for (char **each = *variables; each != NULL && *each != NULL; each++) {
-        if (strncmp(*each, name, sizeof name - 1) == 0) {
+void wg_launch_prepend(struct wg_launch *launch, const char *name, const char *path) {
+    size_t len = strlen(name);
+    for (char **each = launch->variables; each != NULL && *each != NULL; each++) {
+        if (strncmp(*each, name, len) == 0 && (*each)[len] == '=') {
             char *old = *each;
-            if (asprintf(each, "%s%s:%s", name, folder, old + sizeof name - 1) < 0) {
+            const char *rest = old + len + 1; /* an empty entry would mean the current folder */
+            if (asprintf(each, "%s=%s%s%s", name, path, *rest == '\0' ? "" : ":", rest) < 0) {
                 abort();
             }
             free(old);
             return;
         }
     }
-    add(variables, "%s%s", name, folder);
+    add(&launch->variables, "%s=%s", name, path);
 }
 
 bool wg_launch_is_java(const json_t *program) {
@@ -176,8 +172,9 @@ bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *messa
         }
     }
     add_inherited(&launch->variables, declared, is_java);
-    if (!is_java) {
-        add_coverage_hook(&launch->variables);
+    const char *coverage = getenv(WG_COVERAGE_FOLDER);
+    if (!is_java && coverage != NULL) { /* that folder has a sitecustomize.py */
+        wg_launch_prepend(launch, "PYTHONPATH", coverage);
     }
     for (size_t i = 0; i < json_array_size(command); i++) {
         const char *word = json_string_value(json_array_get(command, i));

@@ -25,6 +25,8 @@ struct wg_launch {
  * in both cases. */
 bool wg_launch_init(struct wg_launch *launch, const json_t *program, char *message, size_t size);
 void wg_launch_done(struct wg_launch *launch);
+/* Puts `path` first in the variable `name`, which is a list with colons. */
+void wg_launch_prepend(struct wg_launch *launch, const char *name, const char *path);
 bool wg_launch_is_java(const json_t *program);
 /* Whether one process can serve both. */
 bool wg_launch_is_same(const json_t *a, const json_t *b);

@@ -111,6 +111,6 @@ def import_hidden_file() -> None:
 
 
 import_hidden_file()
-log("python", sys.executable, os.environ["PYTHONPATH"].partition(":")[2])
+log("python", sys.executable, os.environ["PYTHONPATH"].partition(f"{FOLDER}:")[2])
 machinery.SourceFileLoader.get_code = get_code  # type: ignore[method-assign, assignment]
 sys.path_hooks.insert(1, ScriptFinder)  # after the hook for ZIP files

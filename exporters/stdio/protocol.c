@@ -16,7 +16,7 @@
 static const char *const call_names[STDIO_CALL_KINDS] = {
     "configure", "open",    "export",  "timer",  "close",
     "idle",      "destroy", "results", "accept", "purge"};
-static const char *const feature_names[] = {"instances", "idle", "purge", "acceptRecord"};
+static const char *const feature_names[] = {"instances", "idle", "purge", "acceptRecord", "clock"};
 static const char *const result_names[] = {[WG_EXPORTER_OK] = "ok",
                                            [WG_EXPORTER_RETRY] = "retry",
                                            [WG_EXPORTER_FATAL] = "fatal",
@@ -26,7 +26,7 @@ static const char *const action_names[STDIO_ACTION_KINDS] = {
     "ack",   "schedule", "cancel", "filter", "spend",  "log",   "put",
     "flush", "skip",     "choose", "replay", "strict", "clear", "uses"};
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
-enum { RESULTS = 6, LEVELS = 4, FEATURES = 4 };
+enum { RESULTS = 6, LEVELS = 4, FEATURES = 5 };
 enum { VALUE_TYPES = STDIO_VALUE_TYPES, RECORD_TYPES = 64, INTENTS = 64 };
 
 const char *stdio_error_name(enum stdio_error_code code) {

@@ -41,7 +41,8 @@ enum stdio_feature {
     STDIO_FEATURE_INSTANCES = 1 << 0, /* one process serves all instances of a broker */
     STDIO_FEATURE_IDLE = 1 << 1,      /* it is called while records wait to be acknowledged */
     STDIO_FEATURE_PURGE = 1 << 2,
-    STDIO_FEATURE_ACCEPT_RECORD = 1 << 3
+    STDIO_FEATURE_ACCEPT_RECORD = 1 << 3,
+    STDIO_FEATURE_CLOCK = 1 << 4 /* its own code takes the time from `now` */
 };
 
 /* Fields that the kind does not have are unset: 0, -1 for `position`, empty texts, NULL. */

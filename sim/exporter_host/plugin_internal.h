@@ -53,6 +53,7 @@ struct sim_plugin_port {
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
+    bool has_real_clocks;
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */

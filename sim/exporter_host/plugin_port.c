@@ -137,6 +137,7 @@ void sim_plugin_port_note_stored(struct sim_plugin_port *port, uint32_t exporter
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port) {
     struct sim_plugin_counters counters = {.injected_errors = port->injected_errors,
                                            .resources_checked = port->resources_checked,
+                                           .has_real_clocks = port->has_real_clocks,
                                            .contract = port->contract};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->sinks[i]);

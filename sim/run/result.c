@@ -315,6 +315,10 @@ static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result
         add_counter(r, "exporter.", "resourcesChecked",
                     sim_plugin_port_counters(c->port).resources_checked);
     }
+    if (c->exposure != NULL && c->port != NULL &&
+        !sim_plugin_port_counters(c->port).has_real_clocks) {
+        add_counter(r, "exposed.", "virtualClocks", 1);
+    }
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
     }

@@ -113,7 +113,7 @@ def main():
     instances = {}
     for line in sys.stdin:
         call = json.loads(line)
-        more = {"features": ["instances"]} if call["do"] == "configure" else {}
+        more = {"features": ["instances", "clock"]} if call["do"] == "configure" else {}
         try:
             if call["do"] == "destroy":
                 del instances[call["instance"]]

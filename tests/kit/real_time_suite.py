@@ -2,11 +2,14 @@
 
 import json
 import os
+import shlex
 import signal
 import subprocess
 import sys
 import time
 from pathlib import Path
+
+import python_targets
 
 from bench import ROOT, WAGGLE, Bench, cases, full_tier
 
@@ -15,6 +18,12 @@ import sink_servers  # type: ignore  # isort: skip
 PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
 MAVEN_MAIN_CLASS = "org.codehaus.plexus.classworlds.launcher.Launcher"
+FILE = "${run.folder}/records"
+SINKS = {
+    "default": ({}, {}, "sink.down"),
+    "files": ({"file": FILE}, {"contents": f'cat "{FILE}"'}, "file.error"),
+    "service": ({}, {"service": "it"}, "service.refused"),
+}
 
 
 def in_files(mode, **more):
@@ -247,6 +256,53 @@ class Silence(Bench):
         self.assertEqual(violation["reason"], "no-timeout")
         # The silence begins after 32 s of virtual time; the calls of another 32 s are not awaited.
         self.assertLess(violation["at_ns"], 45 * 10**9)
+
+
+class Blocking(Bench):
+    def run_of(self, code, kind, attempts):
+        args, sink, fault = SINKS[kind]
+        command = [sys.executable, "-BS", str(ROOT / "tests/kit/blocking_program.py")]
+        keys = {"command": command, "args": args | {"attempts": attempts}, "sink": sink}
+        more = f"verify: brief\nfaults: [{{ at: 5s, fault: {fault}, for: 10m }}]\n"
+        more += "services: [{ id: it, type: topic }]" if kind == "service" else ""
+        scenario = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], more)
+        words = ["--seed", 1, "--shrink", "off", "--out", f"out-{kind}"]
+        return self.json(code, "run", scenario, *words)["runs"][0]
+
+    @full_tier
+    def test_a_long_outage_ends_within_forty_attempts(self):
+        for kind in SINKS:
+            with self.subTest(kind):
+                self.run_of(0, kind, 40)
+
+    @full_tier
+    def test_giving_up_is_a_loss_and_is_replayed(self):
+        for kind in SINKS:
+            with self.subTest(kind):
+                run = self.run_of(1, kind, 12)
+                self.assertEqual(run["violations"][0]["invariant"], "ack-soundness")
+                self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
+
+
+@full_tier
+class OwnClocksAndDefects(Bench):
+    def mark(self, code, name, target):
+        return self.json(code, "plugin", "test", target, "--only", name)["situations"][0]
+
+    def test_a_budget_on_pythons_own_clock_runs_out_in_virtual_time(self):
+        outage = {"at": "90s", "fault": "service.refused", "for": "10s"}
+        keys = {"faults": [outage], "verify": "brief"}
+        keys["workload"] = [{"process": "one-task", "rate": "1/s", "from": "85s", "until": "100s"}]
+        keys["cluster"] = {"brokers": 1, "replicationFactor": 1}
+        for code, defect in ((0, "none"), (1, "budget-never-resets")):
+            target = python_targets.http(self.folder, defect, **keys)
+            self.waggle(code, "run", target, "--seed", 1)
+
+    def test_defects_that_have_no_row_in_the_table(self):
+        rows = {"timestamp-id": "clock-jumps", "close-unopened": "close-without-open"}
+        for defect, name in rows.items():
+            with self.subTest(defect):
+                self.mark(1, name, python_targets.redis(self.folder, defect))
 
 
 if __name__ == "__main__":

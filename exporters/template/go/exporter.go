@@ -139,7 +139,8 @@ func main() {
 		switch c.Do {
 		case "configure":
 			exporters[c.Instance] = &exporter{Batch: 1}
-			outcome["features"] = []string{"instances", "purge"}
+			// Keep "clock" only while the exporter takes the time from the calls, not from time.Now.
+			outcome["features"] = []string{"instances", "purge", "clock"}
 			err = exporters[c.Instance].configure(c)
 		case "open": // on the leader, before the first record: connect to your sink here
 		case "export":

@@ -127,7 +127,8 @@ async function main() {
     const outcome = { result: "ok" };
     if (what === "configure") {
       exporters.set(instance, new Exporter());
-      outcome.features = ["instances", "purge"];
+      // Keep "clock" only while the exporter takes the time from the calls, not from Date.now().
+      outcome.features = ["instances", "purge", "clock"];
     }
     try {
       await (what === "destroy" ? exporters.delete(instance) : exporters.get(instance)[what](call));

@@ -208,6 +208,9 @@ static bool ask(struct instance *instance, struct stdio_call call,
         !sim_program_talk_prepare(&instance->process->talk, &call)) {
         return false;
     }
+    if (call.kind != STDIO_RESULTS && instance->ctx->call != NULL) {
+        sim_side_channel_set_time(instance->process->talk.pipe.side, instance->ctx->now);
+    }
     instance->programs->awaited = instance->ctx->pid = instance->process->talk.pipe.pid;
     return sim_program_talk_ask(&instance->process->talk, &call, ret_answer);
 }
@@ -225,7 +228,26 @@ static int32_t conclude(struct instance *instance, const struct stdio_answer *an
     return stored || answer->result != WG_EXPORTER_OK ? answer->result : WG_EXPORTER_RETRY;
 }
 
+/* Whether the hook for Python has made its clocks virtual. */
+static bool has_hooked_clocks(const struct instance *instance) {
+    struct sim_plugin_tape *tape = instance->programs->port->tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (sim_plugin_tape_replays(tape)) {
+        return sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK) &&
+               sim_plugin_tape_take(tape, &kind, &bytes, &len);
+    }
+    bool is_hooked = sim_side_channel_has_clock(instance->process->talk.pipe.side);
+    if (is_hooked) {
+        sim_plugin_tape_put(tape, SIM_TAPE_CLOCK, "", 0);
+    }
+    return is_hooked;
+}
+
 static void take_features(struct instance *instance, uint32_t features) {
+    bool has_virtual_clocks = has_hooked_clocks(instance) || (features & STDIO_FEATURE_CLOCK) != 0;
+    instance->ctx->port->has_real_clocks |= instance->ctx->exporter == 0 && !has_virtual_clocks;
     instance->process->is_shared |= (features & STDIO_FEATURE_INSTANCES) != 0;
     instance->wants_idle = (features & STDIO_FEATURE_IDLE) != 0;
     /* The table of functions is the same for all programs. */

@@ -39,7 +39,8 @@ enum sim_tape_kind {
     SIM_TAPE_LEAK,      /* a thread or descriptor that outlives close */
     SIM_TAPE_HOLD,      /* a call was held at an acknowledgement */
     SIM_TAPE_ABANDONED_REQUEST, /* SIM_TAPE_REQUEST of a client that had already hung up */
-    SIM_TAPE_CLOSE_OVERDUE      /* close has exceeded its limit in real time */
+    SIM_TAPE_CLOSE_OVERDUE,     /* close has exceeded its limit in real time */
+    SIM_TAPE_CLOCK              /* a program's clocks follow its side channel */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

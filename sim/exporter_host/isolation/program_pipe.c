@@ -76,6 +76,8 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     int status = sim_traced_files_end(pipe->files, pipe->pid);
     close_all(pipe->to, pipe->from, pipe->lifeline);
     stdio_lines_done(&pipe->lines);
+    sim_side_channel_free(pipe->side);
+    pipe->side = NULL;
     json_decref(pipe->history);
     pipe->history = NULL;
     pipe->pid = 0;

@@ -3,6 +3,7 @@
 #define SIM_WORLD_PROGRAM_PIPE_H
 
 #include "exporters/stdio/line_reader.h"
+#include "sim/exporter_host/isolation/side_channel.h"
 #include "sim/os/child_process.h"
 #include "waggle/exporter.h"
 
@@ -13,6 +14,7 @@ struct sim_program_pipe {
     int to, from;
     int lifeline; /* when this is closed, the kernel kills the program */
     struct stdio_lines lines;
+    struct sim_side_channel *side; /* may be NULL */
     struct wg_exporter_ctx *caller; /* whose loopback port is served while an answer is awaited */
     /* For sim_traced_files_start; set before the start. */
     struct sim_traced_files *files;

@@ -210,6 +210,7 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
     }
     bool good = wg_launch_init(&launch, program, message, size);
     if (good) {
+        talk->pipe.side = wg_launch_is_java(program) ? NULL : sim_side_channel_new(&launch);
         struct sim_child_options options = {
             .program = launch.argv[0],
             .argv = (const char *const *)launch.argv,
@@ -221,6 +222,8 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
         if (!good) {
             snprintf(message, size, "cannot start `%s` in %s: %s", options.program, options.place,
                      strerror(errno));
+            sim_side_channel_free(talk->pipe.side);
+            talk->pipe.side = NULL;
         }
     }
     wg_launch_done(&launch);

@@ -79,6 +79,9 @@ public final class Host {
         ArrayNode features = answer.putArray("features").add("instances").add("idle");
         instances.put(number, new Instance(loader(call.path("jarPath").asText()), call));
         instances.get(number).describeFeatures(features);
+        if (!OwnPackages.all().isEmpty()) {
+          features.add("clock");
+        }
       } else {
         Conversation.beginCall(call.path("call").asLong(), instances.get(number).controller());
         answer.put("result", dispatch(instances.get(number), what, call, line));

@@ -1,0 +1,139 @@
+"""Lets the clocks of a Python exporter follow virtual time.
+
+Python imports this file as `sitecustomize`, from the side channel that Waggle puts on PYTHONPATH
+(sim/exporter_host/isolation/side_channel.h). The exporter's own modules get a twin of the module
+`time`. Libraries keep the real one, because their timeouts must fit the real network."""
+
+import builtins
+import mmap
+import os
+import sys
+import time
+
+CHANNEL = os.path.dirname(__file__)
+MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK = range(3)
+NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
+LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
+SCRIPT = "" if sys.argv[0] in ("", "-", "-c", "-m") else os.path.realpath(sys.argv[0])
+HOME = os.path.join(os.path.dirname(SCRIPT) or os.getcwd(), "")
+# An installed command only imports the exporter's package and calls it.
+IS_LAUNCHER = NAMED is None and HOME.endswith("/bin/") and "." not in os.path.basename(SCRIPT)
+
+TYPE_CHECKING = False  # importing `typing` would take longer than all the rest
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+with open(CHANNEL, "r+b") as channel:
+    words = memoryview(mmap.mmap(channel.fileno(), 8 * (HAS_CLOCK + 1))).cast("q")
+plain_import = builtins.__import__
+own_packages = {"__main__"} if NAMED is None else set(NAMED.replace(",", " ").split())
+own_folders: "dict[str, bool]" = {}
+twin = type(time)("time")
+replaced: "dict[tuple[type, str], object]" = {}
+
+
+def is_own(scope: "dict[str, Any]") -> bool:
+    name = f"{scope.get('__name__')}."
+    if any(name.startswith(f"{package}.") for package in own_packages):
+        return True
+    if NAMED is not None or not scope.get("__file__"):
+        return False
+    folder = os.path.dirname(scope["__file__"])
+    if folder not in own_folders:
+        path = os.path.join(os.path.realpath(folder), "")
+        own_folders[folder] = path.startswith(HOME) and not any(one in path for one in LIBRARIES)
+    return own_folders[folder]
+
+
+class Clock:
+    """Not a function, which would become a method in `class A: clock = time.time`."""
+
+    def __init__(self, real_ns: "Callable[[], int]", ahead: int, unit: "float | None") -> None:
+        self.real_ns, self.ahead, self.unit = real_ns, ahead, unit
+
+    def __call__(self) -> float:
+        nanoseconds = self.real_ns() + words[self.ahead]
+        return nanoseconds / self.unit if self.unit else nanoseconds
+
+
+def make_twin() -> None:
+    members = vars(twin)
+    members["__getattr__"] = lambda name: getattr(time, name)
+    members["__all__"] = [name for name in dir(time) if not name.startswith("_")]
+    for name in ("time", "monotonic", "perf_counter"):
+        real_ns = getattr(time, f"{name}_ns")
+        ahead = WALL_AHEAD if name == "time" else MONOTONIC_AHEAD
+        members[name] = Clock(real_ns, ahead, 1e9)
+        members[f"{name}_ns"] = Clock(real_ns, ahead, None)
+
+
+def replace_method(kind: type, name: str, virtual: "Callable[..., object]") -> None:
+    """A subclass would break code that looks at types, such as the adapters of database drivers.
+    So the method of the built-in type is replaced, through the dictionary behind its read-only
+    view, by one that looks at who calls it."""
+    import gc  # noqa: PLC0415
+
+    real = vars(kind)[name]
+
+    def method(cls: type, /, *arguments: object, **keys: object) -> object:
+        if is_own(sys._getframe(1).f_globals):
+            return virtual(cls, *arguments, **keys)
+        return real(cls, *arguments, **keys)
+
+    replaced[kind, name] = real  # the interpreter's caches may still point to it
+    gc.get_referents(vars(kind))[0][name] = classmethod(method)
+
+
+def replace_dates() -> None:
+    module = sys.modules["datetime"]
+    now = twin.time
+    if replaced or not hasattr(module, "datetime_CAPI") or sys.implementation.name != "cpython":
+        return
+    replace_method(module.date, "today", lambda cls: cls.fromtimestamp(now()))
+    replace_method(module.datetime, "now", lambda cls, tz=None: cls.fromtimestamp(now(), tz))
+    replace_method(
+        module.datetime,
+        "utcnow",
+        lambda cls: cls.fromtimestamp(now(), module.timezone.utc).replace(tzinfo=None),
+    )
+    getattr(sys, "_clear_internal_caches", sys._clear_type_cache)()
+
+
+def import_module(
+    name: str,
+    globals: "dict[str, Any] | None" = None,
+    locals: "dict[str, Any] | None" = None,
+    fromlist: "tuple[str, ...]" = (),
+    level: int = 0,
+) -> object:
+    is_plain = level != 0 or not globals
+    if IS_LAUNCHER and globals and globals.get("__name__") == "__main__" and fromlist:
+        own_packages.add(name.partition(".")[0])
+    module = plain_import(name, globals, locals, fromlist, level)
+    if is_plain or name not in ("time", "datetime") or not is_own(globals or {}):
+        return module
+    if name == "datetime":
+        replace_dates()
+    return twin if name == "time" else module
+
+
+def import_hidden_file() -> None:
+    """This file hides the next sitecustomize.py: that of code coverage, the user or the system."""
+    own = sys.modules.pop(__name__)
+    sys.path[:] = [one for one in sys.path if one != CHANNEL]
+    try:
+        plain_import(__name__)
+    except ImportError as error:
+        if error.name != __name__:
+            raise
+    finally:
+        sys.modules.setdefault(__name__, own)
+
+
+if NAMED is None and sys.argv[0] == "-m" and hasattr(sys, "orig_argv"):
+    own_packages.add(sys.orig_argv[-len(sys.argv)].removeprefix("-m").partition(".")[0])
+make_twin()
+builtins.__import__ = import_module  # type: ignore[assignment]
+words[HAS_CLOCK] = bool(own_packages)
+import_hidden_file()

@@ -1,0 +1,135 @@
+/* Creates the file of a side channel, and reads and writes its words (side_channel.h). */
+#include "sim/exporter_host/isolation/side_channel.h"
+
+#include "sim/base/memory.h"
+#include "sim/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+/* waggle_hook.py has the same numbers. */
+enum word {
+    MONOTONIC_AHEAD, /* nanoseconds that the runtime adds to its real clocks */
+    WALL_AHEAD,
+    HAS_CLOCK, /* set by the runtime: it adds them */
+    WORDS
+};
+
+struct sim_side_channel {
+    int fd;
+    int64_t *words;
+    bool has_time;
+};
+
+static int64_t get(const struct sim_side_channel *channel, enum word word) {
+    return __atomic_load_n(&channel->words[word], __ATOMIC_ACQUIRE);
+}
+
+static void set(struct sim_side_channel *channel, enum word word, int64_t value) {
+    __atomic_store_n(&channel->words[word], value, __ATOMIC_RELEASE);
+}
+
+/* --- the archive ------------------------------------------------------------------------------ */
+
+static void put_number(struct text *out, uint64_t value, size_t bytes) {
+    for (size_t i = 0; i < bytes; i++, value >>= 8) {
+        text_put(out, (text_view){&(char){(char)(value & 0xff)}, 1});
+    }
+}
+
+/* What both headers of an entry have in common. Python's importer checks no checksum. */
+static void put_entry_fields(struct text *out, const struct sim_hook_file *file) {
+    put_number(out, 10, 2); /* the version of the format */
+    put_number(out, 0, 12); /* no flags, compression, time or checksum */
+    put_number(out, strlen(file->text), 4);
+    put_number(out, strlen(file->text), 4);
+    put_number(out, strlen(file->name), 2);
+    put_number(out, 0, 2); /* no extra field */
+}
+
+static void put_archive(struct text *out, const struct sim_hook_file *file) {
+    size_t entry_at = out->len;
+    text_add(out, "PK\3\4");
+    put_entry_fields(out, file);
+    text_add(out, file->name);
+    text_add(out, file->text);
+
+    size_t directory_at = out->len;
+    text_add(out, "PK\1\2");
+    put_number(out, 10, 2);
+    put_entry_fields(out, file);
+    put_number(out, 0, 10); /* no comment or attributes */
+    put_number(out, entry_at, 4);
+    text_add(out, file->name);
+
+    size_t directory_len = out->len - directory_at;
+    text_add(out, "PK\5\6");
+    put_number(out, 0, 4); /* one volume */
+    put_number(out, 1, 2); /* with one entry */
+    put_number(out, 1, 2);
+    put_number(out, directory_len, 4);
+    put_number(out, directory_at, 4);
+    put_number(out, 0, 2); /* no comment */
+}
+
+/* --- the file --------------------------------------------------------------------------------- */
+
+static void *fill_and_map(int fd) {
+    struct text contents = {0};
+    put_number(&contents, 0, WORDS * sizeof(int64_t));
+    put_archive(&contents, &sim_hook_files[0]);
+    bool is_written = write(fd, contents.ptr, contents.len) == (ssize_t)contents.len;
+    text_free(&contents);
+    if (!is_written) {
+        return MAP_FAILED;
+    }
+    return mmap(NULL, WORDS * sizeof(int64_t), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+}
+
+struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch) {
+    char path[64];
+    int fd = memfd_create("waggle", MFD_CLOEXEC);
+    if (fd < 0) {
+        return NULL;
+    }
+    void *words = fill_and_map(fd);
+    if (words == MAP_FAILED) {
+        close(fd);
+        return NULL;
+    }
+    struct sim_side_channel *channel = sim_must_alloc(sizeof *channel);
+    *channel = (struct sim_side_channel){.fd = fd, .words = words};
+    snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(), fd);
+    wg_launch_prepend(launch, "PYTHONPATH", path);
+    return channel;
+}
+
+void sim_side_channel_free(struct sim_side_channel *channel) {
+    if (channel != NULL) {
+        munmap(channel->words, WORDS * sizeof(int64_t));
+        close(channel->fd);
+        free(channel);
+    }
+}
+
+/* --- its words -------------------------------------------------------------------------------- */
+
+bool sim_side_channel_has_clock(const struct sim_side_channel *channel) {
+    return channel != NULL && get(channel, HAS_CLOCK) != 0;
+}
+
+/* All processes of a run agree on the wall clock. The monotonic one never goes back. */
+void sim_side_channel_set_time(struct sim_side_channel *channel, wg_time now) {
+    if (channel == NULL) {
+        return;
+    }
+    wg_time passed = now - get(channel, WALL_AHEAD);
+    if (channel->has_time && passed > 0) {
+        set(channel, MONOTONIC_AHEAD, get(channel, MONOTONIC_AHEAD) + passed);
+    }
+    set(channel, WALL_AHEAD, now);
+    channel->has_time = true;
+}

@@ -29,6 +29,8 @@ static const struct deed {
     {"sink-content", NULL, "stored a record with the wrong content"},
     {"sink-duplicates", NULL, "stored records twice in a sink that must not have duplicates"},
     {"sink-loss", NULL, "caused stored records to disappear from its sink"},
+    {"sink-state", "batch-ends", "stored data that depends on where its batches end"},
+    {"sink-state", "partition-order", "stored data that depends on which partition lags"},
     {"sink-state", NULL, "left its sink in another state than it does without faults"},
 };
 

@@ -12,7 +12,9 @@ enum sim_contract_check {
     SIM_CHECK_NOTHING,
     SIM_CHECK_PURGE,
     SIM_CHECK_STRICT_CONFIGURATION,
-    SIM_CHECK_CONTEXT
+    SIM_CHECK_CONTEXT,
+    SIM_CHECK_BATCH_ENDS,
+    SIM_CHECK_PARTITION_ORDER
 };
 
 /* How often the exporters of a run used each capability. X(member, name in results). */

@@ -14,6 +14,9 @@ bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter,
 void sim_judges_state_compared(struct sim_judges *b);
 void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
                               const char *lines);
+/* Two fault-free runs differ that had other batches, or else another order of partitions. */
+void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, bool on_batches,
+                              const char *evidence);
 void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter,
                                    const char *evidence);
 

@@ -18,6 +18,16 @@
 /* Records arrive just before a fault at 10300ms. At a whole second, timers have just flushed. */
 #define BUSY .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 20s"
 
+/* Two workloads. The first deletes a second version before it has instances, as brokers require.
+ * The other gives instances to the first version and to a third one. */
+#define HISTORY(partitions)                                                                        \
+    .cluster = KIT_ONE_BROKER ", deployments: distributed, partitions: " partitions,               \
+    .workload = "until: 1900ms, redeploy: 1s, deleteAfter: 100ms,\n"                               \
+                "    burst: { size: 1, every: 1800ms } },\n"                                       \
+                "  { process: one-task, from: 2s, until: 6500ms, redeploy: 3s, cancels: 20%,\n"    \
+                "    burst: { size: 2, every: 2s }, workers: { timeout: 1s }",                     \
+    .needs_built_in_load = true
+
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
     "  - { at: " tens "1s, fault: sink.down, for: 6s }\n"                                          \
@@ -127,6 +137,42 @@ const struct kit_case kit_broker_cases[] = {
      .yaml = "faults:\n"
              "  - { at: 4030ms, fault: broker.pause, target: { leaderOf: 1 }, for: 40s }\n",
      .conditions = {KIT_OVERLAPPED}},
+    {.name = "late-overwrite",
+     .expected = "keeps its successor's batch when it flushes a shorter one with the same start",
+     .advice = "Two leaders can begin a batch with the same record. Name a file or an object after "
+               "its first and last position, and never truncate what another instance wrote.",
+     .cluster = THREE,
+     /* The log is quiet until one instance begins a batch, so the successor resumes exactly there.
+      * Further instances make its batch longer. */
+     .workload = "from: 15s, burst: { size: 1, every: 250ms }, timeout: 1s, until: 23s",
+     .workers = "timeout: 1s, until: 1ms",
+     .yaml = "faults:\n"
+             "  - { at: 15400ms, fault: broker.pause, target: { leaderOf: 1 }, for: 30s }\n",
+     .conditions = {KIT_OVERLAPPED,
+                    KIT_EXPOSED("sharedBatchStarts", "the old and the new leader began no batch "
+                                                     "with the same record")}},
+    {.name = "batch-ends",
+     .expected = "stores the same entities wherever its batches end",
+     .advice = "One batch can create, change and delete the same entity: apply its records in "
+               "their order.",
+     HISTORY("1"),
+     .yaml = "contract: batchEnds\n",
+     .conditions = {GOT_RECORDS},
+     .claim = KIT_CLAIM_STATE},
+    {.name = "partition-order",
+     .expected = "stores the same entities whichever partition lags",
+     .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
+               "definitions from one partition only, or keep a mark for deleted ones. If a column "
+               "only names the last writer, exclude it with --state-ignore REGEX.",
+     HISTORY("2"),
+     .yaml = "contract: partitionOrder\n"
+             "steps:\n"
+             "  - { at: 500ms, do: pauseExporting, partition: 2 }\n"
+             "  - { at: 4500ms, do: resumeExporting, partition: 2 }\n"
+             "  - { at: 4600ms, do: pauseExporting, partition: 1 }\n"
+             "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n",
+     .conditions = {PARTITIONS(2)},
+     .claim = KIT_CLAIM_STATE},
     {.name = "two-partitions",
      .expected = "keeps two partitions of one broker apart",
      .advice = "Instances share globals, and positions repeat across partitions: keep state in the "

@@ -145,6 +145,10 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
                                const struct wg_run_result *run) {
     const struct sim_exporter_options *exporter = target->exporter;
     uint64_t twice = totals_of(run, target).stored_twice;
+    const char *excuse = excuse_for(run, "sink-state", "");
+    if (exporter->state == NULL && excuse != NULL) { /* listings were to be compared */
+        return reject(mark, excuse, NULL);
+    }
     mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
     bool is_visible =
         mark->saw_only_documents || can_check_state(mark, target, run, "--state COMMAND");

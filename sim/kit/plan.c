@@ -120,7 +120,8 @@ void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *ou
     if (target->source->cluster.has_version) {
         fprintf(out, "version: \"%s\", ", kit_target_version(target));
     }
-    if (target->workload != NULL) {
+    /* A case that sets `deployments` brings its own load. */
+    if (target->workload != NULL && (keys == NULL || strstr(keys, "deployments") == NULL)) {
         kit_put_own_cluster_keys(target, out);
     }
     fprintf(out, "%s, distributionInterval: 2s }\n", keys == NULL ? KIT_ONE_BROKER : keys);

@@ -25,6 +25,7 @@ enum { CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20 };
 enum { LOG_WARNING = 1 }; /* as in exporter.h */
 
 #define LINGER (20 * WG_SECOND)           /* for an exporter that acknowledges before it writes */
+#define LONGEST_BATCH WG_MINUTE
 #define VARIED_CLOCK_MS INT64_C(90061001) /* differs in every field from day to millisecond */
 #define POSITION_STEP INT64_C(10000000)
 
@@ -37,7 +38,7 @@ struct feeder {
 
 static bool is_varied(const struct feeder *feeder) {
     return feeder->options->variant == SIM_REFERENCE_VARIED ||
-           feeder->options->variant == SIM_REFERENCE_SAME_BATCHES;
+           feeder->options->variant == SIM_REFERENCE_OTHER_CLOCK;
 }
 
 static bool has_pauses(const struct feeder *feeder) {
@@ -52,10 +53,20 @@ static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
                                                : 0;
 }
 
+/* Lets timers end the batch. An exporter need not acknowledge a record that it ignores. */
+static bool end_batch(struct sim_director *director, wg_partition_id p, wg_position last) {
+    wg_time limit = director->now + LONGEST_BATCH;
+    while (sim_director_acknowledged(director, p) < last &&
+           sim_director_fire_timer(director, limit)) {
+    }
+    return sim_director_acknowledged(director, p) >= last;
+}
+
 static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p) {
     const struct sim_feed *feed = feeder->options->feed;
     size_t pause_every = feed->count / MOST_FLUSHES + 7;
     wg_position last = WG_POSITION_NONE;
+    bool is_single = feeder->options->variant == SIM_REFERENCE_SINGLE_RECORDS, has_ended = false;
     for (size_t i = 0; i < feed->count; i++) {
         if (feed->records[i]->partition != p) {
             continue;
@@ -68,8 +79,14 @@ static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p
             return SIM_FEED_REJECTED;
         }
         last = result == WG_PLUGIN_FILTERED ? last : record.position;
+        if (is_single && result != WG_PLUGIN_FILTERED) {
+            has_ended = end_batch(&feeder->director, p, last) || has_ended;
+        }
         sim_director_pause(&feeder->director,
                            has_pauses(feeder) && i % pause_every == 2 ? 5 * WG_SECOND : 0);
+    }
+    if (is_single && !has_ended && last != WG_POSITION_NONE) {
+        return SIM_FEED_UNACKNOWLEDGED; /* its batches would be those of the plain run */
     }
     sim_director_await(&feeder->director, p, last);
     sim_director_pause(&feeder->director, is_varied(feeder) ? 2 * LINGER : LINGER);
@@ -85,8 +102,10 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
         is_open = sim_director_open(&feeder->director, p);
     }
     enum sim_feed_end end = is_open ? SIM_FEED_ACKNOWLEDGED : SIM_FEED_NOT_STARTED;
+    bool is_reversed = feeder->options->variant == SIM_REFERENCE_VARIED ||
+                       feeder->options->variant == SIM_REFERENCE_REVERSED;
     for (uint32_t i = 0; i < count && end == SIM_FEED_ACKNOWLEDGED; i++) {
-        end = feed_partition(feeder, is_varied(feeder) ? count - i : i + 1);
+        end = feed_partition(feeder, is_reversed ? count - i : i + 1);
     }
     return end;
 }

@@ -8,9 +8,11 @@
 
 enum sim_reference_variant {
     SIM_REFERENCE_PLAIN,
-    /* Another clock, order of partitions and random stream. */
-    SIM_REFERENCE_SAME_BATCHES,
-    /* The same, and another flush timing. */
+    /* Each of these three differs from PLAIN in one respect. */
+    SIM_REFERENCE_OTHER_CLOCK, /* and random stream */
+    SIM_REFERENCE_SINGLE_RECORDS,
+    SIM_REFERENCE_REVERSED, /* order of partitions */
+    /* Another clock, random stream, order of partitions and flush timing. */
     SIM_REFERENCE_VARIED,
     /* As PLAIN, with every position increased by one amount, or by one for each partition. */
     SIM_REFERENCE_SHIFTED,

@@ -1,11 +1,15 @@
 /* Decides whether a difference from the reference run is the exporter's fault (state_check.h). */
 #include "sim/exporter_host/storage_checks/state_check.h"
 
+#include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/excerpt.h"
 #include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/state_shapes.h"
 #include "sim/world/spec/storage.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 enum { EXAMPLES = 4, LINE_WIDTH = 70, MESSAGE_BYTES = 230, FILE_LINES = 1000 };
 
@@ -120,41 +124,170 @@ static void report_difference(const struct comparison *c, const struct sim_lines
     sim_lines_done(&extra);
 }
 
-static void report_instability(const struct comparison *c, const struct sim_lines *first,
-                               const struct sim_lines *second, const char *finding,
-                               const char *advice) {
+static void put_example(struct text *out, const struct sim_lines *first,
+                        const struct sim_lines *second) {
     struct sim_lines only_first = sim_lines_subtract(first, second);
     struct sim_lines only_second = sim_lines_subtract(second, first);
     const struct sim_lines *some = only_first.count > 0 ? &only_first : &only_second;
-    struct text text = {0};
-    text_format(&text, "%s, for example in the line ", finding);
-    put_line(&text, some->items[0], some == &only_first ? &only_second : &only_first);
+    text_add(out, "for example in the line ");
+    put_line(out, some->items[0], some == &only_first ? &only_second : &only_first);
     if (only_first.count > 0 && only_second.count > 0) {
-        text_add(&text, " versus ");
-        put_line(&text, sim_lines_nearest(&only_second, some->items[0]), &only_first);
+        text_add(out, " versus ");
+        put_line(out, sim_lines_nearest(&only_second, some->items[0]), &only_first);
     }
-    text_format(&text, "; %s", advice);
-    find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));
-    text_free(&text);
     sim_lines_done(&only_first);
     sim_lines_done(&only_second);
 }
 
-/* Generated IDs and times also differ between runs with the same batches. If nothing does, the ends
- * of the batches have caused the difference. */
-static void explain_instability(struct comparison *c, const struct sim_lines *plain,
-                                const struct sim_lines *varied) {
-    const struct sim_reference *control = run(c, c->check->settled, SIM_REFERENCE_SAME_BATCHES);
-    if (!has_result(control)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, control->problem);
-    } else if (sim_lines_equal(plain, &control->state)) {
-        report_instability(c, plain, varied, "the state depends on where batches end",
-                           "this may be a bug in the exporter: the grouping into files may differ, "
-                           "but the stored entities may not");
-    } else {
+static void report_instability(const struct comparison *c, const struct sim_lines *first,
+                               const struct sim_lines *second, const char *finding,
+                               const char *advice) {
+    struct text text = {0};
+    text_format(&text, "%s, ", finding);
+    put_example(&text, first, second);
+    text_format(&text, "; %s", advice);
+    find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));
+    text_free(&text);
+}
+
+static bool has_result_or_says_why(const struct comparison *c,
+                                   const struct sim_reference *reference) {
+    if (!has_result(reference)) {
+        find(c, SIM_FOUND_STATE_NOT_CHECKED, reference->problem);
+    }
+    return has_result(reference);
+}
+
+/* --- differences between fault-free runs ------------------------------------------------------ */
+
+/* Generated IDs and times also differ between runs with the same batches and order. If the state
+ * has any, or if that is unknown, reports it as not checked. */
+static bool is_repeatable(struct comparison *c, const struct sim_lines *plain) {
+    const struct sim_reference *control = run(c, c->check->settled, SIM_REFERENCE_OTHER_CLOCK);
+    if (has_result_or_says_why(c, control) && !sim_lines_equal(plain, &control->state)) {
         report_instability(c, plain, &control->state, SIM_STATE_VARIES,
                            "this may be a bug, unless the value is a generated ID or time, which "
                            "sink.stateIgnore can exclude");
+        return false;
+    }
+    return has_result(control);
+}
+
+static void doubt_batches(const struct comparison *c, const struct sim_lines *plain,
+                          const struct sim_lines *other) {
+    report_instability(c, plain, other, "the state depends on where batches end",
+                       "this may be a bug in the exporter: the grouping into files may differ, "
+                       "but the stored entities may not");
+}
+
+static void doubt_order(const struct comparison *c, const struct sim_lines *plain,
+                        const struct sim_lines *reversed) {
+    if (sim_rows_differ(plain, reversed)) {
+        report_instability(c, plain, reversed, "the state depends on the order of the partitions",
+                           "this may be a bug: a late partition must not undo newer data");
+    } else {
+        report_instability(c, plain, reversed, SIM_STATE_VARIES " if the partitions change order",
+                           "this may be a bug, unless the value is a generated ID or names the "
+                           "last writer, which sink.stateIgnore can exclude");
+    }
+}
+
+static void explain_instability(struct comparison *c, const struct sim_lines *plain,
+                                const struct sim_lines *varied) {
+    if (!is_repeatable(c, plain)) {
+        return;
+    }
+    if (c->subject->scenario->cluster.partitions > 1) {
+        const struct sim_reference *reversed = run(c, c->check->settled, SIM_REFERENCE_REVERSED);
+        if (!has_result_or_says_why(c, reversed)) {
+            return;
+        }
+        if (!sim_lines_equal(plain, &reversed->state)) {
+            doubt_order(c, plain, &reversed->state);
+            return;
+        }
+    }
+    doubt_batches(c, plain, varied);
+}
+
+/* The run that the scenario wants compared with the plain one; PLAIN = none. */
+static enum sim_reference_variant requested_variant(const struct sim_subject *subject) {
+    uint32_t check = subject->scenario->contract_check;
+    return check == SIM_CHECK_BATCH_ENDS        ? SIM_REFERENCE_SINGLE_RECORDS
+           : check == SIM_CHECK_PARTITION_ORDER ? SIM_REFERENCE_REVERSED
+                                                : SIM_REFERENCE_PLAIN;
+}
+
+bool sim_compares_references(const struct sim_subject *subject) {
+    return requested_variant(subject) != SIM_REFERENCE_PLAIN;
+}
+
+static void report_dependence(const struct sim_subject *subject, struct text *evidence) {
+    struct sim_finding finding = {.kind = SIM_FOUND_DEPENDENCE, .exporter = subject->index};
+    finding.number = requested_variant(subject) == SIM_REFERENCE_SINGLE_RECORDS;
+    sim_findings_add(subject->findings, finding, text_terminate(evidence));
+    text_free(evidence);
+}
+
+/* If not, adds a violation or the reason why the state is not checked. */
+static bool is_independent(struct comparison *c, const struct sim_lines *plain) {
+    enum sim_reference_variant variant = requested_variant(c->subject);
+    if (variant == SIM_REFERENCE_PLAIN) {
+        return true;
+    }
+    const struct sim_reference *other = run(c, c->check->settled, variant);
+    if (!has_result_or_says_why(c, other) || sim_lines_equal(plain, &other->state)) {
+        return has_result(other);
+    }
+    if (!is_repeatable(c, plain)) {
+        return false;
+    }
+    bool by_batches = variant == SIM_REFERENCE_SINGLE_RECORDS;
+    if ((by_batches ? sim_rows_differ_by_batches : sim_rows_differ)(plain, &other->state)) {
+        struct text evidence = {0};
+        put_example(&evidence, plain, &other->state);
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+        report_dependence(c->subject, &evidence);
+    } else {
+        (by_batches ? doubt_batches : doubt_order)(c, plain, &other->state);
+    }
+    return false;
+}
+
+/* A record that only `one` lists, or NULL. */
+static const struct sim_stored *only_in(const struct sim_reference *one,
+                                        const struct sim_reference *other) {
+    for (size_t i = 0; i < one->stored_count; i++) {
+        if (other->stored_count == 0 ||
+            !bsearch(&one->stored[i], other->stored, other->stored_count, sizeof *one->stored,
+                     sim_stored_compare)) {
+            return &one->stored[i];
+        }
+    }
+    return NULL;
+}
+
+void sim_check_listings(struct sim_subject *subject, const struct sim_feed *feed) {
+    enum sim_reference_variant variant = requested_variant(subject);
+    if (variant == SIM_REFERENCE_PLAIN) {
+        return;
+    }
+    const struct sim_reference *plain = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
+    const struct sim_reference *other =
+        has_result(plain) ? sim_reference_run(subject, feed, variant, NULL) : plain;
+    if (!has_result(other)) {
+        struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED,
+                                      .exporter = subject->index};
+        sim_findings_add(subject->findings, finding, other->problem);
+        return;
+    }
+    const struct sim_stored *odd = only_in(plain, other);
+    odd = odd != NULL ? odd : only_in(other, plain);
+    if (odd != NULL) {
+        struct text evidence = {0};
+        text_format(&evidence, "for example in whether record %lld of partition %lld is stored",
+                    (long long)odd->position, (long long)odd->partition);
+        report_dependence(subject, &evidence);
     }
 }
 
@@ -170,14 +303,6 @@ static bool positions_overlap(const struct comparison *c) {
         }
     }
     return false;
-}
-
-static bool has_result_or_says_why(const struct comparison *c,
-                                   const struct sim_reference *reference) {
-    if (!has_result(reference)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, reference->problem);
-    }
-    return has_result(reference);
 }
 
 /* Partitions number their records independently, so what a correct exporter keeps cannot depend on
@@ -265,6 +390,8 @@ static void compare(struct comparison *c) {
              "sink.state prints the same output after the reference run as for an empty sink: the "
              "exporter stores none of these records, the command does not show them, or the sink "
              "was not emptied completely");
+    } else if (!is_independent(c, &plain->state)) {
+        return;
     } else if ((is_match && is_fault_point(c->subject->scenario)) ||
                finds_collision(c, &plain->state) || is_match) {
         find(c, SIM_FOUND_STATE_COMPARED, "");

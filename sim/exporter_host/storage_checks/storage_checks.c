@@ -220,10 +220,13 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     struct sim_state_check check = {&offered, &settled, checks->options.output_dir};
     const char *why_not = obstacle(subject, judges, &offered);
     bool has_state = subject->options->state != NULL, good = true;
-    if (has_state && why_not != NULL) {
+    if (why_not != NULL && (has_state || sim_compares_references(subject))) {
         find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, why_not);
     } else if (has_state) {
         good = sim_check_state(subject, &check, message, size);
+    }
+    if (!has_state && why_not == NULL) {
+        sim_check_listings(subject, &settled);
     }
     if (good && why_not == NULL && sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
@@ -285,6 +288,9 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         break;
     case SIM_FOUND_COLLISION:
         sim_judges_partitions_collide(judges, f->exporter, text);
+        break;
+    case SIM_FOUND_DEPENDENCE:
+        sim_judges_state_depends(judges, f->exporter, f->number == 1, text);
         break;
     case SIM_FOUND_UNSELECTED:
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);

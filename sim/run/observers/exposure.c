@@ -23,6 +23,7 @@ struct instance {
 
 struct partition {
     wg_position acknowledged;
+    wg_position batch_start, previous_start; /* of the last batch of this and the last instance */
     wg_node_id broker; /* of the newest instance with records */
     uint64_t life;     /* of that instance; 0 = none */
     int64_t last_ms, second_began_ms;
@@ -95,6 +96,11 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
         e->counts[SIM_EXPOSED_TAKEOVERS] += partition->life != 0 && partition->broker != fact->node;
         partition->life = instance->life;
         partition->broker = fact->node;
+        partition->previous_start = partition->batch_start;
+    }
+    if (instance->life == partition->life && instance->last <= instance->acknowledged) {
+        partition->batch_start = position;
+        e->counts[SIM_EXPOSED_SHARED_STARTS] += position == partition->previous_start;
     }
     instance->last = position;
     if (position > instance->acknowledged) {

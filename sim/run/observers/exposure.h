@@ -20,6 +20,7 @@
     X(KILLS, "kills")                       /* of instances with records */                        \
     X(TAKEOVERS, "takeovers")               /* records continued on another broker */              \
     X(STALE_CALLS, "staleCalls")            /* to an instance whose successor has records */       \
+    X(SHARED_STARTS, "sharedBatchStarts")   /* where the previous leader's last batch began */     \
     X(DURING_FAULT, "recordsDuringFault")                                                          \
     X(AFTER_FAULT, "recordsAfterFault")     /* while none is active, after one has ended */        \
     X(OUTAGE_OPENS, "opensDuringOutage")    /* an outage is a fault that targets no broker */      \

@@ -48,7 +48,9 @@ static bool write_file(const struct segments *self) {
     char path[4200];
     int64_t name = has(self, "named-after-stored-position") ? self->host->last_position(self->ctx)
                                                             : self->positions[0];
-    snprintf(path, sizeof path, "%s/%" PRId64 ".txt", getenv("WAGGLE_RUN_FOLDER"), name);
+    int64_t end = has(self, "named-after") ? 0 : self->positions[self->count - 1];
+    snprintf(path, sizeof path, "%s/%" PRId64 "-%" PRId64 ".txt", getenv("WAGGLE_RUN_FOLDER"), name,
+             end);
     FILE *out = fopen(path, "w");
     for (int i = 0; out != NULL && i < self->count; i++) {
         fprintf(out, "%d %" PRId64 "\n", self->host->partition_id(self->ctx), self->positions[i]);

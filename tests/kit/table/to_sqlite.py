@@ -13,6 +13,7 @@ CREATE TABLE IF NOT EXISTS records(id TEXT PRIMARY KEY, json TEXT CHECK(length(j
 CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
 CREATE TABLE IF NOT EXISTS counts(intent PRIMARY KEY, count);
 CREATE TABLE IF NOT EXISTS jobs(worker CHECK(length(worker) <= 255), deadline);
+CREATE TABLE IF NOT EXISTS definitions(key PRIMARY KEY, state);
 """
 # What the author has seen in a test cluster.
 USUAL_TYPES = {"DEPLOYMENT", "PROCESS", "JOB", "JOB_BATCH", "INCIDENT", "VARIABLE", "PROCESS_EVENT"}
@@ -71,12 +72,27 @@ class Database(Batching):
             with self.db:
                 for record in records:
                     self.insert(record)
+                self.define([record for record in records if record["valueType"] == "PROCESS"])
                 if self.defect == "clears-before-commit":
                     self.pending = {max(self.pending): records[-1]}
         except sqlite3.Error:
             if self.defect == "leaks-on-failure":
                 os.open(self.folder / "sink.db", os.O_RDONLY)
             raise
+
+    def define(self, records):
+        """Every partition exports the creation and the deletion of a process definition."""
+        if self.defect == "deletes-before-inserts":
+            records = sorted(records, key=lambda record: record["intent"] != "DELETED")
+        keeps_mark = self.defect not in ("deletes-before-inserts", "deletes-on-one-partition")
+        for record in records:
+            key = (record["key"],)
+            if record["intent"] == "CREATED":
+                self.db.execute("INSERT OR IGNORE INTO definitions VALUES(?, 'active')", key)
+            elif record["intent"] == "DELETED" and keeps_mark:
+                self.db.execute("REPLACE INTO definitions VALUES(?, 'deleted')", key)
+            elif record["intent"] == "DELETED" and self.partition == 1:
+                self.db.execute("DELETE FROM definitions WHERE key = ?", key)
 
     def identify(self, record):
         separator = "" if self.defect == "no-separator" else "-"

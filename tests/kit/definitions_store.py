@@ -1,0 +1,78 @@
+"""Keeps process definitions and the state of elements in SQLite. Its arg `design` is:
+
+correct          a deleted definition keeps its row
+reappears        it takes deletions from partition 1 only, and removes the row
+flag-reset       the same, but it sets a flag that a late creation resets
+first-wins       within a batch, the first intent of an element wins
+drops-history    a batch keeps only the last record of each element for the table of changes
+last-writer      correct, with the partition that last wrote a definition
+messages         correct, and each batch is also stored as one message
+random-ids       correct, with a random ID for each element"""
+
+import json
+import sqlite3
+import uuid
+
+import host
+
+SCHEMA = """
+CREATE TABLE IF NOT EXISTS definitions(key PRIMARY KEY, deleted, writer);
+CREATE TABLE IF NOT EXISTS elements(key PRIMARY KEY, intent, id);
+CREATE TABLE IF NOT EXISTS changes(key, intent, PRIMARY KEY(key, intent));
+CREATE TABLE IF NOT EXISTS messages(body PRIMARY KEY);
+"""
+
+
+class Store:
+    def configure(self, call):
+        self.args, self.partition = call.given["args"], call.given["partition"]
+        self.design, self.pending = self.args["design"], []
+        call.do("filter", recordTypes=["EVENT"], valueTypes=["PROCESS", "PROCESS_INSTANCE"])
+
+    def open(self, call):
+        call.do("schedule", timer=1, delayNs=host.SECOND)
+
+    def export(self, call):
+        self.pending.append(call.given["record"])
+
+    def timer(self, call):
+        self.open(call)
+        self.close(call)
+
+    def close(self, call):
+        if not self.pending:
+            return
+        db = sqlite3.connect(self.args["folder"] + "/sink.db")
+        db.executescript("PRAGMA synchronous=OFF;" + SCHEMA)
+        with db:
+            for record in self.pending:
+                if record["valueType"] == "PROCESS":
+                    self.define(db, record["key"], record["intent"])
+            elements = [each for each in self.pending if each["valueType"] != "PROCESS"]
+            self.store(db, [(each["key"], each["intent"]) for each in elements])
+        db.close()
+        call.do("ack", position=self.pending[-1]["position"])
+        self.pending = []
+
+    def define(self, db, key, intent):
+        if intent == "CREATED":
+            verb = "REPLACE" if self.design == "flag-reset" else "INSERT OR IGNORE"
+            db.execute(verb + " INTO definitions VALUES(?, 0, NULL)", (key,))
+        elif self.partition == 1 and self.design == "reappears":
+            db.execute("DELETE FROM definitions WHERE key = ?", (key,))
+        elif self.partition == 1:
+            db.execute("UPDATE definitions SET deleted = 1 WHERE key = ?", (key,))
+        if self.design == "last-writer":
+            db.execute("UPDATE definitions SET writer = ? WHERE key = ?", (self.partition, key))
+
+    def store(self, db, rows):
+        for row in reversed(rows) if self.design == "first-wins" else rows:
+            stamp = uuid.uuid4().hex if self.design == "random-ids" else None
+            db.execute("REPLACE INTO elements VALUES(?, ?, ?)", (*row, stamp))
+        changes = dict(rows).items() if self.design == "drops-history" else rows
+        db.executemany("REPLACE INTO changes VALUES(?, ?)", changes)
+        if self.design == "messages" and rows:
+            db.execute("REPLACE INTO messages VALUES(?)", (json.dumps({"records": rows}),))
+
+
+host.serve(Store)

@@ -1,0 +1,55 @@
+"""What is stored must not depend on where batches end, nor on the order of the partitions."""
+
+import json
+import sys
+
+from bench import ROOT, Bench, cases, full_tier
+
+TABLES = ("definitions", "elements", "changes", "messages")
+QUERIES = " ".join(f"'SELECT * FROM {table}'" for table in TABLES)
+STATE = 'sqlite3 "${run.folder}/sink.db" ' + QUERIES
+PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/definitions_store.py"]
+
+
+class Histories(Bench):
+    def check(self, case, design, verdict, text, *words):
+        args = json.dumps({"folder": "${run.folder}", "design": design})
+        code = {"passed": 0, "failed": 1, "skipped": 4}[verdict]
+        words = ["--only", case, "--args", args, "--state", STATE, *words, *PROGRAM]
+        (mark,) = self.json(code, "plugin", "test", *words)["situations"]
+        self.assertEqual(mark["verdict"], verdict)
+        self.assertRegex(mark["happened"], text)
+
+    def test_a_late_partition_brings_a_deleted_definition_back(self):
+        self.check("partition-order", "reappears", "failed", "order in which partitions export")
+
+    def test_entities_that_depend_on_batches(self):
+        self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_")
+
+    @full_tier
+    def test_a_flag_that_a_late_partition_resets(self):
+        self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
+
+    @full_tier
+    def test_rows_that_large_batches_lack(self):
+        self.check("batch-ends", "drops-history", "failed", "where its batches end")
+
+    @full_tier
+    def test_a_correct_exporter_passes(self):
+        for case in ("batch-ends", "partition-order"):
+            self.check(case, "correct", "passed", "records")
+
+    @full_tier
+    def test_a_last_writer_column_is_no_failure_and_can_be_excluded(self):
+        self.check("partition-order", "last-writer", "skipped", "last writer")
+        ignore = ["--state-ignore", "[|][12]$"]
+        self.check("partition-order", "last-writer", "passed", "records", *ignore)
+
+    @full_tier
+    def test_grouping_and_generated_ids_are_no_failure(self):
+        self.check("batch-ends", "messages", "skipped", "grouping into files may differ")
+        self.check("batch-ends", "random-ids", "skipped", "generated ID")
+
+
+if __name__ == "__main__":
+    cases.main()

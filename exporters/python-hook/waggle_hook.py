@@ -11,7 +11,7 @@ import sys
 import time
 
 CHANNEL = os.path.dirname(__file__)
-MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK = range(3)
+MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK, FIRST_PROCESS, LAST_PROCESS = range(5)
 NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
 LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
 SCRIPT = "" if sys.argv[0] in ("", "-", "-c", "-m") else os.path.realpath(sys.argv[0])
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 with open(CHANNEL, "r+b") as channel:
-    words = memoryview(mmap.mmap(channel.fileno(), 8 * (HAS_CLOCK + 1))).cast("q")
+    words = memoryview(mmap.mmap(channel.fileno(), 8 * (LAST_PROCESS + 1))).cast("q")
 plain_import = builtins.__import__
 own_packages = {"__main__"} if NAMED is None else set(NAMED.replace(",", " ").split())
 own_folders: "dict[str, bool]" = {}
@@ -97,7 +97,7 @@ def replace_dates() -> None:
         "utcnow",
         lambda cls: cls.fromtimestamp(now(), module.timezone.utc).replace(tzinfo=None),
     )
-    getattr(sys, "_clear_internal_caches", sys._clear_type_cache)()
+    (getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache)()
 
 
 def import_module(
@@ -136,4 +136,6 @@ if NAMED is None and sys.argv[0] == "-m" and hasattr(sys, "orig_argv"):
 make_twin()
 builtins.__import__ = import_module  # type: ignore[assignment]
 words[HAS_CLOCK] = bool(own_packages)
+words[FIRST_PROCESS] = words[FIRST_PROCESS] or os.getpid()
+words[LAST_PROCESS] = os.getpid()
 import_hidden_file()

@@ -141,6 +141,7 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
                                            .contract = port->contract};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->sinks[i]);
+        counters.first_refusals += i == 0 ? sink.refusals : 0;
         counters.sink_refusals += sink.refusals;
         counters.sink_slowed += sink.slowed;
     }

@@ -169,7 +169,9 @@ const char *sim_plugin_call_name(uint32_t kind);
 struct sim_plugin_counters {
     uint64_t injected_errors, sink_refusals, sink_slowed;
     uint64_t resources_checked; /* processes in which enough instances were closed to see a leak */
-    bool has_real_clocks; /* the first exporter is a program whose own clocks stay real */
+    /* Of the first exporter. */
+    uint64_t first_refusals; /* its share of sink_refusals */
+    bool has_real_clocks;    /* it is a program whose own clocks stay real */
     struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);

@@ -23,7 +23,8 @@
      WG_EXPORTER_CAN_STRICT_ARGS)
 
 uint32_t kit_case_count(void) {
-    return kit_broker_case_count + kit_sink_case_count + kit_contract_case_count;
+    return kit_broker_case_count + kit_sink_case_count + kit_time_case_count +
+           kit_contract_case_count;
 }
 
 const struct kit_case *kit_case_at(uint32_t index) {
@@ -31,8 +32,12 @@ const struct kit_case *kit_case_at(uint32_t index) {
         return &kit_broker_cases[index];
     }
     index -= kit_broker_case_count;
-    return index < kit_sink_case_count ? &kit_sink_cases[index]
-                                       : &kit_contract_cases[index - kit_sink_case_count];
+    if (index < kit_sink_case_count) {
+        return &kit_sink_cases[index];
+    }
+    index -= kit_sink_case_count;
+    return index < kit_time_case_count ? &kit_time_cases[index]
+                                       : &kit_contract_cases[index - kit_time_case_count];
 }
 
 static bool version_has(const struct kit_target *target, uint32_t capability) {

@@ -54,8 +54,10 @@ void kit_put_setting(const struct kit_target *target, const char *cluster, const
 bool kit_is_flood(const struct kit_target *target, uint64_t instances);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
 
-/* The tables: broker_cases.c, sink_cases.c and contract_cases.c. */
+/* The tables: broker_cases.c, sink_cases.c, time_cases.c and contract_cases.c. */
 extern const struct kit_case kit_broker_cases[], kit_sink_cases[], kit_contract_cases[];
+extern const struct kit_case kit_time_cases[];
+extern const uint32_t kit_time_case_count;
 extern const uint32_t kit_broker_case_count, kit_sink_case_count, kit_contract_case_count;
 
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"

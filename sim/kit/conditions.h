@@ -5,7 +5,7 @@
 #include "reports/result.h"
 #include "sim/kit/target.h"
 
-#define KIT_CONDITIONS_MAX 2
+#define KIT_CONDITIONS_MAX 3
 
 /* A counter of the result must reach a value. */
 struct kit_condition {

@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import sys
 
 
@@ -17,6 +18,13 @@ def store(call, args):
             os.write(file, f"{record['partitionId']} {record['position']}\n".encode())
         finally:
             os.close(file)
+        return
+    if "port" in args:  # of Redis
+        with socket.create_connection((args["host"], args["port"]), 2) as server:
+            member = f"{record['partitionId']} {record['position']}"
+            server.sendall(f'SADD records "{member}"\r\n'.encode())
+            if not server.recv(100).startswith(b":"):
+                raise OSError("the record was not stored")
         return
     put = {"do": "put", "position": record["position"], "document": json.dumps(record)}
     respond(call, actions=[put, {"do": "flush"}])

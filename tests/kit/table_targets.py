@@ -38,6 +38,13 @@ def service(kind, defect, path=HERE / "to_service.py", **args):
     return keys | {"services": [{"id": "it", "type": kind}]}
 
 
+def http_with_clock(defect):
+    """Python's clocks follow virtual time only without -S."""
+    keys = TARGETS["http"](defect)
+    keys["exporters"][0]["command"][1] = "-B"
+    return keys
+
+
 def redis(path, defect, **commands):
     server = sink_servers.redis()
     commands["clear"] = ["FLUSHALL"]
@@ -91,6 +98,7 @@ TARGETS = {
     "http": lambda defect: service(
         "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
     ),
+    "http-with-clock": http_with_clock,
     "postgres": postgres,
     "position-table": lambda defect: program(
         ROOT / "tests/database/to_database.py",

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/os/files.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,11 +11,16 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#define FILE_NAME "waggle-side-channel"
+#define MAPS_MAX (4u << 20)
+
 /* waggle_hook.py has the same numbers. */
 enum word {
     MONOTONIC_AHEAD, /* nanoseconds that the runtime adds to its real clocks */
     WALL_AHEAD,
-    HAS_CLOCK, /* set by the runtime: it adds them */
+    HAS_CLOCK,     /* set by the runtime: it adds them */
+    FIRST_PROCESS, /* likewise: the IDs of the first and the last process that ran the hook */
+    LAST_PROCESS,
     WORDS
 };
 
@@ -91,7 +97,7 @@ static void *fill_and_map(int fd) {
 
 struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch) {
     char path[64];
-    int fd = memfd_create("waggle", MFD_CLOEXEC);
+    int fd = memfd_create(FILE_NAME, MFD_CLOEXEC);
     if (fd < 0) {
         return NULL;
     }
@@ -117,8 +123,20 @@ void sim_side_channel_free(struct sim_side_channel *channel) {
 
 /* --- its words -------------------------------------------------------------------------------- */
 
+/* A Python helper of a start script has ended by now, and a launcher may have replaced itself. */
+static bool is_attached(const struct sim_side_channel *channel, enum word process) {
+    char path[64];
+    size_t len;
+    snprintf(path, sizeof path, "/proc/%ld/maps", (long)get(channel, process));
+    char *maps = sim_read_file(path, MAPS_MAX, &len);
+    bool has_channel = maps != NULL && strstr(maps, FILE_NAME) != NULL;
+    free(maps);
+    return has_channel;
+}
+
 bool sim_side_channel_has_clock(const struct sim_side_channel *channel) {
-    return channel != NULL && get(channel, HAS_CLOCK) != 0;
+    return channel != NULL && get(channel, HAS_CLOCK) != 0 &&
+           (is_attached(channel, LAST_PROCESS) || is_attached(channel, FIRST_PROCESS));
 }
 
 /* All processes of a run agree on the wall clock. The monotonic one never goes back. */

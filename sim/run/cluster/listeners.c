@@ -74,6 +74,9 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
         sim_history_fact(c->history, fact);
     }
     if (c->exposure != NULL) {
+        if (fact->kind == SIM_FACT_FAULT_END && c->port != NULL) {
+            sim_exposure_refusals(c->exposure, sim_plugin_port_counters(c->port).first_refusals);
+        }
         sim_exposure_fact(c->exposure, fact);
     }
     sim_triggers_fact(c, fact);

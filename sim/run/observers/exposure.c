@@ -39,7 +39,8 @@ struct sim_exposure {
     struct partition *partitions;
     uint64_t opens;
     uint32_t faults, outages; /* that are active */
-    bool has_fault_ended, has_outage_hit, has_ever_batched;
+    uint64_t refusals;        /* by the default sink */
+    bool has_fault_ended, has_outage_hit, is_recovering, has_ever_batched;
 };
 
 struct sim_exposure *sim_exposure_new(uint32_t brokers, uint32_t partitions) {
@@ -109,11 +110,13 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
     }
 }
 
-static void note_acknowledgement(struct partition *partition, struct instance *instance,
-                                 wg_position position) {
+static void note_acknowledgement(struct sim_exposure *e, struct partition *partition,
+                                 struct instance *instance, wg_position position) {
     instance->acknowledged = position > instance->acknowledged ? position : instance->acknowledged;
     if (position > partition->acknowledged) {
         partition->acknowledged = position;
+        e->counts[SIM_EXPOSED_RECOVERIES] += e->is_recovering && e->outages == 0;
+        e->is_recovering = e->is_recovering && e->outages > 0;
     }
     if (partition->has_batch && position >= instance->last) {
         partition->has_batch = false;
@@ -161,7 +164,7 @@ static void note_plugin_fact(struct sim_exposure *e, const struct sim_fact *fact
     } else if (fact->kind == SIM_FACT_PLUGIN_RETURN) {
         note_return(e, partition, instance, fact);
     } else {
-        note_acknowledgement(partition, instance, (wg_position)fact->c);
+        note_acknowledgement(e, partition, instance, (wg_position)fact->c);
     }
 }
 
@@ -190,9 +193,16 @@ static void note_fault(struct sim_exposure *e, const struct sim_fact *fact) {
 
 void sim_exposure_hit(struct sim_exposure *exposure, uint32_t exporter) {
     if (exporter == 0 && exposure->outages > 0 && !exposure->has_outage_hit) {
-        exposure->has_outage_hit = true;
+        exposure->has_outage_hit = exposure->is_recovering = true;
         exposure->counts[SIM_EXPOSED_OUTAGES_HIT]++;
     }
+}
+
+void sim_exposure_refusals(struct sim_exposure *exposure, uint64_t refusals) {
+    if (refusals > exposure->refusals) {
+        sim_exposure_hit(exposure, 0);
+    }
+    exposure->refusals = refusals;
 }
 
 void sim_exposure_fact(struct sim_exposure *exposure, const struct sim_fact *fact) {

@@ -25,7 +25,8 @@
     X(AFTER_FAULT, "recordsAfterFault")     /* while none is active, after one has ended */        \
     X(OUTAGE_OPENS, "opensDuringOutage")    /* an outage is a fault that targets no broker */      \
     X(OUTAGE_CLOSES, "closesDuringOutage")  /* that also returned during it */                     \
-    X(OUTAGES_HIT, "outagesThatHit")        /* an operation of the exporter */
+    X(OUTAGES_HIT, "outagesThatHit")        /* an operation of the exporter */                     \
+    X(RECOVERIES, "recoveries")             /* new acknowledgements between or after those */
 
 enum sim_exposure_kind {
 #define SIM_EXPOSURE_ENUM(constant, name) SIM_EXPOSED_##constant,
@@ -41,6 +42,8 @@ void sim_exposure_free(struct sim_exposure *exposure);
 void sim_exposure_fact(struct sim_exposure *exposure, const struct sim_fact *fact);
 /* A fault has hit an operation on the sink of that exporter. */
 void sim_exposure_hit(struct sim_exposure *exposure, uint32_t exporter);
+/* Before a fault ends: how many operations the default sink has rejected so far. */
+void sim_exposure_refusals(struct sim_exposure *exposure, uint64_t refusals);
 uint64_t sim_exposure_count(const struct sim_exposure *exposure, enum sim_exposure_kind kind);
 const char *sim_exposure_name(enum sim_exposure_kind kind);
 

@@ -1,0 +1,122 @@
+"""Exporters that block during an outage, read their own clocks, or keep every record."""
+
+import functools
+import json
+import shlex
+import shutil
+import sys
+
+import python_targets
+from python_targets import sink_servers
+
+from bench import ROOT, SCRATCH, Bench, cases, full_tier
+
+# isort: split
+sys.path.append(str(ROOT / "tests/programs"))
+from java_tools import host, javac  # type: ignore
+
+HERE = ROOT / "tests/kit/time"
+BLOCKING = str(ROOT / "tests/kit/blocking_program.py")
+FILE = "${run.folder}/records"
+
+
+@functools.cache
+def java():
+    javac(host(), SCRATCH / "patient", HERE / "Patient.java")
+    return {"className": "patient.Patient", "classPath": [str(SCRATCH / "patient")]}
+
+
+def python(options="-B"):
+    return {"type": "stdio", "command": [sys.executable, options, BLOCKING]}
+
+
+def in_files(**args):
+    return {"args": {"file": FILE, **args}, "sink": {"contents": f'cat "{FILE}"'}}
+
+
+def in_redis(**args):
+    server = sink_servers.redis()
+    commands = {"contents": ["SMEMBERS", "records"], "clear": ["FLUSHALL"]}
+    sink = {key: shlex.join([*server.client, *words]) for key, words in commands.items()}
+    address = {"host": "${sink.host}", "port": "${sink.port}"}
+    return {"args": address | args, "sink": sink | {"proxy": server.address}}
+
+
+class Card(Bench):
+    def mark(self, code, name, target, *words):
+        if isinstance(target, dict):
+            target = self.scenario(json.dumps(target)[1:-1])
+        card = self.json(code, "plugin", "test", target, "--only", name, *words)
+        return next(one for one in card["situations"] if one["name"] == name)
+
+    def loses_records(self, name, target):
+        self.assertEqual(self.mark(1, name, target)["invariant"], "ack-soundness")
+
+
+class PythonClocks(Bench):
+    def advances(self, *words, **environment):
+        """How many virtual hours each of its own clocks, and of a library's, has moved."""
+        readings = self.folder / "readings"
+        command = [sys.executable, "-B", *words, str(readings)]
+        keys = {"command": command, "environment": environment}
+        pause = "faults: [{ at: 2s, fault: broker.pause, target: all, for: 2h }]\nverify: brief"
+        path = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], pause)
+        self.waggle(0, "run", path, "--seed", 1)
+        first, *_, last = map(json.loads, readings.read_text().splitlines())
+        self.assertEqual(round((last[0] - first[0]) / 3600), 2)
+        return [{round((last[i][key] - first[i][key]) / 3600) for key in last[i]} for i in (1, 2)]
+
+    def test_only_its_own_clocks_follow_virtual_time(self):
+        self.assertEqual(self.advances(str(HERE / "reads_clocks.py")), [{2}, {0}])
+
+    @full_tier
+    def test_an_installed_package_is_its_own_with_m(self):
+        package = self.folder / "site-packages/mine"
+        package.mkdir(parents=True)
+        shutil.copy(HERE / "reads_clocks.py", package)
+        (package / "__main__.py").write_text("from .reads_clocks import main\nmain()\n")
+        self.assertEqual(self.advances("-m", "mine", PYTHONPATH=str(package.parent)), [{2}, {0}])
+
+    @full_tier
+    def test_they_can_stay_real_and_another_sitecustomize_runs(self):
+        (self.folder / "sitecustomize.py").write_text("open('customized', 'w').close()\n")
+        variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(self.folder)}
+        self.assertEqual(self.advances(str(HERE / "reads_clocks.py"), **variables), [{0}, {0}])
+        self.assertTrue((self.folder / "customized").exists())
+
+
+@full_tier
+class LateOutages(Card):
+    def test_real_clocks_are_not_tested(self):
+        unhooked = python("-BS")
+        after_a_helper = f"{shlex.quote(sys.executable)} -c pass; {shlex.join(unhooked['command'])}"
+        for keys in (unhooked, unhooked | {"command": ["sh", "-c", after_a_helper]}):
+            mark = self.mark(4, "late-outages", keys | {"args": {"attempts": 1000}})
+            self.assertIn("do not follow virtual time", mark["happened"])
+
+    def test_java(self):
+        for sink in (in_files, in_redis):
+            with self.subTest(sink.__name__):
+                self.mark(0, "late-outages", java() | sink())
+                for defect in ("BUDGET_FROM_OPEN", "BUDGET_NEVER_RESETS"):
+                    self.loses_records("late-outages", java() | sink(defect=defect))
+
+    def test_a_client_with_timeouts_behind_the_proxy(self):
+        self.mark(0, "late-outages", python_targets.redis(self.folder))
+
+
+@full_tier
+class Blocking(Card):
+    def test_java(self):
+        for sink in (in_files, in_redis):
+            with self.subTest(sink.__name__):
+                self.mark(0, "sink-down-for-long", java() | sink())
+                self.loses_records("sink-down-for-long", java() | sink(defect="FEW_ATTEMPTS"))
+
+    def test_a_program_behind_the_proxy(self):
+        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=40))
+        self.loses_records("sink-down-for-long", python() | in_redis(attempts=12))
+
+
+if __name__ == "__main__":
+    cases.main()

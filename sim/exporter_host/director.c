@@ -204,6 +204,7 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
         wg_time limit = d->now + PATIENCE;
         while (instance->result == WG_PLUGIN_PENDING && sim_director_fire_timer(d, limit)) {
         }
+        d->has_failed |= instance->result == WG_PLUGIN_PENDING; /* no other record may follow */
         if (instance->result != WG_PLUGIN_FAILED) {
             return instance->result == WG_PLUGIN_PENDING ? WG_PLUGIN_FAILED : instance->result;
         }

@@ -18,15 +18,28 @@
 /* Records arrive just before a fault at 10300ms. At a whole second, timers have just flushed. */
 #define BUSY .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 20s"
 
-/* Two workloads. The first deletes a second version before it has instances, as brokers require.
- * The other gives instances to the first version and to a third one. */
+/* The log is short, so nothing is left to chance. In this order: a second version is deleted before
+ * it has instances, as brokers require; a job fails; two jobs set the same variable; a third
+ * version gets instances; an instance is cancelled at its timer. The step behind that timer is
+ * never reached, but its `result` is the variable that every job sets. */
+static const char history[] =
+    "processes:\n"
+    "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"
+    "  - id: cancelled\n"
+    "    steps: [{ timer: wait, after: 10s },\n"
+    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"
+    "workload:\n"
+    "  - { process: one-task, until: 1900ms, burst: { size: 1, every: 1800ms }, failures: 100%,\n"
+    "      redeploy: 1s, deleteAfter: 100ms, workers: { timeout: 1s }, trickle: 4s }\n"
+    "  - { process: two-tasks, from: 1900ms, until: 4s, burst: { size: 1, every: 2s },\n"
+    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"
+    "  - { process: one-task, from: 4s, until: 6100ms, burst: { size: 2, every: 2s },\n"
+    "      redeploy: 1500ms, workers: { timeout: 1s } }\n"
+    "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"
+    "      cancels: 100%, workers: { timeout: 1s } }\n";
 #define HISTORY(partitions)                                                                        \
     .cluster = KIT_ONE_BROKER ", deployments: distributed, partitions: " partitions,               \
-    .workload = "until: 1900ms, redeploy: 1s, deleteAfter: 100ms,\n"                               \
-                "    burst: { size: 1, every: 1800ms } },\n"                                       \
-                "  { process: one-task, from: 2s, until: 6500ms, redeploy: 3s, cancels: 20%,\n"    \
-                "    burst: { size: 2, every: 2s }, workers: { timeout: 1s }",                     \
-    .needs_built_in_load = true
+    .whole_load = history, .claim = KIT_CLAIM_STATE, .compares_entities = true
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
@@ -157,8 +170,7 @@ const struct kit_case kit_broker_cases[] = {
                "their order.",
      HISTORY("1"),
      .yaml = "contract: batchEnds\n",
-     .conditions = {GOT_RECORDS},
-     .claim = KIT_CLAIM_STATE},
+     .conditions = {GOT_RECORDS}},
     {.name = "partition-order",
      .expected = "stores the same entities whichever partition lags",
      .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
@@ -171,8 +183,7 @@ const struct kit_case kit_broker_cases[] = {
              "  - { at: 4500ms, do: resumeExporting, partition: 2 }\n"
              "  - { at: 4600ms, do: pauseExporting, partition: 1 }\n"
              "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n",
-     .conditions = {PARTITIONS(2)},
-     .claim = KIT_CLAIM_STATE},
+     .conditions = {PARTITIONS(2)}},
     {.name = "two-partitions",
      .expected = "keeps two partitions of one broker apart",
      .advice = "Instances share globals, and positions repeat across partitions: keep state in the "

@@ -137,6 +137,9 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     bool is_brief = test != kit_case_at(0) && test->records == NULL;
     if (test->floods) {
         put_flood(target, test->cluster, out);
+    } else if (test->whole_load != NULL) {
+        kit_put_cluster(target, test->cluster, out);
+        fputs(test->whole_load, out);
     } else if (test->records != NULL || test->needs_built_in_load) {
         kit_put_cluster(target, test->cluster, out);
         put_built_in_load(or_default(test->workload),

@@ -22,6 +22,7 @@ struct kit_case {
     const char *cluster;  /* its keys; NULL = one broker */
     const char *workload; /* its keys; NULL = a light one for 20 s */
     const char *workers;  /* the keys of the built-in workload's workers, or NULL */
+    const char *whole_load; /* YAML of processes and workload in place of these two, or NULL */
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
     /* Replaces `yaml` in a second run, which shows whether an excessive backlog was lost. */
     const char *yaml_with_recovery;
@@ -33,6 +34,7 @@ struct kit_case {
     const char *service_fault;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
     bool needs_built_in_load;
+    bool compares_entities; /* between reference runs, which simulated services do not have */
     bool needs_own_database; /* it exists only if each run gets one */
     bool needs_simulated_sink;
     bool not_for_files; /* its fault has no counterpart for files */

@@ -302,13 +302,26 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     return kit_text_close(&text);
 }
 
+static uint64_t service_figure(const struct wg_run_result *run, const struct kit_target *target,
+                               const char *figure) {
+    const char *service = target->source->services[target->exporter->service - 1].id;
+    char *name = cli_text("service.%s.%s", service, figure);
+    uint64_t value = kit_counter(run, name);
+    free(name);
+    return value;
+}
+
+/* Whether a simulated search engine holds anything else than one document for each record. */
+static bool holds_entities(const struct wg_run_result *run, const struct kit_target *target) {
+    uint64_t documents =
+        target->exporter->service == 0 ? 0 : service_figure(run, target, "documents");
+    return documents > 0 && documents != service_figure(run, target, "records");
+}
+
 /* An exporter that is stuck on a batch has accepted records that the service does not hold. */
 static bool has_got_through(const struct wg_run_result *run, const struct kit_target *target,
                             struct totals totals) {
-    const char *service = target->source->services[target->exporter->service - 1].id;
-    char *name = cli_text("service.%s.records", service);
-    uint64_t stored = kit_counter(run, name);
-    free(name);
+    uint64_t stored = service_figure(run, target, "records");
     uint64_t skipped = wg_run_figures(run, target->exporter->id).of[WG_FIGURE_SKIPPED].value;
     return stored + skipped >= totals.delivered - totals.duplicates;
 }
@@ -333,6 +346,11 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                             "some records were not stored while the limit lasted, so it may stall "
                             "for ever if a batch exceeds the real server's limit",
                             "that limit as the service's maxRequestSize, and --skip this case");
+    } else if (test->compares_entities && holds_entities(run, target)) {
+        kit_mark_not_tested(mark,
+                            "the simulated service holds documents that are not records, and "
+                            "Waggle cannot compare these between runs",
+                            "a real server as the sink, and --state COMMAND");
     } else if (test->floods && !kit_is_flood(target, kit_counter(run, KIT_INSTANCES))) {
         kit_mark_not_tested(mark, "the exporter stores too few of the load's records",
                             "a lower --max-backlog N");

@@ -8,7 +8,8 @@
 /* Chosen by what they find in the project's exporters with defects, and by what they cost. */
 static const char *const first[] = {
     "sink-down",       "kill",           "re-delivery",   "restart",
-    "content",         "quiet-log",      "two-partitions", "close-without-open",
+    "content",         "quiet-log",      "two-partitions", "batch-ends",
+    "partition-order", "close-without-open",
     "close-with-sink-down", "rejections", "every-type",    "odd-texts",
     "each-db-error",   "db-failover",    "each-failed-request", "each-lost-response",
     "each-reset",      "each-file-error", "each-acknowledgement", "each-restart",

@@ -7,8 +7,14 @@ first-wins       within a batch, the first intent of an element wins
 drops-history    a batch keeps only the last record of each element for the table of changes
 last-writer      correct, with the partition that last wrote a definition
 messages         correct, and each batch is also stored as one message
-random-ids       correct, with a random ID for each element"""
+random-ids       correct, with a random ID for each element
+looks-up         only partition 1 stores definitions; an element whose definition is missing says so
+waits            correct: the same, but it rejects such an element until the definition is there
+first-value      within a batch, the first value of a variable wins
 
+`flushSeconds` and `batch` say when it flushes."""
+
+import contextlib
 import json
 import sqlite3
 import uuid
@@ -19,6 +25,7 @@ SCHEMA = """
 CREATE TABLE IF NOT EXISTS definitions(key PRIMARY KEY, deleted, writer);
 CREATE TABLE IF NOT EXISTS elements(key PRIMARY KEY, intent, id);
 CREATE TABLE IF NOT EXISTS changes(key, intent, PRIMARY KEY(key, intent));
+CREATE TABLE IF NOT EXISTS variables(key PRIMARY KEY, intent, value);
 CREATE TABLE IF NOT EXISTS messages(body PRIMARY KEY);
 """
 
@@ -27,13 +34,33 @@ class Store:
     def configure(self, call):
         self.args, self.partition = call.given["args"], call.given["partition"]
         self.design, self.pending = self.args["design"], []
-        call.do("filter", recordTypes=["EVENT"], valueTypes=["PROCESS", "PROCESS_INSTANCE"])
+        types = ["PROCESS", "PROCESS_INSTANCE", "VARIABLE"]
+        call.do("filter", recordTypes=["EVENT"], valueTypes=types)
 
     def open(self, call):
-        call.do("schedule", timer=1, delayNs=host.SECOND)
+        call.do("schedule", timer=1, delayNs=self.args.get("flushSeconds", 1) * host.SECOND)
 
     def export(self, call):
-        self.pending.append(call.given["record"])
+        record = call.given["record"]
+        if self.design in ("looks-up", "waits") and self.lacks_definition(record):
+            if self.design == "waits":
+                raise LookupError("partition 1 has not stored the definition yet")
+            record["intent"] += " of an unknown process"
+        self.pending.append(record)
+        if len(self.pending) == self.args.get("batch"):
+            self.close(call)
+
+    def connect(self):
+        db = sqlite3.connect(self.args["folder"] + "/sink.db")
+        db.executescript("PRAGMA synchronous=OFF;" + SCHEMA)
+        return contextlib.closing(db)
+
+    def lacks_definition(self, record):
+        if self.partition == 1 or record["valueType"] != "PROCESS_INSTANCE":
+            return False
+        with self.connect() as db:
+            key = record["value"]["processDefinitionKey"]
+            return not db.execute("SELECT 1 FROM definitions WHERE key = ?", (key,)).fetchone()
 
     def timer(self, call):
         self.open(call)
@@ -42,19 +69,24 @@ class Store:
     def close(self, call):
         if not self.pending:
             return
-        db = sqlite3.connect(self.args["folder"] + "/sink.db")
-        db.executescript("PRAGMA synchronous=OFF;" + SCHEMA)
-        with db:
-            for record in self.pending:
-                if record["valueType"] == "PROCESS":
-                    self.define(db, record["key"], record["intent"])
-            elements = [each for each in self.pending if each["valueType"] != "PROCESS"]
+        with self.connect() as db, db:
+            for record in self.of_type("PROCESS"):
+                self.define(db, record["key"], record["intent"])
+            elements = self.of_type("PROCESS_INSTANCE")
             self.store(db, [(each["key"], each["intent"]) for each in elements])
-        db.close()
+            variables = self.of_type("VARIABLE")
+            for one in reversed(variables) if self.design == "first-value" else variables:
+                row = (one["key"], one["intent"], one["value"]["value"])
+                db.execute("REPLACE INTO variables VALUES(?, ?, ?)", row)
         call.do("ack", position=self.pending[-1]["position"])
         self.pending = []
 
+    def of_type(self, value_type):
+        return [record for record in self.pending if record["valueType"] == value_type]
+
     def define(self, db, key, intent):
+        if self.partition != 1 and self.design in ("looks-up", "waits"):
+            return
         if intent == "CREATED":
             verb = "REPLACE" if self.design == "flag-reset" else "INSERT OR IGNORE"
             db.execute(verb + " INTO definitions VALUES(?, 0, NULL)", (key,))

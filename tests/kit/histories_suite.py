@@ -3,17 +3,20 @@
 import json
 import sys
 
-from bench import ROOT, Bench, cases, full_tier
+from bench import FULL, ROOT, Bench, cases, full_tier
 
-TABLES = ("definitions", "elements", "changes", "messages")
+TABLES = ("definitions", "elements", "changes", "variables", "messages")
 QUERIES = " ".join(f"'SELECT * FROM {table}'" for table in TABLES)
 STATE = 'sqlite3 "${run.folder}/sink.db" ' + QUERIES
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/definitions_store.py"]
+LOGGER = ["--", sys.executable, "-BS", ROOT / "tests/kit/logs_events.py"]
+HISTORY = {"PROCESS DELETED 2", "PROCESS_INSTANCE ELEMENT_COMPLETED 3", "INCIDENT RESOLVED"}
+HISTORY |= {"VARIABLE UPDATED", "PROCESS_INSTANCE ELEMENT_TERMINATED 1"}
 
 
 class Histories(Bench):
-    def check(self, case, design, verdict, text, *words):
-        args = json.dumps({"folder": "${run.folder}", "design": design})
+    def check(self, case, design, verdict, text, *words, **more):
+        args = json.dumps({"folder": "${run.folder}", "design": design, **more})
         code = {"passed": 0, "failed": 1, "skipped": 4}[verdict]
         words = ["--only", case, "--args", args, "--state", STATE, *words, *PROGRAM]
         (mark,) = self.json(code, "plugin", "test", *words)["situations"]
@@ -26,6 +29,17 @@ class Histories(Bench):
     def test_entities_that_depend_on_batches(self):
         self.check("batch-ends", "first-wins", "failed", "where its batches end.*ELEMENT_")
 
+    def test_the_log_has_its_history_with_every_seed(self):
+        for seed in range(1, 21 if FULL else 2):
+            log = self.folder / f"{seed}.ndjson"
+            args = json.dumps({"log": str(log)})
+            words = ["--only", "partition-order", "--seed", seed, "--args", args]
+            self.waggle(None, "plugin", "test", *words, *LOGGER)
+            events = log.read_text().splitlines()
+            self.assertEqual(HISTORY - set(events), set(), f"seed {seed}")
+            self.assertEqual(events.count("PROCESS DELETED 2"), 2, "one in each partition")
+            self.assertNotIn("PROCESS_INSTANCE ELEMENT_ACTIVATED 2", events)
+
     @full_tier
     def test_a_flag_that_a_late_partition_resets(self):
         self.check("partition-order", "flag-reset", "failed", "order in which partitions export")
@@ -33,6 +47,20 @@ class Histories(Bench):
     @full_tier
     def test_rows_that_large_batches_lack(self):
         self.check("batch-ends", "drops-history", "failed", "where its batches end")
+
+    @full_tier
+    def test_a_variable_that_changes_within_a_batch(self):
+        self.check("batch-ends", "first-value", "failed", "where its batches end.*UPDATED")
+
+    @full_tier
+    def test_a_slow_timer_ends_batches_too(self):
+        slow = {"flushSeconds": 90, "batch": 50}
+        self.check("batch-ends", "first-wins", "failed", "where its batches end", **slow)
+
+    @full_tier
+    def test_an_exporter_may_wait_for_a_lagging_partition(self):
+        self.check("partition-order", "waits", "passed", "records")
+        self.check("partition-order", "looks-up", "failed", "order in which.*unknown process")
 
     @full_tier
     def test_a_correct_exporter_passes(self):

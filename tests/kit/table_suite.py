@@ -59,6 +59,14 @@ class Table(Bench):
         self.assertEqual(mark["verdict"], "passed", mark["happened"])
 
     @full_tier
+    def test_entities_in_a_simulated_service_are_not_tested(self):
+        row = Row("batch-ends", "search", "updates-earlier-document", "")
+        self.passes(row)
+        mark = self.marks(row, row.defect)[row.case]
+        self.assertEqual(mark["verdict"], "skipped", mark["happened"])
+        self.assertIn("documents that are not records", mark["happened"])
+
+    @full_tier
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))

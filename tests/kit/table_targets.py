@@ -25,9 +25,10 @@ def library(source, sink=None, **args):
 
 def sqlite(defect):
     query = f'sqlite3 "{FOLDER}/sink.db" '
+    tables = ("latest", "definitions", "counts WHERE intent != 'schema'")
     sink = {
         "contents": query + "'SELECT json FROM records'",
-        "state": query + "\"SELECT * FROM latest; SELECT * FROM counts WHERE intent != 'schema'\"",
+        "state": query + " ".join(f'"SELECT * FROM {table}"' for table in tables),
     }
     return program(HERE / "to_sqlite.py", sink=sink, folder=FOLDER, defect=defect)
 

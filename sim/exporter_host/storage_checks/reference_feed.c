@@ -21,7 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20 };
+enum { CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20, MOST_TIMERS = 50 };
 enum { LOG_WARNING = 1 }; /* as in exporter.h */
 
 #define LINGER (20 * WG_SECOND)           /* for an exporter that acknowledges before it writes */
@@ -34,6 +34,12 @@ struct feeder {
     struct sim_log_line *error; /* shared with the parent process */
     struct sim_director director;
     struct real_sink *real_sink;
+};
+
+/* Of one partition. */
+struct progress {
+    size_t next;      /* index into the feed */
+    wg_position last; /* that the exporter has accepted */
 };
 
 static bool is_varied(const struct feeder *feeder) {
@@ -53,46 +59,74 @@ static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
                                                : 0;
 }
 
-/* Lets timers end the batch. An exporter need not acknowledge a record that it ignores. */
+/* Lets timers end the batch. An exporter need not acknowledge a record that it ignores. The clock
+ * advances in any case, so that a slower timer ends a batch after a few more records. */
 static bool end_batch(struct sim_director *director, wg_partition_id p, wg_position last) {
     wg_time limit = director->now + LONGEST_BATCH;
-    while (sim_director_acknowledged(director, p) < last &&
-           sim_director_fire_timer(director, limit)) {
+    for (int i = 0; i < MOST_TIMERS && sim_director_acknowledged(director, p) < last; i++) {
+        if (!sim_director_fire_timer(director, limit)) {
+            sim_director_pause(director, director->now < limit ? limit - director->now : 0);
+            break;
+        }
     }
     return sim_director_acknowledged(director, p) >= last;
 }
 
-static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p) {
+/* Continues where an earlier call has stopped. */
+static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,
+                                        struct progress *at) {
     const struct sim_feed *feed = feeder->options->feed;
     size_t pause_every = feed->count / MOST_FLUSHES + 7;
-    wg_position last = WG_POSITION_NONE;
     bool is_single = feeder->options->variant == SIM_REFERENCE_SINGLE_RECORDS, has_ended = false;
-    for (size_t i = 0; i < feed->count; i++) {
-        if (feed->records[i]->partition != p) {
+    for (; at->next < feed->count; at->next++) {
+        if (feed->records[at->next]->partition != p) {
             continue;
         }
-        struct wg_record record = feed->records[i]->record;
+        struct wg_record record = feed->records[at->next]->record;
         record.source_position += record.source_position > 0 ? shift_of(feeder, p) : 0;
         record.position += shift_of(feeder, p);
         enum wg_plugin_result result = sim_director_export(&feeder->director, p, &record);
         if (result == WG_PLUGIN_FAILED) {
             return SIM_FEED_REJECTED;
         }
-        last = result == WG_PLUGIN_FILTERED ? last : record.position;
+        at->last = result == WG_PLUGIN_FILTERED ? at->last : record.position;
         if (is_single && result != WG_PLUGIN_FILTERED) {
-            has_ended = end_batch(&feeder->director, p, last) || has_ended;
+            has_ended = end_batch(&feeder->director, p, at->last) || has_ended;
         }
         sim_director_pause(&feeder->director,
-                           has_pauses(feeder) && i % pause_every == 2 ? 5 * WG_SECOND : 0);
+                           has_pauses(feeder) && at->next % pause_every == 2 ? 5 * WG_SECOND : 0);
     }
-    if (is_single && !has_ended && last != WG_POSITION_NONE) {
+    if (is_single && !has_ended && at->last != WG_POSITION_NONE) {
         return SIM_FEED_UNACKNOWLEDGED; /* its batches would be those of the plain run */
     }
-    sim_director_await(&feeder->director, p, last);
+    sim_director_await(&feeder->director, p, at->last);
     sim_director_pause(&feeder->director, is_varied(feeder) ? 2 * LINGER : LINGER);
-    return feeder->director.has_failed                              ? SIM_FEED_REJECTED
-           : sim_director_acknowledged(&feeder->director, p) < last ? SIM_FEED_UNACKNOWLEDGED
-                                                                    : SIM_FEED_ACKNOWLEDGED;
+    bool is_acknowledged = sim_director_acknowledged(&feeder->director, p) >= at->last;
+    return feeder->director.has_failed ? SIM_FEED_REJECTED
+           : is_acknowledged           ? SIM_FEED_ACKNOWLEDGED
+                                       : SIM_FEED_UNACKNOWLEDGED;
+}
+
+static enum sim_feed_end feed_forwards(struct feeder *feeder, uint32_t count) {
+    enum sim_feed_end end = SIM_FEED_ACKNOWLEDGED;
+    for (wg_partition_id p = 1; p <= count && end == SIM_FEED_ACKNOWLEDGED; p++) {
+        end = feed_partition(feeder, p, &(struct progress){.last = WG_POSITION_NONE});
+    }
+    return end;
+}
+
+/* A partition may wait for what an earlier one stores, such as a process definition. It then
+ * continues after those. */
+static enum sim_feed_end feed_backwards(struct feeder *feeder, wg_partition_id p) {
+    struct progress at = {.last = WG_POSITION_NONE};
+    enum sim_feed_end own = feed_partition(feeder, p, &at);
+    if (p == 1 || feeder->director.has_failed) {
+        return own;
+    }
+    enum sim_feed_end earlier = feed_backwards(feeder, p - 1);
+    return earlier != SIM_FEED_ACKNOWLEDGED || own == SIM_FEED_ACKNOWLEDGED
+               ? earlier
+               : feed_partition(feeder, p, &at);
 }
 
 static enum sim_feed_end feed_all(struct feeder *feeder) {
@@ -101,13 +135,11 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
     for (wg_partition_id p = 1; p <= count && is_open; p++) {
         is_open = sim_director_open(&feeder->director, p);
     }
-    enum sim_feed_end end = is_open ? SIM_FEED_ACKNOWLEDGED : SIM_FEED_NOT_STARTED;
     bool is_reversed = feeder->options->variant == SIM_REFERENCE_VARIED ||
                        feeder->options->variant == SIM_REFERENCE_REVERSED;
-    for (uint32_t i = 0; i < count && end == SIM_FEED_ACKNOWLEDGED; i++) {
-        end = feed_partition(feeder, is_reversed ? count - i : i + 1);
-    }
-    return end;
+    return !is_open      ? SIM_FEED_NOT_STARTED
+           : is_reversed ? feed_backwards(feeder, (wg_partition_id)count)
+                         : feed_forwards(feeder, count);
 }
 
 /* --- what the port and the way to a real HTTP sink need --------------------------------------- */

@@ -85,6 +85,16 @@ def get_code(loader: machinery.SourceFileLoader, module: str) -> CodeType | None
         return marshal.load(file)  # type: ignore[no-any-return]
 
 
+class ScriptLoader(machinery.SourceFileLoader):
+    """A script has no `__spec__`. With one, `multiprocessing` would not import it in a child."""
+
+    def get_code(self, _module: str) -> CodeType:
+        return compile("__spec__ = None; exec(__loader__.script())", "<script>", "exec")
+
+    def script(self) -> CodeType | None:
+        return get_code(self, "__main__")
+
+
 class ScriptFinder:
     """Python asks its path hooks about the script, and imports `__main__` from one that agrees."""
 
@@ -97,8 +107,7 @@ class ScriptFinder:
         if module != "__main__":
             return None
         sys.path[0] = HOME  # where Python has put the script itself
-        loader = machinery.SourceFileLoader(module, self.path)
-        return machinery.ModuleSpec(module, loader, origin=self.path)
+        return machinery.ModuleSpec(module, ScriptLoader(module, self.path), origin=self.path)
 
 
 def import_hidden_file() -> None:

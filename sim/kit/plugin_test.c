@@ -237,11 +237,17 @@ static int report(struct kit_test *test) {
                                 : cli_worse(status, write_report(test, bench->junit, put_junit));
 }
 
-/* A command that ends in an error writes no card, and an earlier one must not pass for it. */
+/* A command that ends in an error writes no card, and an earlier one must not pass for it. Nor
+ * must its coverage, if this card would replace that. */
 static void remove_old_card(const struct cli_bench *bench) {
+    static const char *const names[] = {CARD_FILE, "lcov.info", "jacoco.exec"};
     char path[PATH_MAX];
-    cli_bench_path(bench, CARD_FILE, path);
-    remove(path);
+    for (size_t i = 0; i < KIT_COUNT(names); i++) {
+        cli_bench_path(bench, names[i], path);
+        if (remove(path) != 0 || !bench->coverage.is_wanted) {
+            return;
+        }
+    }
 }
 
 int cli_plugin_test(struct cli_bench *bench) {

@@ -140,6 +140,24 @@ def python_counts_only_the_named_code():
 
 
 @case
+def python_can_still_spawn_processes():
+    script = harness.new_folder() / "spawning.py"
+    script.write_text(f"""import multiprocessing, os, runpy, sys
+def work(): pass
+if __name__ == "__main__":
+    child = multiprocessing.get_context("spawn").Process(target=work)
+    child.start()
+    child.join()
+    assert child.exitcode == 0
+    sys.path.insert(0, {str(HERE)!r})
+    runpy.run_path({str(HERE / "working_exporter.py")!r}, run_name="__main__")
+""")
+    exporter = python_exporter() | {"command": [sys.executable, "-B", str(script)]}
+    card = Card(exporter, "--code-coverage", only="steady")
+    assert card.code == 0 and card.file("spawning.py"), card.text
+
+
+@case
 def python_without_the_hook_is_not_measured():
     card = Card(python_exporter("-S"), "--require-handlers", only="steady")
     assert card.code == 1 and "without -S" in card.coverage["problem"], card.text

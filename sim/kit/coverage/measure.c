@@ -17,8 +17,9 @@
 
 #define CLANG_PROFILE "LLVM_PROFILE_FILE"
 #define HOW_TO_MEASURE                                                                             \
-    "the exporter recorded nothing. Start Python without -S, -E and -I; compile C with clang "     \
-    "-fprofile-instr-generate -fcoverage-mapping -mllvm -runtime-counter-relocation"
+    "the exporter recorded nothing. Start Python without -S, -E and -I, and set PYTHONPATH only "  \
+    "in `environment`; compile C with clang -fprofile-instr-generate -fcoverage-mapping -mllvm "   \
+    "-runtime-counter-relocation"
 
 struct path {
     char text[PATH_MAX];

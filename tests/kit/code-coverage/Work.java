@@ -44,11 +44,13 @@ public final class Work {
   }
 
   static final class NeverLoaded {
-    void run() {
+    void run(AutoCloseable connection) throws Exception {
       try {
         pause();
-      } catch (RuntimeException unreached) {
-        pause();
+      } catch (Throwable unreached) {
+        connection.close();
+        unreached.addSuppressed(null);
+        throw unreached;
       }
     }
   }

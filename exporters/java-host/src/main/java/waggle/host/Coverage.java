@@ -24,7 +24,7 @@ public final class Coverage {
 
   private static final String FOLDER = System.getenv("WAGGLE_COVERAGE");
   private static final String NAMED = System.getenv("WAGGLE_OWN_CODE");
-  private static final List<String> OWN_CODE = NAMED == null ? null : List.of(NAMED.split(", *"));
+  private static final List<String> OWN_CODE = NAMED == null ? null : OwnPackages.split(NAMED);
   private static final Path AGENT_FILE = FOLDER == null ? null : agentFile();
   private static final Map<Long, Probes> PROBES = new ConcurrentHashMap<>();
   private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();

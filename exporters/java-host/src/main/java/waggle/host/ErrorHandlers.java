@@ -10,6 +10,7 @@ import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /** Finds the catch blocks that a programmer wrote in a method's exception table. */
 final class ErrorHandlers {
@@ -26,7 +27,8 @@ final class ErrorHandlers {
   static Map<LabelNode, Handler> of(ClassNode type, MethodNode method) {
     Map<LabelNode, Handler> handlers = new LinkedHashMap<>();
     for (TryCatchBlockNode block : method.tryCatchBlocks) {
-      if (block.type == null || (type.access & Opcodes.ACC_SYNTHETIC) != 0 || isGenerated(block)) {
+      if (block.type == null || (type.access & Opcodes.ACC_SYNTHETIC) != 0
+          || (looksGenerated(block) && !namesItsException(method, block))) {
         continue;
       }
       String name = block.type.substring(block.type.lastIndexOf('/') + 1).replace('$', '.');
@@ -47,11 +49,7 @@ final class ErrorHandlers {
   }
 
   static AbstractInsnNode firstInstruction(LabelNode label) {
-    AbstractInsnNode each = label;
-    while (each.getOpcode() < 0) {
-      each = each.getNext();
-    }
-    return each;
+    return nextInstruction(label);
   }
 
   /** 0 if the class has no line numbers. */
@@ -64,8 +62,24 @@ final class ErrorHandlers {
     return 0;
   }
 
+  /** Only a programmer's variable has a name. Maven and Gradle keep these names by default. */
+  private static boolean namesItsException(MethodNode method, TryCatchBlockNode block) {
+    return method.localVariables != null
+        && firstInstruction(block.handler) instanceof VarInsnNode store
+        && method.localVariables.stream().anyMatch(variable -> variable.index == store.var
+            && firstInstruction(variable.start) == nextInstruction(store));
+  }
+
+  private static AbstractInsnNode nextInstruction(AbstractInsnNode from) {
+    AbstractInsnNode each = from.getNext();
+    while (each.getOpcode() < 0) {
+      each = each.getNext();
+    }
+    return each;
+  }
+
   /** Those of try-with-resources and of record patterns make no other calls before they throw. */
-  private static boolean isGenerated(TryCatchBlockNode block) {
+  private static boolean looksGenerated(TryCatchBlockNode block) {
     if (!block.type.equals("java/lang/Throwable")) {
       return false;
     }

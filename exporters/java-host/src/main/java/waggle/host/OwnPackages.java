@@ -8,10 +8,13 @@ import java.util.concurrent.CopyOnWriteArraySet;
 /** Tells exporters from their libraries, which need real time for their networks. */
 final class OwnPackages {
   private static final String NAMED = System.getenv("WAGGLE_OWN_PACKAGES");
-  private static final Set<String> PACKAGES = new CopyOnWriteArraySet<>(
-      NAMED == null || NAMED.isBlank() ? List.of() : List.of(NAMED.strip().split("[, ]+")));
+  private static final Set<String> PACKAGES = new CopyOnWriteArraySet<>(split(NAMED));
 
   private OwnPackages() {}
+
+  static List<String> split(String names) {
+    return names == null || names.isBlank() ? List.of() : List.of(names.strip().split("[, ]+"));
+  }
 
   static String packageOf(String className) {
     return className.substring(0, Math.max(0, className.lastIndexOf('.')));

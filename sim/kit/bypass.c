@@ -19,13 +19,16 @@ void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) 
     const struct sim_exporter_options *exporter = bench->target.exporter;
     struct cli_job job = {0};
     const char *reason = bypass_in(steady);
-    if (reason == NULL && exporter->proxy != NULL && exporter->contents != NULL &&
+    bool is_guarded = exporter->database != NULL && exporter->disposable == 0; /* by the tracer */
+    if (reason == NULL && exporter->proxy != NULL && exporter->contents != NULL && !is_guarded &&
         steady->verdict == WG_PASSED && kit_target_can_repeat(&bench->target) &&
         !kit_test_is_over(test)) {
         struct kit_plan plan = kit_case_plan(&outage, &bench->target);
         plan.seed = bench->seed;
         if (cli_bench_job(bench, &plan, outage.name, true, &job)) {
-            cli_bench_run(bench, &(struct cli_sweep){.jobs = &job, .job_count = 1});
+            struct cli_sweep sweep = {.jobs = &job, .job_count = 1};
+            sweep.worker.reuses_programs = bench->reuses_programs;
+            cli_bench_run(bench, &sweep);
             reason = bypass_in(&job.result);
         }
         kit_plan_done(&plan);

@@ -101,9 +101,9 @@ static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
 }
 
 static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *logs) {
-    bool has_proxy = test->bench->target.exporter->proxy != NULL;
+    bool runs_twice = test->bench->target.exporter->proxy != NULL && !test->bench->is_quick;
     struct kit_trials trials = {.mark = mark,
-                                .count = has_proxy ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT,
+                                .count = runs_twice ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT,
                                 .make = make_log,
                                 .take = take_log,
                                 .end = end_logs,

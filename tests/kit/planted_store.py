@@ -12,6 +12,7 @@ SCHEMA = """
 CREATE TABLE IF NOT EXISTS seen(part, position, json, PRIMARY KEY(part, position));
 CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
 """
+REMEMBERED = {}
 LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 
 
@@ -38,6 +39,8 @@ class Exporter:
         return []
 
     def export(self, call):
+        if self.bug == "remembers" and self.is_remembered(call["record"]["position"]):
+            return self.ignore(call["record"]["position"])
         if self.keeps and call["record"]["intent"] != self.keeps:
             return self.ignore(call["record"]["position"])
         is_full = len(self.pending) >= 40 and self.bug != "unbounded"
@@ -46,6 +49,10 @@ class Exporter:
             actions.append(LATER)
         self.pending[call["record"]["position"]] = call["record"]
         return actions
+
+    def is_remembered(self, position):
+        """Whether an earlier instance in this process has had it."""
+        return REMEMBERED.setdefault((self.partition, position), self) is not self
 
     def ignore(self, position):
         self.ignored = position

@@ -224,6 +224,17 @@ class Honesty(Card):
         words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]
         self.assertEqual({one["verdict"] for one in self.card(0, *words)[1].values()}, {"passed"})
 
+    def test_a_reference_run_reuses_the_process_unless_that_changes_its_result(self):
+        starts = {}
+        for bug in ("none", "remembers"):
+            tally = self.folder / f"{bug}.txt"
+            program = ["--", "sh", "-c", f'echo >> "{tally}"; exec "$@"', "sh", *PROGRAM[1:]]
+            words = ["--out", "out", "--only", "batch-ends", "-j1", *planted(bug), *STATE]
+            card = self.json(0, "plugin", "test", *words, *program)
+            self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"], card)
+            starts[bug] = len(tally.read_text())
+        self.assertGreater(starts["remembers"], starts["none"])
+
     def test_a_failure_that_does_not_repeat_is_not_passed(self):
         words = [*planted(once=str(self.folder / "once")), *CONTENTS, "--only", "two-partitions"]
         mark = self.card(4, *words)[1]["two-partitions"]

@@ -6,7 +6,7 @@
 
 #include <unistd.h>
 
-#define IDLE_MAX 3 /* the brokers of a usual cluster */
+#define IDLE_MAX 4 /* the brokers of a usual cluster, and a reference run */
 
 struct idle {
     struct sim_program_talk talk;
@@ -16,15 +16,17 @@ struct idle {
 };
 
 static struct {
-    pid_t owner; /* 0 = off. A forked copy, such as a reference run, starts its own programs. */
+    pid_t owner; /* 0 = off. A forked copy starts its own programs. */
     uint32_t count;
     struct idle all[IDLE_MAX];
 } pool;
 
 void sim_program_pool_enable(void) { pool.owner = getpid(); }
 
+bool sim_program_pool_is_enabled(void) { return pool.owner == getpid(); }
+
 bool sim_program_pool_serves(const struct sim_plugin_port_options *port) {
-    return pool.owner == getpid() && port->tape == NULL;
+    return sim_program_pool_is_enabled() && port->tape == NULL;
 }
 
 static bool is_traced(const struct sim_program_pipe *pipe) {

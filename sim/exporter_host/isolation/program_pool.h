@@ -10,6 +10,7 @@
 
 /* For the rest of this process's life. The kernel ends the programs with it. */
 void sim_program_pool_enable(void);
+bool sim_program_pool_is_enabled(void);
 /* Whether processes of this port can come from the pool and return to it. */
 bool sim_program_pool_serves(const struct sim_plugin_port_options *port);
 /* Takes over a process that has no instances. false: it is still the caller's. */

@@ -1,6 +1,7 @@
 /* Prepares a sink for a reference run, reads it afterwards, and caches the result (reference.h). */
 #include "sim/exporter_host/storage_checks/reference.h"
 
+#include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
@@ -19,6 +20,13 @@ struct cached {
     uint64_t key; /* 0 = not to be used again */
     uint64_t last_used;
     struct sim_reference reference;
+};
+
+struct request {
+    const struct sim_feed *feed;
+    enum sim_reference_variant variant;
+    const struct sim_lines *after_run;
+    bool reuses_program;
 };
 
 static struct cached cache[SIM_REFERENCES_KEPT];
@@ -61,8 +69,7 @@ static char *renamed(const char *json, struct sim_run_names from, struct sim_run
 }
 
 static bool export_all(const struct sim_subject *subject, struct sim_run_names names,
-                       const struct sim_feed *feed, enum sim_reference_variant variant,
-                       struct sim_reference *reference) {
+                       const struct request *request, struct sim_reference *reference) {
     static const char *const problems[] = {
         [SIM_FEED_CRASHED] = "crashed or hung",
         [SIM_FEED_NOT_STARTED] = "did not start",
@@ -76,10 +83,17 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     hosted.contents = NULL;
     /* No fault will hit its files, but only tracing keeps it away from the user's database. */
     hosted.has_files = hosted.has_files && hosted.database != NULL;
-    struct sim_feed_options options = {subject->scenario, subject->index, &hosted, names.folder,
-                                       names.id,          feed,           variant};
+    struct sim_feed_options options = {.scenario = subject->scenario,
+                                       .exporter = subject->index,
+                                       .hosted = &hosted,
+                                       .folder = names.folder,
+                                       .run_id = names.id,
+                                       .feed = request->feed,
+                                       .variant = request->variant,
+                                       .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
     enum sim_feed_end end = sim_reference_feed(&options, error);
+    sim_run_id_export(subject->run.id);
     free(args);
     free(program);
     if (end != SIM_FEED_ACKNOWLEDGED) {
@@ -146,8 +160,9 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
 }
 
 static void perform(const struct sim_subject *subject, struct sim_run_names names,
-                    const struct sim_feed *feed, enum sim_reference_variant variant,
-                    const struct sim_lines *after_run, struct sim_reference *reference) {
+                    const struct request *request, struct sim_reference *reference) {
+    const struct sim_lines *after_run = request->after_run;
+    enum sim_reference_variant variant = request->variant;
     struct sim_lines empty = {0};
     char why[sizeof reference->problem];
     bool has_clear = subject->options->clear != NULL;
@@ -163,9 +178,10 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             cli_remove_folder(names.folder);
             mkdir(names.folder, 0700);
         }
-        if (export_all(subject, names, feed, variant, reference)) {
+        if (export_all(subject, names, request, reference)) {
             bool has_worked = after_run != NULL && after_run->count > 0;
-            bool must_exist = variant == SIM_REFERENCE_PLAIN && feed->count > 0 && !has_worked;
+            bool must_exist =
+                variant == SIM_REFERENCE_PLAIN && request->feed->count > 0 && !has_worked;
             if (read_state(subject, names, must_exist, reference) &&
                 variant <= SIM_REFERENCE_VARIED) {
                 read_contents(subject, names, reference);
@@ -183,6 +199,48 @@ static void let_real_clock_tick(const struct sim_lines *after_run) {
     }
 }
 
+static void replace(const struct sim_subject *subject, const struct request *request,
+                    struct sim_reference *reference) {
+    sim_lines_done(&reference->state);
+    free(reference->stored);
+    *reference = (struct sim_reference){0};
+    char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
+    if (folder == NULL && (errno == ENOSPC || errno == EDQUOT)) {
+        sim_stop_for_full_disk(sim_scratch_root());
+    }
+    if (folder == NULL) {
+        snprintf(reference->problem, sizeof reference->problem,
+                 "cannot create a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
+        reference->is_misconfigured = true;
+        return;
+    }
+    sim_run_id_make(id);
+    let_real_clock_tick(request->variant == SIM_REFERENCE_VARIED ? request->after_run : NULL);
+    perform(subject, (struct sim_run_names){folder, id}, request, reference);
+    if (reference->problem[0] != '\0') {
+        sim_stop_if_disk_full(folder);
+    }
+    cli_remove_folder(folder);
+    free(folder);
+}
+
+/* Starting a JVM costs more than the reference run. The other variants explain a difference. */
+static bool may_reuse(const struct sim_subject *subject, enum sim_reference_variant variant,
+                      const struct sim_lines *after_run) {
+    bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
+                        variant != SIM_REFERENCE_SHIFTED;
+    return should_agree && after_run != NULL && subject->hosted->program_json != NULL &&
+           sim_program_pool_is_enabled();
+}
+
+/* A reused process keeps its globals, which might be the cause of any other result. */
+static bool confirms_run(const struct sim_reference *reference, const struct request *request) {
+    return reference->problem[0] == '\0' && reference->state_changed &&
+           (request->variant == SIM_REFERENCE_DISJOINT
+                ? reference->state.count == request->after_run->count
+                : sim_lines_equal(&reference->state, request->after_run));
+}
+
 const struct sim_reference *sim_reference_run(struct sim_subject *subject,
                                               const struct sim_feed *feed,
                                               enum sim_reference_variant variant,
@@ -198,27 +256,13 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
         entry = each->last_used < entry->last_used ? each : entry;
     }
     struct sim_reference *reference = &entry->reference;
-    sim_lines_done(&reference->state);
-    free(reference->stored);
-    *entry = (struct cached){.last_used = ++uses};
-    char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
-    if (folder == NULL && (errno == ENOSPC || errno == EDQUOT)) {
-        sim_stop_for_full_disk(sim_scratch_root());
+    struct request request = {feed, variant, after_run, may_reuse(subject, variant, after_run)};
+    replace(subject, &request, reference);
+    if (request.reuses_program && !confirms_run(reference, &request)) {
+        request.reuses_program = false;
+        replace(subject, &request, reference);
     }
-    if (folder == NULL) {
-        snprintf(reference->problem, sizeof reference->problem,
-                 "cannot create a folder for the reference run in %s (TMPDIR)", sim_scratch_root());
-        reference->is_misconfigured = true;
-        return reference;
-    }
-    sim_run_id_make(id);
-    let_real_clock_tick(variant == SIM_REFERENCE_VARIED ? after_run : NULL);
-    perform(subject, (struct sim_run_names){folder, id}, feed, variant, after_run, reference);
-    if (reference->problem[0] != '\0') {
-        sim_stop_if_disk_full(folder);
-    }
-    cli_remove_folder(folder);
-    free(folder);
+    entry->last_used = ++uses;
     entry->key = reference->problem[0] == '\0' ? key : 0;
     return reference;
 }

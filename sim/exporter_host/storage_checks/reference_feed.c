@@ -222,7 +222,6 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
         request, ret_response);
 }
 
-/* Runs in the child, which ends afterwards and so frees only what is outside of it. */
 static enum sim_feed_end direct(const struct sim_feed_options *options,
                                 struct sim_log_line *error) {
     struct sim_scenario alone = *options->scenario;
@@ -276,15 +275,18 @@ static enum sim_feed_end direct(const struct sim_feed_options *options,
     sim_plugin_port_cut_off(feeder.director.port, WG_NODE_NONE);
     sim_plugin_port_free(feeder.director.port);
     sim_director_done(&feeder.director);
+    alarm(0);
+    if (feeder.real_sink != NULL) {
+        sim_services_free(port.services);
+        real_sink_free(feeder.real_sink);
+    }
+    sim_choices_free(port.choices);
+    close(port.printed);
     return end;
 }
 
-enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
-                                     char ret_error[static SIM_FEED_ERROR_BYTES]) {
-    void *shared = mmap(NULL, sizeof(struct sim_log_line), PROT_READ | PROT_WRITE,
-                        MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    struct sim_log_line *error = sim_must(shared == MAP_FAILED ? NULL : shared);
-    error->level = LOG_WARNING;
+static enum sim_feed_end direct_in_child(const struct sim_feed_options *options,
+                                         struct sim_log_line *error) {
     fflush(NULL); /* or the child might write the same bytes again */
     pid_t child = fork();
     if (child == 0) {
@@ -295,8 +297,19 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
     int status = 0;
     while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
-    snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, error->text);
-    munmap(error, sizeof *error);
     int end = WIFEXITED(status) ? WEXITSTATUS(status) - FIRST_EXIT_CODE : -1;
     return end < 0 || end > SIM_FEED_UNACKNOWLEDGED ? SIM_FEED_CRASHED : (enum sim_feed_end)end;
+}
+
+enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
+                                     char ret_error[static SIM_FEED_ERROR_BYTES]) {
+    void *shared = mmap(NULL, sizeof(struct sim_log_line), PROT_READ | PROT_WRITE,
+                        MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    struct sim_log_line *error = sim_must(shared == MAP_FAILED ? NULL : shared);
+    error->level = LOG_WARNING;
+    enum sim_feed_end end =
+        options->reuses_program ? direct(options, error) : direct_in_child(options, error);
+    snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, error->text);
+    munmap(error, sizeof *error);
+    return end;
 }

@@ -34,13 +34,15 @@ struct sim_feed_options {
     const char *folder, *run_id;
     const struct sim_feed *feed;
     enum sim_reference_variant variant;
+    bool reuses_program; /* takes a process from the pool (program_pool.h) */
 };
 
 #define SIM_FEED_ERROR_BYTES 400
 
-/* Works in a child process, so that the run survives whatever the exporter does. At the end the
- * exporter is killed without `close`, as at the end of a run. `ret_error` gets the last error or
- * warning that it logged, which includes the exception of a failed call; "" = none. */
+/* Works in a child process, so that the run survives whatever the exporter does. A reused program
+ * belongs to this process, which therefore ends if the program crashes or hangs. At the end the
+ * exporter is treated as at the end of a run. `ret_error` gets the last error or warning that it
+ * logged, which includes the exception of a failed call; "" = none. */
 enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
                                      char ret_error[static SIM_FEED_ERROR_BYTES]);
 

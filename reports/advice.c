@@ -113,6 +113,10 @@ static const struct row {
      "Limit how long close waits for the sink. It holds up the broker's shutdown and every change "
      "of leader, and unacknowledged records are delivered again anyway.",
      true},
+    {"plugin-contract", "memory-grows", ANY,
+     "Forget records once they are stored: an instance may live for months. If a cache holds more "
+     "records by design, give that number as `maxBacklog` (--max-backlog).",
+     false},
     {"plugin-contract", "resources-outlive-close", ANY,
      "Release threads and connections in close: a broker opens a new instance at every change of "
      "leader.",

@@ -1,4 +1,4 @@
-"""Lets the clocks of a Python exporter follow virtual time.
+"""Lets the clocks of a Python exporter follow virtual time, and measures its heap.
 
 Python imports this file as `sitecustomize`, from the side channel that Waggle puts on PYTHONPATH
 (sim/exporter_host/isolation/side_channel.h). The exporter's own modules get a twin of the module
@@ -12,6 +12,7 @@ import time
 
 CHANNEL = os.path.dirname(__file__)
 MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK, FIRST_PROCESS, LAST_PROCESS = range(5)
+MEASURES, ASKED, HEAP = range(5, 8)
 NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
 LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
 SCRIPT = "" if sys.argv[0] in ("", "-", "-c", "-m") else os.path.realpath(sys.argv[0])
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
     from typing import Any
 
 with open(CHANNEL, "r+b") as channel:
-    words = memoryview(mmap.mmap(channel.fileno(), 8 * (LAST_PROCESS + 1))).cast("q")
+    words = memoryview(mmap.mmap(channel.fileno(), 8 * (HEAP + 1))).cast("q")
 plain_import = builtins.__import__
 own_packages = {"__main__"} if NAMED is None else set(NAMED.replace(",", " ").split())
 own_folders: "dict[str, bool]" = {}
@@ -118,6 +119,23 @@ def import_module(
     return twin if name == "time" else module
 
 
+def start_measuring() -> None:
+    import _thread  # noqa: PLC0415
+    import gc  # noqa: PLC0415
+    import tracemalloc  # noqa: PLC0415
+
+    def respond(sleep: "Callable[[float], None]") -> None:
+        while True:
+            sleep(0.002)
+            if words[ASKED] == os.getpid():
+                gc.collect()
+                words[HEAP] = tracemalloc.get_traced_memory()[0] or -1  # 0: it was stopped
+                words[ASKED] = 0
+
+    tracemalloc.start()
+    _thread.start_new_thread(respond, (time.sleep,))  # `threading` would list it
+
+
 def import_hidden_file() -> None:
     """This file hides the next sitecustomize.py: that of code coverage, the user or the system."""
     own = sys.modules.pop(__name__)
@@ -135,6 +153,8 @@ if NAMED is None and sys.argv[0] == "-m" and hasattr(sys, "orig_argv"):
     own_packages.add(sys.orig_argv[-len(sys.argv)].removeprefix("-m").partition(".")[0])
 make_twin()
 builtins.__import__ = import_module  # type: ignore[assignment]
+if words[MEASURES]:
+    start_measuring()
 words[HAS_CLOCK] = bool(own_packages)
 words[FIRST_PROCESS] = words[FIRST_PROCESS] or os.getpid()
 words[LAST_PROCESS] = os.getpid()

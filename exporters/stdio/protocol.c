@@ -15,8 +15,9 @@
 
 static const char *const call_names[STDIO_CALL_KINDS] = {
     "configure", "open",    "export",  "timer",  "close",
-    "idle",      "destroy", "results", "accept", "purge"};
-static const char *const feature_names[] = {"instances", "idle", "purge", "acceptRecord", "clock"};
+    "idle",      "destroy", "results", "accept", "purge", "heap"};
+static const char *const feature_names[] = {"instances", "idle", "purge", "acceptRecord",
+                                            "clock",     "heap"};
 static const char *const result_names[] = {[WG_EXPORTER_OK] = "ok",
                                            [WG_EXPORTER_RETRY] = "retry",
                                            [WG_EXPORTER_FATAL] = "fatal",
@@ -26,7 +27,7 @@ static const char *const action_names[STDIO_ACTION_KINDS] = {
     "ack",   "schedule", "cancel", "filter", "spend",  "log",   "put",
     "flush", "skip",     "choose", "replay", "strict", "clear", "uses"};
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
-enum { RESULTS = 6, LEVELS = 4, FEATURES = 5 };
+enum { RESULTS = 6, LEVELS = 4, FEATURES = 6 };
 enum { VALUE_TYPES = STDIO_VALUE_TYPES, RECORD_TYPES = 64, INTENTS = 64 };
 
 const char *stdio_error_name(enum stdio_error_code code) {
@@ -694,7 +695,7 @@ static bool read_actions(const json_t *list, struct stdio_answer *answer,
 bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_answer,
                        struct stdio_error *reterr) {
     static const char *const keys[] = {"call", "result", "reason", "features", "actions",
-                                       "misconfigured", NULL};
+                                       "misconfigured", "heapBytes", NULL};
     struct stdio_answer answer = {.call = 0};
     *reterr = (struct stdio_error){STDIO_ERROR_NONE, ""};
     answer.root = parse_line(line, len, reterr);
@@ -711,6 +712,8 @@ bool stdio_answer_read(const char *line, size_t len, struct stdio_answer *ret_an
                  fail(reterr, STDIO_ERROR_KIND,
                       "`result` must be ok, retry, fatal, reopen or filtered")) &&
                 take_optional(answer.root, "reason", &answer.reason, reterr) &&
+                (json_object_get(answer.root, "heapBytes") == NULL ||
+                 take_number(answer.root, "heapBytes", 0, &answer.heap_bytes, reterr)) &&
                 take_names(json_object_get(answer.root, "features"), "features", feature_names,
                            FEATURES, &answer.features, reterr) &&
                 read_actions(json_object_get(answer.root, "actions"), &answer, reterr);
@@ -748,6 +751,8 @@ char *stdio_answer_write(const struct stdio_answer *answer, size_t *ret_len,
                  put(root, "result", json_string(result_names[answer->result]))) &&
                 put_optional(root, "reason", answer->reason) &&
                 (!answer->is_misconfigured || put(root, "misconfigured", json_true())) &&
+                (answer->heap_bytes == 0 ||
+                 put(root, "heapBytes", json_integer(answer->heap_bytes))) &&
                 (answer->features == 0 ||
                  put(root, "features", names_value(feature_names, FEATURES, answer->features))) &&
                 (answer->action_count == 0 || put_actions(root, answer));

@@ -33,6 +33,7 @@ enum stdio_call_kind {
     STDIO_RESULTS,   /* results: of the actions of an answer that goes on */
     STDIO_ACCEPT,    /* record; with STDIO_FEATURE_ACCEPT_RECORD */
     STDIO_PURGE,     /* with STDIO_FEATURE_PURGE */
+    STDIO_HEAP,      /* with STDIO_FEATURE_HEAP */
     STDIO_CALL_KINDS
 };
 
@@ -42,7 +43,8 @@ enum stdio_feature {
     STDIO_FEATURE_IDLE = 1 << 1,      /* it is called while records wait to be acknowledged */
     STDIO_FEATURE_PURGE = 1 << 2,
     STDIO_FEATURE_ACCEPT_RECORD = 1 << 3,
-    STDIO_FEATURE_CLOCK = 1 << 4 /* its own code takes the time from `now` */
+    STDIO_FEATURE_CLOCK = 1 << 4, /* its own code takes the time from `now` */
+    STDIO_FEATURE_HEAP = 1 << 5   /* it can measure its live objects */
 };
 
 /* Fields that the kind does not have are unset: 0, -1 for `position`, empty texts, NULL. */
@@ -103,6 +105,7 @@ struct stdio_answer {
     uint32_t features;             /* enum stdio_feature */
     int32_t result;                /* WG_EXPORTER_OK, RETRY, FATAL, REOPEN or FILTERED */
     bool is_misconfigured;         /* the failure is due to the configuration, not to the program */
+    int64_t heap_bytes;            /* in response to STDIO_HEAP; 0 = unknown */
     struct wg_exporter_str reason; /* for the user when it is not OK; may be empty */
     const struct stdio_action *actions;
     uint32_t action_count;

@@ -129,6 +129,7 @@ enum sim_breach {
     SIM_BREACH_UNKNOWN_ARGUMENT = 23 << 8 | SIM_BREACH_RESULT,
     SIM_BREACH_LICENSE_KEY = 24 << 8 | SIM_BREACH_ARGUMENT,
     SIM_BREACH_CLOSE_BLOCKS = 30 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_MEMORY_GROWS = 31 << 8 | SIM_BREACH_LIMIT,
 };
 /* What an exporter has done with the contract of newer versions of Zeebe. */
 enum sim_contract_event {

@@ -54,6 +54,7 @@ struct sim_plugin_port {
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
     bool has_real_clocks;
+    struct sim_growth_finding growth[32]; /* by exporter; as many as `absent` has bits */
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */

@@ -148,6 +148,11 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
     return counters;
 }
 
+struct sim_growth_finding sim_plugin_port_growth(const struct sim_plugin_port *port,
+                                                 uint32_t exporter) {
+    return port->growth[exporter];
+}
+
 /* --- instances ----------------------------------------------------------------------------- */
 
 __attribute__((noinline))

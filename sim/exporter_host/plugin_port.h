@@ -6,6 +6,7 @@
 #include "exporters/loader/loader.h"
 #include "sim/base/facts.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/isolation/memory_growth.h"
 #include "sim/world/kernel/choice.h"
 #include "waggle/node.h"
 
@@ -85,6 +86,7 @@ struct sim_plugin_port_options {
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
     bool checks_close;                   /* instance_checks.h */
+    bool checks_growth;                  /* program_memory.h */
     uint32_t zeebe_version;              /* enum wg_zeebe_version of brokers that start */
     bool has_license_key;                /* in the exporters' context */
     uint64_t max_backlog;                /* 0 = no limit */
@@ -175,6 +177,9 @@ struct sim_plugin_counters {
     struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);
+/* The latest one about the memory of that exporter's processes. */
+struct sim_growth_finding sim_plugin_port_growth(const struct sim_plugin_port *port,
+                                                 uint32_t exporter);
 
 /* Whether `sink.database` showed no records at the end of the run, so they were not checked. */
 bool sim_plugin_port_saw_no_records(const struct sim_plugin_port *port, uint32_t exporter);

@@ -3,6 +3,7 @@
 
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/isolation/memory_growth.h"
 #include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -16,6 +17,8 @@
 #define MANY_INCIDENTS "failures: 50%" /* for an exporter that accepts only those */
 #define FLOOD_SECONDS 50u
 #define FLOOD_INSTANCES_MAX 20000u
+#define GROWTH_MINUTES 2u /* so that an exporter that flushes every 10 s can be measured */
+#define GROWTH_STEP 4u
 
 /* An exporter shows that it uses these when it is configured. */
 #define DECLARED                                                                                   \
@@ -73,6 +76,9 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
         (target->exporter->database == NULL || sim_shares_database(target->exporter))) {
         return false;
     }
+    if (test->growth_records > 0 && target->exporter->program_json == NULL) {
+        return false;
+    }
     if (test->must_get_through && target->exporter->service == 0) {
         return false; /* only a simulated service counts its records */
     }
@@ -114,20 +120,41 @@ bool kit_is_flood(const struct kit_target *target, uint64_t instances) {
            instances * records_kept(target) > target->max_backlog * target->steady_instances;
 }
 
-/* Offers a quarter more than the exporter may buffer, unless that would take too many instances.
- * `maxBacklog` also counts records that it ignores inside `export`, so it is raised by those. */
-static void put_flood(const struct kit_target *target, const char *cluster, FILE *out) {
+/* `maxBacklog` also counts records that it ignores inside `export`, so it is raised by those. */
+static uint64_t backlog_limit(const struct kit_target *target) {
     uint64_t most = target->max_backlog, kept = records_kept(target);
+    return most + (kept == 0 ? 0 : most * target->steady_unselected / kept);
+}
+
+/* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
+static void put_flood(const struct kit_target *target, const char *cluster, FILE *out) {
+    uint64_t most = target->max_backlog;
     uint64_t instances = kit_instances_for(target, records_for(target, most + most / 4));
-    uint64_t limit = most + (kept == 0 ? 0 : most * target->steady_unselected / kept);
     bool is_feasible = instances <= FLOOD_INSTANCES_MAX;
     char load[80];
     snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
              is_feasible ? instances / FLOOD_SECONDS + 1 : 1, FLOOD_SECONDS);
     kit_put_setting(target, cluster, load, false, out);
     if (is_feasible) {
-        fprintf(out, "maxBacklog: %" PRIu64 "\n", limit);
+        fprintf(out, "maxBacklog: %" PRIu64 "\n", backlog_limit(target));
     }
+}
+
+uint64_t kit_more_growth_records(const struct kit_case *test, const struct kit_target *target) {
+    uint64_t enough = SIM_GROWTH_KEPT_FACTOR * backlog_limit(target) * 5 / 4;
+    uint64_t next = GROWTH_STEP * test->growth_records;
+    next = 2 * next > enough ? enough : next;
+    bool is_feasible = kit_instances_for(target, next) <= FLOOD_INSTANCES_MAX;
+    return next > test->growth_records && is_feasible ? next : 0;
+}
+
+static void put_growth(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    uint64_t instances = kit_instances_for(target, test->growth_records);
+    char load[80];
+    snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %um",
+             instances <= FLOOD_INSTANCES_MAX ? instances / GROWTH_MINUTES + 1 : 1, GROWTH_MINUTES);
+    kit_put_setting(target, test->cluster, load, true, out);
+    fprintf(out, "leaks: check\nmaxBacklog: %" PRIu64 "\n", backlog_limit(target));
 }
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
@@ -140,6 +167,8 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     } else if (test->whole_load != NULL) {
         kit_put_cluster(target, test->cluster, out);
         fputs(test->whole_load, out);
+    } else if (test->growth_records > 0) {
+        put_growth(test, target, out);
     } else if (test->records != NULL || test->needs_built_in_load) {
         kit_put_cluster(target, test->cluster, out);
         put_built_in_load(or_default(test->workload),

@@ -39,6 +39,8 @@ struct kit_case {
     bool needs_simulated_sink;
     bool not_for_files; /* its fault has no counterpart for files */
     bool must_get_through; /* retrying is no failure here, but it does not show the claim either */
+    /* The case is about the memory of a program or a JAR, and offers it so many records. */
+    uint64_t growth_records;
     bool floods;        /* offers more records than --max-backlog */
 };
 
@@ -54,6 +56,8 @@ void kit_put_setting(const struct kit_target *target, const char *cluster, const
                      bool is_short, FILE *out);
 /* Whether so many process instances give the exporter more to store than it may buffer. */
 bool kit_is_flood(const struct kit_target *target, uint64_t instances);
+/* growth_records for the next run, if memory was still growing in this one; 0 = there is none. */
+uint64_t kit_more_growth_records(const struct kit_case *test, const struct kit_target *target);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
 
 /* The tables: broker_cases.c, sink_cases.c, time_cases.c and contract_cases.c. */

@@ -18,6 +18,8 @@ struct kit_condition {
 
 #define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"
 #define KIT_GENERATED_RECORDS "exporter.standIns" /* a counter */
+#define KIT_GROWTH "exporter.memoryGrowth"        /* a counter: bytes per record */
+#define KIT_LIVE_HEAP "exporter.liveHeapMeasured" /* a counter */
 
 #define KIT_AT_LEAST(count, name, reason) {(name), (reason), (count), false}
 #define KIT_NEEDS(name, reason) KIT_AT_LEAST(1, name, reason)

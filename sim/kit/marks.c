@@ -278,6 +278,22 @@ void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
     }
 }
 
+static const char *measured_memory(const struct wg_run_result *run) {
+    return kit_counter(run, KIT_LIVE_HEAP) > 0 ? "live heap" : "resident memory";
+}
+
+static void mark_growing(struct kit_mark *mark, struct totals totals) {
+    const struct wg_run_result *run = &mark->job.result;
+    bool is_heap = kit_counter(run, KIT_LIVE_HEAP) > 0;
+    char *reason = cli_text(
+        "its %s still grew by %" PRIu64 " bytes per record after %" PRIu64 " records, %s",
+        measured_memory(run), kit_counter(run, KIT_GROWTH), totals.delivered,
+        is_heap ? "but not steadily or long enough to prove a leak"
+                : "which may be a leak or garbage; the feature `heap` tells them apart");
+    kit_mark_not_tested(mark, reason, NULL);
+    free(reason);
+}
+
 static char *describe_pass(const struct kit_mark *mark, const struct kit_case *test,
                            const struct kit_target *target, struct totals totals) {
     struct kit_text text;
@@ -294,7 +310,11 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     if (totals.stored_twice > 0) {
         fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
     }
-    if (test->claim == KIT_CLAIM_RESOURCES) {
+    if (test->growth_records > 0) {
+        fprintf(out, "; its %s grows by less than %" PRIu64 " bytes per record",
+                measured_memory(&mark->job.result),
+                kit_counter(&mark->job.result, "exporter.memoryGrowthBelow"));
+    } else if (test->claim == KIT_CLAIM_RESOURCES) {
         fputs(target->checks_leaks ? "; checked memory, threads and open files"
                                    : "; checked threads and open files, but not memory",
               out);
@@ -339,6 +359,8 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
         kit_mark_not_tested(mark, "not run", NULL);
     } else if (totals.delivered == 0 && !test->floods) {
         kit_mark_not_tested(mark, KIT_NO_RECORDS, "a scenario as the target, and --workload own");
+    } else if (kit_counter(run, KIT_GROWTH) > 0) {
+        mark_growing(mark, totals);
     } else if (unmet != NULL) {
         mark_unmet(mark, unmet, target, totals.is_external);
     } else if (test->must_get_through && !has_got_through(run, target, totals)) {

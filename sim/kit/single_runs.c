@@ -59,11 +59,25 @@ static bool make_case(struct kit_test *test, const struct kit_trials *trials,
     return make_named(test->bench, single, single->name, &trial->job);
 }
 
+/* A short run shows that most exporters are bounded. Only a growing heap needs a longer one. */
+static void look_for_leak(struct kit_test *test, const struct kit_trials *previous) {
+    const struct kit_mark *mark = previous->ctx;
+    struct kit_case longer = *(const struct kit_case *)previous->subject;
+    longer.growth_records = kit_more_growth_records(&longer, &test->bench->target);
+    if (longer.growth_records > 0 && mark->verdict == WG_SKIPPED &&
+        kit_counter(&mark->job.result, KIT_GROWTH) > 0 &&
+        kit_counter(&mark->job.result, KIT_LIVE_HEAP) > 0) {
+        struct kit_trials trials = kit_single_trials(&longer, previous->ctx);
+        trials.mark = NULL; /* the first run shows it */
+        kit_run_trials(test, &trials, 1);
+    }
+}
+
 static bool take_case(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     const struct kit_case *single = trials->subject;
     const struct kit_target *target = &test->bench->target;
-    struct kit_mark *mark = trials->mark;
+    struct kit_mark *mark = trials->ctx;
     kit_mark_keep(mark, &trial->job);
     if (trial->is_in_doubt) {
         kit_mark_unconfirmed(mark);
@@ -75,18 +89,26 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         kit_target_can_repeat(target)) {
         look_for_loss(test, trials);
     }
+    look_for_leak(test, trials);
     return true;
 }
 
 struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_mark *mark) {
-    return (struct kit_trials){
-        .mark = mark, .count = 1, .make = make_case, .take = take_case, .subject = single};
+    return (struct kit_trials){.mark = mark,
+                               .count = 1,
+                               .make = make_case,
+                               .take = take_case,
+                               .subject = single,
+                               .ctx = mark};
 }
 
 /* NULL if it does apply. */
 static const char *why_not_applicable(const struct kit_case *single,
                                       const struct cli_bench *bench) {
     const struct kit_target *target = &bench->target;
+    if (single->growth_records > 0 && !kit_case_fits(single, target)) {
+        return "only for programs and JARs; `leaks` checks shared objects";
+    }
     if (!kit_case_fits(single, target)) {
         return single->records != NULL ? "the exporter gets no generated records"
                                        : "its sink is no simulated service with this fault";

@@ -21,5 +21,13 @@ const struct kit_case kit_time_cases[] = {
                                 "the program's own clocks do not follow virtual time. Start Python "
                                 "without -S, -E and -I; other programs must name the feature "
                                 "`clock`")}},
+    {.name = "memory-growth",
+     .expected = "does not use more memory with every record",
+     .advice = "Look for collections and caches that get an entry for each record or key.",
+     .growth_records = 3200,
+     .conditions = {KIT_NEEDS("exporter.memoryGrowthBelow",
+                              "the exporter gets too few records or acknowledges too rarely, or "
+                              "its memory cannot be measured")},
+     .claim = KIT_CLAIM_RESOURCES},
 };
 const uint32_t kit_time_case_count = KIT_COUNT(kit_time_cases);

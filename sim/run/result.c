@@ -307,6 +307,17 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
     }
 }
 
+static void fill_growth_counters(struct sim_growth_finding growth, struct wg_run_result *r) {
+    if (growth.verdict == SIM_GROWTH_BOUNDED) {
+        add_counter(r, "exporter.", "memoryGrowthBelow", (uint64_t)growth.tolerance);
+    } else if (growth.verdict != SIM_GROWTH_UNMEASURED) {
+        add_counter(r, "exporter.", "memoryGrowth", (uint64_t)growth.rate);
+    }
+    if (growth.is_heap) {
+        add_counter(r, "exporter.", "liveHeapMeasured", 1);
+    }
+}
+
 static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.stand_ins != NULL) {
         add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
@@ -318,6 +329,9 @@ static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result
     if (c->exposure != NULL && c->port != NULL &&
         !sim_plugin_port_counters(c->port).has_real_clocks) {
         add_counter(r, "exposed.", "virtualClocks", 1);
+    }
+    if (c->port != NULL) {
+        fill_growth_counters(sim_plugin_port_growth(c->port, 0), r);
     }
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);

@@ -90,7 +90,9 @@ static const struct sim_field top_fields[] = {
      "filter accepts them; up to 1000 entries.",
      NULL, &sim_record_keys, SIM_SHAPE_LIST},
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
-     "`check`: use LeakSanitizer to detect memory leaks in shared objects that are not isolated.",
+     "`check`: use LeakSanitizer to detect memory leaks in shared objects that are not isolated. "
+     "The memory of programs and JARs must stop growing after `maxBacklog` records, or 20,000 "
+     "without that key (docs/reference/plugin.md).",
      "ignore", NULL, 0},
     {"contract", sim_read_word, SCENARIO(contract_check), 0, 0, false, &sim_contract_words,
      "An additional check of the exporters (docs/reference/exporter-api.md). `purge`: at the end, "

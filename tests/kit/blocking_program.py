@@ -1,9 +1,12 @@
-"""Retries within `export` until its sink takes the record."""
+"""Retries within `export` until its sink takes the record. Remembers `keeps` records."""
 
 import json
 import os
 import socket
 import sys
+from collections import deque
+
+kept: deque[str] = deque()
 
 
 def respond(call, **keys):
@@ -39,6 +42,9 @@ def export(call, args):
         except OSError:
             continue
         break
+    kept.append(json.dumps(call["record"]))
+    if len(kept) > args.get("keeps", 0):
+        kept.popleft()
     return [{"do": "ack", "position": call["record"]["position"]}]
 
 

@@ -39,11 +39,20 @@ def service(kind, defect, path=HERE / "to_service.py", **args):
     return keys | {"services": [{"id": "it", "type": kind}]}
 
 
-def http_with_clock(defect):
-    """Python's clocks follow virtual time only without -S."""
-    keys = TARGETS["http"](defect)
+def http(defect):
+    return service("topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2)
+
+
+def with_hook(keys):
+    """Waggle reaches Python's clocks and heap only without -S."""
     keys["exporters"][0]["command"][1] = "-B"
     return keys
+
+
+def remembering(defect):
+    """The correct one has a cache that is as large as the suite's --max-backlog allows."""
+    keeps = 2000 if defect == "none" else 10**9
+    return with_hook(program(HERE.parent / "blocking_program.py", sink={}, attempts=1, keeps=keeps))
 
 
 def redis(path, defect, **commands):
@@ -96,10 +105,9 @@ TARGETS = {
     "table": lambda defect: service("table", defect),
     "search": lambda defect: service("search", defect),
     "searching": lambda defect: service("search", defect, searches=True),
-    "http": lambda defect: service(
-        "topic", defect, HERE.parent / "to_http.py", batch=50, backoffMs=2
-    ),
-    "http-with-clock": http_with_clock,
+    "http": http,
+    "http-with-clock": lambda defect: with_hook(http(defect)),
+    "remembering": remembering,
     "postgres": postgres,
     "position-table": lambda defect: program(
         ROOT / "tests/database/to_database.py",

@@ -118,5 +118,58 @@ class Blocking(Card):
         self.loses_records("sink-down-for-long", python() | in_redis(attempts=12))
 
 
+@full_tier
+class Memory(Card):
+    def growth(self, code, target):
+        return self.mark(code, "memory-growth", target, "--max-backlog", 3000)
+
+    def test_java(self):
+        self.assertIn("live heap", self.growth(0, java() | in_files(keeps=3000))["happened"])
+        leak = self.growth(1, java() | in_redis(keeps=10**9))
+        self.assertRegex(leak["happened"], r"keeps about \d\d bytes for each record")
+
+    def test_a_leak_in_python_is_replayed(self):
+        keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
+        path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
+        path.write_text(path.read_text().replace("rate: 2/s", "rate: 10/s"))
+        run = self.json(1, "run", path, "--seed", 1)["runs"][0]
+        self.assertEqual(run["violations"][0]["reason"], "memory-grows")
+        self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
+
+    def test_a_short_run_says_that_it_could_not_check(self):
+        keys = python() | {"args": {"attempts": 1}}
+        path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
+        run = self.json(0, "run", path, "--seed", 1)["runs"][0]
+        self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
+
+    def test_resident_memory_can_pass_but_proves_no_leak(self):
+        for code, keeps in ((0, 0), (4, 10**9)):
+            mark = self.growth(code, python("-BS") | {"args": {"attempts": 1, "keeps": keeps}})
+            self.assertIn("its resident memory", mark["happened"])
+        self.assertRegex(mark["happened"], r"still grew by \d{3,4} bytes per record")
+
+    def template(self, language, source, line, leak):
+        tool, command = ("go", ["./exporter"]) if language == "go" else ("node", ["node", source])
+        if shutil.which(tool) is None:
+            self.skipTest(f"tool: {tool} is missing")
+        shutil.copytree(ROOT / "exporters/template" / language, self.folder, dirs_exist_ok=True)
+        text = (self.folder / source).read_text()
+        for code, variant in ((0, text), (1, text.replace(line, leak))):
+            (self.folder / source).write_text(variant)
+            self.shell(0, "go build" if tool == "go" else "true")
+            mark = self.growth(code, {"type": "stdio", "command": command})
+            self.assertIn("live heap", mark["happened"])
+
+    def test_the_javascript_template_measures_its_heap(self):
+        line = "this.line = line;"
+        leak = f"{line} (globalThis.all ??= []).push(JSON.parse(line));"
+        self.template("javascript", "exporter.mjs", line, leak)
+
+    def test_the_go_template_measures_its_heap(self):
+        line = "func (c *call) act(action object) {"
+        leak = f"var all []object\n{line} all = append(all, action);"
+        self.template("go", "exporter.go", line, leak)
+
+
 if __name__ == "__main__":
     cases.main()

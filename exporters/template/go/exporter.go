@@ -10,6 +10,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime"
 	"time"
 )
 
@@ -140,7 +141,7 @@ func main() {
 		case "configure":
 			exporters[c.Instance] = &exporter{Batch: 1}
 			// Keep "clock" only while the exporter takes the time from the calls, not from time.Now.
-			outcome["features"] = []string{"instances", "purge", "clock"}
+			outcome["features"] = []string{"instances", "purge", "clock", "heap"}
 			err = exporters[c.Instance].configure(c)
 		case "open": // on the leader, before the first record: connect to your sink here
 		case "export":
@@ -151,6 +152,11 @@ func main() {
 			err = exporters[c.Instance].flush(c)
 		case "purge": // since Zeebe 8.8, without open: delete the records of all partitions
 			c.act(object{"do": "clear"})
+		case "heap": // lets Waggle find memory that grows with every record
+			var memory runtime.MemStats
+			runtime.GC()
+			runtime.ReadMemStats(&memory)
+			outcome["heapBytes"] = memory.HeapAlloc
 		case "destroy":
 			delete(exporters, c.Instance)
 		}

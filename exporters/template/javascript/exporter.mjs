@@ -3,6 +3,8 @@
 // It stores each event as a JSON document in Waggle's sink, a batch at a time, and acknowledges a
 // batch once that is durable.
 import { Console } from "node:console";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 const FLUSH_TIMER = { timer: 1, delayNs: 1e9 };
 
@@ -118,6 +120,17 @@ class Call {
   }
 }
 
+let collectGarbage;
+
+/** Lets Waggle find memory that grows with every record. */
+function liveBytes() {
+  setFlagsFromString("--expose-gc");
+  collectGarbage ??= runInNewContext("gc");
+  collectGarbage();
+  const { heapUsed, external } = process.memoryUsage();
+  return heapUsed + external;
+}
+
 async function main() {
   global.console = new Console(process.stderr); // console.log must not corrupt the protocol
   const exporters = new Map();
@@ -125,10 +138,14 @@ async function main() {
     const call = new Call(line);
     const { do: what, instance } = call.given;
     const outcome = { result: "ok" };
+    if (what === "heap") {
+      call.answer({ ...outcome, heapBytes: liveBytes() });
+      continue;
+    }
     if (what === "configure") {
       exporters.set(instance, new Exporter());
       // Keep "clock" only while the exporter takes the time from the calls, not from Date.now().
-      outcome.features = ["instances", "purge", "clock"];
+      outcome.features = ["instances", "purge", "clock", "heap"];
     }
     try {
       await (what === "destroy" ? exporters.delete(instance) : exporters.get(instance)[what](call));

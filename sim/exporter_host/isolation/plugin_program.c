@@ -6,6 +6,7 @@
 
 #include "exporters/loader/launch.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/program_memory.h"
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/isolation/program_talk.h"
 #include "sim/exporter_host/plugin_internal.h"
@@ -24,7 +25,9 @@ struct process {
     struct sim_program_talk talk;
     int64_t instances; /* made so far */
     struct instance *living;
-    bool is_shared;
+    struct sim_program_memory memory;
+    int64_t heap_bytes; /* in its latest response */
+    bool is_shared, measures_heap;
 };
 
 struct sim_programs {
@@ -249,6 +252,7 @@ static void take_features(struct instance *instance, uint32_t features) {
     bool has_virtual_clocks = has_hooked_clocks(instance) || (features & STDIO_FEATURE_CLOCK) != 0;
     instance->ctx->port->has_real_clocks |= instance->ctx->exporter == 0 && !has_virtual_clocks;
     instance->process->is_shared |= (features & STDIO_FEATURE_INSTANCES) != 0;
+    instance->process->measures_heap |= (features & STDIO_FEATURE_HEAP) != 0;
     instance->wants_idle = (features & STDIO_FEATURE_IDLE) != 0;
     /* The table of functions is the same for all programs. */
     instance->ctx->contract.offered =
@@ -273,8 +277,45 @@ static int32_t converse(struct instance *instance, struct stdio_call call) {
     if (call.kind == STDIO_CONFIGURE) {
         take_features(instance, answer.features);
     }
+    instance->process->heap_bytes = answer.heap_bytes;
     int32_t result = conclude(instance, &answer);
     stdio_answer_done(&answer);
+    return result;
+}
+
+static void check_memory(struct instance *instance) {
+    struct process *process = instance->process;
+    struct sim_memory_sample sample = {.bytes = -1, .is_heap = true};
+    if (!process->measures_heap) {
+        sample = sim_program_memory_measure(&process->talk.pipe);
+    } else if (converse(instance, (struct stdio_call){.kind = STDIO_HEAP}) == WG_EXPORTER_OK &&
+               process->heap_bytes > 0) {
+        sample.bytes = process->heap_bytes;
+    }
+    if (instance->ctx->wait.is_cut_off) {
+        return;
+    }
+    uint64_t instances = 0;
+    for (const struct instance *each = process->living; each != NULL; each = each->next) {
+        instances++;
+    }
+    sim_program_memory_check(&process->memory, instance->ctx, sample, instances);
+}
+
+/* A call in which it may store records. Its buffer is emptiest when it has acknowledged some. */
+static int32_t work(struct instance *instance, struct stdio_call call) {
+    wg_position acknowledged = instance->acknowledged;
+    int32_t result = converse(instance, call);
+    if (!instance->programs->port->checks_growth || result != WG_EXPORTER_OK ||
+        instance->ctx->wait.is_cut_off) {
+        return result;
+    }
+    struct sim_program_memory *memory = &instance->process->memory;
+    memory->growth.records += call.kind == STDIO_EXPORT;
+    if (instance->acknowledged > acknowledged && !memory->is_over &&
+        sim_growth_wants_sample(&memory->growth)) {
+        check_memory(instance);
+    }
     return result;
 }
 
@@ -377,7 +418,7 @@ static int32_t export_record(void *self, const struct wg_exporter_record *record
     struct instance *instance = self;
     struct stdio_call call = {.kind = STDIO_EXPORT,
                               .record_text = sim_plugin_host()->record_json(instance->ctx, record)};
-    int32_t result = converse(instance, call);
+    int32_t result = work(instance, call);
     if (result == WG_EXPORTER_OK) {
         instance->accepted =
             record->position > instance->accepted ? record->position : instance->accepted;
@@ -400,11 +441,11 @@ static int32_t purge(void *self) {
 static int32_t on_timer(void *self, uint32_t timer) {
     struct instance *instance = self;
     if (timer != IDLE_TIMER || !instance->wants_idle) {
-        return converse(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
+        return work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
     }
     int32_t result = WG_EXPORTER_OK;
     if (instance->accepted > instance->acknowledged) {
-        result = converse(instance, (struct stdio_call){.kind = STDIO_IDLE});
+        result = work(instance, (struct stdio_call){.kind = STDIO_IDLE});
     }
     instance->idle_is_scheduled = false;
     schedule_idle(instance);

@@ -210,7 +210,9 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
     }
     bool good = wg_launch_init(&launch, program, message, size);
     if (good) {
-        talk->pipe.side = wg_launch_is_java(program) ? NULL : sim_side_channel_new(&launch);
+        bool measures = talk->port->checks_growth;
+        talk->pipe.side =
+            wg_launch_is_java(program) ? NULL : sim_side_channel_new(&launch, measures);
         struct sim_child_options options = {
             .program = launch.argv[0],
             .argv = (const char *const *)launch.argv,

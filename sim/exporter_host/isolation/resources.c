@@ -127,3 +127,29 @@ void sim_resources_done(struct sim_resources *history) {
     free(history->kinds);
     *history = (struct sim_resources){0};
 }
+
+static int64_t kib_in(const char *status, const char *field) {
+    const char *line = status == NULL ? NULL : strstr(status, field);
+    return line == NULL ? 0 : strtoll(line + strlen(field), NULL, 10);
+}
+
+static int64_t resident_kib(pid_t pid) {
+    struct sim_listing threads = list_of(pid, "task");
+    char *status = threads.count == 0 ? NULL : read_of_thread(pid, threads.names[0], "status");
+    int64_t kib = kib_in(status, "\nRssAnon:") + kib_in(status, "\nVmSwap:");
+    for (size_t i = 0; i < threads.count; i++) {
+        char *children = read_of_thread(pid, threads.names[i], "children");
+        for (char *at = children; at != NULL && isdigit((unsigned char)*at); at += *at == ' ') {
+            kib += resident_kib((pid_t)strtol(at, &at, 10));
+        }
+        free(children);
+    }
+    free(status);
+    free(threads.names);
+    return kib;
+}
+
+int64_t sim_resident_bytes(pid_t pid) {
+    int64_t kib = resident_kib(pid);
+    return kib > 0 ? kib * 1024 : -1;
+}

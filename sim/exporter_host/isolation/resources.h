@@ -29,5 +29,7 @@ struct sim_resources {
  * or of this process alone if it is 0. true: there is a leak, and `what` names it. */
 bool sim_resources_sample(struct sim_resources *history, pid_t pid, char *what, size_t size);
 void sim_resources_done(struct sim_resources *history);
+/* The memory that the process and its descendants have written to; -1 = unknown. */
+int64_t sim_resident_bytes(pid_t pid);
 
 #endif

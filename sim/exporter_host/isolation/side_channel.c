@@ -21,6 +21,9 @@ enum word {
     HAS_CLOCK,     /* set by the runtime: it adds them */
     FIRST_PROCESS, /* likewise: the IDs of the first and the last process that ran the hook */
     LAST_PROCESS,
+    MEASURES, /* the heap will be asked for */
+    ASKED,    /* the process that must set HEAP, and then clear this word */
+    HEAP,
     WORDS
 };
 
@@ -95,7 +98,7 @@ static void *fill_and_map(int fd) {
     return mmap(NULL, WORDS * sizeof(int64_t), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 }
 
-struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch) {
+struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch, bool measures_heap) {
     char path[64];
     int fd = memfd_create(FILE_NAME, MFD_CLOEXEC);
     if (fd < 0) {
@@ -108,6 +111,7 @@ struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch) {
     }
     struct sim_side_channel *channel = sim_must_alloc(sizeof *channel);
     *channel = (struct sim_side_channel){.fd = fd, .words = words};
+    set(channel, MEASURES, measures_heap);
     snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(), fd);
     wg_launch_prepend(launch, "PYTHONPATH", path);
     return channel;
@@ -150,4 +154,24 @@ void sim_side_channel_set_time(struct sim_side_channel *channel, wg_time now) {
     }
     set(channel, WALL_AHEAD, now);
     channel->has_time = true;
+}
+
+bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel) {
+    if (channel == NULL) {
+        return false;
+    }
+    bool has_first = is_attached(channel, FIRST_PROCESS);
+    bool has_other = get(channel, LAST_PROCESS) != get(channel, FIRST_PROCESS) &&
+                     is_attached(channel, LAST_PROCESS);
+    if (has_first == has_other) {
+        return false;
+    }
+    set(channel, ASKED, get(channel, has_first ? FIRST_PROCESS : LAST_PROCESS));
+    return true;
+}
+
+bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t *ret_bytes) {
+    bool has_responded = get(channel, ASKED) == 0;
+    *ret_bytes = has_responded ? get(channel, HEAP) : -1;
+    return has_responded;
 }

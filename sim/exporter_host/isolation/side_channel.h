@@ -1,5 +1,5 @@
 /* Memory that Waggle shares with the runtime of a program, beside the line protocol. It carries
- * virtual time to Python's clocks.
+ * virtual time to Python's clocks, and asks Python for the size of its heap.
  *
  * It is a file without a name, which the program opens through /proc, so that a kill leaves nothing
  * behind. After the shared words comes a ZIP archive with exporters/python-hook/waggle_hook.py,
@@ -14,13 +14,18 @@ struct sim_side_channel;
 
 /* Adds what the program needs to find it to `launch`. NULL if the system has no such files.
  * All functions accept NULL. */
-struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch);
+struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch, bool measures_heap);
 void sim_side_channel_free(struct sim_side_channel *channel);
 
 /* After the program's first response: whether its clocks follow the channel. */
 bool sim_side_channel_has_clock(const struct sim_side_channel *channel);
 /* Before a call. The time goes back if the process is reused for another run. */
 void sim_side_channel_set_time(struct sim_side_channel *channel, wg_time now);
+
+/* false: the program is not a single Python process with the hook. */
+bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel);
+/* false: no response yet. *ret_bytes: its live objects, or -1 if they are unknown. */
+bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t *ret_bytes);
 
 /* The embedded hook. */
 struct sim_hook_file {

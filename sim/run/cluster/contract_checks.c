@@ -14,8 +14,21 @@ static void check_exporter(struct sim_cluster *c, uint32_t exporter) {
                            (int32_t)exporter, excuse, excuse != NULL);
 }
 
+static void note_unknown_growth(struct sim_cluster *c) {
+    for (uint32_t i = 0; c->scenario->checks_leaks != 0 && i < c->scenario->exporter_count; i++) {
+        enum sim_growth_verdict verdict = sim_plugin_port_growth(c->port, i).verdict;
+        bool is_unknown = verdict == SIM_GROWTH_UNMEASURED || verdict == SIM_GROWTH_RISING;
+        sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)i,
+                               verdict == SIM_GROWTH_RISING
+                                   ? "its memory was still growing, which may be a leak"
+                                   : "its memory was not measured over enough records",
+                               is_unknown && c->scenario->exporters[i].program_json != NULL);
+    }
+}
+
 void sim_contract_checks_finish(struct sim_cluster *c) {
     uint32_t check = c->scenario->contract_check;
+    note_unknown_growth(c);
     if (check != SIM_CHECK_PURGE && check != SIM_CHECK_STRICT_CONFIGURATION) {
         return;
     }

@@ -23,6 +23,7 @@ static void calls_there_and_back(void **state) {
         "{\"call\":5,\"do\":\"timer\",\"now\":1,\"timer\":4294967295}\n",
         "{\"call\":6,\"do\":\"close\",\"now\":1}\n",
         "{\"call\":7,\"do\":\"idle\",\"now\":1,\"instance\":2}\n",
+        "{\"call\":8,\"do\":\"heap\",\"now\":1,\"instance\":2}\n",
         "{\"call\":8,\"do\":\"results\",\"now\":1,\"instance\":2,\"results\":[\"ok\",3]}\n"};
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
         struct stdio_call call;
@@ -55,6 +56,7 @@ static void answers_there_and_back(void **state) {
         "{\"call\":1,\"result\":\"reopen\",\"actions\":[{\"do\":\"replay\",\"position\":-1},"
         "{\"do\":\"clear\"}]}\n",
         "{\"call\":1,\"result\":\"filtered\"}\n",
+        "{\"call\":1,\"result\":\"ok\",\"heapBytes\":4096}\n",
         "{\"call\":2,\"result\":\"retry\",\"reason\":\"sink away\"}\n",
         "{\"call\":3,\"result\":\"fatal\",\"actions\":[{\"do\":\"log\",\"level\":\"error\",\"text\":"
         "\"no\"}]}\n",

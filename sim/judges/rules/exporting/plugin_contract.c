@@ -69,6 +69,8 @@ static const char *reason_id(enum sim_breach breach) {
         return "license-key-logged";
     case SIM_BREACH_CLOSE_BLOCKS:
         return "close-blocks";
+    case SIM_BREACH_MEMORY_GROWS:
+        return "memory-grows";
     }
     return "unknown";
 }
@@ -100,6 +102,7 @@ const struct judge_rule judge_plugin_contract_rule = {
         "within the limits, and does not fork. Its own HTTP client times out within "
         "`sink.stallLimit` (30 s of real time by default) if a service never responds. With "
         "`close: check` it closes cleanly, and with `maxBacklog` it limits its buffer. With "
+        "`leaks: check`, the memory of a program or JAR does not grow with every record. With "
         "`contract`, a strict configuration rejects an unknown argument, and the licence key is "
         "not logged.",
     .scope =

@@ -73,10 +73,14 @@ public final class Host {
       instances.remove(number);
       return answer;
     }
+    if (what.equals("heap")) {
+      LiveHeap.bytes().ifPresent(bytes -> answer.put("heapBytes", bytes));
+      return answer;
+    }
     Alarms.beginCall(call.path("now").asLong());
     try {
       if (what.equals("configure")) {
-        ArrayNode features = answer.putArray("features").add("instances").add("idle");
+        ArrayNode features = answer.putArray("features").add("instances").add("idle").add("heap");
         instances.put(number, new Instance(loader(call.path("jarPath").asText()), call));
         instances.get(number).describeFeatures(features);
         if (!OwnPackages.all().isEmpty()) {

@@ -49,8 +49,8 @@ static bool write_file(const struct segments *self) {
     int64_t name = has(self, "named-after-stored-position") ? self->host->last_position(self->ctx)
                                                             : self->positions[0];
     int64_t end = has(self, "named-after") ? 0 : self->positions[self->count - 1];
-    snprintf(path, sizeof path, "%s/%" PRId64 "-%" PRId64 ".txt", getenv("WAGGLE_RUN_FOLDER"), name,
-             end);
+    snprintf(path, sizeof path, "%s/%d-%" PRId64 "-%" PRId64 ".txt", getenv("WAGGLE_RUN_FOLDER"),
+             self->host->partition_id(self->ctx), name, end);
     FILE *out = fopen(path, "w");
     for (int i = 0; out != NULL && i < self->count; i++) {
         fprintf(out, "%d %" PRId64 "\n", self->host->partition_id(self->ctx), self->positions[i]);

@@ -126,7 +126,7 @@ def start_measuring() -> None:
 
     def respond(sleep: "Callable[[float], None]") -> None:
         while True:
-            sleep(0.002)
+            sleep(0.01)
             if words[ASKED] == os.getpid():
                 gc.collect()
                 words[HEAP] = tracemalloc.get_traced_memory()[0] or -1  # 0: it was stopped

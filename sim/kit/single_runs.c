@@ -59,14 +59,16 @@ static bool make_case(struct kit_test *test, const struct kit_trials *trials,
     return make_named(test->bench, single, single->name, &trial->job);
 }
 
-/* A short run shows that most exporters are bounded. Only a growing heap needs a longer one. */
+/* A short run shows that most exporters are bounded. Growing memory needs longer ones; resident
+ * memory gets only one, to warm up, because no length would prove a leak. */
 static void look_for_leak(struct kit_test *test, const struct kit_trials *previous) {
     const struct kit_mark *mark = previous->ctx;
     struct kit_case longer = *(const struct kit_case *)previous->subject;
     longer.growth_records = kit_more_growth_records(&longer, &test->bench->target);
+    bool is_first = previous->mark != NULL;
     if (longer.growth_records > 0 && mark->verdict == WG_SKIPPED &&
         kit_counter(&mark->job.result, KIT_GROWTH) > 0 &&
-        kit_counter(&mark->job.result, KIT_LIVE_HEAP) > 0) {
+        (is_first || kit_counter(&mark->job.result, KIT_LIVE_HEAP) > 0)) {
         struct kit_trials trials = kit_single_trials(&longer, previous->ctx);
         trials.mark = NULL; /* the first run shows it */
         kit_run_trials(test, &trials, 1);

@@ -44,7 +44,10 @@ struct sim_growth_finding sim_growth_judge(const struct sim_growth *growth, uint
     for (size_t part = 1; part < PARTS; part++) {
         is_leak = is_leak && (lowest[part] - lowest[part - 1]) / part_records >= finding.tolerance;
     }
-    finding.rate = (lowest[PARTS - 1] - lowest[PARTS / 2]) / ((PARTS / 2 - 1) * part_records);
+    /* The higher of two parts, so that one unusually empty buffer does not look like growth. */
+    const int64_t *middle = &lowest[PARTS / 2 - 1];
+    int64_t base = middle[0] > middle[1] ? middle[0] : middle[1];
+    finding.rate = (lowest[PARTS - 1] - base) / ((PARTS / 2 - 1) * part_records);
     finding.verdict = is_leak                             ? SIM_GROWTH_LEAKS
                       : finding.rate >= finding.tolerance ? SIM_GROWTH_RISING
                                                           : SIM_GROWTH_BOUNDED;

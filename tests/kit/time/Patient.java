@@ -52,6 +52,7 @@ public final class Patient implements Exporter {
   public void open(Controller given) {
     controller = given;
     opened = System.nanoTime();
+    insist(); // until the sink is there
     tick();
   }
 
@@ -73,18 +74,22 @@ public final class Patient implements Exporter {
     if (batch.isEmpty()) {
       return;
     }
+    insist();
+    controller.updateLastExportedRecordPosition(last);
+    kept.addAll(batch);
+    batch.clear();
+    while (kept.size() > config.keeps) {
+      kept.remove();
+    }
+  }
+
+  private void insist() {
     for (int attempt = 1; !store() && !givesUp(attempt); attempt++) {
       try {
         Thread.sleep(Math.min(1000L * attempt, 20_000));
       } catch (InterruptedException failure) {
         throw new IllegalStateException(failure);
       }
-    }
-    controller.updateLastExportedRecordPosition(last);
-    kept.addAll(batch);
-    batch.clear();
-    while (kept.size() > config.keeps) {
-      kept.remove();
     }
   }
 
@@ -107,7 +112,8 @@ public final class Patient implements Exporter {
       }
       try (var socket = new Socket(config.host, config.port)) {
         socket.setSoTimeout(TIMEOUT_MILLIS);
-        String command = "SADD records \"" + String.join("\" \"", batch) + "\"\r\n";
+        String command = batch.isEmpty()
+            ? "SCARD records\r\n" : "SADD records \"" + String.join("\" \"", batch) + "\"\r\n";
         socket.getOutputStream().write(command.getBytes(StandardCharsets.UTF_8));
         return socket.getInputStream().read() == ':';
       }

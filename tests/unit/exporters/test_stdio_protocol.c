@@ -24,7 +24,7 @@ static void calls_there_and_back(void **state) {
         "{\"call\":6,\"do\":\"close\",\"now\":1}\n",
         "{\"call\":7,\"do\":\"idle\",\"now\":1,\"instance\":2}\n",
         "{\"call\":8,\"do\":\"heap\",\"now\":1,\"instance\":2}\n",
-        "{\"call\":8,\"do\":\"results\",\"now\":1,\"instance\":2,\"results\":[\"ok\",3]}\n"};
+        "{\"call\":9,\"do\":\"results\",\"now\":1,\"instance\":2,\"results\":[\"ok\",3]}\n"};
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
         struct stdio_call call;
         struct stdio_error error;

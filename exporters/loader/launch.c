@@ -85,6 +85,9 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
         add(argv, "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,quiet=y,address=%s:%d",
             WG_LAUNCH_DEBUG_HOST, (int)debug_port);
     }
+    if (json_is_true(json_object_get(program, WG_LAUNCH_CONCURRENT))) {
+        add(argv, "-Dwaggle.concurrent=true");
+    }
     add(argv, "-jar");
     add(argv, "%s", host);
     return add_class_path(argv, class_path, message, size);

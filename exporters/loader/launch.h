@@ -6,7 +6,9 @@
 #include <stdbool.h>
 
 /* Optional keys of a Java exporter's `program` that do not come from the scenario: the version
- * whose API it gets, and the port at which its JVM waits for a debugger. */
+ * whose API it gets, whether its instances run on real threads, and the port at which its JVM waits
+ * for a debugger. */
+#define WG_LAUNCH_CONCURRENT "concurrent"
 #define WG_LAUNCH_ZEEBE_VERSION "zeebeVersion"
 #define WG_LAUNCH_DEBUG_PORT "debugPort"
 #define WG_LAUNCH_DEBUG_HOST "127.0.0.1"

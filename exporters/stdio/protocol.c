@@ -25,7 +25,8 @@ static const char *const result_names[] = {[WG_EXPORTER_OK] = "ok",
                                            [WG_EXPORTER_FILTERED] = "filtered"};
 static const char *const action_names[STDIO_ACTION_KINDS] = {
     "ack",   "schedule", "cancel", "filter", "spend",  "log",   "put",
-    "flush", "skip",     "choose", "replay", "strict", "clear", "uses"};
+    "flush", "skip",     "choose", "replay", "strict", "clear", "uses",
+    "overlap"};
 static const char *const level_names[] = {"error", "warning", "info", "debug"};
 enum { RESULTS = 6, LEVELS = 4, FEATURES = 6 };
 enum { VALUE_TYPES = STDIO_VALUE_TYPES, RECORD_TYPES = 64, INTENTS = 64 };
@@ -563,7 +564,7 @@ static const char *const action_keys[STDIO_ACTION_KINDS][5] = {
     [STDIO_FILTER] = {"do", "recordTypes", "valueTypes", "intents"},
     [STDIO_CANCEL] = {"do", "timer"},             [STDIO_REPLAY] = {"do", "position"},
     [STDIO_STRICT] = {"do", "unknown"},           [STDIO_USES] = {"do", "capability"},
-    [STDIO_CLEAR] = {"do"},
+    [STDIO_CLEAR] = {"do"},                       [STDIO_OVERLAP] = {"do", "opens", "exports"},
     [STDIO_SPEND] = {"do", "ns"},                 [STDIO_LOG] = {"do", "level", "text"},
     [STDIO_PUT] = {"do", "position", "document"}, [STDIO_FLUSH] = {"do"}};
 
@@ -601,6 +602,9 @@ static bool read_action(const json_t *object, struct stdio_action *action,
         return read_strict(object, action, error);
     case STDIO_USES:
         return read_uses(object, action, error);
+    case STDIO_OVERLAP:
+        return take_number(object, "opens", 0, &action->number, error) &&
+               take_number(object, "exports", 0, &action->more, error);
     default:
         return true;
     }
@@ -641,6 +645,10 @@ static json_t *action_value(const struct stdio_action *action) {
     case STDIO_USES:
         good = good && (uint64_t)action->number < SIM_CAPABILITY_COUNT &&
                put(object, "capability", json_string(sim_capability_names[action->number]));
+        break;
+    case STDIO_OVERLAP:
+        good = good && put(object, "opens", json_integer(action->number)) &&
+               put(object, "exports", json_integer(action->more));
         break;
     case STDIO_SPEND:
         good = good && put(object, "ns", json_integer(action->number));

@@ -86,6 +86,7 @@ enum stdio_action_kind {
     STDIO_STRICT,   /* list = names of unknown args */
     STDIO_CLEAR,    /* empties the sink; only in answer to purge */
     STDIO_USES,     /* number = index of the capability */
+    STDIO_OVERLAP,  /* number = opens, more = exports that overlapped with another call */
     STDIO_ACTION_KINDS
 };
 

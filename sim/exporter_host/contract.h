@@ -14,7 +14,8 @@ enum sim_contract_check {
     SIM_CHECK_STRICT_CONFIGURATION,
     SIM_CHECK_CONTEXT,
     SIM_CHECK_BATCH_ENDS,
-    SIM_CHECK_PARTITION_ORDER
+    SIM_CHECK_PARTITION_ORDER,
+    SIM_CHECK_CONCURRENCY
 };
 
 /* How often the exporters of a run used each capability. X(member, name in results). */
@@ -27,6 +28,8 @@ enum sim_contract_check {
     X(context_reads, "contextReads")                                                               \
     X(purges_checked, "purgesChecked")                                                             \
     X(unopened_closes, "unopenedCloses")                                                           \
+    X(overlapping_opens, "overlappingOpens")                                                       \
+    X(overlapping_exports, "overlappingExports")                                                   \
     X(strict_checks, "strictConfigurationsChecked")
 struct sim_contract_counters {
 #define SIM_CONTRACT_COUNTER(member, name) uint64_t member;

@@ -89,6 +89,7 @@ struct sim_plugin_port_options {
     bool checks_growth;                  /* program_memory.h */
     uint32_t zeebe_version;              /* enum wg_zeebe_version of brokers that start */
     bool has_license_key;                /* in the exporters' context */
+    bool is_concurrent;                  /* the instances of a JAR run on real threads */
     uint64_t max_backlog;                /* 0 = no limit */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */

@@ -46,6 +46,11 @@ static const char history[] =
     "  - { at: " tens "1s, fault: sink.down, for: 6s }\n"                                          \
     "  - { at: " tens "8s, fault: exporter.disable, exporter: @, for: 1s }\n"
 
+/* Formatters that are shared do harm only if they get different dates at the same time. */
+#define OTHER_DATE(time)                                                                           \
+    "  - { at: " time ", fault: clock.jump, by: 25h, target: all, for: 500ms }\n"
+#define OTHER_DATES "faults:\n" OTHER_DATE("1s") OTHER_DATE("2s")
+
 const struct kit_case kit_broker_cases[] = {
     {.name = "steady",
      .expected = "stores and acknowledges every record when nothing goes wrong",
@@ -198,6 +203,23 @@ const struct kit_case kit_broker_cases[] = {
      .cluster = KIT_ONE_BROKER ", partitions: 12",
      .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
      .conditions = {PARTITIONS(12)}},
+    {.name = "concurrency",
+     .expected = "stores the same when partitions run on parallel threads; this case does not "
+                 "replay from a seed",
+     .advice = "A broker calls the instances of its partitions at the same time. Keep buffers and "
+               "formatters such as SimpleDateFormat out of static fields, and create the schema "
+               "atomically or under a lock. The repeat command may need several attempts to fail.",
+     .cluster = KIT_ONE_BROKER ", partitions: 4",
+     .workload = "rate: 8/s, until: 3s",
+     .yaml = "contract: concurrency\n" OTHER_DATES,
+     .yaml_without_threads = OTHER_DATES,
+     /* A service has no reference run, but compares the documents that it gets again. */
+     .yaml_for_services = "  - { at: 7s, fault: broker.kill, target: all, for: 1s }\n",
+     .conditions = {KIT_NEEDS("exporter.overlappingOpens", "no calls of open overlapped"),
+                    KIT_NEEDS("exporter.overlappingExports",
+                              "no calls of export overlapped: the exporter's filter may accept "
+                              "too few records")},
+     .claim = KIT_CLAIM_STATE},
     {.name = "metadata-round-trip",
      .expected = "reads the metadata that it stored with a position",
      .advice = "Metadata is as old as the stored position." KIT_IN_C "it has no closing NUL, and "

@@ -48,6 +48,9 @@ static bool version_has(const struct kit_target *target, uint32_t capability) {
 }
 
 char *kit_case_unused(const struct kit_case *test, const struct kit_target *target) {
+    if (test->yaml_without_threads != NULL && !kit_target_is_jar(target)) {
+        return cli_text("the exporter is not a JAR");
+    }
     if (test->capability == 0) {
         return NULL;
     }
@@ -70,6 +73,9 @@ bool kit_case_fits(const struct kit_case *test, const struct kit_target *target)
         return false;
     }
     if (!version_has(target, test->capability & ~target->traits.capabilities)) {
+        return false;
+    }
+    if (test->yaml_without_threads != NULL && !kit_target_is_jar(target)) {
         return false;
     }
     if (test->needs_own_database &&
@@ -183,6 +189,9 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     }
     fputs(is_brief ? "verify: brief\n" : "", out);
     fputs(test->yaml == NULL ? "" : test->yaml, out);
+    if (test->yaml_for_services != NULL && target->exporter->service != 0) {
+        fputs(test->yaml_for_services, out);
+    }
     return (struct kit_plan){
         .yaml = kit_text_close(&text),
         .neighbour = test->neighbour,

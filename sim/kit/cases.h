@@ -26,6 +26,10 @@ struct kit_case {
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
     /* Replaces `yaml` in a second run, which shows whether an excessive backlog was lost. */
     const char *yaml_with_recovery;
+    /* Only if the instances run on threads, which needs a JAR. Replaces `yaml` in a second run,
+     * which shows whether a failure needs the threads. */
+    const char *yaml_without_threads;
+    const char *yaml_for_services; /* follows `yaml` if the sink is a simulated service */
     const char *neighbour;
     json_t *(*records)(const struct kit_target *target);
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
@@ -48,7 +52,7 @@ struct kit_case {
 uint32_t kit_case_count(void);
 const struct kit_case *kit_case_at(uint32_t index);
 bool kit_case_fits(const struct kit_case *test, const struct kit_target *target);
-/* Why a case with a capability need not be run, to be freed; NULL = it must. */
+/* Why a case with a capability, or for JARs, need not be run, to be freed; NULL = it must. */
 char *kit_case_unused(const struct kit_case *test, const struct kit_target *target);
 /* The YAML of cluster and workload. `cluster` and `load` are keys; NULL = the defaults.
  * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */

@@ -2,6 +2,7 @@
 #include "sim/kit/evidence.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/kit/advice.h"
 #include "sim/os/files.h"
@@ -91,6 +92,11 @@ static bool is_caused_by_case(const struct kit_mark *mark, const struct kit_card
 static char *advice_for(const struct kit_mark *mark, const struct kit_card *card,
                         const struct kit_target *target) {
     const struct wg_result_violation *violation = kit_mark_violation(mark);
+    /* A failure that needs no threads has been replaced by its run without them. */
+    if (mark->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
+        !kit_mark_fails_as_steady(mark, card->marks)) {
+        return sim_must_copy(mark->advice);
+    }
     /* Without another explanation, the general advice on a standstill is only a guess. */
     bool has_better = mark->printed != NULL && wg_advice_is_guess(violation);
     const char *general = has_better ? "Start with the exception that the exporter printed: if it "

@@ -5,6 +5,7 @@
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/purge.h"
 #include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/storage_checks.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -147,7 +148,8 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
     uint64_t twice = totals_of(run, target).stored_twice;
     const char *excuse = excuse_for(run, "sink-state", "");
     if (exporter->state == NULL && excuse != NULL) { /* listings were to be compared */
-        return reject(mark, excuse, NULL);
+        bool varies = excuse_for(run, "sink-state", SIM_STATE_VARIES) != NULL;
+        return reject(mark, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
     }
     mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
     bool is_visible =
@@ -213,6 +215,10 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     }
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
         return reject(mark, "the exporter stored none of the generated records", NULL);
+    }
+    const char *variation = excuse_for(run, "sink-state", SIM_DOCUMENTS_VARY);
+    if (variation != NULL) {
+        return reject(mark, variation, NULL);
     }
     /* With a gap that it need not repair, the exporter only has to continue. */
     if (!totals_of(run, target).is_external || excuse_for(run, "sink-state", SIM_REWOUND) != NULL) {
@@ -310,6 +316,10 @@ static char *describe_pass(const struct kit_mark *mark, const struct kit_case *t
     if (totals.stored_twice > 0) {
         fprintf(out, ", %" PRIu64 " stored twice", totals.stored_twice);
     }
+    uint64_t overlapping = kit_counter(&mark->job.result, "exporter.overlappingExports");
+    if (overlapping > 0) {
+        fprintf(out, ", %" PRIu64 " exported in parallel", overlapping);
+    }
     if (test->growth_records > 0) {
         fprintf(out, "; its %s grows by less than %" PRIu64 " bytes per record",
                 measured_memory(&mark->job.result),
@@ -352,6 +362,10 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
     struct totals totals = totals_of(run, target);
     const struct kit_condition *unmet = kit_first_unmet(test->conditions, target, run);
     mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
+    if (excuse_for(run, "sink-state", SIM_SENDER_UNKNOWN) != NULL) {
+        kit_mark_not_tested(mark, SIM_SENDER_UNKNOWN, NULL);
+        return;
+    }
     if (kit_mark_failure(mark)) {
         return;
     }

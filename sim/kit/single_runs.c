@@ -16,16 +16,23 @@ static bool make_named(struct cli_bench *bench, const struct kit_case *single, c
     return is_made;
 }
 
+static bool make_variant(struct cli_bench *bench, const struct kit_case *single, const char *yaml,
+                         const char *suffix, struct cli_job *ret_job) {
+    struct kit_case variant = *single;
+    variant.yaml = yaml;
+    char *name = cli_text("%s-%s", single->name, suffix);
+    bool is_made = make_named(bench, &variant, name, ret_job);
+    free(name);
+    return is_made;
+}
+
 /* --- with recovery ---------------------------------------------------------------------------- */
 
 static bool make_recovery(struct kit_test *test, const struct kit_trials *trials,
                           struct kit_trial *trial) {
-    struct kit_case with_recovery = *(const struct kit_case *)trials->subject;
-    with_recovery.yaml = with_recovery.yaml_with_recovery;
-    char *name = cli_text("%s-and-recovery", with_recovery.name);
-    bool is_made = make_named(test->bench, &with_recovery, name, &trial->job);
-    free(name);
-    return is_made;
+    const struct kit_case *single = trials->subject;
+    return make_variant(test->bench, single, single->yaml_with_recovery, "and-recovery",
+                        &trial->job);
 }
 
 static bool take_recovery(struct kit_test *test, const struct kit_trials *trials,
@@ -46,6 +53,39 @@ static void look_for_loss(struct kit_test *test, const struct kit_trials *first)
     struct kit_trials trials = {.count = 1,
                                 .make = make_recovery,
                                 .take = take_recovery,
+                                .subject = first->subject,
+                                .ctx = first->mark};
+    kit_run_trials(test, &trials, 1);
+}
+
+/* --- without threads -------------------------------------------------------------------------- */
+
+static bool make_sequential(struct kit_test *test, const struct kit_trials *trials,
+                            struct kit_trial *trial) {
+    const struct kit_case *single = trials->subject;
+    return make_variant(test->bench, single, single->yaml_without_threads, "without-threads",
+                        &trial->job);
+}
+
+static bool take_sequential(struct kit_test *test, const struct kit_trials *trials,
+                            struct kit_trial *trial) {
+    struct kit_mark *mark = trials->ctx;
+    (void)test;
+    if (!trial->is_in_doubt && kit_main_violation(&trial->job.result) != NULL) {
+        kit_mark_keep(mark, &trial->job);
+        kit_mark_failure(mark);
+        mark->expected = "stores the same with four partitions and a clock that jumps by a day";
+        mark->advice = "This also fails if the instances are called one after another, so it is "
+                       "not a race, and it replays from its seed.";
+    }
+    return true;
+}
+
+/* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
+static void try_without_threads(struct kit_test *test, const struct kit_trials *first) {
+    struct kit_trials trials = {.count = 1,
+                                .make = make_sequential,
+                                .take = take_sequential,
                                 .subject = first->subject,
                                 .ctx = first->mark};
     kit_run_trials(test, &trials, 1);
@@ -92,6 +132,10 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         look_for_loss(test, trials);
     }
     look_for_leak(test, trials);
+    if (single->yaml_without_threads != NULL && mark->verdict == WG_FAILED &&
+        !kit_mark_fails_as_steady(mark, test->card.marks)) {
+        try_without_threads(test, trials);
+    }
     return true;
 }
 
@@ -141,6 +185,10 @@ bool kit_single_add(struct kit_test *test, const struct kit_case *single,
     bool applies = reason == NULL;
     if (!applies) {
         kit_mark_not_applicable(mark, reason);
+    } else if (single->yaml_without_threads != NULL && !kit_target_can_repeat(&bench->target)) {
+        kit_mark_not_tested(mark, "a failure could not be confirmed on an empty sink",
+                            "--clear COMMAND");
+        applies = false;
     }
     free(unused);
     *ret_trials = kit_single_trials(single, mark);

@@ -3,6 +3,7 @@
 #include "sim/kit/trials.h"
 
 #include "sim/base/memory.h"
+#include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
 #include "sim/kit/order.h"
@@ -153,11 +154,19 @@ static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
            job->result.wall_ns >= test->bench->run_timeout_ns;
 }
 
+/* Such a run never gets a reused process, but chance can decide its result. */
+static bool has_threads(const struct cli_job *job) {
+    return job->scenario->contract_check == SIM_CHECK_CONCURRENCY;
+}
+
 static bool needs_confirmation(const struct state *state, const struct cli_job *job) {
     const struct kit_test *test = state->test;
     struct kit_mark probe = {.job = *job, .verdict = WG_FAILED};
     if (!has_failed(job) || kit_mark_fails_as_steady(&probe, test->card.marks)) {
         return false;
+    }
+    if (has_threads(job)) {
+        return true;
     }
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
     if (violation != NULL && strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0) {
@@ -216,7 +225,7 @@ static bool is_in_doubt(struct state *state, struct cli_job *job) {
     for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
         struct cli_job again = repeat(test, job);
         /* A reused process keeps globals and environment: only the new ones count then. */
-        bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused &&
+        bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused && !has_threads(job) &&
                          reuse_explains(test->bench, job);
         if (has_failed(&again) || was_reuse || again.time_verdict == CLI_TOO_SLOW) {
             replace_result(job, &again);

@@ -12,7 +12,8 @@
 
 /* In the order of enum sim_contract_check. */
 static const char *const contract_names[] = {
-    "none", "purge", "strictConfiguration", "context", "batchEnds", "partitionOrder"};
+    "none", "purge", "strictConfiguration", "context", "batchEnds", "partitionOrder",
+    "concurrency"};
 const struct sim_words sim_contract_words = {contract_names, SIM_COUNT_OF(contract_names)};
 
 static json_t *default_of(const struct wg_property *property) {

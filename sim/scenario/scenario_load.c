@@ -97,7 +97,8 @@ static const struct sim_field top_fields[] = {
     {"contract", sim_read_word, SCENARIO(contract_check), 0, 0, false, &sim_contract_words,
      "An additional check of the exporters (docs/reference/exporter-api.md). `purge`: at the end, "
      "purge must empty the sink. `strictConfiguration`: an unknown argument must be rejected. "
-     "`context`: the brokers have a licence key, which must not be logged.",
+     "`context`: the brokers have a licence key, which must not be logged. `concurrency`: the "
+     "instances of a JAR run on real threads, so the seed does not determine the run.",
      "none", NULL, 0},
     {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
      "`check`: closing an instance that was never opened must succeed, and threads and descriptors "

@@ -14,8 +14,8 @@ wg_kit_suite(verdict)
 if(WG_SANITIZE)
   wg_kit_suite(card Usage)
 else()
-  foreach(suite card conditions contract evidence examples fuzz gateway histories order real_time
-                storage storage_card table time tutorial)
+  foreach(suite card concurrency conditions contract evidence examples fuzz gateway histories order
+                real_time storage storage_card table time tutorial)
     wg_kit_suite(${suite})
   endforeach()
   wg_kit_suite(code_coverage $<TARGET_FILE:waggle>)

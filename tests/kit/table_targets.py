@@ -5,6 +5,7 @@ import shlex
 import sys
 from pathlib import Path
 
+import concurrency_targets
 from python_targets import LIST_STREAMS, sink_servers
 
 from bench import BUGGY, ROOT, built
@@ -98,6 +99,7 @@ TARGETS = {
     "segment-files": lambda defect: library(
         HERE / "segments.c", {"contents": LIST_FILES}, folder=FOLDER, defect=defect
     ),
+    "java-files": concurrency_targets.in_files,
     "buggy": lambda defect: library(BUGGY, bug=defect),
     "contract": lambda defect: library(HERE.parent / "contract.c", bug=defect)
     | {"cluster": {"version": "8.10"}},

@@ -26,6 +26,7 @@ static const struct sink {
     {PROGRAM("contents: \"cat ${run.folder}/rows\""), "file."},
     {PROGRAM("proxy: \"127.0.0.1:1\""), "tcp."},
     {PROGRAM("database: \"postgresql://127.0.0.1:1/mine\""), "db."},
+    {SERVICE("table") EXPORTER("className: a.B, classPath: [.], sink: { service: s }"), "http."},
     {SERVICE("topic") IN_SERVICE, "http."},
     {SERVICE("table") IN_SERVICE, "http."},
     {SERVICE("ring") IN_SERVICE, "http."},

@@ -18,9 +18,10 @@ DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload,db
 
 
 @functools.cache
-def compiled(name, profile):
+def compiled(name, profile, *others):
     folder, libraries = harness.new_folder(), sorted(map(str, fetch(profile).glob("*.jar")))
-    javac(":".join([host("8.10"), *libraries]), folder, HERE / "java" / f"{name}.java")
+    sources = [HERE / "java" / f"{each}.java" for each in (name, *others)]
+    javac(":".join([host("8.10"), *libraries]), folder, *sources)
     return {"className": f"example.{name}", "classPath": [str(folder), *libraries]}
 
 
@@ -30,6 +31,14 @@ def postgres():
     server.query("CREATE TABLE events (part int, pos bigint, body text, PRIMARY KEY (part, pos))")
     server.query("CREATE TABLE positions (part int PRIMARY KEY, pos bigint)")
     server.query("CREATE TABLE records (run text, part int, pos bigint, UNIQUE (run, part, pos))")
+    return {"database": f"postgresql://postgres@{server.address}/postgres"}
+
+
+@functools.cache
+def postgres_with_bodies():
+    server = sink_servers.postgres("cluster_name=bodies")  # the usual one has another `records`
+    columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"
+    server.query(f"CREATE TABLE records ({columns})")
     return {"database": f"postgresql://postgres@{server.address}/postgres"}
 
 
@@ -90,6 +99,42 @@ def redis_py_passes():
 @case
 def jedis_passes():
     passes(compiled("JedisExporter", "jedis") | redis())
+
+
+@case
+def java_exporters_pass_on_parallel_threads():
+    jdbc = compiled("JdbcExporter", "jdbc") | {"args": {"url": position_table()["args"]["url"]}}
+    template = harness.ROOT / "exporters/template/java/src/main/java/example"
+    classes, listing = harness.new_folder(), 'cat "${run.folder}"/*.ndjson'
+    javac(host("8.10"), classes, *template.glob("*.java"))
+    exporters = [
+        {"className": "example.MyExporter", "classPath": [str(classes)]}
+        | {"args": {"location": "${run.folder}"}, "sink": {"contents": listing, "state": listing}},
+        jdbc | {"sink": postgres_with_bodies()},
+        position_table(),
+        position_table(pool=True),
+        compiled("JedisExporter", "jedis") | redis(),
+    ]
+    for seed in (1, 2, 3):
+        for exporter in exporters:
+            mark = card(exporter, "--only", "concurrency", "--seed", seed)["concurrency"]
+            assert mark["verdict"] == "passed", (exporter["className"], seed, mark)
+
+
+@case
+def only_a_schema_race_with_lasting_damage_fails():
+    server = sink_servers.postgres("cluster_name=bodies")
+    exporter = compiled("MigratingExporter", "jdbc", "JdbcExporter")
+    exporter = exporter | {"sink": postgres_with_bodies()}
+    url = position_table()["args"]["url"]
+    # The losers of the race to create the table fail, and are retried.
+    exporter["args"] = {"url": url, "createsTable": True}
+    mark = card(exporter, "--only", "concurrency")["concurrency"]
+    assert mark["verdict"] == "passed", mark
+    server.query("CREATE TABLE versions (version int)")
+    exporter["args"] = {"url": url}
+    mark = card(exporter, "--only", "concurrency")["concurrency"]
+    assert mark["verdict"] == "failed" and "versions" in mark["happened"], mark
 
 
 @case

@@ -153,6 +153,10 @@ static int64_t act(struct instance *instance, const struct stdio_action *action)
     case STDIO_USES:
         host->uses(ctx, 1u << action->number);
         break;
+    case STDIO_OVERLAP:
+        ctx->port->contract.overlapping_opens += (uint64_t)action->number;
+        ctx->port->contract.overlapping_exports += (uint64_t)action->more;
+        break;
     case STDIO_PUT:
         return host->sink_put(ctx, action->number, action->text);
     case STDIO_FLUSH:
@@ -562,6 +566,8 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
     if (wg_launch_is_java(programs->described[exporter])) {
         json_object_set_new(programs->described[exporter], WG_LAUNCH_ZEEBE_VERSION,
                             json_string(wg_zeebe_version_names[programs->port->zeebe_version]));
+        json_object_set_new(programs->described[exporter], WG_LAUNCH_CONCURRENT,
+                            json_boolean(programs->port->is_concurrent));
     }
     *ret_plugin = &plugin;
     return process_for(programs, exporter, message, size) != NULL ? WG_LOADER_OK

@@ -124,7 +124,8 @@ bool sim_crash_contents_read(struct sim_traced_files *files,
     struct sim_image_summary summary =
         sim_image_summarize(files->tracer.folder, &files->tracer.model.data);
     files->report.is_disturbed |= !is_final && summary.has_unfinished_text; /* by a kill */
-    const struct reading reading = {files, *options, files->report.is_disturbed, message, size};
+    bool is_lenient = files->report.is_disturbed || options->flaws != NULL;
+    const struct reading reading = {files, *options, is_lenient, message, size};
     struct listing listing = {NULL, 0, {false, false}};
     if (!read_both(&reading, is_final, summary, &listing)) {
         return false;

@@ -45,10 +45,13 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
                           size_t size) {
     const struct sim_plugin_exporter *exporter = &port->options.exporters[index];
     struct listing listing = {&port->options, index};
+    struct sim_contents_flaws flaws = {false, false};
     const struct sim_contents_options options = {
         .command = {exporter->contents, exporter->place, port->options.folder, port->options.run_id,
                     port->options.secrets, exporter->database},
         .partitions = port->options.partition_count,
+        /* A race can garble records, which then count as lost. */
+        .flaws = port->options.is_concurrent ? &flaws : NULL,
         .document = is_last && port->options.document != NULL ? pass_document : NULL,
         .ctx = &listing};
     struct sim_plugin_tape *tape = port->options.tape;

@@ -52,6 +52,9 @@ void sim_proxy_pace(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx,
                     bool had_response) {
     struct sim_proxy_progress *progress = &ctx->proxy_progress;
     const struct wg_plugin_call *call = ctx->call;
+    if (ctx->port->options.is_concurrent) { /* its records wait in the host, not in its threads */
+        return;
+    }
     if (call->last_position > progress->acknowledged) {
         proxy->pacing.is_synchronous = had_response;
         progress->acknowledged = call->last_position;

@@ -393,6 +393,7 @@ static void compare(struct comparison *c) {
     } else if (!is_independent(c, &plain->state)) {
         return;
     } else if ((is_match && is_fault_point(c->subject->scenario)) ||
+               (is_match && sim_subject_is_concurrent(c->subject)) ||
                finds_collision(c, &plain->state) || is_match) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
     } else {
@@ -406,7 +407,8 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
     if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
-        if (!sim_sink_is_absent(message)) {
+        /* A race can leave data that the command cannot read. */
+        if (!sim_sink_is_absent(message) && !sim_subject_is_concurrent(subject)) {
             return false;
         }
         c.absence = message;

@@ -1,6 +1,7 @@
 /* Follows a run's records and documents, and starts the checks at its end (storage_checks.h). */
 #include "sim/exporter_host/storage_checks/storage_checks.h"
 
+#include "exporters/common/json_scan.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
@@ -151,6 +152,10 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
     struct sim_offered_record *offered =
         sim_offered_find(&subject->offered, document->partition, document->position);
     note_change(checks, document, document->replaced);
+    if (document->is_in_service && sim_subject_is_concurrent(subject) &&
+        scan_get(document->text, "partitionId").len == 0) {
+        subject->lacks_partition_ids = true;
+    }
     if (offered == NULL || document->text.len == 0) {
         return;
     }
@@ -185,7 +190,7 @@ static const char *obstacle(const struct sim_subject *subject, const struct sim_
                             const struct sim_feed *offered) {
     const struct sim_scenario *scenario = subject->scenario;
     if (sim_build_after(scenario, sim_upgrade_count(scenario), subject->index) !=
-        subject->options) {
+        &scenario->exporters[subject->index]) {
         return "several builds of the exporter wrote to the sink";
     }
     if (subject->has_gap) {
@@ -237,13 +242,50 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     return good;
 }
 
+/* A race can damage values that the exporter adds to a document, such as a formatted date. Only a
+ * reference run knows them, so the listed documents serve as the state if there is no other. */
+static bool check_storage(const struct sim_storage_checks *checks, struct sim_subject *subject,
+                          const struct sim_judges *judges, char *message, size_t size) {
+    const struct sim_exporter_options *given = subject->options;
+    struct sim_exporter_options documents_as_state = *given;
+    if (sim_subject_is_concurrent(subject) && given->state == NULL &&
+        subject->documents_compared > 0) {
+        documents_as_state.state = given->contents;
+        documents_as_state.state_match = SIM_STATE_AT_LEAST;
+        subject->options = &documents_as_state;
+    }
+    bool good = check_with_reference(checks, subject, judges, message, size);
+    subject->options = given;
+    return good;
+}
+
+/* A service that drops duplicates tolerates such a change, but it may be the sign of a race. */
+static void doubt_changes(const struct sim_storage_checks *checks, struct sim_subject *subject) {
+    struct sim_finding f;
+    const char *change;
+    for (size_t at = 0; (change = sim_findings_next(&checks->changes, &at, &f)) != NULL;) {
+        if (f.exporter == subject->index) {
+            struct text text = {0};
+            text_format(&text, SIM_DOCUMENTS_VARY ": %s; this may be a race, unless the value is a "
+                               "generated ID or time", change);
+            find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, text_terminate(&text));
+            text_free(&text);
+            return;
+        }
+    }
+}
+
 static bool check_all(struct sim_storage_checks *checks, const struct sim_judges *judges,
                       char *message, size_t size) {
     for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
         struct sim_subject *subject = &checks->subjects[i];
-        if (subject->offered.keeps_all &&
-            !check_with_reference(checks, subject, judges, message, size)) {
+        if (subject->offered.keeps_all && !check_storage(checks, subject, judges, message, size)) {
             return false;
+        }
+        if (subject->lacks_partition_ids) {
+            find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, SIM_SENDER_UNKNOWN);
+        } else if (sim_subject_is_concurrent(subject)) {
+            doubt_changes(checks, subject);
         }
         if (subject->documents_compared > 0) {
             find(subject, SIM_FOUND_DOCUMENTS_COMPARED, subject->documents_compared, "");

@@ -24,8 +24,14 @@ struct sim_subject {
     struct sim_matchers state_ignore, content_ignore;
     uint64_t documents_compared, large_keys_compared, documents_differing;
     uint32_t reference_runs;
+    bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
 };
+
+static inline bool sim_subject_is_concurrent(const struct sim_subject *subject) {
+    return subject->scenario->contract_check == SIM_CHECK_CONCURRENCY &&
+           subject->options->bound_args_json != NULL; /* a JAR */
+}
 
 static inline struct sim_sink_command sim_subject_command(const struct sim_subject *subject,
                                                           const char *command,

@@ -26,9 +26,20 @@ static void note_unknown_growth(struct sim_cluster *c) {
     }
 }
 
+static void note_sequential_exporters(struct sim_cluster *c) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)i,
+                               "only the instances of a JAR can run on parallel threads",
+                               c->scenario->exporters[i].bound_args_json == NULL);
+    }
+}
+
 void sim_contract_checks_finish(struct sim_cluster *c) {
     uint32_t check = c->scenario->contract_check;
     note_unknown_growth(c);
+    if (check == SIM_CHECK_CONCURRENCY) {
+        note_sequential_exporters(c);
+    }
     if (check != SIM_CHECK_PURGE && check != SIM_CHECK_STRICT_CONFIGURATION) {
         return;
     }

@@ -326,6 +326,7 @@ static void set_contract(const struct sim_scenario *scenario,
                          struct sim_plugin_port_options *options) {
     options->zeebe_version = scenario->cluster.version;
     options->has_license_key = scenario->contract_check == SIM_CHECK_CONTEXT;
+    options->is_concurrent = scenario->contract_check == SIM_CHECK_CONCURRENCY;
     options->checks_close = scenario->checks_close != 0;
     options->checks_growth = scenario->checks_leaks != 0;
     options->max_backlog = scenario->max_backlog;

@@ -52,7 +52,8 @@ static void answers_there_and_back(void **state) {
         "{\"call\":1,\"result\":\"ok\",\"features\":[\"purge\",\"acceptRecord\"],"
         "\"actions\":[{\"do\":\"filter\",\"recordTypes\":null,\"valueTypes\":null,"
         "\"intents\":{\"JOB\":[\"CREATED\"],\"5\":[2]}},{\"do\":\"strict\","
-        "\"unknown\":[\"a\"]},{\"do\":\"uses\",\"capability\":\"context\"}]}\n",
+        "\"unknown\":[\"a\"]},{\"do\":\"uses\",\"capability\":\"context\"},"
+        "{\"do\":\"overlap\",\"opens\":1,\"exports\":20}]}\n",
         "{\"call\":1,\"result\":\"reopen\",\"actions\":[{\"do\":\"replay\",\"position\":-1},"
         "{\"do\":\"clear\"}]}\n",
         "{\"call\":1,\"result\":\"filtered\"}\n",

@@ -100,7 +100,7 @@ final class Alarms {
 
   static void sleep(long duration) throws InterruptedException {
     Thread thread = Thread.currentThread();
-    if (thread == CALLER) {
+    if (thread == CALLER || thread instanceof Rounds.Worker) {
       sleepInCall(Math.clamp(duration, 0, LONGEST));
       return;
     }

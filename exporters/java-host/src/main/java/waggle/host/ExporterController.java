@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /** What an exporter tells its broker, from any thread. It leaves with the next answer. */
 final class ExporterController implements Controller {
@@ -19,6 +20,7 @@ final class ExporterController implements Controller {
   private long toldPosition = -1;
   private byte[] metadata;
   private boolean hasNewMetadata;
+  private LongPredicate queuedReplay;
 
   synchronized void reset(long storedPosition, byte[] storedMetadata) {
     position = storedPosition;
@@ -43,10 +45,15 @@ final class ExporterController implements Controller {
     }
   }
 
+  /** For calls that a worker makes from a queue, while Waggle waits for another call. */
+  void replayWith(LongPredicate replay) {
+    queuedReplay = replay;
+  }
+
   @Override
   public boolean requestReplay(long after) {
     if (!Conversation.isInCallOf(this)) {
-      return false;
+      return Thread.currentThread() instanceof Rounds.Worker && queuedReplay.test(after);
     }
     ArrayNode actions = Json.MAPPER.createArrayNode();
     drainAcknowledgement(actions);

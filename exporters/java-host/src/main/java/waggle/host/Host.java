@@ -23,6 +23,7 @@ public final class Host {
   // As in a broker, statics of a JAR are shared by partitions and last until the process ends.
   private final Map<String, JarLoader> loaders = new HashMap<>();
   private final Map<Long, Instance> instances = new HashMap<>();
+  private final Rounds rounds = new Rounds();
   private final List<String> classPath;
 
   Host(List<String> classPath) {
@@ -70,7 +71,7 @@ public final class Host {
     String what = call.path("do").asText();
     long number = call.path("instance").asLong();
     if (what.equals("destroy")) {
-      instances.remove(number);
+      rounds.remove(instances.remove(number));
       return answer;
     }
     if (what.equals("heap")) {
@@ -88,7 +89,9 @@ public final class Host {
         }
       } else {
         Conversation.beginCall(call.path("call").asLong(), instances.get(number).controller());
-        answer.put("result", dispatch(instances.get(number), what, call, line));
+        answer.put("result", Rounds.ARE_ENABLED
+            ? rounds.dispatch(instances.get(number), what, call, line)
+            : dispatch(instances.get(number), what, call, line));
       }
     } catch (Throwable failure) {
       boolean reopens = what.equals("export") && instances.get(number).asksToReopen(failure);
@@ -108,6 +111,7 @@ public final class Host {
     if (instances.containsKey(number)) {
       instances.get(number).drainTo(actions);
     }
+    rounds.drainTo(actions);
     return answer;
   }
 
@@ -123,7 +127,7 @@ public final class Host {
   }
 
   /** Returns the call's result. */
-  private static String dispatch(Instance instance, String what, JsonNode call, String line)
+  static String dispatch(Instance instance, String what, JsonNode call, String line)
       throws Exception {
     instance.enter();
     switch (what) {
@@ -148,14 +152,14 @@ public final class Host {
       if (what.equals("accept")) {
         return instance.accepts(record) ? "ok" : "filtered";
       }
-      instance.export(record);
+      instance.export(record, instance.exporter()::export);
       return "ok";
     } finally {
       lifetime.end();
     }
   }
 
-  private static String recordText(String line) {
+  static String recordText(String line) {
     return line.substring(line.indexOf(RECORD_KEY) + RECORD_KEY.length(), line.length() - 1);
   }
 

@@ -5,10 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.camunda.zeebe.exporter.api.Exporter;
 import io.camunda.zeebe.exporter.api.ExporterException;
 import io.camunda.zeebe.protocol.record.Record;
+import java.util.function.Consumer;
 
-/** One exporter of one partition. Only the thread that answers calls comes here. */
+/** One exporter of one partition. Only one thread at a time comes here. */
 final class Instance {
-  private static final long ALARM_TIMER = 0; // those of the controller count from 1
+  static final long ALARM_TIMER = 0; // those of the controller count from 1
   private static final int IDLES_BEFORE_WAITING = 15;
   private static final int IDLES_WITH_WAITING = 200;
   private static final long WAIT_MILLIS = 50;
@@ -55,6 +56,14 @@ final class Instance {
     return controller;
   }
 
+  Exporter exporter() {
+    return exporter;
+  }
+
+  int partition() {
+    return context.getPartitionId();
+  }
+
   void enter() {
     Thread.currentThread().setContextClassLoader(loader);
   }
@@ -76,10 +85,10 @@ final class Instance {
     exporter.purge();
   }
 
-  void export(Record<?> record) {
+  void export(Record<?> record, Consumer<Record<?>> delivery) {
     long position = record.getPosition();
     if (context.filter().acceptsMetadata(record)) {
-      exporter.export(record);
+      delivery.accept(record);
       accepted = position;
       return;
     }

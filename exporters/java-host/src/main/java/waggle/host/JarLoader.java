@@ -98,6 +98,7 @@ final class JarLoader extends URLClassLoader {
         // Coverage comes first, because JaCoCo identifies a class by its original bytes.
         byte[] bytes = Coverage.instrument(name, in.readAllBytes());
         bytes = OwnPackages.have(name) ? TimeRewriter.rewrite(bytes) : bytes;
+        bytes = OwnPackages.have(name) && Rounds.ARE_ENABLED ? StepInserter.rewrite(bytes) : bytes;
         CodeSource source = sourceOf(name, connection);
         return defineClass(name, bytes, 0, bytes.length, Coverage.hides(name) ? null : source);
       }

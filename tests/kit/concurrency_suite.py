@@ -1,0 +1,123 @@
+"""The test case `concurrency`, which runs the instances of a JAR on real threads."""
+
+import json
+import os
+
+from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
+
+from bench import WAGGLE, Bench, cases, full_tier
+
+DOCUMENTS = {"contents": LIST_LINES}
+
+
+class Concurrency(Bench):
+    def card(self, keys, *before):
+        head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
+        (self.folder / "target.yaml").write_text(json.dumps(head | keys))
+        words = ["plugin", "test", "target.yaml", "--only", "concurrency", "--format", "json"]
+        done = self.command(None, *before, WAGGLE, *words)
+        self.assertIn(done.returncode, (0, 1, 4), done.stderr)
+        return json.loads(done.stdout)
+
+    def check(self, keys, verdict, *texts, before=()):
+        (mark,) = self.card(keys, *before)["situations"]
+        self.assertEqual(mark["verdict"], verdict, mark["happened"])
+        for text in texts:
+            self.assertIn(text, mark["happened"])
+        return mark
+
+    def test_a_shared_formatter_fails(self):
+        mark = self.check(in_files("shared-formatter"), "failed", "sink-state (blame: plugin)")
+        self.assertIn("does not replay from a seed", mark["expected"])
+        self.assertIn("SimpleDateFormat", mark["advice"])
+
+    @full_tier
+    def test_a_shared_formatter_with_a_lock_passes(self):
+        self.check(in_files("shared-formatter-with-lock"), "passed")
+
+    @full_tier
+    def test_a_failure_that_a_new_process_does_not_repeat_is_not_reported(self):
+        keys = in_files("races-once", marker=str(self.folder / "processes"))
+        self.check(keys, "skipped", "3 repetitions did not", "line(s) extra: `version 1`")
+        self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
+
+    @full_tier
+    def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
+        mark = self.check(in_files("shared-position"), "failed", "(blame: plugin)")
+        self.assertIn("it is not a race", mark["advice"])
+        self.assertNotIn("SimpleDateFormat", mark["advice"])
+        self.assertIn("concurrency-without-threads.yaml", mark["repeat"])
+
+    @full_tier
+    def test_a_formatter_of_days_and_one_that_only_flushes_use_fail(self):
+        self.check(in_files("shared-formatter", pattern="yyyy-MM-dd"), "failed", "sink-state")
+        self.check(in_files("shared-formatter-in-flush"), "failed", "sink-state")
+
+    @full_tier
+    def test_documents_are_compared_without_a_state_command(self):
+        self.check(in_files("none", DOCUMENTS), "passed")
+        self.check(in_files("shared-formatter", DOCUMENTS), "failed", "sink-state")
+
+    @full_tier
+    def test_a_shared_buffer_fails_although_the_commands_cannot_read_its_output(self):
+        self.check(in_files("shared-buffer"), "failed", "(blame: plugin)")
+        strict = {"state": f"{LIST_LINES} | python3 -m json.tool --json-lines --compact"}
+        self.check(in_files("shared-buffer", strict), "failed", "sink.state failed")
+
+    @full_tier
+    def test_a_race_to_create_the_schema_fails(self):
+        self.check(in_files("schema-race"), "failed", "line(s) extra: `version 1`")
+        mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
+        self.assertIn("the schema has several versions", " ".join(mark["logged"]))
+
+    @full_tier
+    def test_calls_that_succeed_when_they_are_retried_pass(self):
+        for defect, handler in [("open-collides", "open"), ("export-collides", "export")]:
+            self.check(in_files(defect), "passed")
+            scenario = max(self.folder.rglob("concurrency.yaml"))
+            run = self.json(0, "run", scenario, "--seed", 1)["runs"][0]
+            self.assertIn(f"{handler} failed in partition", json.dumps(run["logs"]))
+
+    @full_tier
+    def test_code_coverage_includes_the_threads(self):
+        handlers = self.card(in_files("open-collides"))["code_coverage"]["handlers"]
+        self.assertEqual([one["caught"] for one in handlers], [["java.io.IOException"], [], []])
+
+    @full_tier
+    def test_a_simulated_service(self):
+        self.check(in_service("none"), "passed")
+        self.check(in_service("shared-formatter"), "skipped", "this may be a race", "time")
+        mark = self.check(in_service("shared-buffer"), "failed", "the body is not JSON")
+        self.assertIn("out of static fields", mark["advice"])
+        self.check(in_search_engine("none"), "passed")
+        self.check(in_search_engine("shared-formatter"), "failed", "sink-content (blame: plugin)")
+        self.check(in_service("none", partitionKey="part"), "skipped", "has no partitionId")
+
+    @full_tier
+    def test_a_sink_that_cannot_be_compared_is_not_tested(self):
+        positions = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
+        self.check(in_files("shared-formatter", positions), "skipped", "only stored positions")
+        self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
+        kept = self.folder / "kept"
+        kept.mkdir()
+        shared = in_files("none", {"contents": f"cat '{kept}'/*.ndjson || true"})
+        shared["exporters"][0]["args"]["folder"] = str(kept)
+        self.check(shared, "skipped", "could not be confirmed on an empty sink")
+        varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
+        self.check(in_files("none", varying), "skipped", "leave different states")
+
+    @full_tier
+    def test_one_processor_is_enough(self):
+        before = ("taskset", "-c", min(os.sched_getaffinity(0)))
+        for defect in ("schema-race", "shared-formatter", "shared-buffer"):
+            self.check(in_files(defect), "failed", "(blame: plugin)", before=before)
+
+    def test_it_applies_only_to_jars(self):
+        keys = {"exporters": [{"id": "mine", "type": "recorder"}]}
+        self.assertFalse(self.check(keys, "skipped", "not a JAR")["applies"])
+        scenario = self.scenario("type: recorder", "contract: concurrency")
+        self.assertIn("only the instances of a JAR", self.waggle(0, "run", scenario).stdout)
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -28,6 +28,7 @@ enum option {
     CLASS_PATH,
     EXPORTER,
     ZEEBE_VERSION,
+    DEFAULT_VERSION,
     FORMAT,
     RUN_TIMEOUT,
     CASE_TIMEOUT,
@@ -59,7 +60,9 @@ enum option {
 };
 
 static const struct cli_option options[] = {
-    [ARGS] = {"args", 0, "YAML", "The exporter's args, such as '{ batch: 10 }'", CLI_ON_EXPORTER},
+    [ARGS] = {"args", 0, "YAML",
+              "The exporter's args, such as '{ batch: 10 }'; '${env.NAME}' reads all of them from "
+              "a variable", CLI_ON_EXPORTER},
     [DATABASE] = {"database", 0, "URL",
                   "The exporter's database; implies --proxy, --contents, --state and an empty sink",
                   CLI_ON_SINK},
@@ -88,6 +91,9 @@ static const struct cli_option options[] = {
     [ZEEBE_VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                        "Version of Zeebe (default: cluster.version of a target scenario, or 8.6)",
                        CLI_ON_EXPORTER},
+    [DEFAULT_VERSION] = {"default-zeebe-version", 0, CLI_ZEEBE_VERSIONS,
+                         "The version if neither --zeebe-version nor a target scenario names one",
+                         CLI_ON_EXPORTER},
     [FORMAT] = {"format", 0, "human|json", "Format of the standard output (default: human)",
                 CLI_ON_OUTPUT},
     [RUN_TIMEOUT] =
@@ -196,12 +202,23 @@ static bool take_text(struct cli_bench *bench, enum option option, const char *v
     return value[0] != '\0';
 }
 
+static bool take_version(struct kit_target_words *given, const char *value, bool is_default) {
+    if (cli_find_zeebe_version(value) < 0) {
+        return false;
+    }
+    if (!is_default || !given->has_version || given->is_default_version) {
+        given->version = (uint32_t)cli_find_zeebe_version(value);
+        given->has_version = true;
+        given->is_default_version = is_default;
+    }
+    return true;
+}
+
 static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
     switch (option) {
     case ZEEBE_VERSION:
-        bench->given.has_version = cli_find_zeebe_version(value) >= 0;
-        bench->given.version = (uint32_t)cli_find_zeebe_version(value);
-        return bench->given.has_version;
+    case DEFAULT_VERSION:
+        return take_version(&bench->given, value, option == DEFAULT_VERSION);
     case FORMAT:
         return take_either(value, "human", "json", &bench->json);
     case LEAKS:

@@ -3,6 +3,7 @@
 #include "sim/kit/target.h"
 
 #include "reports/result_json.h"
+#include "sim/base/references.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/run/faults/fault.h"
@@ -136,6 +137,21 @@ static void put_sink(const struct kit_target_words *given, FILE *out) {
     put_list("contentIgnore", given->content_ignore, out);
 }
 
+/* Args in a variable keep their passwords out of the process list. */
+static bool is_in_variable(const char *args) {
+    return strncmp(args, WG_ENV_REFERENCE, strlen(WG_ENV_REFERENCE)) == 0;
+}
+
+static void put_args(const char *given, FILE *out) {
+    char *args =
+        is_in_variable(given) ? sim_env_expand(given, SIM_ENV_PLAIN) : sim_must_copy(given);
+    fputs("\n    args:\n      ", out);
+    for (const char *at = args; *at != '\0'; at++) {
+        fprintf(out, *at == '\n' ? "%c      " : "%c", *at);
+    }
+    free(args);
+}
+
 static void parse_words(const struct kit_target_words *given, struct sim_scenario **ret,
                         struct sim_diagnostics *diagnostics) {
     struct kit_text text;
@@ -150,10 +166,7 @@ static void parse_words(const struct kit_target_words *given, struct sim_scenari
         put_sink(given, out);
     }
     if (given->args != NULL) {
-        fputs("\n    args:\n      ", out);
-        for (const char *at = given->args; *at != '\0'; at++) {
-            fprintf(out, *at == '\n' ? "%c      " : "%c", *at);
-        }
+        put_args(given->args, out);
     }
     char *yaml = kit_text_close(&text);
     sim_scenario_parse("(command line)", yaml, text.len, ret, diagnostics);
@@ -165,7 +178,23 @@ bool kit_target_is_scenario(const struct kit_target_words *given) {
            (ends_with(given->words[0], ".yaml") || ends_with(given->words[0], ".yml"));
 }
 
-static bool load_source(const struct kit_target_words *given, struct sim_scenario **ret) {
+/* The version that replaces the target's own, or NULL. A default must not hide the errors that a
+ * scenario has with its own version. */
+static const uint32_t *imposed_version(const struct kit_target_words *given) {
+    bool is_imposed = given->has_version;
+    if (given->is_default_version && kit_target_is_scenario(given)) {
+        struct sim_diagnostics diagnostics = {0};
+        struct sim_scenario *scenario = NULL;
+        sim_scenario_load(given->words[0], &scenario, &diagnostics);
+        is_imposed = scenario != NULL && !scenario->cluster.has_version;
+        sim_scenario_free(scenario);
+        sim_diagnostics_done(&diagnostics);
+    }
+    return is_imposed ? &given->version : NULL;
+}
+
+static bool load_source(const struct kit_target_words *given, const uint32_t *version,
+                        struct sim_scenario **ret) {
     const char *only = given->count == 1 ? given->words[0] : "";
     bool is_scenario = kit_target_is_scenario(given);
     if (given->class_path != NULL && given->class_name == NULL && !is_scenario) {
@@ -182,9 +211,14 @@ static bool load_source(const struct kit_target_words *given, struct sim_scenari
     if (!is_scenario && given->own_workload) {
         return refuse("--workload own needs a scenario as the target");
     }
+    char unset[SIM_SECRET_NAME_BYTES];
+    if (given->args != NULL && is_in_variable(given->args) &&
+        sim_env_find_unset(given->args, unset)) {
+        fprintf(stderr, "waggle: --args: the variable %s is not set\n", unset);
+        return false;
+    }
     struct sim_diagnostics diagnostics = {0};
     if (is_scenario) {
-        const uint32_t *version = given->has_version ? &given->version : NULL;
         sim_scenario_load_for_version(only, version, ret, &diagnostics);
     } else {
         parse_words(given, ret, &diagnostics);
@@ -335,7 +369,8 @@ static bool replace_class_path(struct sim_exporter_options *exporter, const char
 
 bool kit_target_load(const struct kit_target_words *given, struct kit_target *ret_target) {
     *ret_target = (struct kit_target){0};
-    if (!load_source(given, &ret_target->source)) {
+    const uint32_t *version = imposed_version(given);
+    if (!load_source(given, version, &ret_target->source)) {
         return false;
     }
     struct sim_exporter_options *exporter = pick(ret_target->source, given->exporter);
@@ -346,8 +381,8 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
         !replace_class_path(exporter, given->class_path)) {
         return false;
     }
-    if (given->has_version) {
-        ret_target->source->cluster.version = given->version;
+    if (version != NULL) {
+        ret_target->source->cluster.version = *version;
         ret_target->source->cluster.has_version = true;
     }
     if (ret_target->source->origin == NULL) { /* no file for workers to read its secrets from */
@@ -385,6 +420,9 @@ void kit_target_done(struct kit_target *target) {
 }
 
 const char *kit_target_name(const struct kit_target_words *given) {
+    if (given->class_name != NULL && given->words[0] == given->class_path) {
+        return given->class_name;
+    }
     uint32_t last = given->count - 1;
     while (last > 0 && access(given->words[last], F_OK) != 0) { /* it could be a password */
         last--;

@@ -17,6 +17,7 @@ struct kit_target_words {
     uint64_t max_backlog;
     uint32_t version; /* enum wg_zeebe_version, if has_version */
     bool has_version;
+    bool is_default_version; /* a scenario that names a version keeps it */
 };
 
 /* What the exporter says of itself. */

@@ -167,8 +167,8 @@ static bool check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
 static char *name_for_people(const json_t *program) {
     const json_t *command = json_object_get(program, "command");
     const json_t *code = json_object_get(program, "jarPath");
-    const char *jar = json_string_value(
-        code != NULL ? code : json_array_get(json_object_get(program, "classPath"), 0));
+    const json_t *entries = json_object_get(program, "classPath");
+    const char *jar = json_string_value(code != NULL ? code : json_array_get(entries, 0));
     const char *class_name = json_string_value(json_object_get(program, "className"));
     char *text;
     size_t len;
@@ -177,7 +177,8 @@ static char *name_for_people(const json_t *program) {
         fprintf(out, "%s%s", i == 0 ? "" : " ", json_string_value(json_array_get(command, i)));
     }
     if (jar != NULL && class_name != NULL) {
-        fprintf(out, "%s of %s", class_name, jar);
+        bool is_known = code != NULL || json_array_size(entries) == 1; /* where the class is */
+        fprintf(out, "%s%s%s", class_name, is_known ? " of " : "", is_known ? jar : "");
     }
     fclose(out);
     return text;

@@ -139,6 +139,14 @@ class Secrets(Project):
         self.assertNotIn("not available", self.printed)
         self.assert_clean()
 
+    def test_args_from_a_variable(self):
+        self.library()
+        command = "plugin info build/leaky.so --args '${env.ALL_ARGS}'"
+        self.assertIn("the variable ALL_ARGS is not set", self.waggle(command, 2).stderr)
+        self.env["ALL_ARGS"] = f"other: 1\npassword: {marker('b')}"
+        self.assertIn("*" * len(marker("b")), self.waggle(command, 0).stderr)
+        self.assert_clean()
+
     def test_the_file_of_exporters_from(self):
         self.env["FROM_ENV"] = marker("placeholder")
         args = {"connect": {"password": marker("file")}, "token": "${FROM_ENV}"}

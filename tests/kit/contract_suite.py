@@ -220,6 +220,16 @@ class VersionOption(Bench):
         self.assertEqual(self.card_version(scenario), ("8.8", True))
         self.assertEqual(self.card_version(scenario, "--zeebe-version", "8.10"), ("8.10", True))
 
+    def test_another_default_yields_to_the_scenario_and_to_the_option(self):
+        default, option = ("--default-zeebe-version", "8.10"), ("--zeebe-version", "8.7")
+        self.assertEqual(self.card_version("recorder", *default), ("8.10", True))
+        self.assertEqual(self.card_version("recorder", *option, *default), ("8.7", True))
+        scenario = self.scenario("type: recorder")
+        self.assertEqual(self.card_version(scenario, *default), ("8.10", True))
+        scenario = self.scenario("type: recorder", cluster='version: "8.6"')
+        self.assertEqual(self.card_version(scenario, *default), ("8.6", True))
+        self.assertEqual(self.card_version(scenario, *default, *option), ("8.7", True))
+
     def test_a_bpmn_file_runs_and_replays_with_the_version(self):
         words = ("--bpmn", LOAN, "--seed", 1, "--out", "out", "--zeebe-version", "8.10")
         run = self.json(0, "run", *words)["runs"][0]

@@ -3,8 +3,6 @@ package waggle.host;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
 import org.jacoco.core.analysis.ICounter;
@@ -31,20 +28,11 @@ final class CoverageReport {
   private static final int LEVELS_TO_PROJECT = 4; // as from Gradle's build/classes/java/main
 
   private final CoverageLog log;
-  /** Also those that were never loaded. */
-  private final Map<String, byte[]> classes = new TreeMap<>();
+  private final Map<String, byte[]> classes;
 
   private CoverageReport(CoverageLog log) throws IOException {
     this.log = log;
-    for (Path entry : log.classPath) {
-      if (Files.isDirectory(entry)) {
-        addClasses(entry.toRealPath());
-      } else {
-        try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-          addClasses(jar.getPath("/"));
-        }
-      }
-    }
+    classes = OwnClasses.of(log);
   }
 
   static void write(Path folder) throws IOException {
@@ -52,18 +40,6 @@ final class CoverageReport {
     report.writeExec(folder.resolve("jacoco.exec"));
     Files.writeString(folder.resolve("lcov.info"), report.lcov());
     Files.writeString(folder.resolve("handlers.json"), report.handlers().toString());
-  }
-
-  private void addClasses(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
-        String name = root.relativize(file).toString().replaceAll("\\.class$", "");
-        name = name.replace('/', '.');
-        if (OwnPackages.contain(log.ownPackages, name) && !log.unmeasured.contains(name)) {
-          classes.putIfAbsent(name, Files.readAllBytes(file));
-        }
-      }
-    }
   }
 
   /** The user's own agent is killed before it writes, so its file gets the data too. */

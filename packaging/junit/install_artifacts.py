@@ -42,7 +42,8 @@ def runtime_jar(architecture: str) -> Path:
 
 def install(jar: Path, artifact: str, version: str, dependencies: list[str]) -> None:
     def named(name: str) -> str:
-        return f"<groupId>waggle</groupId><artifactId>{name}</artifactId><version>{version}</version>"
+        group = "<groupId>waggle</groupId>"
+        return f"{group}<artifactId>{name}</artifactId><version>{version}</version>"
 
     needs = "".join(f"<dependency>{named(name)}</dependency>" for name in dependencies)
     pom = WORK / f"{artifact}.pom"

@@ -2,6 +2,7 @@
 
 import functools
 import os
+import shutil
 import sys
 from pathlib import Path
 from xml.etree import ElementTree
@@ -9,7 +10,7 @@ from xml.etree import ElementTree
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / "programs"), str(HERE.parent / "lib")]
 from harness import ROOT, WAGGLE, execute, must, new_folder  # type: ignore  # noqa: E402
-from java_tools import jdk  # type: ignore  # noqa: E402
+from java_tools import fetch, host, java, javac, jdk  # type: ignore  # noqa: E402
 
 VERSION = must(WAGGLE, "version").split()[1]
 REPOSITORY = Path.home() / ".m2/repository"
@@ -40,13 +41,15 @@ def replace(file, old, new):
     file.write_text(file.read_text().replace(old, new))
 
 
+def outcome(test):
+    kinds = ("failure", "error", "skipped")
+    return next((kind for kind in kinds if test.find(kind) is not None), "passed")
+
+
 def outcomes(report):
     """For each test in a JUnit XML file: passed, failure, error or skipped."""
-    kinds = ("failure", "error", "skipped")
-    return {
-        test.get("name").split()[-1]: next((k for k in kinds if test.find(k) is not None), "passed")
-        for test in ElementTree.parse(report).iter("testcase")
-    }
+    tests = ElementTree.parse(report).iter("testcase")
+    return {test.get("name").split()[-1]: outcome(test) for test in tests}
 
 
 class Maven:
@@ -58,3 +61,44 @@ class Maven:
         reports = list(folder.glob("target/*-reports/TEST-*.xml"))
         assert len(reports) == 1, self.printed[-3000:]
         self.tests = outcomes(reports[0])
+
+
+class Cards:
+    """The template's exporter with the tests in `cards`. Runs them as an IDE does."""
+
+    def __init__(self):
+        self.folder = template()
+        self.out = self.folder / "target/waggle"
+        shutil.copy(HERE / "cards/CardsTest.java", self.folder / "src/test/java/example")
+        runtime = REPOSITORY.glob(f"waggle/waggle-linux-*/{VERSION}/*.jar")
+        self.class_path = [self.folder / "target/test-classes", self.folder / "target/classes"]
+        self.class_path += [LIBRARY, *runtime, host("8.10"), *fetch("junit-console").glob("*.jar")]
+        for kind, classes in ("main", self.class_path[1]), ("test", self.class_path[0]):
+            sources = self.folder.glob(f"src/{kind}/java/example/*.java")
+            javac(":".join(map(str, self.class_path)), classes, *sources)
+
+    def command(self, method, *words, number=None):
+        """With `number`, only that one of the card's tests."""
+        test = f"[engine:junit-jupiter]/[class:example.CardsTest]/[test-factory:{method}()]"
+        test += f"/[dynamic-container:#1]/[dynamic-test:#{number}]" if number else ""
+        launcher = [*java(*self.class_path), "org.junit.platform.console.ConsoleLauncher"]
+        return [*launcher, "execute", f"--uid={test}", "--disable-ansi-colors", *words]
+
+    def run(self, method, options, *words, number=None, **variables):
+        reports = new_folder()
+        command = self.command(method, f"--reports-dir={reports}", *words, number=number)
+        variables |= install() | {"WAGGLE_OPTIONS": options}
+        done = execute(*command, cwd=self.folder, variables=variables)
+        self.code, self.printed = done.returncode, done.stdout + done.stderr
+        tests = ElementTree.parse(reports / "TEST-junit-jupiter.xml").iter("testcase")
+        self.outcomes = sorted(outcome(test) for test in tests)
+        return self
+
+    def number_of(self, method, name):
+        names = self.out / f"example.CardsTest.{method}/test-names.txt"
+        return names.read_text().split().index(name) + 1
+
+    def expect(self, code, outcomes, *texts):
+        assert (self.code, self.outcomes) == (code, sorted(outcomes.split())), self.printed[-4000:]
+        assert all(text in self.printed for text in texts), self.printed[-4000:]
+        return self

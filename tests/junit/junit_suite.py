@@ -3,16 +3,18 @@
 
 import os
 import re
+import shlex
 import shutil
+import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from junit_projects import HERE, LIBRARY, VERSION, Maven, install, outcomes, replace, template, waggle
+from junit_projects import HERE, VERSION, Cards, Maven, install, outcomes, replace, template, waggle
 
 # isort: split
 import harness  # type: ignore
 import sink_servers  # type: ignore
-from java_tools import fetch, host, java  # type: ignore
+from java_tools import jdk  # type: ignore
 
 case = harness.case
 STORE = "src/main/java/example/Store.java"
@@ -31,7 +33,7 @@ def the_template_passes_the_quick_card():
     assert run.code == 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
     assert {"steady", "each-power-loss", "summary"} < set(run.tests), run.tests
     assert "because of --quick: " in run.printed and "tested with Zeebe 8.10" in run.printed
-    assert (folder / "target/waggle/ReportCardTest.card/card.html").exists()
+    assert (folder / "target/waggle/example.ReportCardTest.card/card.html").exists()
     assert waggle("run", "scenario.yaml", cwd=folder).returncode == 0
 
 
@@ -55,19 +57,119 @@ def a_case_that_was_not_tested_is_skipped():
     assert run.tests["kill"] == "skipped" and "the sink is not visible" in run.printed, run.tests
 
 
+def wrapped_program(script):
+    """A stand-in for Waggle. The script calls the real one as "$real"."""
+    path = harness.new_folder() / "waggle"
+    path.write_text(f"#!/bin/sh\nreal={shlex.quote(harness.WAGGLE)}\n{script}\n")
+    path.chmod(0o755)
+    return str(path)
+
+
 @case
 def an_ide_can_run_one_case_alone():
-    folder = without_sync()
-    options = "-Dwaggle.options=--skip each-file-error,each-power-loss,each-restart"
-    names = list(Maven(folder, "test", options).tests)
-    test_id = "[engine:junit-jupiter]/[class:example.ReportCardTest]/[test-factory:card()]"
-    test_id += f"/[dynamic-container:#1]/[dynamic-test:#{names.index('kill') + 1}]"
-    runtime = LIBRARY.parents[2].glob(f"waggle-linux-*/{VERSION}/*.jar")
-    own = [folder / "target/classes", folder / "target/test-classes", LIBRARY, *runtime]
-    launcher = java(*own, host("8.10"), *fetch("junit-console").glob("*.jar"))
-    select = ["org.junit.platform.console.ConsoleLauncher", "execute", f"--uid={test_id}"]
-    printed = harness.must(*launcher, *select, cwd=folder, variables=install())
-    assert re.search(r"\[ +1 tests successful", printed) and "\n1 passed, 0 failed" in printed
+    cards, only = Cards(), "--only steady,restart,kill"
+    cards.run("scenario", only).expect(0, "passed " * 4)
+    kill = cards.number_of("scenario", "kill")
+    cards.run("scenario", only, number=kill).expect(0, "passed", "\n1 passed, 0 failed")
+    assert re.findall(r"(?m)^passed +(\S+)", cards.printed) == ["kill"], cards.printed
+    cards.run("scenario", only, number=9).expect(1, "failure", "no test with the selected number")
+    cards.run("scenario", f"{only} --skip kill", number=kill)
+    cards.expect(1, "failure", "Waggle did not run the case kill")
+    silent = wrapped_program('case "$*" in *"--only kill"*) exit 0 ;; esac; exec "$real" "$@"')
+    cards.run("scenario", only, number=kill, WAGGLE_PROGRAM=silent)
+    cards.expect(1, "failure", "Waggle did not run the case kill")
+
+
+@case
+def no_selection_of_tests_hides_the_exit_code():
+    cards, breaks = Cards(), wrapped_program('"$real" "$@"; exit 3')
+    cards.run("scenario", "--only steady", number=1, WAGGLE_PROGRAM=breaks)
+    cards.expect(1, "failure", "(exit code 3)")
+    only = "--only steady,kill,close-without-open"
+    cards.run("unseenSink", only).expect(0, "skipped skipped passed passed")
+    kill = cards.number_of("unseenSink", "kill")
+    cards.run("unseenSink", only, number=kill).expect(0, "skipped")
+    cards.run("unseenSink", f"{only} --require-complete", number=kill)
+    cards.expect(1, "failure", "(exit code 1)")
+    cards.run("unseenSink", only, number=kill, WAGGLE_PROGRAM=breaks)
+    cards.expect(1, "failure", "(exit code 3)")
+
+
+@case
+def the_version_is_that_of_the_scenario_or_else_of_the_api():
+    cards = Cards()
+    replace(cards.folder / "scenario.yaml", '"8.10"', '"8.8"')
+    cards.run("scenario", "--only steady").expect(0, "passed passed", "tested with Zeebe 8.8\n")
+    replace(cards.folder / "scenario.yaml", 'version: "8.8",', "")
+    cards.run("scenario", "--only steady").expect(0, "passed passed", "tested with Zeebe 8.10\n")
+
+
+@case
+def a_password_is_on_no_command_line_and_in_no_file():
+    cards, log = Cards(), harness.new_folder() / "arguments"
+    logs = wrapped_program(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
+    url = f"postgresql://nobody:old-secret@{sink_servers.postgres().address}/postgres?user=nobody"
+    cards.run("passwords", "--only steady,close-without-open", WAGGLE_PROGRAM=logs, URL=url)
+    # The exporter writes to files. Waggle sees that only with the later login, of `postgres`.
+    cards.expect(0, "skipped passed passed", "the exporter stores none of these records")
+    assert "--args" in log.read_text() and "--database" in log.read_text()
+    written = [path.read_text(errors="replace") for path in cards.out.rglob("*") if path.is_file()]
+    for text in log.read_text(), cards.printed, *written:
+        assert not re.search("(old|new|args)-secret", text), text
+    repeat = ["run", cards.out / "example.CardsTest.passwords/steady.yaml", "--seed", 1]
+    done = harness.execute(harness.WAGGLE, *repeat)
+    assert re.search("(?s)set WAGGLE_SECRET_MINE_PASSWORD.*WAGGLE_DATABASE", done.stderr), done
+
+
+@case
+def each_card_has_its_own_folder():
+    cards = Cards()
+    parallel = "--config=junit.jupiter.execution.parallel."
+    settings = [f"{parallel}enabled=true", f"{parallel}mode.default=concurrent"]
+    cards.run("twoCards", "--only close-without-open", *settings).expect(0, "passed " * 4)
+    for name, batch in ("twoCards", 31), ("twoCards-2", 32):
+        folder = cards.out / f"example.CardsTest.{name}"
+        assert re.search(rf"batch\W+{batch}\b", (folder / "target.yaml").read_text())
+        assert "test-classes" not in re.findall("<title>.*", (folder / "card.html").read_text())[0]
+
+
+@case
+def a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another_folder():
+    cards = Cards()
+    variables = os.environ | install() | {"WAGGLE_OPTIONS": "--only steady --debug"}
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    command = [str(word) for word in cards.command("scenario")]
+    with subprocess.Popen(command, cwd=cards.folder, env=variables, **pipes) as test:
+        address = next(line for line in test.stdout if "waits for a Java debugger" in line)
+        try:
+            cards.run("scenario", "--only steady").expect(0, "passed passed", "scenario-2/card")
+            attach = [jdk() / "bin/jdb", "-attach", address.split()[-1]]
+            with subprocess.Popen(attach, stdin=subprocess.PIPE, **pipes) as debugger:
+                print("stop in example.Store.write\ncont", file=debugger.stdin, flush=True)
+                assert any("Breakpoint hit" in line for line in debugger.stdout)
+                debugger.communicate("exit\n")
+        except BaseException:
+            test.kill()
+            raise
+        printed = test.communicate(timeout=300)[0]
+    assert test.returncode == 0 and "\n1 passed, 0 failed" in printed, printed
+
+
+def covered_files(folder):
+    return sorted(re.findall(r"(?m)^SF:.*?(\w+)\.java$", (folder / "lcov.info").read_text()))
+
+
+@case
+def test_classes_are_on_the_class_path_but_do_not_count_as_unreached():
+    cards = Cards().run("scenario", "--only steady").expect(0, "passed passed")
+    assert covered_files(cards.out / "example.CardsTest.scenario") == ["MyExporter", "Store"]
+    replace(cards.folder / "scenario.yaml", "example.MyExporter", "example.CardsTest$Wrapper")
+    cards.run("scenario", "--only steady").expect(0, "passed passed")
+    source = (HERE / "cards/CardsTest.java").read_text().split("\n")
+    lines = re.findall(r"CardsTest\.java:(\d+) catches", cards.printed)
+    handlers = [source[int(line) - 1].split()[-2] for line in lines]
+    assert handlers == ["ofExporter)"], cards.printed
+    assert "ReportCardTest" not in covered_files(cards.out / "example.CardsTest.scenario")
 
 
 @case
@@ -103,14 +205,14 @@ def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     assert done.returncode == 1 and len(reports) == 1, done.stdout + done.stderr
     expected = {"steady": "passed", "sink-down": "failure", "summary": "passed"}
     assert outcomes(reports[0]) == expected and "Zeebe 8.8" in reports[0].read_text()
-    assert (folder / "build/waggle/DatabaseTest.card/card.html").exists()
+    assert (folder / "build/waggle/example.DatabaseTest.card/card.html").exists()
     assert server.query("SELECT count(*) FROM records") == "0\n"
 
 
 @case
 def other_systems_are_told_what_to_do():
     done = waggle("version", java_options=["-Dos.name=Mac OS X"])
-    assert done.returncode == 1 and "docker run" in done.stderr and "WSL" in done.stderr, done
+    assert done.returncode == 2 and "docker run" in done.stderr and "WSL" in done.stderr, done
 
 
 if __name__ == "__main__":

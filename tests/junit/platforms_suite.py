@@ -1,21 +1,21 @@
 #!/usr/bin/env python3
-"""The artifacts of waggle-junit on AArch64 under QEMU, and in a minimal Debian."""
+"""The artifacts of waggle-junit on AArch64 under QEMU and in a minimal Debian; the packages."""
 
-import json
 import os
 import platform
+import re
 import shlex
 import shutil
+import tempfile
 from pathlib import Path
 from unittest import SkipTest
 
-from junit_projects import LIBRARY, REPOSITORY, Maven, install, template
+from junit_projects import LIBRARY, REPOSITORY, Maven, install, replace, template
 
 # isort: split
 import harness  # type: ignore
 import manual_pages  # type: ignore
 import sink_servers  # type: ignore
-from java_tools import fetch, host, javac  # type: ignore
 
 case = harness.case
 WORK = harness.ROOT / "build/junit"
@@ -33,14 +33,15 @@ def need(*tools):
 
 
 def hashes(*program):
-    """Each in the program's own process, because the kernel could not start a worker."""
-    found = {}
-    for name in SCENARIOS.split():
-        scenario = harness.ROOT / f"scenarios/{name}.yaml"
-        done = harness.execute(*program, "replay", scenario, "--seed", 1, "--format", "json")
-        result = json.loads(done.stdout or "{}")
-        assert "hash" in result.get("runs", [result])[0], done.stderr
-        found[name] = result.get("runs", [result])[0]["hash"]
+    """From a worker: Waggle cannot start its own, unless the kernel knows of the emulator."""
+    folder = harness.new_folder()
+    (folder / "box").write_bytes(bytes(1 << 20))
+    jobs = "".join(f"run 1 {harness.ROOT}/scenarios/{name}.yaml\n" for name in SCENARIOS.split())
+    worker = ["sh", "-c", 'exec "$@" __worker 3>answers 4<>box', "sh", *program]
+    harness.must(*worker, input=jobs, cwd=folder)
+    answers = (folder / "answers").read_text(errors="replace")
+    found = re.findall(r'"scenario":"([^"]+)".*?"verdict":"passed".*?"hash":"(\w+)"', answers)
+    assert len(found) == 20, found
     return found
 
 
@@ -53,6 +54,8 @@ def aarch64_has_the_hashes_of_x86_64():
     # That folder has only glibc, so all other libraries must be bundled.
     emulated = ["qemu-aarch64", "-L", "/usr/aarch64-linux-gnu", WORK / "aarch64/runtime/bin/waggle"]
     assert hashes(*emulated) == hashes(WORK / "x86_64/runtime/bin/waggle")
+    report = harness.execute(*emulated, "doctor").stdout
+    assert re.search(r"\nok +PostgreSQL .*\nok +Redis ", report), report
 
 
 def minimal_debian():
@@ -62,9 +65,13 @@ def minimal_debian():
     need("debootstrap", "unshare")
     if os.geteuid() != 0 or not jdk.exists():
         raise SkipTest("tool: root, or the JDK 21 of script/bootstrap, is missing")
+    if not root.exists():
+        unfinished = WORK / "debian.part"
+        shutil.rmtree(unfinished, ignore_errors=True)
+        harness.must("debootstrap", "--variant=minbase", "bookworm", unfinished)
+        unfinished.rename(root)
     if not (root / "opt/maven").exists():
-        shutil.rmtree(root, ignore_errors=True)
-        harness.must("debootstrap", "--variant=minbase", "bookworm", root)
+        shutil.rmtree(root / "opt/jdk", ignore_errors=True)
         shutil.copytree(jdk / "lib/jvm", root / "opt/jdk", ignore_dangling_symlinks=True)
         shutil.copytree(Path(shutil.which("mvn")).resolve().parents[1], root / "opt/maven")
     return root
@@ -102,17 +109,70 @@ def the_java_tutorial_works_in_a_minimal_debian():
     assert manual_pages.follow(page, harness.new_folder(), environment) == 5
 
 
+REDIS_TEST = """package example;
+
+final class ReportCardTest {
+  @org.junit.jupiter.api.TestFactory
+  org.junit.jupiter.api.DynamicNode card() {
+    return waggle.junit.Waggle.card(JedisExporter.class)
+        .arg("host", "${sink.host}").arg("port", "${sink.port}")
+        .database(System.getProperty("url")).tests();
+  }
+}
+"""
+JEDIS = """<dependencies><dependency>
+    <groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>7.5.3</version>
+    </dependency>"""
+
+
 @case
-def redis_works_in_a_minimal_debian():
-    install()
-    folder, commands = harness.new_folder(), commands_inside(minimal_debian())
-    libraries = shutil.copytree(fetch("jedis"), folder / "lib")
+def redis_works_in_a_minimal_debian_and_a_missing_library_is_named():
+    folder, url = template(), f"-Durl=redis://{sink_servers.redis().address}"
+    replace(folder / "pom.xml", "<dependencies>", JEDIS)
     source = harness.ROOT / "tests/tcp/java/JedisExporter.java"
-    javac(f"{host()}:" + ":".join(map(str, libraries.glob("*.jar"))), folder / "classes", source)
-    options = ["--class", "example.JedisExporter", "--class-path", "classes:lib/*"]
-    options += ["--args", '{ host: "${sink.host}", port: "${sink.port}" }', "--only", "sink-down"]
-    options += ["--database", f"redis://{sink_servers.redis().address}"]
-    assert "1 passed" in harness.must(commands / "waggle", "plugin", "test", *options, cwd=folder)
+    shutil.copy(source, folder / "src/main/java/example")
+    (folder / "src/test/java/example/ReportCardTest.java").write_text(REDIS_TEST)
+    assert Maven(folder, "test", url, "-Dwaggle.options=--only steady").code == 0  # downloads
+    shutil.rmtree(folder / "target")
+    test = [commands_inside(minimal_debian()) / "mvn", "-B", "test"]
+    printed = harness.must(*test, url, "-Dwaggle.options=--only steady,sink-down", cwd=folder)
+    assert "\n2 passed, 0 failed, 0 skipped" in printed, printed
+    done = harness.execute(*test, url.replace("redis:", "mysql:") + "/test", cwd=folder)
+    assert done.returncode == 1 and "libmariadb3" in done.stdout, done.stdout
+
+
+@case
+def everything_that_is_bundled_has_its_licence():
+    install()
+    runtime = WORK / platform.machine() / "runtime"
+    for library in (runtime / "lib").iterdir():
+        found = harness.must("dpkg-query", "--search", f"*-linux-gnu/{library.name}")
+        assert (runtime / f"licenses/{found.partition(':')[0]}.txt").stat().st_size > 0
+    host = runtime / "share/waggle/java-host"
+    listed = (host / "LICENSES.txt").read_text().lower()
+    jars = [*host.glob("prebuilt/lib/*.jar"), *host.glob("prebuilt/api/*/*.jar")]
+    names = {re.split(r"[-.]", jar.name.lower().removeprefix("org."))[0] for jar in jars}
+    assert len(names) > 5 and not [name for name in names if name not in listed], names
+
+
+@case
+def the_package_and_the_archive_run_a_jar_without_maven():
+    need("cpack", "dpkg-deb")
+    project, folder = template(), harness.new_folder()
+    harness.must("mvn", "-B", "package", "-DskipTests", cwd=project, variables=install())
+    with tempfile.TemporaryDirectory() as packages:  # dpkg's tools need a plain path
+        config = harness.ROOT / "build/release/CPackConfig.cmake"
+        harness.must("cpack", "--config", config, "-B", packages)
+        harness.must("dpkg-deb", "--extract", *Path(packages).glob("*.deb"), folder / "deb")
+        harness.must("tar", "-xf", *Path(packages).glob("*.tar.gz"), cwd=folder)
+    (folder / "mvn").symlink_to("/bin/false")
+    for prefix in folder / "deb/usr", next(folder.glob("waggle-*")):
+        cache = harness.new_folder()
+        variables = {"PATH": f"{folder}:{os.environ['PATH']}", "XDG_CACHE_HOME": str(cache)}
+        card = [prefix / "bin/waggle", "plugin", "test", "scenario.yaml", "--only", "steady"]
+        assert "\n1 passed" in harness.must(*card, cwd=project, variables=variables)
+        assert (cache / "waggle/java-host/host.jar").exists()
+        assert (prefix / "share/waggle/java-host/LICENSES.txt").exists()
 
 
 if __name__ == "__main__":

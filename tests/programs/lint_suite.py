@@ -15,6 +15,7 @@ def checkstyle():
     program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
     folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
     folders += [SOURCE.parent / "junit" / "src", HERE.parent / "kit" / "code-coverage"]
+    folders += [HERE.parent / "junit" / "cards", HERE.parent / "junit" / "gradle"]
     told = must(*program, "-c", "/google_checks.xml", *folders)
     assert "[WARN]" not in told, told
 

@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The API to compile against. The report card runs with the same version. -->
+    <!-- The API to compile against. The card runs with it, unless its scenario has a version. -->
     <zeebe.version>8.10.0</zeebe.version>
   </properties>
 

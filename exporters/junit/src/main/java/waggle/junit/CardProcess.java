@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,13 +18,14 @@ final class CardProcess {
   private static final Pattern CASE =
       Pattern.compile("(passed|FAILED|ERROR|not tested|n/a) +([a-z0-9-]+)( .*)?");
   private static final int MESSAGES_KEPT = 10;
+  private static final int EXIT_FAILED = 1;
+  private static final int EXIT_NOTHING_TESTED = 4;
 
   private final Process process;
   private final BufferedReader card;
-  private final Thread forwarder;
+  private final CompletableFuture<Void> forwarding;
   private final List<String> lastMessages = new CopyOnWriteArrayList<>();
   private final List<String> ending = new ArrayList<>();
-  private boolean hasFailure;
 
   CardProcess(List<String> arguments, Map<String, String> environment) {
     var builder = new ProcessBuilder(new ArrayList<>(List.of(Program.path(), "plugin", "test")));
@@ -37,7 +39,8 @@ final class CardProcess {
       throw new UncheckedIOException("Cannot start Waggle", failure);
     }
     card = process.inputReader(StandardCharsets.UTF_8);
-    forwarder = Thread.ofPlatform().daemon().start(this::forwardMessages);
+    forwarding =
+        CompletableFuture.runAsync(this::forwardMessages, Thread.ofPlatform().daemon()::start);
   }
 
   /** Waits for the next case. Empty at the end of the card. */
@@ -45,24 +48,32 @@ final class CardProcess {
     for (String line = readLine(); line != null; line = readLine()) {
       Matcher found = CASE.matcher(line);
       if (found.matches()) {
-        var result = new CaseResult(found.group(1), found.group(2), line,
-            found.group(3) == null ? readDetails() : List.of());
-        hasFailure |= result.isFailure();
-        return Optional.of(result);
+        return Optional.of(new CaseResult(found.group(1), found.group(2), line,
+            found.group(3) == null ? readDetails() : List.of()));
       }
       ending.add(line);
     }
+    process.onExit().join(); // so that `stop` cannot change the exit code
     return Optional.empty();
   }
 
-  /** Prints the end of the card, and fails if Waggle has failed although no case has. */
-  void finish() throws InterruptedException {
-    int exitCode = process.waitFor();
-    forwarder.join();
+  /**
+   * Prints the end of the card, and fails unless Waggle has passed, or has failed for the reason
+   * that a test reports.
+   */
+  synchronized void finish(boolean reportsFailure, boolean reportsSkip) {
+    final int exitCode = process.onExit().join().exitValue();
+    forwarding.join();
     ending.forEach(System.out::println);
-    if (exitCode != 0 && !(exitCode == 1 && hasFailure)) {
+    ending.clear();
+    boolean isReported = exitCode == EXIT_FAILED ? reportsFailure
+        : exitCode == EXIT_NOTHING_TESTED && reportsSkip;
+    if (exitCode != 0 && !isReported) {
+      String meaning = exitCode == EXIT_FAILED ? "The card has failed"
+          : exitCode == EXIT_NOTHING_TESTED ? "No case was tested"
+          : "Waggle could not run the card";
       throw CaseResult.withoutStack(new AssertionError(
-          "Waggle ended with exit code " + exitCode + ":\n" + String.join("\n", lastMessages)));
+          meaning + " (exit code " + exitCode + "):\n" + String.join("\n", lastMessages)));
     }
   }
 

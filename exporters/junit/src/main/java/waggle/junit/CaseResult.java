@@ -9,11 +9,19 @@ record CaseResult(String verdict, String name, String line, List<String> details
     return verdict.equals("FAILED") || verdict.equals("ERROR");
   }
 
+  boolean isSkipped() {
+    return verdict.equals("not tested") || !applies();
+  }
+
+  boolean applies() {
+    return !verdict.equals("n/a");
+  }
+
   /** Ends the current test with this result. */
   void report() {
     System.out.println(line);
     String remark = line.substring(line.indexOf(name, verdict.length()) + name.length()).strip();
-    if (verdict.equals("not tested") || verdict.equals("n/a")) {
+    if (isSkipped()) {
       throw withoutStack(new TestAbortedException(verdict + ": " + remark));
     }
     if (isFailure() && details.isEmpty()) {

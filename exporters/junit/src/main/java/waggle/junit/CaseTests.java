@@ -12,6 +12,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinTask;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 
@@ -25,19 +26,23 @@ import org.junit.jupiter.api.function.Executable;
 final class CaseTests implements Iterator<DynamicTest> {
   private static final String SUMMARY = "summary";
 
-  private final TestProject project;
+  private final OutputFolder folder;
   private final Function<List<String>, CardProcess> starter;
   private final Path namesFile;
   private final List<String> earlierNames;
   private final List<String> names = new ArrayList<>();
   private CardProcess wholeCard;
   private boolean runsSingleCases;
+  private boolean hasFailedCase;
   private volatile boolean lastTestRan = true;
+  private volatile boolean anyTestRan;
+  private volatile boolean failureRan;
+  private volatile boolean summaryRan;
 
-  CaseTests(TestProject project, Function<List<String>, CardProcess> starter) {
-    this.project = project;
+  CaseTests(OutputFolder folder, Function<List<String>, CardProcess> starter) {
+    this.folder = folder;
     this.starter = starter;
-    namesFile = project.outputFolder().resolve("test-names.txt");
+    namesFile = folder.path().resolve("test-names.txt");
     try {
       earlierNames = Files.exists(namesFile) ? Files.readAllLines(namesFile) : List.of();
     } catch (IOException failure) {
@@ -55,30 +60,45 @@ final class CaseTests implements Iterator<DynamicTest> {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    boolean isParallel = ForkJoinTask.inForkJoinPool(); // a test may then run later
-    if (!runsSingleCases && !lastTestRan && !isParallel && earlierNames.contains(SUMMARY)
+    if (!runsSingleCases && !lastTestRan && !isParallel() && earlierNames.contains(SUMMARY)
         && Collections.indexOfSubList(earlierNames, names) == 0) {
       runsSingleCases = true;
-      close();
+      wholeCard.stop();
     }
     if (runsSingleCases) {
       String name = earlierNames.get(names.size());
-      return test(name, () -> runAlone(name));
+      return test(name, name.equals(SUMMARY) ? this::runSummaryAlone : () -> runAlone(name));
     }
     return nextOfWholeCard();
   }
 
+  /** Fails the container if the selection of tests has hidden that Waggle failed, or was empty. */
   void close() {
-    if (wholeCard != null) {
-      wholeCard.stop();
+    if (wholeCard == null) {
+      return;
     }
+    wholeCard.stop();
+    if (!runsSingleCases && !hasNext() && !summaryRan) {
+      wholeCard.finish(hasFailedCase, true);
+    }
+    if (!anyTestRan && !isParallel()) {
+      throw CaseResult.withoutStack(new AssertionError(
+          "The card has no test with the selected number. Run all of its tests, and choose again"));
+    }
+  }
+
+  /** A test may then run after the next one was produced. JUnit has two kinds of thread pool. */
+  private static boolean isParallel() {
+    return ForkJoinTask.inForkJoinPool()
+        || Thread.currentThread().getClass().getName().startsWith("org.junit.");
   }
 
   private DynamicTest test(String name, Executable body) {
     names.add(name);
     lastTestRan = false;
-    return DynamicTest.dynamicTest(name, project.htmlCard(), () -> {
+    return DynamicTest.dynamicTest(name, folder.htmlCard(), () -> {
       lastTestRan = true;
+      anyTestRan = true;
       body.execute();
     });
   }
@@ -87,36 +107,64 @@ final class CaseTests implements Iterator<DynamicTest> {
   private DynamicTest nextOfWholeCard() {
     wholeCard = wholeCard == null ? starter.apply(List.of()) : wholeCard;
     Optional<CaseResult> result = wholeCard.next();
-    while (result.isPresent() && result.get().verdict().equals("n/a")) {
+    while (result.isPresent() && !result.get().applies()) {
+      System.out.println(result.get().line());
       result = wholeCard.next();
     }
     if (result.isPresent()) {
-      return test(result.get().name(), result.get()::report);
+      CaseResult found = result.get();
+      hasFailedCase |= found.isFailure();
+      return test(found.name(), () -> {
+        failureRan |= found.isFailure();
+        found.report();
+      });
     }
-    DynamicTest summary = test(SUMMARY, wholeCard::finish);
+    DynamicTest summary = test(SUMMARY, () -> {
+      summaryRan = true;
+      wholeCard.finish(hasFailedCase && (failureRan || isParallel()), false);
+    });
     saveNames();
     return summary;
   }
 
   private void saveNames() {
     try {
-      if (Files.isDirectory(namesFile.getParent())) {
-        Files.write(namesFile, names);
-      }
+      Files.write(namesFile, names);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
-  private synchronized void runAlone(String name) throws InterruptedException {
-    CardProcess process = starter.apply(name.equals(SUMMARY) ? List.of() : List.of("--only", name));
+  private void runAlone(String name) {
+    CardProcess process = starter.apply(List.of("--only", name));
+    CaseResult result = resultsOf(process).stream()
+        .filter(each -> each.name().equals(name)).findFirst().orElse(null);
+    if (result == null) {
+      process.finish(false, true);
+      throw CaseResult.withoutStack(new AssertionError("Waggle did not run the case " + name));
+    }
     try {
-      Optional<CaseResult> wanted = Optional.empty();
-      for (var result = process.next(); result.isPresent(); result = process.next()) {
-        wanted = result.get().name().equals(name) ? result : wanted;
+      process.finish(result.isFailure(), result.isSkipped());
+    } catch (AssertionError failure) {
+      if (!result.isFailure()) { // else the case has the better message
+        System.out.println(result.line());
+        throw failure;
       }
-      wanted.ifPresent(CaseResult::report);
-      process.finish();
+    }
+    result.report();
+  }
+
+  /** No other test reports the cases, so each that has failed fails this one. */
+  private void runSummaryAlone() {
+    CardProcess process = starter.apply(List.of());
+    resultsOf(process).forEach(result -> System.out.println(result.line()));
+    process.finish(false, false);
+  }
+
+  private static List<CaseResult> resultsOf(CardProcess process) {
+    try {
+      return Stream.generate(process::next).takeWhile(Optional::isPresent).map(Optional::get)
+          .toList();
     } finally {
       process.stop();
     }

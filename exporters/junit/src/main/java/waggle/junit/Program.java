@@ -21,6 +21,7 @@ final class Program {
   private static final List<String> EXECUTABLES =
       List.of("bin/waggle", "share/waggle/java-host/build");
   private static final int HASH_CHARACTERS = 16;
+  private static final int EXIT_USAGE = 2;
   private static final String OTHER_SYSTEM = """
       Waggle runs on Linux only, and this is %s. Run the same build in one of these:
       - A container. In the project's folder:
@@ -35,9 +36,15 @@ final class Program {
 
   /** Makes the JAR in a Maven repository the command {@code waggle}. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(new ArrayList<>(List.of(path()))).inheritIO();
-    builder.command().addAll(List.of(arguments));
-    System.exit(builder.start().waitFor());
+    try {
+      var builder = new ProcessBuilder(new ArrayList<>(List.of(path()))).inheritIO();
+      builder.command().addAll(List.of(arguments));
+      builder.environment().putIfAbsent("WAGGLE_JAVA_HOME", System.getProperty("java.home"));
+      System.exit(builder.start().waitFor());
+    } catch (IllegalStateException cannotRun) {
+      System.err.println(cannotRun.getMessage());
+      System.exit(EXIT_USAGE);
+    }
   }
 
   /** A system property, or else its variable. Gradle passes only variables on to tests. */

@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.StackWalker.StackFrame;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -37,26 +38,21 @@ final class TestProject {
     return testClass.getName();
   }
 
-  URI htmlCard() {
-    return outputFolder().resolve("card.html").toUri();
-  }
-
-  /** Without the test classes, which would count as code that never ran. */
+  /** A launcher may load the tests and the exporter from outside the JVM's own class path. */
   String classPath() {
-    Path tests = locationOf(testClass);
-    boolean needsTests = exporter != null && locationOf(exporter).equals(tests);
     String modules = System.getProperty("jdk.module.path", "");
     String entries = modules + File.pathSeparator + System.getProperty("java.class.path");
     return Stream.concat(
-            Stream.ofNullable(exporter).map(TestProject::locationOf),
             Stream.of(entries.split(File.pathSeparator)).filter(entry -> !entry.isEmpty())
-                .map(entry -> Path.of(entry).toAbsolutePath().normalize()))
+                .map(entry -> Path.of(entry).toAbsolutePath().normalize()),
+            Stream.of(testClass, exporter).filter(Objects::nonNull).map(TestProject::locationOf))
         .filter(entry -> Files.isDirectory(entry) || entry.toString().endsWith(".jar"))
-        .filter(entry -> Files.exists(entry) && (needsTests || !entry.equals(tests)))
+        .filter(Files::exists)
         .distinct().map(Path::toString).collect(Collectors.joining(":"));
   }
 
-  String zeebeVersion() {
+  /** That of the exporter API. A scenario needs none, because it can name the version itself. */
+  Optional<String> zeebeVersion() {
     var properties = new Properties();
     try (InputStream in = testClass.getClassLoader().getResourceAsStream(API_PROPERTIES)) {
       if (in != null) {
@@ -66,21 +62,24 @@ final class TestProject {
       throw new UncheckedIOException(failure);
     }
     Matcher version = Pattern.compile("\\d+\\.\\d+").matcher(properties.getProperty("version", ""));
-    if (!version.lookingAt()) {
+    if (version.lookingAt()) {
+      return Optional.of(version.group());
+    }
+    if (exporter != null) {
       throw new IllegalStateException("The test class path has no zeebe-exporter-api JAR. Add it,"
           + " or name the version: .options(\"--zeebe-version\", \"8.8\")");
     }
-    return version.group();
+    return Optional.empty();
   }
 
-  /** For example target/waggle/ReportCardTest.card. */
+  /** For example target/waggle/example.ReportCardTest.card. */
   Path outputFolder() {
     Path build = locationOf(testClass);
     while (build.getNameCount() > 0 && !BUILD_FOLDERS.contains(build.getFileName().toString())) {
       build = build.getParent();
     }
     Path folder = build.getNameCount() > 0 ? build.resolve("waggle") : Path.of("waggle-out");
-    return folder.resolve(testClass.getSimpleName() + "." + testMethod);
+    return folder.resolve(testClass.getName() + "." + testMethod);
   }
 
   private static Path locationOf(Class<?> type) {

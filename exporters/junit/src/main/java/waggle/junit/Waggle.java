@@ -3,6 +3,8 @@ package waggle.junit;
 import java.lang.StackWalker.StackFrame;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs Waggle's report card on an exporter, with one JUnit test for each of its cases.
@@ -31,9 +33,18 @@ public final class Waggle {
     return new Card(new TestProject(caller(), null), List.of(path));
   }
 
+  /** The test's method, also if it calls a helper that several tests share. */
   private static StackFrame caller() {
-    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(frames -> frames.filter(each -> each.getDeclaringClass() != Waggle.class).findFirst())
-        .orElseThrow();
+    List<StackFrame> frames = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(all -> all.filter(each -> each.getDeclaringClass() != Waggle.class).toList());
+    return frames.stream()
+        .takeWhile(each -> !each.getClassName().startsWith("org.junit."))
+        .filter(Waggle::isTestFactory).findFirst().orElse(frames.getFirst());
+  }
+
+  private static boolean isTestFactory(StackFrame frame) {
+    return Stream.of(frame.getDeclaringClass().getDeclaredMethods()).anyMatch(method ->
+        method.getName().equals(frame.getMethodName())
+            && method.isAnnotationPresent(TestFactory.class));
   }
 }

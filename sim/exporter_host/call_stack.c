@@ -10,22 +10,17 @@
 #include <sys/mman.h>
 #include <ucontext.h>
 
-#if defined(__has_feature)
-#if __has_feature(address_sanitizer)
-#define SANITIZED 1
-#endif
-#endif
-#if defined(SANITIZED) || defined(__SANITIZE_ADDRESS__)
-#include <sanitizer/asan_interface.h>
-#define LEAVING(own, to) __sanitizer_start_switch_fiber(&(own)->fake, (to)->bottom, (to)->bytes)
+/* AddressSanitizer must be told of each switch, also if only a plugin brings its runtime. */
+#define WEAK __attribute__((weak))
+WEAK void __sanitizer_start_switch_fiber(void **fake, const void *bottom, size_t bytes);
+WEAK void __sanitizer_finish_switch_fiber(void *fake, const void **bottom, size_t *bytes);
+WEAK void __asan_unpoison_memory_region(const volatile void *memory, size_t bytes);
+#define IF_LOADED(function, ...) (function != NULL ? function(__VA_ARGS__) : (void)0)
+#define LEAVING(own, to)                                                                           \
+    IF_LOADED(__sanitizer_start_switch_fiber, &(own)->fake, (to)->bottom, (to)->bytes)
 #define ARRIVED(own, from)                                                                         \
-    __sanitizer_finish_switch_fiber((own)->fake, &(from)->bottom, &(from)->bytes)
-#define CLEAN(memory, bytes) __asan_unpoison_memory_region(memory, bytes)
-#else
-#define LEAVING(own, to) ((void)0)
-#define ARRIVED(own, from) ((void)0)
-#define CLEAN(memory, bytes) ((void)0)
-#endif
+    IF_LOADED(__sanitizer_finish_switch_fiber, (own)->fake, &(from)->bottom, &(from)->bytes)
+#define CLEAN(memory, bytes) IF_LOADED(__asan_unpoison_memory_region, memory, bytes)
 
 /* As much as a main thread has; pages that nobody touches cost nothing. */
 #define STACK_BYTES ((size_t)8 << 20)

@@ -127,6 +127,9 @@ int cli_preload_sanitizer(const struct cli_selection *selection) {
         return start_with_runtime_of(sanitized);
     }
     if (preload_library("/bin/sh", LEAK_SANITIZER, LEAK_SANITIZER)) {
+        /* It ignores a leak whose caller it cannot find, and its fast unwinder finds none on the
+         * stack of a call that may wait (call_stack.h). */
+        cli_prepend_variable("LSAN_OPTIONS", "fast_unwind_on_malloc=0:malloc_context_size=6");
         return start_anew();
     }
     fputs("waggle: leak detection is off: " LEAK_SANITIZER " is missing (liblsan0)\n", stderr);

@@ -4,7 +4,7 @@ import json
 import sys
 from xml.etree import ElementTree
 
-from bench import FULL, ROOT, Bench, buggy, built, cases, full_tier
+from bench import BUGGY, FULL, ROOT, Bench, buggy, built, cases, full_tier
 
 MISTAKES = {
     "global": ("two-partitions", "ack-soundness"),
@@ -102,6 +102,12 @@ class Card(Bench):
         mark = self.marks(1, *buggy("leak"), "--only", "leaks")["leaks"]
         self.assertEqual(mark["invariant"], "plugin-memory")
         self.assertRegex(self.shell(1, mark["repeat"]).stderr, r"in store .*buggy\.c:\d+")
+
+    def test_a_leak_is_found_with_the_plugins_own_sanitizer(self):
+        self.need_leak_sanitizer()
+        words = [built(BUGGY, "-fsanitize=address"), "--only", "leaks", "--args"]
+        self.marks(0, *words, "bug: none")
+        self.assertEqual(self.marks(1, *words, "bug: leak")["leaks"]["invariant"], "plugin-memory")
 
     def test_a_value_that_is_damaged_on_its_way_to_sink_put_is_shown(self):
         mark = self.marks(1, *buggy("charset"), "--only", "content", "--leaks", "ignore")["content"]

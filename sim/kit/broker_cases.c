@@ -22,7 +22,7 @@
  * it has instances, as brokers require; a job fails; two jobs set the same variable; a third
  * version gets instances; an instance is cancelled at its timer. The step behind that timer is
  * never reached, but its `result` is the variable that every job sets. */
-static const char history[] =
+const char kit_history[] =
     "processes:\n"
     "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"
     "  - id: cancelled\n"
@@ -38,8 +38,8 @@ static const char history[] =
     "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"
     "      cancels: 100%, workers: { timeout: 1s } }\n";
 #define HISTORY(partitions)                                                                        \
-    .cluster = KIT_ONE_BROKER ", deployments: distributed, partitions: " partitions,               \
-    .whole_load = history, .claim = KIT_CLAIM_STATE, .compares_entities = true
+    .cluster = KIT_HISTORY_CLUSTER(partitions), .whole_load = kit_history,                         \
+    .claim = KIT_CLAIM_STATE, .compares_entities = true
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \

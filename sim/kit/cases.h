@@ -71,5 +71,8 @@ extern const uint32_t kit_time_case_count;
 extern const uint32_t kit_broker_case_count, kit_sink_case_count, kit_contract_case_count;
 
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
+/* Processes and a workload with versions, a deletion, incidents and a cancellation. */
+extern const char kit_history[];
+#define KIT_HISTORY_CLUSTER(count) KIT_ONE_BROKER ", deployments: distributed, partitions: " count
 
 #endif

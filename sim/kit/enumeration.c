@@ -42,7 +42,8 @@ struct kit_enumeration {
 
 static bool make_log(struct kit_test *test, const struct kit_trials *trials,
                      struct kit_trial *trial) {
-    static const char *const names[KIT_LOG_COUNT] = {"short", "restarted", "full", "replicated"};
+    static const char *const names[KIT_LOG_COUNT] = {"short", "restarted", "full", "history",
+                                                     "replicated"};
     enum kit_log log = (enum kit_log)(trial->index % KIT_LOG_COUNT);
     struct kit_plan plan = kit_log_plan(&test->bench->target, log);
     char *name = cli_text("log-%s%s", names[log], trial->index < KIT_LOG_COUNT ? "" : "-2");
@@ -239,7 +240,7 @@ static uint64_t budget_of(const struct cli_bench *bench) {
         return UINT64_MAX;
     }
     if (bench->is_quick) {
-        return KIT_QUICK_POINTS;
+        return KIT_ONE_ROUND;
     }
     return bench->target.exporter->isolated != 0 ? POINTS_ISOLATED : POINTS_IN_PROCESS;
 }

@@ -5,6 +5,7 @@
 #define SHORT (1u << KIT_LOG_SHORT)
 #define FULL (1u << KIT_LOG_FULL)
 #define RESTARTED (1u << KIT_LOG_RESTARTED)
+#define HISTORY (1u << KIT_LOG_HISTORY)
 #define ALL (SHORT | FULL | RESTARTED)
 
 #define ONCE ", times: 1, for: 2s"
@@ -32,7 +33,7 @@
 /* An error at each distinct statement, and at the first write after a backlog, the first one after
  * a reconnection, and the last one before `close`. */
 #define AT_EACH_KIND(kind, word)                                                                   \
-    {AT("db.newKind", DB_ERROR(word), FULL | RESTARTED), IF_POSSIBLE(WRITE, kind)},                \
+    {AT("db.newKind", DB_ERROR(word), FULL | RESTARTED | HISTORY), IF_POSSIBLE(WRITE, kind)},      \
         {AT(ON_WRITE, DB_ERROR(word), FULL), IF_POSSIBLE(WRITE, kind), AFTER_BACKLOG},             \
         {AT(ON_WRITE, "tcp.reset" ONCE, SHORT), IF_POSSIBLE(WRITE, kind),                          \
          .then = AFTER_HIT("1us", "db.error, error: " word ", times: 1, for: 10s")},               \
@@ -210,7 +211,7 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.error" ONCE, SHORT), THEN_KILL},
                     {AT("http.sent", "service.error" ONCE, SHORT), THEN_CLOSE},
                     {AT("http.sent", "service.error" ONCE, FULL), AFTER_BACKLOG},
-                    {AT("http.newKind", "service.error" ONCE, RESTARTED)}}},
+                    {AT("http.newKind", "service.error" ONCE, RESTARTED | HISTORY)}}},
     {.name = "each-request-pair",
      .expected = "loses nothing when two HTTP requests fail",
      .advice = "A retry, and each part of a split batch, can fail too. " KEEP_BATCH,

@@ -25,7 +25,7 @@ static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
     return value < least ? least : value > most ? most : value;
 }
 
-static void put_log(const struct kit_target *target, enum kit_log log, FILE *out) {
+static void put_bursts(const struct kit_target *target, enum kit_log log, FILE *out) {
     char load[80];
     if (log == KIT_LOG_FULL) {
         snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1s }, until: 1500ms",
@@ -39,6 +39,15 @@ static void put_log(const struct kit_target *target, enum kit_log log, FILE *out
                     log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2"
                                               : KIT_ONE_BROKER ", partitions: 2",
                     load, true, out);
+}
+
+static void put_log(const struct kit_target *target, enum kit_log log, FILE *out) {
+    if (log == KIT_LOG_HISTORY) {
+        kit_put_cluster(target, KIT_HISTORY_CLUSTER("1"), out);
+        fputs(kit_history, out);
+    } else {
+        put_bursts(target, log, out);
+    }
     fputs("verify: brief\nfaults:\n", out);
     if (log == KIT_LOG_RESTARTED) {
         fputs("  - { at: 2600ms, fault: broker.stop, target: all, for: 200ms }\n", out);
@@ -197,25 +206,35 @@ static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_w
     return budget;
 }
 
+static bool has_few_kinds(const struct kit_point_group *group) {
+    return is_by_kind(group) && strncmp(group->injection->event, "file.", strlen("file.")) != 0;
+}
+
+static uint64_t least_of(const struct kit_point_group *group, uint64_t budget, bool starts_slowly) {
+    if (budget == UINT64_MAX) {
+        return group->points;
+    }
+    if (has_few_kinds(group)) {
+        return REQUEST_KINDS;
+    }
+    return budget != KIT_ONE_ROUND ? 0 : starts_slowly ? 1 : share_of(group);
+}
+
 uint64_t kit_points_choose(struct kit_points *points, uint64_t budget, bool starts_slowly) {
-    uint64_t total = 0;
-    if (budget != UINT64_MAX) {
-        uint64_t per_database_group = clamp(budget / DATABASE_SHARE, 1, 4);
-        for (uint32_t i = 0; i < points->count; i++) {
-            struct kit_point_group *group = &points->groups[i];
-            if (is_by_kind(group) && strncmp(group->injection->event, "file.", 5) != 0) {
-                total += group->chosen = clamp(group->points, 0, REQUEST_KINDS);
-            } else if (kit_family_needs_database(group->family)) {
-                budget += per_database_group;
-            }
-        }
-        uint64_t left = starts_slowly ? deal(points, budget, SLOW_STARTS) : budget;
-        return total + budget - deal(points, left, UINT64_MAX);
-    }
+    uint64_t total = 0, for_databases = 0;
     for (uint32_t i = 0; i < points->count; i++) {
-        total += points->groups[i].chosen = points->groups[i].points;
+        struct kit_point_group *group = &points->groups[i];
+        total += group->chosen = clamp(least_of(group, budget, starts_slowly), 0, group->points);
+        if (!has_few_kinds(group) && kit_family_needs_database(group->family)) {
+            for_databases += clamp(budget / DATABASE_SHARE, 1, 4);
+        }
     }
-    return total;
+    if (budget == UINT64_MAX || budget == KIT_ONE_ROUND) {
+        return total;
+    }
+    budget += for_databases;
+    uint64_t left = starts_slowly ? deal(points, budget, SLOW_STARTS) : budget;
+    return total + budget - deal(points, left, UINT64_MAX);
 }
 
 /* --- one point -------------------------------------------------------------------------------- */

@@ -12,6 +12,7 @@ enum kit_log {
     KIT_LOG_SHORT,     /* three or more instances in two partitions: at least 64 records */
     KIT_LOG_RESTARTED, /* the same with a restart, so that close and open have operations */
     KIT_LOG_FULL,      /* a burst that fills batches */
+    KIT_LOG_HISTORY,   /* versions, a deletion, incidents and a cancellation */
     KIT_LOG_REPLICATED, /* the short one on three brokers */
     KIT_LOG_COUNT
 };
@@ -40,7 +41,7 @@ struct kit_injection {
     } database;
 };
 
-#define KIT_INJECTIONS_MAX 26
+#define KIT_INJECTIONS_MAX 32
 
 struct kit_family {
     const char *name, *expected, *advice;
@@ -82,6 +83,7 @@ struct kit_points kit_points_of(const struct kit_target *target,
 void kit_points_add_of_database(struct kit_points *points,
                                 const struct wg_run_result *const runs[KIT_LOG_COUNT]);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
+#define KIT_ONE_ROUND 0u /* as a budget: the fewest points that try every group */
 /* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database, and one
  * at each kind of request, come on top, so that they do not thin out the others. Returns how many.
  * `starts_slowly`: prefers points at which no further process is started. */

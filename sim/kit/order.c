@@ -5,15 +5,29 @@
 
 #include <string.h>
 
-/* Chosen by what they find in the project's exporters with defects, and by what they cost. */
+/* Chosen by what they find in the project's exporters with defects, and by what they cost:
+ * `script/bench --exporters` measures both. */
 static const char *const first[] = {
-    "sink-down",       "kill",           "re-delivery",   "restart",
-    "content",         "quiet-log",      "two-partitions", "batch-ends",
-    "partition-order", "close-without-open",
-    "close-with-sink-down", "rejections", "every-type",    "odd-texts",
-    "each-db-error",   "db-failover",    "each-failed-request", "each-lost-response",
-    "each-reset",      "each-file-error", "each-acknowledgement", "each-restart",
-    "each-outage",     "each-power-loss"};
+    /* Each of these finds many defects. */
+    "sink-down", "kill", "re-delivery", "service-errors", "service-busy", "restart", "content",
+    "quiet-log", "two-partitions", "each-db-error", "db-failover", "each-failed-request",
+    "each-file-error",
+    /* One run each. */
+    "batch-ends", "partition-order", "close-without-open", "close-with-sink-down", "rejections",
+    "every-type", "odd-texts", "odd-keys", "odd-numbers", "long-texts", "unknown-type",
+    "huge-record", "burst", "gaps", "pause", "soft-pause", "clock-jumps", "open-fails",
+    "sink-down-for-long", "power-loss", "disable-and-enable", "metadata-round-trip",
+    "neighbour-open-fails", "frozen-leader",
+    /* These apply only to some exporters. */
+    "answer-lost", "service-splits", "service-read-only", "service-restarts", "response-truncated",
+    "items-fail", "items-unreadable", "index-missing", "version-conflict", "template-rejected",
+    "templates-lost", "index-deleted", "late-refresh", "db-rewind", "accept-intent",
+    "accept-record", "replay", "reopen", "strict-configuration", "context",
+    /* Several runs each. */
+    "each-lost-response", "each-reset", "each-acknowledgement", "each-restart", "each-outage",
+    "each-short-write", "each-power-loss", "each-request-pair", "each-db-shutdown",
+    "each-db-overload",
+};
 
 bool kit_is_quick_case(const char *name) {
     for (size_t i = 0; i < KIT_COUNT(first); i++) {

@@ -4,8 +4,6 @@
 
 #include "sim/kit/fault_points.h"
 
-#define KIT_QUICK_POINTS 60u /* fault points */
-
 /* One of the two is NULL. */
 struct kit_entry {
     const struct kit_case *single;

@@ -105,7 +105,7 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         counters[i] = (struct wg_result_counter){.name = names[i], .value = occurs ? EVENTS : 0};
     }
     struct wg_run_result run = {.counters = counters, .counter_count = KIT_COUNT(names)};
-    return kit_points_of(target, (const struct wg_run_result *[]){&run, &run, &run, &run});
+    return kit_points_of(target, (const struct wg_run_result *[]){&run, &run, &run, &run, &run});
 }
 
 static void check_group(const struct kit_point_group *group, const struct kit_target *target) {

@@ -10,13 +10,13 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
 from postgres_client import SYNC, Connection, ServerError, checked, execute  # type: ignore
 
 READ_ONLY, SHUTDOWN, TOO_MANY_CLIENTS = "25006", "57P01", "53300"
+IGNORE = " ON CONFLICT DO NOTHING"
 # The errors after which a defect treats the batch as finished.
 DROPS_ON = {"drops-batch-on-shutdown": SHUTDOWN, "drops-batch-on-overload": TOO_MANY_CLIENTS}
 
 
 class Rows(Batching):
     connection = None
-    has_seen_job = False
 
     def disconnect(self):
         if self.connection:
@@ -27,13 +27,12 @@ class Rows(Batching):
         checked(self.connection.exchange(b"".join(map(execute, statements)) + SYNC))
 
     def write_alone(self, record):
-        """The first completed job has a statement of its own, whose errors are ignored."""
-        if self.has_seen_job or (record["valueType"], record["intent"]) != ("JOB", "COMPLETED"):
+        """The deletion of a process has a statement of its own, whose errors are ignored."""
+        if (record["valueType"], record["intent"]) != ("PROCESS", "DELETED"):
             return False
-        self.has_seen_job = True
         values = f"'{self.args['run']}', {self.partition}, {record['position']}"
         with contextlib.suppress(ServerError):
-            self.send(f"INSERT INTO records (run, part, pos) VALUES ({values})")
+            self.send(f"INSERT INTO records (run, part, pos) VALUES ({values}){IGNORE}")
         return True
 
     def write(self, records):
@@ -43,7 +42,7 @@ class Rows(Batching):
         if self.defect == "ignores-error-of-rare-statement":
             records = [record for record in records if not self.write_alone(record)]
         row = f"INSERT INTO records VALUES ('{self.args['run']}', {self.partition}, "
-        inserts = [f"{row}{record['position']}) ON CONFLICT DO NOTHING" for record in records]
+        inserts = [f"{row}{record['position']}){IGNORE}" for record in records]
         self.send("BEGIN", *inserts)
         self.send("COMMIT")
 

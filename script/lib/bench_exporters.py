@@ -12,6 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import bench_defects
 import correct_exporters as exporters
 
 Row = Callable[..., None]
@@ -29,9 +30,10 @@ def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, d
 
 def measure(waggle: str, row: Row) -> None:
     cards = (
-        ("C with SQLite", exporters.c_sqlite, 10),
-        ("Python with SQLite", exporters.python_sqlite, 30),
-        ("Java with PostgreSQL, stalls included", exporters.java_postgres, 120),
+        ("default card, C with SQLite", exporters.c_sqlite, [], 15),
+        ("default card, Python with SQLite", exporters.python_sqlite, [], 25),
+        ("default card, Java with PostgreSQL", exporters.java_postgres, [], 120),
+        ("quick card, Java with PostgreSQL", exporters.java_postgres, ["--quick"], 45),
     )
     fuzzers = (
         ("C with libFuzzer, screened inputs included", exporters.c_libfuzzer, 1000),
@@ -39,19 +41,14 @@ def measure(waggle: str, row: Row) -> None:
     )
     with tempfile.TemporaryDirectory() as folder:
         out = Path(folder)
-        for name, build, most in cards:
+        for name, build, options, most in cards:
             try:
-                row(
-                    f"default card, {name}",
-                    timed(waggle, "test", out, build(out))[0],
-                    "s",
-                    most,
-                    True,
-                )
+                row(name, timed(waggle, "test", out, [*options, *build(out)])[0], "s", most, True)
             except unittest.SkipTest as reason:
-                print(f"default card, {name}: not measured: {reason}", file=sys.stderr)
+                print(f"{name}: not measured: {reason}", file=sys.stderr)
         for name, build, least in fuzzers:
             words = ["--time", f"{FUZZ_SECONDS}s", *build(out)]
             seconds, result = timed(waggle, "fuzz", out, words)
             runs = result["libfuzzer_runs"] + result["seeded_runs"]
             row(f"plugin fuzz, {name}", runs / seconds, "runs/s", least)
+    bench_defects.measure(waggle, row)

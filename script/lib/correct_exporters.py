@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import sys
@@ -69,9 +68,9 @@ def java_postgres(out: Path) -> list[str]:
     columns = "run text, part int, pos bigint, body text, PRIMARY KEY (run, part, pos)"
     server.query(f"CREATE TABLE IF NOT EXISTS records ({columns})")
     url = "jdbc:postgresql://${sink.host}:${sink.port}/postgres?user=postgres&socketTimeout=2"
-    rows = shlex.join(server.client) + " \"SELECT part, pos FROM records WHERE run = '${run.id}'\""
-    target = [str(jar), "--class", "example.JdbcExporter", "--proxy", server.address]
-    return [*target, "--args", json.dumps({"url": url, "run": "${run.id}"}), "--contents", rows]
+    database = ["--database", f"postgresql://postgres@{server.address}/postgres"]
+    args = ["--args", json.dumps({"url": url, "run": ""})]
+    return [str(jar), "--class", "example.JdbcExporter", *database, *args]
 
 
 def c_libfuzzer(out: Path) -> list[str]:

@@ -32,6 +32,10 @@ class Concurrency(Bench):
         self.assertIn("SimpleDateFormat", mark["advice"])
 
     @full_tier
+    def test_an_exporter_that_flushes_from_its_own_thread_passes(self):
+        self.check(in_files("none", ownThread=True), "passed")
+
+    @full_tier
     def test_a_shared_formatter_with_a_lock_passes(self):
         self.check(in_files("shared-formatter-with-lock"), "passed")
 

@@ -17,6 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -36,6 +39,7 @@ public class SharingExporter implements Exporter {
     public String url;
     public String marker;
     public boolean bulk;
+    public boolean ownThread;
     public String defect = "none";
     public String pattern = "yyyy-MM-dd'T'HH:mm:ss.SSS";
     public String partitionKey = "partitionId";
@@ -49,6 +53,7 @@ public class SharingExporter implements Exporter {
   private int partition;
   private SimpleDateFormat format;
   private Controller controller;
+  private ScheduledExecutorService executor;
 
   @Override
   public void configure(Context context) {
@@ -109,7 +114,7 @@ public class SharingExporter implements Exporter {
   }
 
   @Override
-  public void export(Record<?> record) {
+  public synchronized void export(Record<?> record) {
     try {
       if (EXPORTING.incrementAndGet() > 1 && has("export-collides")) {
         throw new ExporterException("The sink is busy");
@@ -148,8 +153,20 @@ public class SharingExporter implements Exporter {
     }
   }
 
-  private void tick() {
-    controller.scheduleCancellableTask(Duration.ofSeconds(1), this::tick);
+  @Override
+  public void close() {
+    if (executor != null) {
+      executor.shutdownNow();
+    }
+  }
+
+  private synchronized void tick() {
+    if (config.ownThread) {
+      executor = executor == null ? Executors.newSingleThreadScheduledExecutor() : executor;
+      executor.schedule(this::tick, 1, TimeUnit.SECONDS);
+    } else {
+      controller.scheduleCancellableTask(Duration.ofSeconds(1), this::tick);
+    }
     try {
       flush();
     } catch (ExporterException failure) {

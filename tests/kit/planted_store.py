@@ -12,7 +12,8 @@ SCHEMA = """
 CREATE TABLE IF NOT EXISTS seen(part, position, json, PRIMARY KEY(part, position));
 CREATE TABLE IF NOT EXISTS latest(part, key, position, PRIMARY KEY(part, key));
 """
-REMEMBERED = {}
+REMEMBERED: dict[tuple[int, int], object] = {}
+DEFINITIONS: set[int] = set()
 LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 
 
@@ -82,6 +83,14 @@ class Exporter:
                 f"ON CONFLICT DO UPDATE SET position = excluded.position{newer}",
                 (self.partition, record["key"], position),
             )
+            if self.bug == "caches-before-commit":
+                self.define(db, record["value"]["processDefinitionKey"])
+
+    def define(self, db, key):
+        """Once in each process, even if the transaction then fails."""
+        if key not in DEFINITIONS:
+            DEFINITIONS.add(key)
+            db.execute("INSERT OR IGNORE INTO latest VALUES(0, ?, 0)", (key,))
 
     def rotate(self):
         """A rare operation among hundreds of SQLite's."""

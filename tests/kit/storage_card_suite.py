@@ -235,6 +235,12 @@ class Honesty(Card):
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
 
+    @full_tier
+    def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
+        words = [*planted("caches-before-commit"), *STATE, "--only", "gaps,pause", "-j1"]
+        done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
+        self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
+
     def test_a_failure_that_does_not_repeat_is_not_passed(self):
         words = [*planted(once=str(self.folder / "once")), *CONTENTS, "--only", "two-partitions"]
         mark = self.card(4, *words)[1]["two-partitions"]

@@ -31,6 +31,8 @@ struct request {
 
 static struct cached cache[SIM_REFERENCES_KEPT];
 static uint64_t uses;
+/* Whether what a reused process keeps from earlier runs changes what the exporter stores. */
+static enum { GLOBALS_UNKNOWN, GLOBALS_HARMLESS, GLOBALS_MATTER } globals;
 
 static uint64_t mix_text(uint64_t hash, const char *text) {
     return text == NULL ? hash + 1 : wg_hash_bytes(text, strlen(text) + 1, hash);
@@ -230,7 +232,7 @@ static bool may_reuse(const struct sim_subject *subject, enum sim_reference_vari
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
                         variant != SIM_REFERENCE_SHIFTED;
     return should_agree && after_run != NULL && subject->hosted->program_json != NULL &&
-           sim_program_pool_is_enabled();
+           sim_program_pool_is_enabled() && globals != GLOBALS_MATTER;
 }
 
 /* A reused process keeps its globals, which might be the cause of any other result. */
@@ -239,6 +241,34 @@ static bool confirms_run(const struct sim_reference *reference, const struct req
            (request->variant == SIM_REFERENCE_DISJOINT
                 ? reference->state.count == request->after_run->count
                 : sim_lines_equal(&reference->state, request->after_run));
+}
+
+static void repeat_in_new_process(const struct sim_subject *subject, struct request request,
+                                  struct sim_reference *reference) {
+    struct sim_lines reused = reference->state;
+    reference->state = (struct sim_lines){0};
+    request.reuses_program = false;
+    replace(subject, &request, reference);
+    if (reference->problem[0] == '\0' && reference->state_changed) {
+        globals = sim_lines_equal(&reused, &reference->state) ? GLOBALS_HARMLESS : GLOBALS_MATTER;
+    }
+    sim_lines_done(&reused);
+}
+
+/* Globals can make the run and its reference run omit the same rows. So their agreement counts only
+ * after a process that has had the records before has stored the same as a new one. */
+static void obtain(const struct sim_subject *subject, const struct request *request,
+                   struct sim_reference *reference) {
+    replace(subject, request, reference);
+    if (!request->reuses_program) {
+        return;
+    }
+    if (globals == GLOBALS_UNKNOWN) {
+        replace(subject, request, reference);
+    }
+    if (globals == GLOBALS_UNKNOWN || !confirms_run(reference, request)) {
+        repeat_in_new_process(subject, *request, reference);
+    }
 }
 
 const struct sim_reference *sim_reference_run(struct sim_subject *subject,
@@ -257,11 +287,7 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
     }
     struct sim_reference *reference = &entry->reference;
     struct request request = {feed, variant, after_run, may_reuse(subject, variant, after_run)};
-    replace(subject, &request, reference);
-    if (request.reuses_program && !confirms_run(reference, &request)) {
-        request.reuses_program = false;
-        replace(subject, &request, reference);
-    }
+    obtain(subject, &request, reference);
     entry->last_used = ++uses;
     entry->key = reference->problem[0] == '\0' ? key : 0;
     return reference;

@@ -30,6 +30,9 @@ struct kit_case {
      * which shows whether a failure needs the threads. */
     const char *yaml_without_threads;
     const char *yaml_for_services; /* follows `yaml` if the sink is a simulated service */
+    /* Replaces `yaml` in a second run if the first one met only the first of two conditions. The
+     * second run needs only the other. */
+    const char *yaml_if_unmet;
     const char *neighbour;
     json_t *(*records)(const struct kit_target *target);
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */

@@ -99,20 +99,29 @@ static bool make_case(struct kit_test *test, const struct kit_trials *trials,
     return make_named(test->bench, single, single->name, &trial->job);
 }
 
-/* A short run shows that most exporters are bounded. Growing memory needs longer ones; resident
- * memory gets only one, to warm up, because no length would prove a leak. */
-static void look_for_leak(struct kit_test *test, const struct kit_trials *previous) {
-    const struct kit_mark *mark = previous->ctx;
-    struct kit_case longer = *(const struct kit_case *)previous->subject;
-    longer.growth_records = kit_more_growth_records(&longer, &test->bench->target);
-    bool is_first = previous->mark != NULL;
-    if (longer.growth_records > 0 && mark->verdict == WG_SKIPPED &&
-        kit_counter(&mark->job.result, KIT_GROWTH) > 0 &&
-        (is_first || kit_counter(&mark->job.result, KIT_LIVE_HEAP) > 0)) {
-        struct kit_trials trials = kit_single_trials(&longer, previous->ctx);
-        trials.mark = NULL; /* the first run shows it */
-        kit_run_trials(test, &trials, 1);
+/* Whether the run leaves the case undecided, and a run of *ret_next may decide it. */
+static bool find_next_run(const struct kit_target *target, const struct kit_trials *trials,
+                          const struct wg_run_result *run, struct kit_case *ret_next) {
+    const struct kit_case *single = trials->subject;
+    *ret_next = *single;
+    if (single->yaml_if_unmet != NULL) {
+        ret_next->yaml = single->yaml_if_unmet;
+        ret_next->yaml_if_unmet = NULL;
+        ret_next->conditions[0] = single->conditions[1];
+        return kit_first_unmet(single->conditions, target, run) == &single->conditions[1];
     }
+    /* A short run shows that most exporters are bounded. Growing memory needs longer ones. Resident
+     * memory gets only one, to warm up, because no length would prove a leak. */
+    bool is_first = trials->mark != NULL;
+    ret_next->growth_records = kit_more_growth_records(single, target);
+    return ret_next->growth_records > 0 && kit_counter(run, KIT_GROWTH) > 0 &&
+           (is_first || kit_counter(run, KIT_LIVE_HEAP) > 0);
+}
+
+static bool has_next_run(const struct kit_test *test, const struct kit_trials *trials,
+                         const struct kit_trial *trial) {
+    struct kit_case next;
+    return find_next_run(&test->bench->target, trials, &trial->job.result, &next);
 }
 
 static bool take_case(struct kit_test *test, const struct kit_trials *trials,
@@ -131,7 +140,12 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         kit_target_can_repeat(target)) {
         look_for_loss(test, trials);
     }
-    look_for_leak(test, trials);
+    struct kit_case next;
+    if (mark->verdict == WG_SKIPPED && find_next_run(target, trials, &mark->job.result, &next)) {
+        struct kit_trials again = kit_single_trials(&next, mark);
+        again.mark = NULL; /* the end of the first run shows it */
+        kit_run_trials(test, &again, 1);
+    }
     if (single->yaml_without_threads != NULL && mark->verdict == WG_FAILED &&
         !kit_mark_fails_as_steady(mark, test->card.marks)) {
         try_without_threads(test, trials);
@@ -144,6 +158,7 @@ struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_ma
                                .count = 1,
                                .make = make_case,
                                .take = take_case,
+                               .starts_more = has_next_run,
                                .subject = single,
                                .ctx = mark};
 }

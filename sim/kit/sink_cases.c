@@ -92,6 +92,11 @@ const struct kit_case kit_sink_cases[] = {
              "faults:\n"
              "  - { at: 8s, fault: sink.down }\n"
              "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 } }\n",
+     /* An exporter that blocks and retries is closed only if no earlier call meets the outage. */
+     .yaml_if_unmet = "close: check\n"
+                      "faults:\n"
+                      "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down }\n"
+                      "  - { after: { event: exporter.export, nth: 3 }, fault: broker.stop }\n",
      .conditions = {KIT_HIT("sink.down"),
                     KIT_EXPOSED("closesDuringOutage", "the outage did not last through close")}},
     {.name = "slow-sink",

@@ -343,13 +343,20 @@ static void show_progress(const struct state *state) {
     mute(muted);
 }
 
+static bool needs_pause(const struct state *state, const struct kit_trial *due) {
+    const struct kit_trials *trials = &state->list[state->ended];
+    return has_failed(&due->job) ||
+           (trials->starts_more != NULL && trials->starts_more(state->test, trials, due));
+}
+
 static void on_finished(void *ctx, const struct cli_job *job) {
     struct state *state = ctx;
     state->sweep.is_enough |= has_failed(job);
     struct kit_trial *due = due_trial(state);
-    for (; due != NULL && !has_failed(&due->job); due = due_trial(state)) {
+    for (; due != NULL && !needs_pause(state, due); due = due_trial(state)) {
         take(state, due);
     }
+    state->sweep.is_enough |= due != NULL;
     if (due == NULL) { /* else a failure awaits confirmation, and their count would be too low */
         show_progress(state);
     }

@@ -35,6 +35,10 @@ struct kit_trials {
     bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
     /* Told of each run in their order; may move its job away. Returns whether to continue. */
     bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
+    /* Whether `take` will call kit_run_trials although the run has not failed. The workers must
+     * then stop first, as they do after a failure. May be NULL. */
+    bool (*starts_more)(const struct kit_test *test, const struct kit_trials *trials,
+                        const struct kit_trial *trial);
     /* Called after the last `take`, unless the card was cut short before. May be NULL. */
     void (*end)(struct kit_test *test, const struct kit_trials *trials);
     const void *subject;

@@ -113,6 +113,16 @@ class Blocking(Card):
                 self.mark(0, "sink-down-for-long", java() | sink())
                 self.loses_records("sink-down-for-long", java() | sink(defect="FEW_ATTEMPTS"))
 
+    def test_only_close_must_return_during_an_outage(self):
+        names = "sink-flaps,open-fails,close-with-sink-down"
+        for target in (java() | in_files(), python() | in_redis(attempts=10**6)):
+            path = self.scenario(json.dumps(target)[1:-1])
+            self.waggle(0, "plugin", "test", path, "--only", names, "--require-complete")
+        target = java() | in_redis(defect="CLOSE_BLOCKS")
+        target["sink"]["stallLimit"] = "2s"
+        mark = self.mark(1, "close-with-sink-down", target)
+        self.assertIn("had not returned from close", mark["happened"])
+
     def test_a_program_behind_the_proxy(self):
         self.mark(0, "sink-down-for-long", python() | in_redis(attempts=40))
         self.loses_records("sink-down-for-long", python() | in_redis(attempts=12))

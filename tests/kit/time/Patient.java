@@ -23,8 +23,8 @@ public final class Patient implements Exporter {
   private static final int TIMEOUT_MILLIS = 2000;
   private static final Duration BUDGET = Duration.ofHours(1);
 
-  /** With each of these, it drops a batch. */
-  public enum Defect { NONE, FEW_ATTEMPTS, BUDGET_FROM_OPEN, BUDGET_NEVER_RESETS }
+  /** With each but the first two, it drops a batch. */
+  public enum Defect { NONE, CLOSE_BLOCKS, FEW_ATTEMPTS, BUDGET_FROM_OPEN, BUDGET_NEVER_RESETS }
 
   /** The args. */
   public static class Config {
@@ -65,6 +65,15 @@ public final class Patient implements Exporter {
     }
   }
 
+  @Override
+  public void close() {
+    if (config.defect == Defect.CLOSE_BLOCKS) {
+      flush();
+    } else if (!batch.isEmpty() && store()) {
+      controller.updateLastExportedRecordPosition(last);
+    }
+  }
+
   private void tick() {
     flush();
     controller.scheduleCancellableTask(Duration.ofSeconds(1), this::tick);
@@ -96,7 +105,7 @@ public final class Patient implements Exporter {
   private boolean givesUp(int attempt) {
     firstFailure = firstFailure == null ? Instant.now() : firstFailure;
     return switch (config.defect) {
-      case NONE -> false;
+      case NONE, CLOSE_BLOCKS -> false;
       case FEW_ATTEMPTS -> attempt == 10;
       case BUDGET_FROM_OPEN -> System.nanoTime() - opened > BUDGET.toNanos();
       case BUDGET_NEVER_RESETS -> Instant.now().isAfter(firstFailure.plus(BUDGET));

@@ -17,7 +17,7 @@ static const char *const first[] = {
     "every-type", "odd-texts", "odd-keys", "odd-numbers", "long-texts", "unknown-type",
     "huge-record", "burst", "gaps", "pause", "soft-pause", "clock-jumps", "open-fails",
     "sink-down-for-long", "power-loss", "disable-and-enable", "metadata-round-trip",
-    "neighbour-open-fails", "frozen-leader",
+    "neighbour-open-fails", "frozen-leader", "concurrency",
     /* These apply only to some exporters. */
     "answer-lost", "service-splits", "service-read-only", "service-restarts", "response-truncated",
     "items-fail", "items-unreadable", "index-missing", "version-conflict", "template-rejected",

@@ -45,6 +45,21 @@ static void caches_steps_and_buffers_are_no_leaks(void **state) {
     assert_int_equal(after(3200, one_empty_buffer, true), SIM_GROWTH_BOUNDED);
 }
 
+static int64_t doubling_buffer(int64_t records) {
+    int64_t capacity = 16;
+    while (capacity < 300 * records) {
+        capacity *= 2;
+    }
+    return capacity;
+}
+
+static void a_leak_into_a_doubling_buffer_is_never_bounded(void **state) {
+    (void)state;
+    for (uint64_t records = 2600; records < 60000; records += records / 20) {
+        assert_int_not_equal(after(records, doubling_buffer, true), SIM_GROWTH_BOUNDED);
+    }
+}
+
 static int64_t garbage(int64_t records) { return 2000 * records; }
 
 static void resident_memory_proves_no_leak(void **state) {
@@ -57,6 +72,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_leak_is_proved_only_when_a_cache_would_be_full),
         cmocka_unit_test(caches_steps_and_buffers_are_no_leaks),
+        cmocka_unit_test(a_leak_into_a_doubling_buffer_is_never_bounded),
         cmocka_unit_test(resident_memory_proves_no_leak)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

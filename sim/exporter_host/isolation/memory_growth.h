@@ -1,8 +1,8 @@
 /* Decides whether the memory of a process grows with every record.
  *
  * Buffers fill and drain, runtimes warm up, and caches grow until they are full. So the records so
- * far are divided into equal parts, and only the lowest sample of each part counts. Memory is
- * bounded if it has not risen in the second half. There is a leak if the live heap rises from each
+ * far are divided into parts, and only the lowest sample of each part counts. Memory is bounded if
+ * it has not risen while they last doubled. There is a leak if the live heap rises from each
  * part to the next, also long after a cache of the allowed size would have been full. Resident
  * memory never proves a leak, because a runtime may leave its garbage for later. */
 #ifndef SIM_EXPORTER_HOST_MEMORY_GROWTH_H
@@ -39,7 +39,7 @@ enum sim_growth_verdict {
 struct sim_growth_finding {
     enum sim_growth_verdict verdict;
     bool is_heap;
-    int64_t rate, tolerance; /* bytes per record: in the second half, and what is no growth */
+    int64_t rate, tolerance; /* bytes per record: since the middle, and what is no growth */
 };
 
 bool sim_growth_wants_sample(const struct sim_growth *growth);

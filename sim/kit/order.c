@@ -17,12 +17,12 @@ static const char *const first[] = {
     "every-type", "odd-texts", "odd-keys", "odd-numbers", "long-texts", "unknown-type",
     "huge-record", "burst", "gaps", "pause", "soft-pause", "clock-jumps", "open-fails",
     "sink-down-for-long", "power-loss", "disable-and-enable", "metadata-round-trip",
-    "neighbour-open-fails", "frozen-leader", "concurrency",
+    "neighbour-open-fails", "frozen-leader", "concurrency", "leaks", "late-outages",
     /* These apply only to some exporters. */
     "answer-lost", "service-splits", "service-read-only", "service-restarts", "response-truncated",
     "items-fail", "items-unreadable", "index-missing", "version-conflict", "template-rejected",
     "templates-lost", "index-deleted", "late-refresh", "db-rewind", "accept-intent",
-    "accept-record", "replay", "reopen", "strict-configuration", "context",
+    "accept-record", "replay", "reopen", "strict-configuration", "context", "purge",
     /* Several runs each. */
     "each-lost-response", "each-reset", "each-acknowledgement", "each-restart", "each-outage",
     "each-short-write", "each-power-loss", "each-request-pair", "each-db-shutdown",

@@ -431,6 +431,7 @@ void sim_plugin_port_finish(struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->broker_count; i++) {
         if (port->brokers[i].process != NULL) {
             sim_programs_retire(sim_plugin_process_programs(port->brokers[i].process));
+            sim_plugin_port_cut_off(port, i); /* a waiting call still refers to its process */
             sim_plugin_process_kill(port->brokers[i].process);
         }
     }

@@ -29,7 +29,7 @@ def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, d
 
 
 def measure(waggle: str, row: Row) -> None:
-    cards = (
+    cards: tuple[tuple[str, Callable[[Path], list[str]], list[str], int], ...] = (
         ("default card, C with SQLite", exporters.c_sqlite, [], 15),
         ("default card, Python with SQLite", exporters.python_sqlite, [], 25),
         ("default card, Java with PostgreSQL", exporters.java_postgres, [], 120),

@@ -12,9 +12,11 @@
 
 /* AddressSanitizer must be told of each switch, also if only a plugin brings its runtime. */
 #define WEAK __attribute__((weak))
+/* NOLINTBEGIN(readability-identifier-naming): the runtime has chosen these names */
 WEAK void __sanitizer_start_switch_fiber(void **fake, const void *bottom, size_t bytes);
 WEAK void __sanitizer_finish_switch_fiber(void *fake, const void **bottom, size_t *bytes);
 WEAK void __asan_unpoison_memory_region(const volatile void *memory, size_t bytes);
+/* NOLINTEND(readability-identifier-naming) */
 #define IF_LOADED(function, ...) (function != NULL ? function(__VA_ARGS__) : (void)0)
 #define LEAVING(own, to)                                                                           \
     IF_LOADED(__sanitizer_start_switch_fiber, &(own)->fake, (to)->bottom, (to)->bytes)

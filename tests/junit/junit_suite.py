@@ -143,8 +143,10 @@ def a_debugger_stops_in_the_exporter_and_meanwhile_another_jvm_uses_another_fold
         address = next(line for line in test.stdout if "waits for a Java debugger" in line)
         try:
             cards.run("scenario", "--only steady").expect(0, "passed passed", "scenario-2/card")
-            attach = [jdk() / "bin/jdb", "-attach", address.split()[-1]]
+            attach = ["timeout", "120", jdk() / "bin/jdb", "-attach", address.split()[-1]]
             with subprocess.Popen(attach, stdin=subprocess.PIPE, **pipes) as debugger:
+                # jdb ignores `cont` until it has seen that the JVM is suspended.
+                assert any("VM Started" in line for line in debugger.stdout)
                 print("stop in example.Store.write\ncont", file=debugger.stdin, flush=True)
                 assert any("Breakpoint hit" in line for line in debugger.stdout)
                 debugger.communicate("exit\n")

@@ -1,6 +1,7 @@
 /* Prepares a sink for a reference run, reads it afterwards, and caches the result (reference.h). */
 #include "sim/exporter_host/storage_checks/reference.h"
 
+#include "exporters/loader/debugger.h"
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
@@ -232,7 +233,8 @@ static bool may_reuse(const struct sim_subject *subject, enum sim_reference_vari
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
                         variant != SIM_REFERENCE_SHIFTED;
     return should_agree && after_run != NULL && subject->hosted->program_json != NULL &&
-           sim_program_pool_is_enabled() && globals != GLOBALS_MATTER;
+           sim_program_pool_is_enabled() && globals != GLOBALS_MATTER &&
+           !wg_debugger_is_enabled(); /* or its JVM would wait for a debugger too */
 }
 
 /* A reused process keeps its globals, which might be the cause of any other result. */

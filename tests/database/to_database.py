@@ -8,6 +8,7 @@ If the database is behind, as after a failover, it requests a replay. Args:
   eager     it connects when it is configured
   layout    records (default); latest: only the last record of each key; counts: only numbers
   first     Redis: a command that it sends after each login
+  ignores   a record type that it does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record"""
 
@@ -184,6 +185,7 @@ class Exporter:
         self.is_behind = notices and found < self.stored
         if not self.is_behind:
             records = [record for at, record in self.pending.items() if at > found]
+            records = [one for one in records if one["recordType"] != self.args.get("ignores")]
             if self.args.get("defect") == "loses-one" and 0 < found < 2 * BATCH:
                 del records[1:2]
             self.connect().store(records, self.partition, max(self.pending))

@@ -193,9 +193,6 @@ static const char *obstacle(const struct sim_subject *subject, const struct sim_
         &scenario->exporters[subject->index]) {
         return "several builds of the exporter wrote to the sink";
     }
-    if (subject->has_gap) {
-        return SIM_REWOUND;
-    }
     return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
            : offered->count == 0               ? "the exporter received no records"
            : subject->offered.position_reused || sim_judges_was_restored(judges)
@@ -223,7 +220,9 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     struct sim_feed offered = sim_feed_of(&subject->offered);
     struct sim_feed settled = settled_of(subject, judges);
     struct sim_state_check check = {&offered, &settled, checks->options.output_dir};
-    const char *why_not = obstacle(subject, judges, &offered);
+    const char *hindrance = obstacle(subject, judges, &offered);
+    /* After a gap, a reference run still shows which records the exporter omits on purpose. */
+    const char *why_not = subject->has_gap ? SIM_REWOUND : hindrance;
     bool has_state = subject->options->state != NULL, good = true;
     if (why_not != NULL && (has_state || sim_compares_references(subject))) {
         find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, why_not);
@@ -233,7 +232,7 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     if (!has_state && why_not == NULL) {
         sim_check_listings(subject, &settled);
     }
-    if (good && why_not == NULL && sim_judges_found_loss(judges, subject->index)) {
+    if (good && hindrance == NULL && sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
         good = sim_check_selection(subject, judges, &offered, message, size);
     }

@@ -62,7 +62,7 @@ class Exporter:
         known, self.last_stored = self.last_stored, None
         try:
             with self.client.start_session() as session, session.start_transaction():
-                if known is None:
+                if known is None:  # read each time, because another leader may have written
                     known = (positions.find_one(key, session=session) or {"last": -1})["last"]
                 last = max(known, self.batch[-1]["position"])
                 if last > known:
@@ -73,7 +73,6 @@ class Exporter:
         except errors.WriteConcernError:
             self.last_stored = known if self.bug == "error-means-not-written" else None
             raise
-        self.last_stored = last
 
     def flush(self, call):
         if self.batch:

@@ -16,25 +16,39 @@ static bool make_named(struct cli_bench *bench, const struct kit_case *single, c
     return is_made;
 }
 
-static bool make_variant(struct cli_bench *bench, const struct kit_case *single, const char *yaml,
-                         const char *suffix, struct cli_job *ret_job) {
-    struct kit_case variant = *single;
-    variant.yaml = yaml;
-    char *name = cli_text("%s-%s", single->name, suffix);
-    bool is_made = make_named(bench, &variant, name, ret_job);
+/* One more run of a failed case, with other faults or keys. */
+struct variant {
+    const char *yaml, *suffix;
+    bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
+    const struct kit_case *single;
+};
+
+static bool make_variant(struct kit_test *test, const struct kit_trials *trials,
+                         struct kit_trial *trial) {
+    const struct variant *variant = trials->subject;
+    struct kit_case changed = *variant->single;
+    changed.yaml = variant->yaml;
+    char *name = cli_text("%s-%s", changed.name, variant->suffix);
+    bool is_made = make_named(test->bench, &changed, name, &trial->job);
     free(name);
     return is_made;
 }
 
-/* --- with recovery ---------------------------------------------------------------------------- */
-
-static bool make_recovery(struct kit_test *test, const struct kit_trials *trials,
-                          struct kit_trial *trial) {
-    const struct kit_case *single = trials->subject;
-    return make_variant(test->bench, single, single->yaml_with_recovery, "and-recovery",
-                        &trial->job);
+static void run_variant(struct kit_test *test, const struct kit_trials *first,
+                        struct variant variant) {
+    variant.single = first->subject;
+    struct kit_trials trials = {.count = 1,
+                                .make = make_variant,
+                                .take = variant.take,
+                                .subject = &variant,
+                                .ctx = first->mark};
+    kit_run_trials(test, &trials, 1);
 }
 
+/* --- with recovery ---------------------------------------------------------------------------- */
+
+/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
+ * tells them apart, which takes too long to do for every exporter. */
 static bool take_recovery(struct kit_test *test, const struct kit_trials *trials,
                           struct kit_trial *trial) {
     const struct wg_result_violation *violation = kit_main_violation(&trial->job.result);
@@ -47,26 +61,9 @@ static bool take_recovery(struct kit_test *test, const struct kit_trials *trials
     return true;
 }
 
-/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
- * tells them apart, which takes too long to do for every exporter. */
-static void look_for_loss(struct kit_test *test, const struct kit_trials *first) {
-    struct kit_trials trials = {.count = 1,
-                                .make = make_recovery,
-                                .take = take_recovery,
-                                .subject = first->subject,
-                                .ctx = first->mark};
-    kit_run_trials(test, &trials, 1);
-}
-
 /* --- without threads -------------------------------------------------------------------------- */
 
-static bool make_sequential(struct kit_test *test, const struct kit_trials *trials,
-                            struct kit_trial *trial) {
-    const struct kit_case *single = trials->subject;
-    return make_variant(test->bench, single, single->yaml_without_threads, "without-threads",
-                        &trial->job);
-}
-
+/* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
 static bool take_sequential(struct kit_test *test, const struct kit_trials *trials,
                             struct kit_trial *trial) {
     struct kit_mark *mark = trials->ctx;
@@ -79,16 +76,6 @@ static bool take_sequential(struct kit_test *test, const struct kit_trials *tria
                        "not a race, and it replays from its seed.";
     }
     return true;
-}
-
-/* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
-static void try_without_threads(struct kit_test *test, const struct kit_trials *first) {
-    struct kit_trials trials = {.count = 1,
-                                .make = make_sequential,
-                                .take = take_sequential,
-                                .subject = first->subject,
-                                .ctx = first->mark};
-    kit_run_trials(test, &trials, 1);
 }
 
 /* --- the case's own run ----------------------------------------------------------------------- */
@@ -138,7 +125,10 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
     }
     if (single->yaml_with_recovery != NULL && kit_is_backlog(kit_mark_violation(mark)) &&
         kit_target_can_repeat(target)) {
-        look_for_loss(test, trials);
+        run_variant(test, trials,
+                    (struct variant){.yaml = single->yaml_with_recovery,
+                                     .suffix = "and-recovery",
+                                     .take = take_recovery});
     }
     struct kit_case next;
     if (mark->verdict == WG_SKIPPED && find_next_run(target, trials, &mark->job.result, &next)) {
@@ -148,7 +138,10 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
     }
     if (single->yaml_without_threads != NULL && mark->verdict == WG_FAILED &&
         !kit_mark_fails_as_steady(mark, test->card.marks)) {
-        try_without_threads(test, trials);
+        run_variant(test, trials,
+                    (struct variant){.yaml = single->yaml_without_threads,
+                                     .suffix = "without-threads",
+                                     .take = take_sequential});
     }
     return true;
 }

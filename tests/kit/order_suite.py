@@ -18,8 +18,8 @@ class Order(Bench):
         quick = self.card(0, "recorder", "--quick")
         names = [mark["name"] for mark in quick["situations"]]
         whole = self.card(0, "recorder", "--only", ",".join(["chaos", *sorted(names)]))
-        expected = [*names[:-1], "chaos", "purge"]  # a purge always runs last
-        self.assertEqual([mark["name"] for mark in whole["situations"]], expected)
+        self.assertEqual([mark["name"] for mark in whole["situations"]], [*names, "chaos"])
+        self.assertNotIn("purge", names)  # it might empty a shared sink in every build
         self.assertEqual(names[:3], ["steady", "short-logs", "sink-down"])
         self.assertFalse(quick["complete"])
 

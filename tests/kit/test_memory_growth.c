@@ -60,6 +60,17 @@ static void a_leak_into_a_doubling_buffer_is_never_bounded(void **state) {
     }
 }
 
+static void nor_is_it_if_acknowledgements_are_rare(void **state) {
+    struct sim_growth growth = {.is_heap = true};
+    (void)state;
+    while (growth.records < 3000) {
+        growth.records += 300;
+        sim_growth_add(&growth, growth.records < 1450 ? BASE : growth.records < 2900 ? 2 * BASE
+                                                                                     : 4 * BASE);
+    }
+    assert_int_equal(sim_growth_judge(&growth, KEPT).verdict, SIM_GROWTH_RISING);
+}
+
 static int64_t garbage(int64_t records) { return 2000 * records; }
 
 static void resident_memory_proves_no_leak(void **state) {
@@ -73,6 +84,7 @@ int main(void) {
         cmocka_unit_test(a_leak_is_proved_only_when_a_cache_would_be_full),
         cmocka_unit_test(caches_steps_and_buffers_are_no_leaks),
         cmocka_unit_test(a_leak_into_a_doubling_buffer_is_never_bounded),
+        cmocka_unit_test(nor_is_it_if_acknowledgements_are_rare),
         cmocka_unit_test(resident_memory_proves_no_leak)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,8 +5,8 @@
 
 enum { PARTS = 6, SHORTEST_STEP = 150, STEPS_PER_DOUBLING = 16 };
 enum { HEAP_TOLERANCE = 16, RESIDENT_TOLERANCE = 128 };
-/* Thousandths of the records. From MIDDLE to END they more than double, so a buffer that grows by
- * doubling its capacity grows in between. */
+/* Thousandths of the records. Samples after END are compared with those before half of it, so a
+ * buffer that grows by doubling its capacity grows in between. */
 enum { EARLIER = 240, MIDDLE = 400, END = 875 };
 
 bool sim_growth_wants_sample(const struct sim_growth *growth) {
@@ -53,10 +53,10 @@ struct sim_growth_finding sim_growth_judge(const struct sim_growth *growth, uint
     int64_t earlier = 0, middle = 0, end = 0;
     if (growth->records < SIM_GROWTH_RECORDS_MIN ||
         !find_lowest(growth, EARLIER, MIDDLE, &earlier) ||
-        !find_lowest(growth, MIDDLE, 2 * MIDDLE - EARLIER, &middle) ||
         !find_lowest(growth, END, 1000, &end)) {
         return finding;
     }
+    find_lowest(growth, MIDDLE, END / 2, &middle);
     bool is_leak = growth->is_heap && growth->records >= SIM_GROWTH_KEPT_FACTOR * kept &&
                    rises_in_every_part(growth, finding.tolerance);
     /* The higher of two ranges, so that one unusually empty buffer does not look like growth. */

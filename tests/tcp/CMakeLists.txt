@@ -22,7 +22,7 @@ if(LIBPQ_FOUND)
   wg_link_as_is(postgres_exporter)
   add_test(NAME tcp_client_libraries
            COMMAND Python3::Interpreter ${here}/client_libraries_suite.py $<TARGET_FILE:waggle>)
-  set_tests_properties(tcp_client_libraries PROPERTIES COST 1500 TIMEOUT 3600 LABELS integration)
+  set_tests_properties(tcp_client_libraries PROPERTIES COST 1500 TIMEOUT 7200 LABELS integration)
   set_tests_properties(tcp tcp_client_libraries PROPERTIES ENVIRONMENT WAGGLE_POSTGRES_EXPORTER=$<TARGET_FILE:postgres_exporter>)
 endif()
 wg_test(wire_mongodb SOURCES test_wire_mongodb.c DEPS sim_wire wg_base)

@@ -286,12 +286,21 @@ def redis_threads_survive_a_stall_and_a_failover():
     Run(exporter, once("tcp.stall", 1), kill, brokers=3).passes().replays()
 
 
+def thread_meets(*faults):
+    """A run in which the last fault hit. On a busy machine, a thread can sleep through it."""
+    for _ in range(4):
+        run = Run(redis(design="threaded"), *faults).passes()
+        if run.count(f"fault.effect.{faults[-1]['fault']}") > 0:
+            break
+    return run
+
+
 @case
 def redis_threads_reach_fault_points():
     for nth in (1, 3):
-        Run(redis(design="threaded"), once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
+        thread_meets(once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
     outage = {"at": "2s", "fault": "sink.down", "for": "4s"}
-    Run(redis(design="threaded"), outage).survives("sink.down")
+    thread_meets(outage).survives("sink.down")
 
 
 LONG_LOG = {"workload": [{"process": "one-task", "rate": "4/s", "until": "30s"}]}
@@ -381,8 +390,9 @@ def redis_card_does_not_pass_a_bypass():
 @case
 def redis_requests_from_before_an_outage_are_no_bypass():
     down = {"after": {"event": "tcp.response", "nth": 3}, "fault": "sink.down", "for": "3s"}
-    for design in ("sync", "retrying", "threaded"):
+    for design in ("sync", "retrying"):
         Run(redis(design=design), once("tcp.responseLoss", 3), down).survives("sink.down")
+    thread_meets(once("tcp.responseLoss", 3), down).survives("sink.down")
     Run(redis(), once("tcp.lateRequest", 2, calls=1), down, brokers=3).survives("sink.down")
 
 

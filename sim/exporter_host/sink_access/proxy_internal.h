@@ -8,6 +8,7 @@
 struct sim_proxy_pacing {
     bool uses_threads;    /* an operation came while no call was in the exporter */
     bool is_synchronous;  /* it has acknowledged in the call that got the response */
+    uint32_t retry_waits; /* timers that found the retry after a reset overdue */
     wg_time total, unused; /* real time waited; the part since the last operation */
 };
 

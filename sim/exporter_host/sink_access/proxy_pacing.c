@@ -3,7 +3,8 @@
  * briefly for them while it has records that it has not acknowledged.
  *
  * Until an exporter has shown such threads, the wait starts only after timers that did nothing. It
- * is left out for an exporter that stores and acknowledges within one call. */
+ * is left out for an exporter that stores and acknowledges within one call. A thread can look
+ * like that by chance, so a timer that does not retry after a reset is followed by a wait too. */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
 #include "sim/sinks/tcp_proxy/sockets.h"
@@ -14,16 +15,17 @@
 #define QUIET (4 * WG_MS) /* after an operation; longer than a response is held */
 #define BURST_LIMIT (50 * WG_MS)
 
-enum { IDLE_TIMERS_BEFORE = 2, DOUBLINGS_MAX = 8 };
+enum { IDLE_TIMERS_BEFORE = 2, DOUBLINGS_MAX = 8, RETRY_WAITS_MAX = 3 };
 
 /* How long this call waits for a first operation; 0 = not at all. */
-static wg_time slice_for(const struct sim_plugin_proxy *proxy, uint32_t idle_timers) {
-    const struct sim_proxy_pacing *pacing = &proxy->pacing;
+static wg_time slice_for(struct sim_plugin_proxy *proxy, uint32_t idle_timers) {
+    struct sim_proxy_pacing *pacing = &proxy->pacing;
     if (proxy->is_silent || pacing->total >= TOTAL_LIMIT || pacing->unused >= UNUSED_LIMIT) {
         return 0;
     }
     uint32_t doublings = idle_timers < DOUBLINGS_MAX ? idle_timers : DOUBLINGS_MAX;
-    if (pacing->uses_threads) {
+    bool is_retry_due = proxy->down_since != 0 && idle_timers > 0;
+    if (pacing->uses_threads || (is_retry_due && pacing->retry_waits++ < RETRY_WAITS_MAX)) {
         return SLICE_WITH_THREADS + (WG_MS << doublings);
     }
     return pacing->is_synchronous || idle_timers < IDLE_TIMERS_BEFORE ? 0 : WG_MS << doublings;

@@ -736,13 +736,14 @@ bool judge_ledger_is_vouched(const struct judge_ledger *ledger, wg_position posi
 }
 
 /* Records that the engine has passed over, as those before the start of the instance, are not its
- * own. */
+ * own. Nor are those from while it was disabled, if they arrive after it has acknowledged later
+ * ones: it cannot tell them from duplicates. */
 __attribute__((noinline))
 static void note_owed(struct judge_ledger *ledger, struct judge_slot *slot, wg_position acked) {
     wg_position to = acked < slot->last_offer ? acked : slot->last_offer;
     wg_position at = slot->owed_to > slot->first_offer ? slot->owed_to : slot->first_offer;
     for (; at > 0 && at <= to; at++) {
-        if (judge_ledger_was_offered(slot, at) &&
+        if (judge_ledger_was_offered(slot, at) && (at > ledger->excused || at > ledger->max_ack) &&
             !judge_bits_get(&ledger->passed_over, (uint64_t)at)) {
             judge_bits_set(&ledger->owed, (uint64_t)at);
         }
@@ -773,10 +774,10 @@ void judge_ledger_ack(struct sim_judges *b, const struct sim_fact *fact) {
         slot->passed = judge_canon(b, fact->partition)->last_position;
     }
     ledger->moved_at = position > ledger->max_ack ? b->now : ledger->moved_at;
-    ledger->max_ack = position > ledger->max_ack ? position : ledger->max_ack;
     if (b->setup->exporter_told != NULL && b->setup->exporter_told[fact->b]) {
         note_owed(ledger, slot, position);
     }
+    ledger->max_ack = position > ledger->max_ack ? position : ledger->max_ack;
     bool opaque = judge_ledger_is_opaque(b, fact->partition, (uint32_t)fact->b);
     ledger->unsound = position <= ledger->prefix
                           ? 0 : find_unsound(b, fact->partition, ledger, slot, position, opaque);

@@ -156,6 +156,31 @@ def redis_gets_an_unused_database_whatever_the_exporter_selects():
 
 
 @case
+def redis_a_forgotten_select_stops_the_run():
+    reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
+    verified(run(exporter(redis().url, first=["SELECT", "3"]), reset))
+    forgetful = exporter(redis().url, first=["SELECT", "3"], defect="first-once")
+    run(forgetful, reset).refuses(2, "writes one key in two databases")
+    assert redis().is_as_before()
+
+
+@case
+def fuzzing_leaves_other_data_alone():
+    path = scenario(exporter(postgres().url))
+    for words in (("plugin", "fuzz", path, "--runs", 3), ("swarm", path, "--seeds", 2)):
+        harness.must(harness.WAGGLE, *words, "--out", harness.new_folder() / "out")
+        assert postgres().is_as_before()
+
+
+@case
+def records_from_while_it_was_disabled_are_not_required_after_later_ones():
+    """The power loss undoes the disabling, and the position table drops them as duplicates."""
+    disable = {"at": "2s", "fault": "exporter.disable", "exporter": "mine", "for": "2s"}
+    power = {"at": "8s", "fault": "cluster.powerLoss", "for": "1s"}
+    run(exporter(postgres().url, replays=False), disable, power).passes()
+
+
+@case
 def redis_commands_for_other_databases_stop_the_run():
     for command in (["SWAPDB", "0", "15"], ["EVAL", "redis.call( 'flushall')", "0"]):
         run(exporter(redis().url, first=command)).refuses(2, "can reach other databases")

@@ -10,7 +10,8 @@ If the database is behind, as after a failover, it requests a replay. Args:
   first     Redis: a command that it sends after each login
   ignores   a record type that it does not store
   replays   false: it never requests a replay
-  defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record"""
+  defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
+            first-once: it sends `first` only on its first connection"""
 
 import contextlib
 import json
@@ -122,7 +123,7 @@ class Redis(Client):
         if url.password:
             self.ask(["AUTH", unquote(url.password)])
         if "first" in args:
-            self.ask(args["first"])
+            self.ask(args.pop("first") if args.get("defect") == "first-once" else args["first"])
 
     def reply(self) -> bytes:
         line = self.input.readline()

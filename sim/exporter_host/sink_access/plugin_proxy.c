@@ -110,9 +110,10 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
         return false;
     }
     if (options->database != NULL && sim_database_is_routed(options->database)) {
-        proxy->route = (struct sim_wire_route){sim_database_name(options->database),
-                                               sim_database_url(options->database)->database, NULL,
-                                               sim_database_url(options->database)->user};
+        proxy->route = (struct sim_wire_route){
+            .database = sim_database_name(options->database),
+            .original = sim_database_url(options->database)->database,
+            .user = sim_database_url(options->database)->user};
         sim_tcp_proxy_set_route(proxy->tcp, &proxy->route);
     }
     /* The other half is for the client to recover. */

@@ -13,6 +13,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define QUIET (2 * SIM_TCP_MS)
 #define HOLD_LIMIT (100 * SIM_TCP_MS)   /* for a client that is never quiet */
@@ -98,6 +99,8 @@ static void note_view(const struct sim_tcp_connection *connection) {
     seen->has_encrypted |= wire->view == SIM_WIRE_ENCRYPTED;
     seen->has_statement |= wire->has_operation && wire->operation.request != SIM_WIRE_CONNECT;
     seen->has_unknown |= wire->view == SIM_WIRE_UNKNOWN;
+    seen->shutdowns = MAX(seen->shutdowns, wire->shutdowns);
+    seen->reloaded_after = MAX(seen->reloaded_after, wire->reloaded_after);
     seen->was_outlasted |= wire->was_outlasted;
     seen->has_several_servers |= wire->has_several_servers;
 }
@@ -110,6 +113,8 @@ static void update_session(struct sim_tcp_connection *connection) {
     wire->declines_tls = habits->route != NULL || (habits->declines_tls && !habits->requires_tls);
     wire->now = cli_monotonic_ns();
     wire->repeat_limit = habits->repeat_limit;
+    wire->shutdowns = MAX(wire->shutdowns, habits->sightings.shutdowns);
+    wire->reloaded_after = MAX(wire->reloaded_after, habits->sightings.reloaded_after);
     wire->was_outlasted |= habits->sightings.was_outlasted;
     wire->has_several_servers |= habits->sightings.has_several_servers;
 }
@@ -429,6 +434,7 @@ void sim_tcp_connection_decide_database(struct sim_tcp_connection *connection,
     connection->is_pending = false;
     connection->since = cli_monotonic_ns();
     sim_wire_decide(&connection->wire, fault);
+    note_view(connection);
 }
 
 void sim_tcp_connection_reset(struct sim_tcp_connection *connection) {

@@ -58,6 +58,7 @@ struct sim_tcp_sightings {
     bool has_statement;    /* an operation of a database other than a login */
     bool has_failed_login; /* after TLS was declined */
     bool has_several_servers, was_outlasted; /* see struct sim_wire_session */
+    uint32_t shutdowns, reloaded_after;      /* the same */
 };
 
 struct sim_tcp_proxy;

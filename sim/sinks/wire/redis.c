@@ -19,6 +19,7 @@ enum { DIGITS_MAX = 9 };
 struct state {
     struct sim_redis_route route;
     bool has_begun, is_in_multi;
+    uint32_t earlier_shutdowns; /* before this connection began */
     uint32_t queued; /* the faults that the transaction's accepted commands can meet */
     uint64_t awaited; /* provoked errors */
     bool aborts;     /* the next reply is that of a rejected EXEC */
@@ -177,6 +178,7 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     struct state *state = session->state;
     if (!state->has_begun) {
         state->has_begun = true;
+        state->earlier_shutdowns = session->shutdowns;
         *ret_operation = (struct sim_wire_operation){
             .request = SIM_WIRE_CONNECT, .name = "login", .faults = UINT32_MAX};
         return true;
@@ -188,12 +190,40 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     return true;
 }
 
+/* A server that has restarted knows no script until one is loaded. Returns the message with digests
+ * that the real server does not know either. Older connections have not seen the restart. */
+static text_view hide_lost_scripts(struct sim_wire_session *session, text_view message) {
+    const struct state *state = session->state;
+    if (state->earlier_shutdowns <= session->reloaded_after || name_of(message).len == 0) {
+        return message;
+    }
+    session->scratch.len = 0;
+    text_put(&session->scratch, message);
+    text_view rest = message;
+    text_cut(&rest, '\n');
+    text_view name = sim_redis_next_word(&rest);
+    text_view verb = is_named(name, "SCRIPT") ? sim_redis_next_word(&rest) : TEXT_NONE;
+    if (is_named(name, "EVAL") || is_named(name, "EVAL_RO") || is_named(verb, "LOAD")) {
+        session->reloaded_after = session->shutdowns;
+    }
+    size_t digests = is_named(verb, "EXISTS")
+                         ? SIZE_MAX
+                         : (size_t)(is_named(name, "EVALSHA") || is_named(name, "EVALSHA_RO"));
+    for (; digests > 0 && rest.len > 0; digests--) {
+        text_view digest = sim_redis_next_word(&rest);
+        memset(session->scratch.ptr + (digest.ptr - message.ptr), '0', digest.len);
+    }
+    return text_all(&session->scratch);
+}
+
 static void forward(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
     struct sim_wire_operation write;
     text_view name = name_of(message);
+    bool writes = is_write(state, name, &write);
+    message = hide_lost_scripts(session, message);
     if (session->route != NULL) {
-        sim_redis_route_request(session, &state->route, message, state->is_in_multi);
+        sim_redis_route_request(session, &state->route, message, state->is_in_multi, writes);
     } else {
         text_put(&session->to_server, message);
     }
@@ -202,7 +232,7 @@ static void forward(struct sim_wire_session *session, text_view message) {
         state->queued = 0;
     } else if (is_named(name, "EXEC") || is_named(name, "DISCARD") || is_named(name, "RESET")) {
         state->is_in_multi = false;
-    } else if (state->is_in_multi && is_write(state, name, &write)) {
+    } else if (state->is_in_multi && writes) {
         state->queued |= write.faults;
     }
 }
@@ -214,6 +244,7 @@ static void reject(struct sim_wire_session *session, text_view message, enum sim
     if (fault == SIM_WIRE_SHUTDOWN || fault == SIM_WIRE_OVERLOADED) {
         text_add(&session->farewell,
                  fault == SIM_WIRE_OVERLOADED ? "-ERR max number of clients reached\r\n" : "");
+        session->shutdowns += fault == SIM_WIRE_SHUTDOWN;
         session->is_closing = true;
         return;
     }

@@ -2,13 +2,14 @@
  * precedes that SELECT, so that its reply can be found without counting the others. */
 #include "sim/sinks/wire/redis_route.h"
 
+#include "waggle/base/hash.h"
+
 #include <stdlib.h>
 #include <strings.h>
 
 #define MARKER "waggle-selects-database"
 
-/* `rest` is the unread part of an array of strings, whose framing has been checked. */
-static text_view next_word(text_view *rest) {
+text_view sim_redis_next_word(text_view *rest) {
     if (rest->len == 0) {
         return TEXT_NONE;
     }
@@ -47,11 +48,11 @@ static bool script_leaves(text_view script) {
 static bool leaves_database(text_view name, text_view arguments) {
     bool leaves = reaches_other_database(name);
     if (is(name, "EVAL")) {
-        return script_leaves(next_word(&arguments));
+        return script_leaves(sim_redis_next_word(&arguments));
     }
     bool loads = is(name, "SCRIPT") || is(name, "FUNCTION");
     for (size_t i = 0; (loads || is(name, "COPY")) && arguments.len > 0; i++) {
-        text_view word = next_word(&arguments);
+        text_view word = sim_redis_next_word(&arguments);
         leaves |= loads ? script_leaves(word) : i >= 2 && is(word, "DB");
     }
     return leaves;
@@ -62,13 +63,13 @@ static void note_login(const struct sim_wire_route *route, struct sim_redis_rout
                        text_view name, text_view arguments) {
     if (is(name, "HELLO")) {
         while (arguments.len > 0 && !is(name, "AUTH")) {
-            name = next_word(&arguments);
+            name = sim_redis_next_word(&arguments);
         }
         if (!is(name, "AUTH")) {
             return;
         }
     }
-    text_view user = next_word(&arguments);
+    text_view user = sim_redis_next_word(&arguments);
     if (arguments.len == 0 || text_is(user, "default")) {
         state->user = SIM_REDIS_DEFAULT_USER;
     } else {
@@ -86,6 +87,40 @@ static bool may_select(const struct sim_wire_route *route, const struct sim_redi
            (route->user[0] == '\0' || strcmp(route->user, "default") == 0);
 }
 
+/* Empty if the write has none, or not in a fixed place. */
+static text_view first_key(text_view name, text_view arguments) {
+    text_view first = sim_redis_next_word(&arguments);
+    if (is(name, "EVAL") || is(name, "EVALSHA") || is(name, "FCALL")) {
+        bool has_keys = !is(sim_redis_next_word(&arguments), "0");
+        return has_keys ? sim_redis_next_word(&arguments) : TEXT_NONE;
+    }
+    bool is_option =
+        is(name, "FLUSHALL") || is(name, "FLUSHDB") || is(name, "BITOP") || is(name, "XREADGROUP");
+    return is_option ? TEXT_NONE : first;
+}
+
+/* The route merges all databases, which would hide that a key's data is split between two. */
+static bool changes_database(struct sim_wire_route *route, text_view key, uint64_t database) {
+    if (key.len == 0) {
+        return false;
+    }
+    uint64_t hash = wg_hash_bytes(key.ptr, key.len, 0);
+    struct sim_wire_key *last = &route->written[hash % SIM_WIRE_RECENT_KEYS];
+    bool changes = last->hash == hash && last->database != database;
+    *last = (struct sim_wire_key){hash, database};
+    return changes;
+}
+
+static void note_choice(struct sim_redis_route *state, text_view name, text_view arguments) {
+    if (is(name, "SELECT") || is(name, "RESET")) {
+        text_view number = sim_redis_next_word(&arguments);
+        state->chosen = 0;
+        for (size_t i = 0; i < number.len; i++) {
+            state->chosen = state->chosen * 10 + (uint8_t)(number.ptr[i] - '0');
+        }
+    }
+}
+
 static void put_select(struct sim_wire_session *session) {
     const char *number = session->route->database;
     text_format(&session->to_server, "*2\r\n$6\r\nSELECT\r\n$%zu\r\n%s\r\n", strlen(number),
@@ -93,7 +128,7 @@ static void put_select(struct sim_wire_session *session) {
 }
 
 void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_route *state,
-                             text_view message, bool is_in_multi) {
+                             text_view message, bool is_in_multi, bool is_write) {
     text_view arguments = message;
     if (message.ptr[0] != '*') {
         if (message.len > strlen("\r\n")) {
@@ -102,9 +137,15 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
         return;
     }
     text_cut(&arguments, '\n');
-    text_view name = next_word(&arguments);
+    text_view name = sim_redis_next_word(&arguments);
     if (leaves_database(name, arguments)) {
         sim_wire_refuse(session, "it sends a command or a script that can reach other databases");
+        return;
+    }
+    note_choice(state, name, arguments);
+    if (is_write && changes_database(session->route, first_key(name, arguments), state->chosen)) {
+        sim_wire_refuse(session, "it writes one key in two databases. Send SELECT on every new "
+                                 "connection, because each starts in database 0");
         return;
     }
     if (is(name, "RESET") || (!is_in_multi && (is(name, "AUTH") || is(name, "HELLO")))) {

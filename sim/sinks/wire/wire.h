@@ -2,8 +2,8 @@
  * operations. Bytes go in and bytes come out: there is no I/O and no clock.
  *
  * Invariants
- *  1. Unless an operation is rejected, TLS is declined, the server advertises its address or there
- *     is a route, both streams pass unchanged.
+ *  1. Unless an operation is rejected, TLS is declined, the server advertises its address or has
+ *     lost its scripts, or there is a route, both streams pass unchanged.
  *  2. A rejected operation leaves the real server in the state that the error implies.
  *  3. An operation holds nothing that the client wrote, so it cannot reveal credentials. */
 #ifndef SIM_WIRE_WIRE_H
@@ -92,6 +92,8 @@ extern const uint32_t sim_wire_protocol_count;
 
 #define SIM_WIRE_PROXY_HOST "127.0.0.1"
 
+#define SIM_WIRE_RECENT_KEYS 256
+
 /* Confines all connections of an exporter to one database, whichever one they name. The protocol
  * rewrites their requests, and nothing reaches the server that it has not seen. */
 struct sim_wire_route {
@@ -99,6 +101,10 @@ struct sim_wire_route {
     const char *original; /* the user's database, which that one stands for */
     const char *refusal;  /* see sim_wire_refuse; NULL = there was none */
     const char *user;     /* with whom Waggle itself has reached the database; NULL = any */
+    struct sim_wire_key {
+        uint64_t hash;
+        uint64_t database; /* that the client had selected */
+    } written[SIM_WIRE_RECENT_KEYS]; /* by hash; only for Redis */
 };
 
 /* All-zero is a new connection. */
@@ -114,7 +120,9 @@ struct sim_wire_session {
     /* Some client libraries hide an error while they retry, so the retries of a rejected write fail
      * too, for up to `repeat_limit`. The user sets that and `now`, in any unit. */
     int64_t now, repeat_limit;
-    /* The user passes these two on to its other sessions. */
+    /* The user passes these on to its other sessions. */
+    uint32_t shutdowns;       /* injected so far; each empties the server's cache of scripts */
+    uint32_t reloaded_after;  /* that many of them, a script was loaded */
     bool was_outlasted;       /* a client retried for longer; no error is repeated any more */
     bool has_several_servers; /* the server is part of a cluster; no address is replaced */
     bool is_closing; /* the stream to the server ends after `to_server` */

@@ -1,5 +1,6 @@
 """Keeps each record, and the latest position of each key, in two Redis hashes."""
 
+import hashlib
 import json
 import socket
 
@@ -24,6 +25,7 @@ return 1
 
 class Hashes(Batching):
     connection = None
+    has_loaded = False
 
     def disconnect(self):
         if self.connection:
@@ -77,7 +79,18 @@ class Hashes(Batching):
         for record in records:
             words += [f"{self.partition}-{record['position']}", json.dumps(record)]
             words += [f"{self.partition}-{record['key']}", str(record["position"])]
-        self.command("EVAL", SCRIPT, *position, *words)
+        self.run_script(*position, *words)
+
+    def run_script(self, *words):
+        if self.has_loaded:
+            try:
+                self.command("EVALSHA", hashlib.sha1(SCRIPT.encode()).hexdigest(), *words)
+                return
+            except ConnectionError as error:
+                if "NOSCRIPT" not in str(error) or self.defect == "loads-script-once":
+                    raise
+        self.command("EVAL", SCRIPT, *words)
+        self.has_loaded = True
 
 
 host.serve(Hashes)

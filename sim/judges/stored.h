@@ -5,6 +5,14 @@
 
 #include "sim/judges/judge.h"
 
+/* Recordings hold these numbers. */
+enum sim_dependence {
+    SIM_DEPENDS_ON_PARTITIONS,
+    SIM_DEPENDS_ON_BATCHES,
+    SIM_DEPENDS_ON_TIMESTAMPS,
+    SIM_DEPENDENCE_COUNT
+};
+
 /* --- rules/sink_state.c --- */
 
 bool sim_judges_was_restored(const struct sim_judges *b);
@@ -14,8 +22,8 @@ bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter,
 void sim_judges_state_compared(struct sim_judges *b);
 void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
                               const char *lines);
-/* Two fault-free runs differ that had other batches, or else another order of partitions. */
-void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, bool on_batches,
+/* Two fault-free runs stored different data, although they differed only in this respect. */
+void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_dependence on,
                               const char *evidence);
 void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter,
                                    const char *evidence);

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/purge.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/storage_checks.h"
+#include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -217,6 +218,9 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
         return reject(mark, "the exporter stored none of the generated records", NULL);
     }
     const char *variation = excuse_for(run, "sink-state", SIM_DOCUMENTS_VARY);
+    if (variation == NULL) {
+        variation = excuse_for(run, "sink-state", SIM_MAY_DEPEND_ON_TIMESTAMPS);
+    }
     if (variation != NULL) {
         return reject(mark, variation, NULL);
     }

@@ -150,6 +150,13 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 2s, fault: service.redirect, status: found, for: 10s }\n"
              "  - { at: 13s, fault: service.redirect, status: temporaryRedirect, for: 10s }\n",
      .conditions = {KIT_HIT("service.redirect"), MET_EACH_STATUS(2)}},
+    {.name = "redirect-to-login",
+     .expected = "does not take the page that a redirect leads to for a success",
+     .advice = "Many HTTP clients follow a 302 with GET and without the body, and a login page "
+               "responds with 200. Switch redirects off, or check the body of the response.",
+     .service_fault = "service.redirect",
+     .yaml = "faults: [{ at: 4s, fault: service.redirect, to: login, for: 12s }]\n",
+     .conditions = {KIT_HIT("service.redirect")}},
     {.name = "gateway-errors",
      .expected = "retries after an error page from a gateway",
      .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "

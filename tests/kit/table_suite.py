@@ -67,6 +67,30 @@ class Table(Bench):
         self.assertIn("documents that are not records", mark["happened"])
 
     @full_tier
+    def test_records_that_are_dropped_for_their_timestamp_are_lost(self):
+        target = targets.scenario("sqlite", "deduplicates-by-time")
+        without_keys = "sqlite3 \"${run.folder}/sink.db\" 'SELECT * FROM counts'"
+        target["exporters"][0]["sink"]["state"] = without_keys
+        (self.folder / "target.yaml").write_text(json.dumps(target))
+        done = self.waggle(1, "plugin", "test", "target.yaml", "--only", "clock-jumps")
+        self.assertIn("ack-soundness (blame: plugin)", done.stdout)
+
+    @full_tier
+    def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
+        for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
+            target = targets.scenario("sqlite", defect)
+            del target["exporters"][0]["sink"]["contents"]
+            (self.folder / "target.yaml").write_text(json.dumps(target))
+            done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
+        self.assertIn("are stored only if timestamps rise", done.stdout)
+
+    @full_tier
+    def test_redis_loses_its_scripts_in_a_shutdown(self):
+        row = Row("each-db-shutdown", "redis", "loads-script-once", "liveness")
+        self.fails(row)
+        self.passes(row)
+
+    @full_tier
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))

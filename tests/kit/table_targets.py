@@ -108,6 +108,12 @@ TARGETS = {
     "search": lambda defect: service("search", defect),
     "searching": lambda defect: service("search", defect, searches=True),
     "http": http,
+    "gateway": lambda defect: service(
+        "topic",
+        defect,
+        HERE / "to_gateway.py",
+        client="urllib" if defect == "follows-redirects" else "http.client",
+    ),
     "http-with-clock": lambda defect: with_hook(http(defect)),
     "remembering": remembering,
     "postgres": postgres,

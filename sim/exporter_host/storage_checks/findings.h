@@ -20,7 +20,7 @@ enum sim_finding_kind {
     SIM_FOUND_SELECTION,          /* ends these: `number` records of the kinds in the text */
     SIM_FOUND_LARGE_KEYS_COMPARED, /* `number` of the compared documents have a key above 2^53 */
     SIM_FOUND_DOUBTFUL_LOSS, /* as UNSELECTED, but the reference run that would tell has failed */
-    SIM_FOUND_DEPENDENCE     /* on where batches end if `number` is 1, else on partition order */
+    SIM_FOUND_DEPENDENCE     /* `number` is an enum sim_dependence */
 };
 
 struct sim_finding {

@@ -231,7 +231,7 @@ static void replace(const struct sim_subject *subject, const struct request *req
 static bool may_reuse(const struct sim_subject *subject, enum sim_reference_variant variant,
                       const struct sim_lines *after_run) {
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
-                        variant != SIM_REFERENCE_SHIFTED;
+                        variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES;
     return should_agree && after_run != NULL && subject->hosted->program_json != NULL &&
            sim_program_pool_is_enabled() && globals != GLOBALS_MATTER &&
            !wg_debugger_is_enabled(); /* or its JVM would wait for a debugger too */

@@ -40,6 +40,7 @@ struct feeder {
 struct progress {
     size_t next;      /* index into the feed */
     wg_position last; /* that the exporter has accepted */
+    int64_t timestamp_ms; /* of the last record, if they are made to rise */
 };
 
 static bool is_varied(const struct feeder *feeder) {
@@ -57,6 +58,13 @@ static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
     return variant == SIM_REFERENCE_SHIFTED    ? 11 * POSITION_STEP
            : variant == SIM_REFERENCE_DISJOINT ? (10 + p) * POSITION_STEP
                                                : 0;
+}
+
+static void make_time_rise(struct wg_record *record, struct progress *at) {
+    if (record->timestamp_ms <= at->timestamp_ms && at->timestamp_ms < INT64_MAX) {
+        record->timestamp_ms = at->timestamp_ms + 1;
+    }
+    at->timestamp_ms = record->timestamp_ms;
 }
 
 /* Lets timers end the batch. An exporter need not acknowledge a record that it ignores. The clock
@@ -85,6 +93,9 @@ static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p
         struct wg_record record = feed->records[at->next]->record;
         record.source_position += record.source_position > 0 ? shift_of(feeder, p) : 0;
         record.position += shift_of(feeder, p);
+        if (feeder->options->variant == SIM_REFERENCE_RISING_TIMES) {
+            make_time_rise(&record, at);
+        }
         enum wg_plugin_result result = sim_director_export(&feeder->director, p, &record);
         if (result == WG_PLUGIN_FAILED) {
             return SIM_FEED_REJECTED;

@@ -8,10 +8,11 @@
 
 enum sim_reference_variant {
     SIM_REFERENCE_PLAIN,
-    /* Each of these three differs from PLAIN in one respect. */
+    /* Each of these four differs from PLAIN in one respect. */
     SIM_REFERENCE_OTHER_CLOCK, /* and random stream */
     SIM_REFERENCE_SINGLE_RECORDS,
     SIM_REFERENCE_REVERSED, /* order of partitions */
+    SIM_REFERENCE_RISING_TIMES, /* each record's timestamp is above that of the one before */
     /* Another clock, random stream, order of partitions and flush timing. */
     SIM_REFERENCE_VARIED,
     /* As PLAIN, with every position increased by one amount, or by one for each partition. */

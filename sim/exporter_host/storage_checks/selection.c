@@ -4,7 +4,8 @@
  *
  * One record alone proves no rule, and neither do the first record of a partition or records with
  * unusual text or size: those are what faulty exporters drop. With `state`, which checks what was
- * stored instead, no rule is required for ordinary records. */
+ * stored instead, no rule is required for ordinary records, unless the order of their timestamps
+ * is why they are left out. */
 #include "sim/exporter_host/storage_checks/selection.h"
 
 #include "sim/exporter_host/isolation/lenient_json.h"
@@ -28,6 +29,7 @@ struct candidate {
     bool is_dropped, is_ordinary, is_first;
     char *groups[GROUPS]; /* their names; NULL = the record has no such property */
     const char *rule;     /* the group that explains why it is dropped, or NULL */
+    bool is_trusted;      /* others of that group are stored, so only `state` excuses it */
 };
 
 struct census {
@@ -145,6 +147,7 @@ static bool find_rule(const struct census *census, struct candidate *candidate, 
     if (candidate->rule == NULL && has_state &&
         count_of(census, candidate->groups[BY_INTENT], ORDINARY) > 0) {
         candidate->rule = candidate->groups[BY_INTENT];
+        candidate->is_trusted = true;
     }
     return is_proven || has_state;
 }
@@ -210,12 +213,32 @@ static void census_done(struct census *census) {
     json_decref(census->groups);
 }
 
+/* Timestamps repeat and go backwards, so they cannot tell a new record from a duplicate. If all
+ * records that no rule explains are stored once their timestamps rise, they count as lost. */
+static void distrust_drops_by_time(struct sim_subject *subject, const struct sim_feed *feed,
+                                   struct census *census) {
+    const struct sim_reference *rising = NULL;
+    struct candidate *end = census->candidates + census->count;
+    for (const struct candidate *each = census->candidates; each < end; each++) {
+        if (each->is_trusted && rising == NULL) {
+            rising = sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL);
+        }
+        if (each->is_trusted && !holds(rising, each->offered)) {
+            return;
+        }
+    }
+    for (struct candidate *each = census->candidates; rising != NULL && each < end; each++) {
+        each->rule = holds(rising, each->offered) ? NULL : each->rule;
+    }
+}
+
 static void judge(struct sim_subject *subject, const struct sim_feed *feed,
                   const struct sim_reference *plain, const struct sim_reference *varied) {
     struct census census = {sim_must_zeros(feed->count * sizeof *census.candidates), 0,
                             sim_must(json_object())};
     if (take_census(&census, feed, plain, varied) &&
         is_systematic(&census, plain->state_changed)) {
+        distrust_drops_by_time(subject, feed, &census);
         report(subject, &census);
     }
     census_done(&census);

@@ -6,6 +6,8 @@
 #include "sim/exporter_host/storage_checks/excerpt.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/state_shapes.h"
+#include "sim/exporter_host/storage_checks/timestamp_order.h"
+#include "sim/judges/stored.h"
 #include "sim/world/spec/storage.h"
 
 #include <stdio.h>
@@ -224,7 +226,9 @@ bool sim_compares_references(const struct sim_subject *subject) {
 
 static void report_dependence(const struct sim_subject *subject, struct text *evidence) {
     struct sim_finding finding = {.kind = SIM_FOUND_DEPENDENCE, .exporter = subject->index};
-    finding.number = requested_variant(subject) == SIM_REFERENCE_SINGLE_RECORDS;
+    finding.number = requested_variant(subject) == SIM_REFERENCE_SINGLE_RECORDS
+                         ? SIM_DEPENDS_ON_BATCHES
+                         : SIM_DEPENDS_ON_PARTITIONS;
     sim_findings_add(subject->findings, finding, text_terminate(evidence));
     text_free(evidence);
 }
@@ -394,8 +398,11 @@ static void compare(struct comparison *c) {
         return;
     } else if ((is_match && is_fault_point(c->subject->scenario)) ||
                (is_match && sim_subject_is_concurrent(c->subject)) ||
-               finds_collision(c, &plain->state) || is_match) {
+               finds_collision(c, &plain->state)) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
+    } else if (is_match) {
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+        sim_check_timestamp_order(c->subject, c->check->settled, &plain->state);
     } else {
         explain_difference(c, plain);
     }

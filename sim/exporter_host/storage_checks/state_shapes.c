@@ -136,3 +136,23 @@ bool sim_rows_differ_by_batches(const struct sim_lines *large, const struct sim_
     shapes_done(&many);
     return differ;
 }
+
+static struct sim_lines distinct_of(const struct sim_lines *state, bool only_keys) {
+    struct shapes shapes = shapes_of(state, true);
+    const struct sim_lines *all = only_keys ? &shapes.tokens : &shapes.lines;
+    struct sim_lines distinct = {0};
+    for (size_t i = 0; i < all->count; i++) {
+        bool is_new = i == 0 || strcmp(all->items[i - 1], all->items[i]) != 0;
+        if (is_new && (!only_keys || is_key(text_of(all->items[i])))) {
+            add(&distinct, text_of(all->items[i]));
+        }
+    }
+    shapes_done(&shapes);
+    return distinct;
+}
+
+struct sim_lines sim_entity_keys(const struct sim_lines *state) { return distinct_of(state, true); }
+
+struct sim_lines sim_entity_shapes(const struct sim_lines *state) {
+    return distinct_of(state, false);
+}

@@ -10,5 +10,8 @@ bool sim_rows_differ(const struct sim_lines *one, const struct sim_lines *other)
 /* The same for runs with large batches and with single records, which also allows for lines that
  * show files or messages. */
 bool sim_rows_differ_by_batches(const struct sim_lines *large, const struct sim_lines *single);
+/* The distinct record keys in a state, and the distinct shapes of the lines that have one. */
+struct sim_lines sim_entity_keys(const struct sim_lines *state);
+struct sim_lines sim_entity_shapes(const struct sim_lines *state);
 
 #endif

@@ -331,7 +331,9 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         sim_judges_partitions_collide(judges, f->exporter, text);
         break;
     case SIM_FOUND_DEPENDENCE:
-        sim_judges_state_depends(judges, f->exporter, f->number == 1, text);
+        if (f->number >= 0 && f->number < SIM_DEPENDENCE_COUNT) { /* a recording may be damaged */
+            sim_judges_state_depends(judges, f->exporter, (enum sim_dependence)f->number, text);
+        }
         break;
     case SIM_FOUND_UNSELECTED:
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);

@@ -35,7 +35,7 @@ class Database(Batching):
         self.marker = self.folder / f"{self.partition}.seen"
 
     def connect(self):
-        self.seen = 0
+        self.seen = self.newest = 0
         if self.defect == "saves-position-first" and self.marker.exists():
             self.seen = int(self.marker.read_text() or 0)
         if self.defect in ("lock-file", "close-removes-lease"):
@@ -100,6 +100,9 @@ class Database(Batching):
         return f"{partition}{separator}{record['position']}"
 
     def insert(self, record):
+        if self.defect == "deduplicates-by-time" and record["timestamp"] < self.newest:
+            return
+        self.newest = record["timestamp"]
         text = json.dumps(record)
         if self.defect == "keys-as-doubles":
             text = json.dumps(json.loads(text, parse_int=as_double))

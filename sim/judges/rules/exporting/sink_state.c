@@ -38,14 +38,16 @@ void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lack
                   judge_exporter_id(b, exporter), lines);
 }
 
-void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, bool on_batches,
+void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_dependence on,
                               const char *evidence) {
-    judge_violate(b, RULE_SINK_STATE, sim_reason(on_batches ? "batch-ends" : "partition-order"),
-                  SIM_BLAME_PLUGIN, 0, (int32_t)exporter,
+    static const char *const words[SIM_DEPENDENCE_COUNT][2] = {
+        {"partition-order", "the order in which partitions export"},
+        {"batch-ends", "where its batches end"},
+        {"timestamp-order", "the order of timestamps"}};
+    judge_violate(b, RULE_SINK_STATE, sim_reason(words[on][0]), SIM_BLAME_PLUGIN, 0,
+                  (int32_t)exporter,
                   "what exporter %s stores depends on %s: two fault-free runs differ, %s",
-                  judge_exporter_id(b, exporter),
-                  on_batches ? "where its batches end" : "the order in which partitions export",
-                  evidence);
+                  judge_exporter_id(b, exporter), words[on][1], evidence);
 }
 
 void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter, const char *evidence) {

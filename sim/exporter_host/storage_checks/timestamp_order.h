@@ -1,0 +1,15 @@
+/* Finds entities that an exporter loses because timestamps go backwards. The plain reference run
+ * has the same timestamps, and so loses them too. */
+#ifndef SIM_STORAGE_CHECKS_TIMESTAMP_ORDER_H
+#define SIM_STORAGE_CHECKS_TIMESTAMP_ORDER_H
+
+#include "sim/exporter_host/storage_checks/state_lines.h"
+#include "sim/exporter_host/storage_checks/subject.h"
+
+#define SIM_MAY_DEPEND_ON_TIMESTAMPS "the state may depend on the order of timestamps"
+
+/* `plain`: the state after the plain reference run of `feed`. Adds a finding, if any. */
+void sim_check_timestamp_order(struct sim_subject *subject, const struct sim_feed *feed,
+                               const struct sim_lines *plain);
+
+#endif

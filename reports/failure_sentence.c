@@ -32,7 +32,7 @@ static const struct deed {
     {"sink-loss", NULL, "caused stored records to disappear from its sink"},
     {"sink-state", "batch-ends", "stored data that depends on where its batches end"},
     {"sink-state", "partition-order", "stored data that depends on which partition lags"},
-    {"sink-state", "timestamp-order", "lost data when timestamps went backwards"},
+    {"sink-state", "timestamp-order", "lost data when timestamps repeated or went backwards"},
     {"sink-state", NULL, "left its sink in another state than it does without faults"},
 };
 

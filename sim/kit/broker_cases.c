@@ -279,8 +279,9 @@ const struct kit_case kit_broker_cases[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "clock-jumps",
      .expected = "continues when the clock jumps back an hour and ahead a day",
-     .advice = "Timestamps do not rise with positions: order and deduplicate records by position. "
-               "Wait with timers, not by comparing clocks.",
+     .advice = "Timestamps do not rise with positions: order and deduplicate records by position, "
+               "and do not expire rows by the highest timestamp so far. Wait with timers, not by "
+               "comparing clocks.",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: clock.jump, by: -1h, target: all, for: 5s }\n"
              "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 9s }\n",

@@ -68,11 +68,13 @@ class Table(Bench):
 
     @full_tier
     def test_records_that_are_dropped_for_their_timestamp_are_lost(self):
-        target = targets.scenario("sqlite", "deduplicates-by-time")
         without_keys = "sqlite3 \"${run.folder}/sink.db\" 'SELECT * FROM counts'"
-        target["exporters"][0]["sink"]["state"] = without_keys
-        (self.folder / "target.yaml").write_text(json.dumps(target))
-        done = self.waggle(1, "plugin", "test", "target.yaml", "--only", "clock-jumps")
+        for defect, code in (("none", 0), ("deduplicates-by-time", 1)):
+            target = targets.scenario("sqlite", defect)
+            target["exporters"][0]["sink"]["state"] = without_keys
+            target["exporters"][0]["args"]["selects"] = True  # it omits others on purpose
+            (self.folder / "target.yaml").write_text(json.dumps(target))
+            done = self.waggle(code, "plugin", "test", "target.yaml", "--only", "clock-jumps")
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
     @full_tier

@@ -95,9 +95,25 @@ static void only_rejected_commands_and_their_replies_change(void **state) {
     }
 }
 
+#define USE(digest)                                                                                \
+    "*3\r\n$7\r\nevalsha\r\n$2\r\n" digest "\r\n$1\r\n0\r\n"                                       \
+    "*4\r\n$6\r\nSCRIPT\r\n$6\r\nEXISTS\r\n$2\r\n" digest "\r\n$2\r\n" digest "\r\n"
+#define LOAD "*3\r\n$6\r\nSCRIPT\r\n$4\r\nLOAD\r\n$1\r\nx\r\n"
+
+static void scripts_are_unknown_from_a_shutdown_until_one_is_loaded(void **state) {
+    struct sim_wire_session session = {.shutdowns = 1};
+    uint64_t no_faults = 0;
+    (void)state;
+    sim_wire_from_client(&session, text_of(USE("ab") LOAD USE("ab")));
+    decide_all(&session, &no_faults);
+    assert_string_equal(text_terminate(&session.to_server), USE("00") LOAD USE("ab"));
+    sim_wire_free(&session);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_rejected_commands_and_their_replies_change),
+        cmocka_unit_test(scripts_are_unknown_from_a_shutdown_until_one_is_loaded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

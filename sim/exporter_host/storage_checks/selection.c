@@ -11,6 +11,7 @@
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/judges/stored.h"
 #include "sim/world/spec/storage.h"
 
@@ -213,21 +214,32 @@ static void census_done(struct census *census) {
     json_decref(census->groups);
 }
 
-/* Timestamps repeat and go backwards, so they cannot tell a new record from a duplicate. If all
- * records that no rule explains are stored once their timestamps rise, they count as lost. */
+static bool trusts_some(const struct census *census) {
+    for (size_t i = 0; i < census->count; i++) {
+        if (census->candidates[i].is_trusted) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Timestamps repeat and go backwards, so they cannot tell a new record from a duplicate. Records
+ * that are stored once their timestamps rise count as lost, unless others are then left out in
+ * their place, as when an exporter samples by time. */
 static void distrust_drops_by_time(struct sim_subject *subject, const struct sim_feed *feed,
                                    struct census *census) {
-    const struct sim_reference *rising = NULL;
+    const struct sim_reference *rising =
+        trusts_some(census) ? sim_run_with_rising_times(subject, feed) : NULL;
     struct candidate *end = census->candidates + census->count;
+    if (rising == NULL) {
+        return;
+    }
     for (const struct candidate *each = census->candidates; each < end; each++) {
-        if (each->is_trusted && rising == NULL) {
-            rising = sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL);
-        }
-        if (each->is_trusted && !holds(rising, each->offered)) {
+        if (!each->is_dropped && !holds(rising, each->offered)) {
             return;
         }
     }
-    for (struct candidate *each = census->candidates; rising != NULL && each < end; each++) {
+    for (struct candidate *each = census->candidates; each < end; each++) {
         each->rule = holds(rising, each->offered) ? NULL : each->rule;
     }
 }

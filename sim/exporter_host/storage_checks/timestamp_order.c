@@ -2,7 +2,6 @@
  * count of lines may differ: they show times, durations and periods. */
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 
-#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/state_shapes.h"
 #include "sim/judges/stored.h"
 
@@ -40,27 +39,41 @@ static bool entities_differ(const struct sim_lines *plain, const struct sim_line
     return differ;
 }
 
-void sim_check_timestamp_order(struct sim_subject *subject, const struct sim_feed *feed,
-                               const struct sim_lines *plain) {
-    if (!goes_backwards(feed)) {
-        return;
-    }
-    const struct sim_reference *rising =
-        sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL);
+static void report_doubt(const struct sim_subject *subject, const char *reason) {
     struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED, .exporter = subject->index};
     struct text text = {0};
-    if (rising->problem[0] != '\0') {
-        text_format(&text, SIM_MAY_DEPEND_ON_TIMESTAMPS ": %s", rising->problem);
-    } else if (lacks_entities(plain, &rising->state, &text)) {
-        finding.kind = SIM_FOUND_DEPENDENCE;
-        finding.number = SIM_DEPENDS_ON_TIMESTAMPS;
-    } else if (entities_differ(plain, &rising->state)) {
-        text_add(&text, SIM_MAY_DEPEND_ON_TIMESTAMPS
-                 ": words in its entities change if timestamps never go backwards; this is a bug "
-                 "unless they describe a time, which sink.stateIgnore can exclude");
-    }
-    if (text.len > 0) {
-        sim_findings_add(subject->findings, finding, text_terminate(&text));
-    }
+    text_format(&text, SIM_MAY_DEPEND_ON_TIMESTAMPS ": %s", reason);
+    sim_findings_add(subject->findings, finding, text_terminate(&text));
     text_free(&text);
+}
+
+const struct sim_reference *sim_run_with_rising_times(struct sim_subject *subject,
+                                                      const struct sim_feed *feed) {
+    const struct sim_reference *rising =
+        sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL);
+    if (rising->problem[0] != '\0') {
+        report_doubt(subject, rising->problem);
+        return NULL;
+    }
+    return rising;
+}
+
+void sim_check_timestamp_order(struct sim_subject *subject, const struct sim_feed *feed,
+                               const struct sim_lines *plain) {
+    const struct sim_reference *rising =
+        goes_backwards(feed) ? sim_run_with_rising_times(subject, feed) : NULL;
+    struct text evidence = {0};
+    if (rising == NULL) {
+        return;
+    }
+    if (lacks_entities(plain, &rising->state, &evidence)) {
+        struct sim_finding finding = {.kind = SIM_FOUND_DEPENDENCE,
+                                      .exporter = subject->index,
+                                      .number = SIM_DEPENDS_ON_TIMESTAMPS};
+        sim_findings_add(subject->findings, finding, text_terminate(&evidence));
+    } else if (entities_differ(plain, &rising->state)) {
+        report_doubt(subject, "words in its entities change if timestamps rise; this is a bug "
+                              "unless they describe a time, which sink.stateIgnore can exclude");
+    }
+    text_free(&evidence);
 }

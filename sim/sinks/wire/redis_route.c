@@ -144,8 +144,8 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
     }
     note_choice(state, name, arguments);
     if (is_write && changes_database(session->route, first_key(name, arguments), state->chosen)) {
-        sim_wire_refuse(session, "it writes one key in two databases. Send SELECT on every new "
-                                 "connection, because each starts in database 0");
+        sim_wire_refuse(session, "it writes one key in two databases. If that is not intended, "
+                                 "send SELECT on every new connection");
         return;
     }
     if (is(name, "RESET") || (!is_in_multi && (is(name, "AUTH") || is(name, "HELLO")))) {

@@ -103,6 +103,8 @@ class Database(Batching):
         if self.defect == "deduplicates-by-time" and record["timestamp"] < self.newest:
             return
         self.newest = record["timestamp"]
+        if self.args.get("selects") and record["valueType"] == "JOB" and record["key"] % 3 == 0:
+            return
         text = json.dumps(record)
         if self.defect == "keys-as-doubles":
             text = json.dumps(json.loads(text, parse_int=as_double))

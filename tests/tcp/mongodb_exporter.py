@@ -99,8 +99,8 @@ class Exporter:
 
     def purge(self, call):
         with pymongo.MongoClient(self.args["url"]) as client:
-            client.get_default_database().records.delete_many({"partitionId": self.partition})
-            client.get_default_database().positions.delete_one({"_id": self.partition})
+            client.get_default_database().records.delete_many({})
+            client.get_default_database().positions.delete_many({})
 
     def close(self, call):
         if self.client is not None:

@@ -60,7 +60,7 @@ LAYERS = {
     ],
     "sim/sinks/file_faults": [API, "engine/base", "sim/base", "sim/os"],
     "sim/sinks/real_sink": None,
-    "sim/sinks/wire": ["sim/base"],
+    "sim/sinks/wire": [API, "engine/base", "sim/base"],
     "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
     "sim/sinks/database": [
         API, "engine/base", "sim/base", "reports/dumps", "sim/os", "sim/os/secrets",

@@ -57,6 +57,7 @@ struct wg_partition {
     bool stopping;
     bool receiving;           /* a snapshot is being received: stay inactive */
     bool reload;              /* one was: the state on hand no longer fits the log */
+    wg_index opened_at_snapshot; /* the latest one when the transition opened the state */
     enum wg_role wanted;
     wg_term wanted_term;
     uint64_t installations;   /* counts attempts: tells an old failure from a new one */

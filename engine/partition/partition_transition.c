@@ -121,12 +121,18 @@ static void install_director(struct wg_partition *p, bool leader) {
     post_self(p, WG_ACTOR_EXPORTER, WG_POST_WAKE);
 }
 
+static wg_index snapshot_index(const struct wg_partition *p) {
+    const struct wg_snapshot_id *latest = wg_snapshots_latest(p->snapshots);
+    return latest == NULL ? 0 : latest->index;
+}
+
 static wg_status do_step(struct wg_partition *p) {
     struct wg_partition_shared *s = p->shared;
     bool leader = p->target == WG_ROLE_LEADER;
     wg_charge(s->env, s->options.costs.transition_step);
     switch (p->step) {
     case WG_INSTALL_STATE:
+        p->opened_at_snapshot = snapshot_index(p);
         return open_state(p);
     case WG_INSTALL_PROCESSOR:
         return install_processor(p, leader);
@@ -151,6 +157,11 @@ static void finish_install(struct wg_partition *p) {
 
 /* One step; the next one is a job of its own. */
 static void install_step(struct wg_partition *p) {
+    /* Raft has received a snapshot since the last step, so the log no longer continues the state.
+     * Its post is on the way, and restarts the transition. */
+    if (p->step == WG_INSTALL_PROCESSOR && p->opened_at_snapshot != snapshot_index(p)) {
+        return;
+    }
     wg_status status = do_step(p);
     if (status != WG_OK) {
         p->transition = WG_SETTLED;

@@ -68,9 +68,10 @@ static const judge_claim_fn model_claims[WG_CLAIM_COUNT][MOST_MODELS + 1] = {
                              judge_room_claim, judge_disruptions_claim},
     [WG_CLAIM_REPLAY_DONE] = {judge_disruptions_claim},
     [WG_CLAIM_BACKUP_HOLD] = {judge_kept_claim},
-    [WG_CLAIM_DIRECTOR] = {judge_replica_claim, judge_calm_claim, judge_enabled_director},
+    [WG_CLAIM_DIRECTOR] = {judge_replica_claim, judge_calm_claim, judge_enabled_director,
+                           judge_instance_start},
     [WG_CLAIM_EXPORTER_SETTING] = {judge_enabled_claim, judge_calm_claim},
-    [WG_CLAIM_EXPORTER_START] = {judge_ledger_start},
+    [WG_CLAIM_EXPORTER_START] = {judge_ledger_start, judge_instance_start},
     [WG_CLAIM_EXPORTER_POSITION] = {judge_ledger_stored, judge_finished_stored}};
 
 /* Puts a handler, if there is one, at the end of its row. */

@@ -108,7 +108,7 @@ void judge_disruptions_claim(struct sim_judges *b, wg_node_id node, const struct
     struct judge_replica_changes *replica =
         &b->disruptions.replicas[judge_replica_number(b, node, claim->partition)];
     if (claim->kind == WG_CLAIM_REPLAY_DONE) {
-        replica->processing_since = b->now;
+        replica->processing_since = judge_services_fit(b, node, claim->partition) ? b->now : 0;
     } else {
         change_replica(b, node, claim->partition,
                        claim->kind == WG_CLAIM_ROLE ? claim->a == WG_ROLE_LEADER : replica->leads);

@@ -33,7 +33,7 @@ bool judge_instance_may_be_newer(const struct sim_judges *b, wg_node_id node, wg
 bool judge_instance_was_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                              uint32_t exporter, wg_position processed) {
     const struct judge_instance *instance = instance_of(b, node, p, exporter);
-    return instance->configured == 0 && b->now >= instance->gone + ROW_WITHIN &&
+    return instance->configured == 0 && b->now - ROW_WITHIN >= instance->gone &&
            processed > instance->processed_when_gone;
 }
 
@@ -49,15 +49,28 @@ void judge_instance_call(struct sim_judges *b, const struct sim_fact *fact) {
 void judge_instance_return(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c == (WG_PLUGIN_CONFIGURE << 8 | WG_PLUGIN_OK) &&
         judge_knows(b, fact->node, fact->partition) && fact->b < b->setup->exporter_count) {
-        struct judge_instance *one = instance_of(b, fact->node, fact->partition, (uint32_t)fact->b);
-        one->configured = judge_later(b->now, 1); /* without costs, the first call is at 0 */
-        one->processed_when_configured = judge_replica(b, fact->node, fact->partition)->processed;
+        instance_of(b, fact->node, fact->partition, (uint32_t)fact->b)->gone = WG_TIME_NEVER;
+    }
+}
+
+/* A director makes a row when it starts an exporter, and removes stale ones when it starts. */
+void judge_instance_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    wg_position processed = judge_replica(b, node, claim->partition)->processed;
+    for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        struct judge_instance *one = instance_of(b, node, claim->partition, e);
+        if (claim->kind == WG_CLAIM_DIRECTOR) {
+            one->gone = claim->a == 0 ? WG_TIME_NEVER : b->now;
+            one->processed_when_gone = processed;
+        } else if (claim->a == e) {
+            one->configured = judge_later(b->now, 1); /* without costs, the first call is at 0 */
+            one->processed_when_configured = processed;
+        }
     }
 }
 
 static void nothing_configured(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
-        instance_of(b, node, p, e)->configured = 0;
+        *instance_of(b, node, p, e) = (struct judge_instance){.gone = WG_TIME_NEVER};
     }
 }
 

@@ -216,6 +216,7 @@ static void configure_both(struct world *w, wg_node_id node) {
         world_fact(w, SIM_FACT_PLUGIN_CALL, node, 50 + e, e, WG_PLUGIN_CONFIGURE, 0);
         world_fact(w, SIM_FACT_PLUGIN_RETURN, node, 50 + e, e,
                    WG_PLUGIN_CONFIGURE << 8 | WG_PLUGIN_OK, 0);
+        world_claim(w, node, WG_CLAIM_EXPORTER_START, e, (uint64_t)WG_POSITION_NONE, 0, 0);
     }
     w->now += 10 * WG_SECOND;
 }

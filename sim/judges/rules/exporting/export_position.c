@@ -16,12 +16,20 @@
  * the plugin itself acknowledged too early is ack-soundness, not this.
  * Evidence: claims EXPORTER_POSITION, EXPORTER_START, EXPORTER_REMOVED, SNAPSHOT,
  * SNAPSHOT_RECEIVED, checked against facts PLUGIN_ACK and the committed log.
- * Memory: 96 bytes per replica and exporter. */
+ * Memory: 120 bytes per replica and exporter. */
 #include "sim/judges/rule.h"
 
 enum cause { BY_ACK = 1, BY_SKIP = 2, BY_DISTRIBUTION = 3, BY_INIT = 4 };
 
+/* The positions that a snapshot can hold for an exporter. */
+struct range {
+    bool none;
+    wg_position lowest, highest;
+};
+
 struct row {
+    struct range loaded; /* at the last transition: a snapshot may arrive before the start */
+    bool starts;         /* no start has followed that transition */
     bool live;
     bool deleted; /* by this process, for an exporter that it lacks; no start has followed */
     uint64_t version;   /* of the metadata that it was started under last */
@@ -75,23 +83,24 @@ static bool begins_anew(const struct sim_judges *b, const struct wg_claim *claim
     return newer && copied;
 }
 
+static struct range range_of(const struct judge_snapshot *snapshot, const struct row *row) {
+    bool stored = snapshot->valid && row->in_snapshot;
+    wg_position lowest = snapshot->exported == WG_POSITION_MAX ? 0 : snapshot->exported;
+    return (struct range){!stored || lowest <= 0 || row->in_doubt || row->deleted, lowest,
+                          stored ? row->snapshot_highest : WG_POSITION_NONE};
+}
+
+static bool includes(struct range range, wg_position start) {
+    return start == WG_POSITION_NONE ? range.none : start >= range.lowest && start <= range.highest;
+}
+
 static bool justified(const struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
                       const struct row *row) {
     const struct judge_snapshot *snapshot = &judge_replica(b, node, claim->partition)->snapshot;
     wg_position start = (wg_position)claim->b;
-    if (row->live && start == row->position) {
-        return true;
-    }
-    bool none_stored = !snapshot->valid || snapshot->exported <= 0 ||
-                       snapshot->exported == WG_POSITION_MAX || !row->in_snapshot;
-    if (begins_anew(b, claim, row)) {
-        return true;
-    }
-    if (start == WG_POSITION_NONE) {
-        return none_stored || row->in_doubt || row->deleted;
-    }
-    return snapshot->valid && row->in_snapshot && start <= row->snapshot_highest &&
-           (snapshot->exported == WG_POSITION_MAX || start >= snapshot->exported);
+    return (row->live && start == row->position) || begins_anew(b, claim, row) ||
+           includes(range_of(snapshot, row), start) ||
+           (row->starts && includes(row->loaded, start));
 }
 
 /* Checked only if the exporter is enabled beside its source, so that both rows are known. */
@@ -152,7 +161,7 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         ledger->stored_highest = copy ? (wg_position)claim->b : ledger->stored_highest;
         row->version_since = claim->d != row->version ? b->now : row->version_since;
         row->version = claim->d;
-        row->deleted = false;
+        row->deleted = row->starts = false;
         row->acked = WG_POSITION_NONE;
         row->kept = true;
         row->follows = judge_replica(b, node, claim->partition)->director == 2;
@@ -220,6 +229,10 @@ static void on_change(struct sim_judges *b, wg_node_id node, const struct wg_cla
         struct row *row = row_of(b, node, claim->partition, e);
         row->kept = row->kept && row->follows && promoted;
         row->follows = false;
+        if (claim->kind == WG_CLAIM_TRANSITION) {
+            row->loaded = range_of(&judge_replica(b, node, claim->partition)->snapshot, row);
+            row->starts = true;
+        }
     }
 }
 

@@ -95,7 +95,14 @@ enum sim_fact_kind {
  * that from a full disk. */
 #define SIM_REPLY_OVER_LIMIT (1ull << 33)
 
-enum sim_phase { SIM_PHASE_WARMUP, SIM_PHASE_CHAOS, SIM_PHASE_HEAL, SIM_PHASE_VERIFY, SIM_PHASE_END };
+enum sim_phase {
+    SIM_PHASE_WARMUP,
+    SIM_PHASE_CHAOS,
+    SIM_PHASE_HEAL,
+    SIM_PHASE_VERIFY,
+    SIM_PHASE_END,
+    SIM_PHASE_LIVENESS /* optional, between CHAOS and HEAL; traces show these numbers */
+};
 enum sim_end { SIM_END_KILL, SIM_END_STOP, SIM_END_POWER_LOSS, SIM_END_PANIC };
 /* Rules of exporter.h that a plugin can break. */
 enum sim_breach {

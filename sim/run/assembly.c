@@ -2,6 +2,7 @@
 #include "sim/run/assembly.h"
 
 #include "sim/run/faults/active.h"
+#include "sim/run/faults/delay_points.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/log_sizes.h"
@@ -58,10 +59,17 @@ static void fault_ticks(struct sim_cluster *c, const struct sim_item *item) {
     sim_fault_tick(c, item->target);
 }
 
+static bool wants_trigger(const struct sim_cluster *c, uint32_t event) {
+    return sim_fault_plan_wants(c->faults, event) || sim_operator_awaits(c, event);
+}
+
 static void trigger_strikes(struct sim_cluster *c, const struct sim_item *item) {
     struct sim_trigger_hit *hit = item->ptr;
     sim_fault_plan_on_trigger(c->faults, hit->event, hit->exporter, hit->node, hit->partition,
                               c->now);
+    if (sim_operator_awaits(c, hit->event)) {
+        sim_operator_stop_waiting(c);
+    }
     free(hit);
 }
 
@@ -108,6 +116,7 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_TRIGGER] = trigger_strikes,
               [SIM_ITEM_DUPLICATE] = sim_fault_second_process_is_due,
               [SIM_ITEM_STEP] = step_is_due,
+              [SIM_ITEM_STEP_WAIT] = sim_operator_wait_expires,
               [SIM_ITEM_REQUESTS] = requests_are_repeated,
               [SIM_ITEM_EXPORTER_CHANGE] = exporter_change_is_looked_at,
               [SIM_ITEM_UPGRADE] = upgrade_is_looked_at,
@@ -115,7 +124,8 @@ static const struct sim_cluster_hooks hooks = {
               [SIM_ITEM_BACKUP] = sim_operator_backup_is_due,
               [SIM_ITEM_RESTORE] = sim_operator_restore_goes_on,
               [SIM_ITEM_SCHEDULE] = sim_operator_keeps_schedule},
-    .wants_trigger = sim_fault_plan_wants,
+    .wants_trigger = wants_trigger,
+    .visit_delay_point = sim_delay_point_visit,
     .fault_hits = sim_fault_hits,
     .take_service_hit = sim_faults_take_service_hit,
     .work_begins = sim_work_begins,
@@ -140,6 +150,7 @@ static const struct sim_cluster_hooks hooks = {
 
 struct sim_cluster *sim_assemble_cluster(const struct sim_run_options *run) {
     struct sim_cluster *c = sim_cluster_new(run, &hooks);
+    c->actors.has_delay_points = run->scenario->nemesis.delay_points != 0;
     c->operator = sim_operator_new(c);
     return c;
 }

@@ -193,8 +193,8 @@ static bool not_exported(const struct sim_cluster *c, wg_partition_id p,
     return false;
 }
 
-static bool has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
-                               struct sim_wait_reason *why) {
+bool sim_has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
+                            struct sim_wait_reason *why) {
     uint64_t jobs = sim_judges_abandoned_jobs(c->judges, p);
     if (jobs > 0) {
         *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .partition = p, .exporter = -1};
@@ -206,6 +206,18 @@ static bool has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
     return jobs > 0;
 }
 
+bool sim_has_backup_in_progress(const struct sim_cluster *c, struct sim_wait_reason *why) {
+    wg_partition_id p;
+    int64_t backup;
+    if (!sim_judges_backup_goes_on(c->judges, &p, &backup)) {
+        return false;
+    }
+    *why = (struct sim_wait_reason){.id = "backup-in-progress", .partition = p, .exporter = -1};
+    snprintf(why->text, sizeof why->text, "backup %lld of partition %u is still in progress",
+             (long long)backup, p);
+    return true;
+}
+
 bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why) {
     *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .exporter = -1};
     if (sim_cluster_is_unsettled(c, why)) {
@@ -215,11 +227,7 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
         why->id = "operation-pending";
         return true;
     }
-    int64_t backup;
-    if (sim_judges_backup_goes_on(c->judges, &why->partition, &backup)) {
-        why->id = "backup-in-progress";
-        snprintf(why->text, sizeof why->text, "backup %lld of partition %u is still in progress",
-                 (long long)backup, why->partition);
+    if (sim_has_backup_in_progress(c, why)) {
         return true;
     }
     if (!sim_workload_idle(c->workload)) {
@@ -229,7 +237,7 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
     }
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         if (replicas_differ(c, p, why) || not_exported(c, p, why) ||
-            has_abandoned_jobs(c, p, why)) {
+            sim_has_abandoned_jobs(c, p, why)) {
             return true;
         }
     }
@@ -456,4 +464,27 @@ void sim_give_up(struct sim_cluster *c, struct sim_wait_reason *why,
     snprintf(what, sizeof what, "the cluster did not converge during %lld min without faults",
              (long long)((c->now - patience->began) / WG_MINUTE));
     sim_report_wait(c, why, what);
+}
+
+/* Each broker of the core is needed, so one full disk is enough to stop it. */
+void sim_blame_stuck_core(const struct sim_cluster *c, struct sim_node_set core,
+                          struct sim_wait_reason *why) {
+    const struct wg_partition_options *o = &c->partitions[why->partition - 1];
+    char story[240] = "";
+    bool full = false;
+    for (uint32_t m = 0; m < o->member_count && !full; m++) {
+        full = sim_nodes_has(&core, o->members[m]) &&
+               sim_overload_stops_broker(c, c->brokers[o->members[m]], story, sizeof story);
+    }
+    struct sim_log_holder holder;
+    if (full && sim_overload_is_held(c, why->partition, story, sizeof story, &holder)) {
+        why->blame = holder.blame;
+        why->exporter = holder.exporter;
+    } else if (full || sim_overload_is_slow(c, why->partition, story, sizeof story)) {
+        why->blame = SIM_BLAME_CONFIGURATION;
+        why->id = full ? SIM_REASON_DISKS_FULL : why->id;
+    } else if (why->exporter >= 0) {
+        blame_refuser(c, why->partition, why);
+    }
+    add_story(why, story);
 }

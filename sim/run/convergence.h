@@ -18,6 +18,13 @@ struct sim_wait_reason {
 bool sim_cluster_is_unsettled(const struct sim_cluster *c, struct sim_wait_reason *why);
 /* The same, or whether anybody still has something to do or to catch up with. */
 bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why);
+/* Two of its parts. */
+bool sim_has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,
+                            struct sim_wait_reason *why);
+bool sim_has_backup_in_progress(const struct sim_cluster *c, struct sim_wait_reason *why);
+/* Decides who is to blame that these brokers make no progress in `why->partition`. */
+void sim_blame_stuck_core(const struct sim_cluster *c, struct sim_node_set core,
+                          struct sim_wait_reason *why);
 /* Reports the violation "liveness": `what`, and why. */
 void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, const char *what);
 

@@ -114,10 +114,9 @@ static bool has_no_room(const struct sim_cluster *c, wg_partition_id p, char *st
     return true;
 }
 
-/* Whether the leader's disk is too small for what must be kept on it. */
-static bool is_too_small(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size) {
-    wg_node_id leading = sim_cluster_leader(c, p);
-    const struct sim_broker *broker = leading == WG_NODE_NONE ? NULL : c->brokers[leading];
+/* Whether the disk is too small for what must be kept on it. */
+static bool is_too_small(const struct sim_cluster *c, wg_node_id node, char *story, size_t size) {
+    const struct sim_broker *broker = node == WG_NODE_NONE ? NULL : c->brokers[node];
     if (broker == NULL || broker->node == NULL ||
         sim_disk_free_bytes(broker->disk) >= c->scenario->cluster.min_free_processing ||
         !is_kept_full(c, broker, story, size)) {
@@ -139,6 +138,12 @@ bool sim_overload_is_stuck(const struct sim_cluster *c, const struct sim_broker 
                           "it needs",
              broker->id);
     return true;
+}
+
+bool sim_overload_stops_broker(const struct sim_cluster *c, const struct sim_broker *broker,
+                               char *story, size_t size) {
+    return sim_overload_is_stuck(c, broker, story, size) ||
+           is_too_small(c, broker->id, story, size);
 }
 
 /* The operator wipes a failed replica only when a majority of the others is up to date, which those
@@ -206,7 +211,8 @@ bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *
 
 bool sim_overload_is_full(const struct sim_cluster *c, wg_partition_id p, char *story,
                           size_t size) {
-    bool full = has_no_room(c, p, story, size) || is_too_small(c, p, story, size) ||
+    bool full = has_no_room(c, p, story, size) ||
+                is_too_small(c, sim_cluster_leader(c, p), story, size) ||
                 cannot_be_repaired(c, p, story, size);
     if (full && c->scenario->cluster.store.continuous != 0) {
         size_t used = strlen(story);

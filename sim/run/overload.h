@@ -15,6 +15,10 @@ bool sim_overload_is_full(const struct sim_cluster *c, wg_partition_id p, char *
 bool sim_overload_is_stuck(const struct sim_cluster *c, const struct sim_broker *broker,
                            char *story, size_t size);
 
+/* The same, or they cannot process and replay. */
+bool sim_overload_stops_broker(const struct sim_cluster *c, const struct sim_broker *broker,
+                               char *story, size_t size);
+
 /* Whether a disk of partition `p` is full because an exporter does not acknowledge what it has had,
  * in this or another partition on that disk. */
 bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size,

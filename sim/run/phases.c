@@ -4,6 +4,8 @@
  *   VERIFY: a trickle of load for two snapshot periods, then none, until everything has converged
  *   --> END
  *
+ * With `heal: coreFirst`, CHAOS does not wait for faults to end, and LIVENESS comes before HEAL.
+ *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
 #include "sim/run/cluster/contract_checks.h"
@@ -14,8 +16,10 @@
 #include "sim/run/convergence.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
+#include "sim/run/liveness.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/sanitizer.h"
+#include "sim/run/stable_core.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/story.h"
@@ -31,6 +35,7 @@
 /* Each says whether the run goes on. */
 static bool warm_up(struct sim_cluster *c);
 static bool chaos(struct sim_cluster *c);
+static bool liveness(struct sim_cluster *c);
 static bool heal(struct sim_cluster *c);
 static void verify(struct sim_cluster *c);
 
@@ -41,7 +46,7 @@ static void enter(struct sim_cluster *c, enum sim_phase phase) {
 }
 
 void sim_phases_run(struct sim_cluster *c) {
-    if (warm_up(c) && chaos(c) && heal(c)) {
+    if (warm_up(c) && chaos(c) && liveness(c) && heal(c)) {
         verify(c);
     }
     if (sim_until_is_reached(c)) {
@@ -131,7 +136,8 @@ static wg_time chaos_end(const struct sim_cluster *c) {
         wg_time at = c->t0 + c->scenario->steps[i].at;
         end = at > end ? at : end;
     }
-    wg_time busy = sim_fault_plan_busy_until(c->faults);
+    wg_time busy = c->scenario->heal == SIM_HEAL_CORE_FIRST ? sim_fault_plan_last_start(c->faults)
+                                                            : sim_fault_plan_busy_until(c->faults);
     return busy != WG_TIME_NEVER && busy > end ? busy : end;
 }
 
@@ -149,6 +155,11 @@ static void report_waiting_faults(struct sim_cluster *c) {
     }
 }
 
+static bool prolongs_chaos(const struct sim_cluster *c) {
+    return sim_fault_plan_waiting(c->faults) > 0 || sim_operator_has_waiting_step(c) ||
+           (c->scenario->heal == SIM_HEAL_CORE_FIRST && !sim_core_is_possible(c));
+}
+
 static bool chaos(struct sim_cluster *c) {
     c->t0 = c->now;
     c->run->black_box->log.t0 = c->t0;
@@ -158,7 +169,7 @@ static bool chaos(struct sim_cluster *c) {
     sim_fault_plan_on_start(c->faults, c->t0);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
     while (c->visited || c->now < chaos_end(c) ||
-           (sim_fault_plan_waiting(c->faults) > 0 && c->now < chaos_end(c) + TRIGGER_LIMIT) ||
+           (prolongs_chaos(c) && c->now < chaos_end(c) + TRIGGER_LIMIT) ||
            sim_close_limit_is_pending(c->port, c->now)) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return false;
@@ -168,15 +179,39 @@ static bool chaos(struct sim_cluster *c) {
     return true;
 }
 
+static void start_trickle(struct sim_cluster *c) {
+    sim_workload_stop_chaos(c->workload, c->now);
+    if (c->scenario->verify == SIM_VERIFY_SPARSE) {
+        sim_workload_thin_trickle(c->workload);
+    }
+}
+
+static bool liveness(struct sim_cluster *c) {
+    if (c->scenario->heal != SIM_HEAL_CORE_FIRST) {
+        return true;
+    }
+    if (!sim_core_is_possible(c)) {
+        sim_judges_not_checked(c->judges, "liveness", -1,
+                               "damaged disks, a restore or a purge left no stable core", 1);
+        return true;
+    }
+    enter(c, SIM_PHASE_LIVENESS);
+    struct sim_liveness *phase = sim_liveness_begin(c);
+    start_trickle(c);
+    bool continues;
+    do {
+        continues = run_to_check(c, CHECK_EVERY);
+    } while (continues && !sim_liveness_is_over(phase));
+    sim_liveness_free(phase);
+    return continues;
+}
+
 static bool heal(struct sim_cluster *c) {
     enter(c, SIM_PHASE_HEAL);
     sim_fault_plan_heal_all(c->faults, c->now);
     sim_net_calm(c->net);
     sim_operator_heal(c);
-    sim_workload_stop_chaos(c->workload, c->now);
-    if (c->scenario->verify == SIM_VERIFY_SPARSE) {
-        sim_workload_thin_trickle(c->workload);
-    }
+    start_trickle(c);
     return run_to_check(c, CHECK_EVERY);
 }
 

@@ -1,4 +1,5 @@
 /* Faults and the nemesis. Names, targets and parameters come from the rows of sim/run/faults. */
+#include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
@@ -434,22 +435,37 @@ static void read_weights(struct sim_loader *loader, const struct sim_yaml_node *
     }
 }
 
+/* A list of names, as a bit for each. */
+static uint64_t read_set(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_field *entry) {
+    uint64_t set = 0;
+    if (!sim_need_kind(loader, node, SIM_YAML_SEQUENCE)) {
+        return set;
+    }
+    for (uint32_t i = 0; i < node->item_count; i++) {
+        uint32_t number = 0;
+        size_t length = sim_path_push_index(loader, i);
+        entry->read(loader, node->items[i], entry, &number);
+        set |= UINT64_C(1) << number;
+        sim_path_pop(loader, length);
+    }
+    return set;
+}
+
 static void read_events(struct sim_loader *loader, const struct sim_yaml_node *node,
                         const struct sim_field *field, void *target) {
     static const struct sim_field entry = {.read = sim_read_event};
     (void)field;
-    struct sim_nemesis_options *nemesis = target;
-    if (!sim_need_kind(loader, node, SIM_YAML_SEQUENCE)) {
-        return;
-    }
-    for (uint32_t i = 0; i < node->item_count; i++) {
-        uint32_t event = 0;
-        size_t length = sim_path_push_index(loader, i);
-        sim_read_event(loader, node->items[i], &entry, &event);
-        nemesis->after |= UINT64_C(1) << event;
-        sim_path_pop(loader, length);
-    }
+    ((struct sim_nemesis_options *)target)->after = read_set(loader, node, &entry);
 }
+
+static void read_delay_points(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              const struct sim_field *field, void *target) {
+    struct sim_field entry = {.key = field->key, .read = sim_read_word, .words = field->words};
+    ((struct sim_nemesis_options *)target)->delay_points = (uint32_t)read_set(loader, node, &entry);
+}
+
+static const struct sim_words delay_points = {sim_delay_point_names, SIM_DELAY_POINT_COUNT};
 
 static const char *const strength_names[] = {"usual", "wide"}; /* enum sim_strength */
 static const struct sim_words strengths = {strength_names, SIM_COUNT_OF(strength_names)};
@@ -470,6 +486,10 @@ static const struct sim_field nemesis_rows[] = {
     {"after", read_events, 0, 0, 0, false, NULL,
      "Events (`waggle list --events`) after which further faults are injected, on the broker where "
      "the event occurred (docs/reference/faults.md).",
+     "[]", NULL, SIM_SHAPE_NAMES},
+    {"delayPoints", read_delay_points, 0, 0, 0, false, &delay_points,
+     "Procedures of a broker in which a thread may stall between two steps "
+     "(docs/reference/faults.md).",
      "[]", NULL, SIM_SHAPE_NAMES},
 };
 SIM_TABLE(sim_nemesis_keys, nemesis_rows);

@@ -28,6 +28,10 @@ static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSI
 static const struct sim_field rows[] = {
     {"at", sim_read_duration, STEP(at), 0, NS(MONTH), true, NULL,
      "Time of the request, counted from the end of warm-up.", NULL, NULL, 0},
+    {"waitFor", sim_read_event, STEP(event), 0, 0, false, NULL,
+     "Postpones the step until this event next occurs, but at most for 20 s or until the next step "
+     "is due. Not for `request` and `upgrade`.",
+     NULL, NULL, 0},
     {"do", sim_read_word, STEP(action), 0, 0, true, &sim_step_words, "The operation to perform.",
      NULL, NULL, 0},
     {"partition", sim_read_count, STEP(partition), 1, 1000, false, NULL,
@@ -203,6 +207,12 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
         return;
     }
     check_keys(loader, node, step);
+    const struct sim_yaml_node *event = sim_find_key(node, "waitFor");
+    step->waits = event != NULL;
+    if (step->waits && (step->action == SIM_STEP_REQUEST || step->action == SIM_STEP_UPGRADE)) {
+        sim_load_error(loader, event, SIM_WG_CONFLICT, "`%s` cannot wait for an event",
+                       sim_step_name(step->action));
+    }
     const struct sim_yaml_node *partition = sim_find_key(node, "partition");
     if (partition != NULL && step->partition > loader->scenario->cluster.partitions) {
         size_t length = sim_path_push_key(loader, "partition");

@@ -4,6 +4,7 @@
 #include "sim/scenario/scenario_dump.h"
 
 #include "sim/base/memory.h"
+#include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/load_program.h"
@@ -417,11 +418,17 @@ static const char *event_name(uint32_t event) {
     return sim_trigger_row(event)->name;
 }
 
+static const char *delay_point_name(uint32_t point) {
+    return sim_delay_point_names[point];
+}
+
 static bool nemesis_key(struct sim_writer *writer, const struct sim_field *field,
                         const void *source) {
     const struct sim_nemesis_options *nemesis = source;
     if (is(field, "after")) {
         put_names(writer, field->key, nemesis->after, event_name);
+    } else if (is(field, "delayPoints")) {
+        put_names(writer, field->key, nemesis->delay_points, delay_point_name);
     } else if (is(field, "weights")) {
         fputs("\n  weights:", writer->out);
         for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -431,7 +438,7 @@ static bool nemesis_key(struct sim_writer *writer, const struct sim_field *field
             }
         }
     }
-    return is(field, "after") || is(field, "weights");
+    return sim_is_listed("after delayPoints weights", field->key);
 }
 
 static void put_nemesis(struct sim_copy *copy, FILE *out) {
@@ -485,7 +492,8 @@ static bool step_key(struct sim_writer *writer, const struct sim_field *field, c
 void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index, FILE *out) {
     static const struct sim_step_options defaults;
     struct sim_copy copy = {.scenario = scenario};
-    struct sim_writer writer = entry_writer(&copy, NULL, out);
+    struct sim_writer writer =
+        entry_writer(&copy, scenario->steps[index].waits ? "waitFor" : NULL, out);
     writer.special = step_key;
     fputs(index == 0 ? "steps:\n" : "", out);
     sim_write_fields(&writer, &sim_step_keys, &scenario->steps[index], &defaults);

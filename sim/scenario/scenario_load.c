@@ -46,6 +46,8 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
 
 static const char *const leak_names[] = {"ignore", "check"};
 static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
+static const char *const heal_names[] = {"all", "coreFirst"};
+static const struct sim_words heal_words = {heal_names, SIM_COUNT_OF(heal_names)};
 static const char *const verify_names[] = {"full", "brief", "sparse"};
 static const struct sim_words verify_words = {verify_names, SIM_COUNT_OF(verify_names)};
 
@@ -110,6 +112,10 @@ static const struct sim_field top_fields[] = {
      "The maximum number of records that an exporter instance may accept without acknowledging "
      "any.",
      "no limit", NULL, 0},
+    {"heal", sim_read_word, SCENARIO(heal), 0, 0, false, &heal_words,
+     "`coreFirst` adds the liveness phase: a majority of each partition is healed first, and must "
+     "make progress while the other brokers keep their faults (docs/reference/faults.md).",
+     "all", NULL, 0},
     {"verify", sim_read_word, SCENARIO(verify), 0, 0, false, &verify_words,
      "The load after healing. `full`: one instance per partition every 1 or 2 seconds, for two "
      "snapshot periods. `sparse`: in nine of ten seeds, only one every 15 seconds after the first "

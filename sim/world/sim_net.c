@@ -50,6 +50,7 @@ struct sim_net {
     void *fact_ctx;
     struct active_effect *effects; /* in order of adding */
     uint32_t effect_count, effect_capacity;
+    struct sim_node_set protected_nodes;
     bool any_clog, any_kind_loss;
     struct sim_net_counters counters;
     struct link *links; /* [from * nodes + to] */
@@ -114,7 +115,11 @@ static void add_up(struct sim_net_effect *sum, const struct sim_net_effect *more
     }
 }
 
-static bool affects(const struct active_effect *active, uint32_t from, uint32_t to) {
+static bool affects(const struct sim_net *net, const struct active_effect *active, uint32_t from,
+                    uint32_t to) {
+    if (sim_nodes_has(&net->protected_nodes, from) && sim_nodes_has(&net->protected_nodes, to)) {
+        return false;
+    }
     return sim_nodes_has(&active->from, from) && sim_nodes_has(&active->to, to) && from != to;
 }
 
@@ -128,7 +133,7 @@ static void fold_effects(struct sim_net *net) {
         for (uint32_t to = 0; to < net->nodes; to++) {
             struct sim_net_effect sum = calm(&net->options);
             for (uint32_t i = 0; i < net->effect_count; i++) {
-                if (affects(&net->effects[i], from, to)) {
+                if (affects(net, &net->effects[i], from, to)) {
                     add_up(&sum, &net->effects[i].effect);
                 }
             }
@@ -162,6 +167,11 @@ void sim_net_remove(struct sim_net *net, uint32_t fault) {
 
 void sim_net_calm(struct sim_net *net) {
     net->options.loss = net->options.duplicate = net->options.reorder = 0;
+    fold_effects(net);
+}
+
+void sim_net_protect(struct sim_net *net, struct sim_node_set nodes) {
+    net->protected_nodes = nodes;
     fold_effects(net);
 }
 
@@ -283,7 +293,7 @@ static bool loses_kind(struct sim_net *net, const struct wg_message *message) {
     for (uint32_t i = 0; i < net->effect_count; i++) {
         const struct active_effect *active = &net->effects[i];
         if ((active->effect.kinds >> message->kind & 1) != 0 &&
-            affects(active, message->from, message->to) &&
+            affects(net, active, message->from, message->to) &&
             sim_chance(&link->stream, SITE_KIND_LOSS, active->effect.kind_loss)) {
             return true;
         }

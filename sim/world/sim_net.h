@@ -86,6 +86,8 @@ void sim_net_add(struct sim_net *net, uint32_t fault, struct sim_node_set from,
 /* The network loses, doubles and reorders nothing of its own accord any more (healing): while it does,
  * nobody can be asked to come to an end. */
 void sim_net_calm(struct sim_net *net);
+/* From now on, no fault affects a link between two of these nodes. */
+void sim_net_protect(struct sim_net *net, struct sim_node_set nodes);
 /* Ends all effects of that fault; others stay. */
 void sim_net_remove(struct sim_net *net, uint32_t fault);
 /* Connections of a node are gone (its process died): later messages need not queue behind earlier

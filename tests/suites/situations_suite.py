@@ -46,8 +46,7 @@ def check_tables(root: Path) -> list[str]:
     world = rows(root / "sim/run/observers/situation_table.h")
     names = [*engine.values(), *world.values()]
     found = [f"no mark for {n}" for n in unmarked(set(engine), root / "engine", "WG_MET_")]
-    observers = root / "sim/run/observers"
-    found += [f"no mark for {n}" for n in unmarked(set(world), observers, "SIM_MET_")]
+    found += [f"no mark for {n}" for n in unmarked(set(world), root / "sim/run", "SIM_MET_")]
     found += [f"two rows are called {n}" for n in set(names) if names.count(n) > 1]
     search = "".join(path.read_text() for path in (root / "sim/sinks/search_checks").glob("*.c"))
     for path in (root / "sim/judges/rules").rglob("*.c"):

@@ -23,6 +23,7 @@ if(NOT WG_SANITIZE)
   wg_sweep_suite(merge)
   wg_sweep_suite(shrink)
   wg_sweep_suite(swarm)
+  wg_sweep_suite(phases)
   wg_sweep_suite(schedulers)
   wg_sweep_suite(docs)
   # Only with WAGGLE_TEST_FULL=1.

@@ -12,6 +12,7 @@ FEATURES = [
     *("sinks: dump", "type: faulty", "type: camunda", "type: elasticsearch", "type: table"),
     *('version: "8.10"', "replicationFactor: 5", "after: [", "strength: wide"),
     *("build: ", "minimumAge: ", "indexPrefix: "),
+    *("heal: coreFirst", "delayPoints: ", "waitFor: "),
 ]
 
 

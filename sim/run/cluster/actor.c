@@ -629,10 +629,31 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
     }
 }
 
+static inline bool is_stalled(const struct sim_actor *actor) {
+    return (actor->broker->stalled >> actor->kind & 1) != 0;
+}
+
+/* A director's start and close are chains of exporter calls that bypass its mailbox. */
+static bool __attribute__((noinline)) stalls_after_call(struct sim_actor *actor) {
+    struct sim_cluster *c = actor->broker->cluster;
+    if (actor->call_kind == WG_PLUGIN_TIMER) {
+        return false;
+    }
+    if (c->actors.has_delay_points && !is_stalled(actor)) {
+        c->hooks->visit_delay_point(actor, &(struct wg_event){.kind = WG_EVENT_PLUGIN_RETURNED});
+    }
+    actor->return_is_stalled = is_stalled(actor);
+    c->felt.stalled += actor->return_is_stalled;
+    return actor->return_is_stalled;
+}
+
 void sim_actor_plugin_returned(struct sim_actor *actor) {
     SIM_ASSERT_ON(actor->broker->id, actor->busy && actor->outbox == NULL);
     if (actor->call_waits) {
         resume_call(actor);
+        return;
+    }
+    if (actor->call_kind != WG_PLUGIN_EXPORT && stalls_after_call(actor)) {
         return;
     }
     if (actor->returned.action_count > 0 || actor->returned.result == WG_PLUGIN_FAILED) {
@@ -696,6 +717,11 @@ static void __attribute__((noinline)) put_off(struct sim_actor *actor) {
     }
 }
 
+static bool takes_post_next(struct sim_actor *actor) {
+    return actor->mail_count > 0 && mail_at(actor, 0)->event.kind == WG_EVENT_POST &&
+           !actor->busy && !actor->broker->paused && !is_stalled(actor);
+}
+
 void sim_cluster_run_ready(struct sim_cluster *c) {
     while (c->actors.ready_head != NULL) {
         struct sim_actor *actor = c->actors.ready_head;
@@ -705,7 +731,10 @@ void sim_cluster_run_ready(struct sim_cluster *c) {
         }
         actor->in_ready = false;
         struct wg_event event;
-        if ((actor->broker->stalled >> actor->kind & 1) != 0) {
+        if (c->actors.has_delay_points && takes_post_next(actor)) {
+            c->hooks->visit_delay_point(actor, &mail_at(actor, 0)->event);
+        }
+        if (is_stalled(actor)) {
             put_off(actor);
             continue;
         }
@@ -732,7 +761,13 @@ void sim_cluster_run_ready(struct sim_cluster *c) {
 
 void sim_broker_wake(struct sim_broker *broker) {
     for (uint32_t i = 0; i < broker->partition_count * WG_ACTOR_COUNT; i++) {
-        make_ready(&broker->actors[i]);
+        struct sim_actor *actor = &broker->actors[i];
+        if (actor->return_is_stalled && !is_stalled(actor)) {
+            actor->return_is_stalled = false;
+            sim_cluster_push(broker->cluster, broker->cluster->now, SIM_ITEM_PLUGIN_RETURN,
+                             actor->number, broker->incarnation, NULL);
+        }
+        make_ready(actor);
     }
 }
 
@@ -762,7 +797,7 @@ void sim_actor_reset(struct sim_actor *actor) {
     drop_late_notes(actor);
     actor->mail_count = actor->mail_head = 0;
     actor->coalesced = 0;
-    actor->busy = actor->waiting = false;
+    actor->busy = actor->waiting = actor->has_started = actor->return_is_stalled = false;
     for (uint32_t i = 0; i < WG_TIMER_SLOTS; i++) {
         struct sim_timer *timer = &actor->timers[i];
         timer->deadline = WG_TIME_NEVER;

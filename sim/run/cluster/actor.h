@@ -67,6 +67,8 @@ struct sim_actor {
     struct sim_mail first_mail[SIM_FIRST_MAIL];
 
     uint8_t call_kind; /* of its last exporter call */
+    bool has_started;  /* its service; kept only in runs with delay points */
+    bool return_is_stalled; /* its exporter call has ended while its thread was stalled */
     uint32_t called_exporter;
     struct wg_plugin_return returned; /* of the call that runs */
     bool call_waits;                  /* that call is to go on: it has not returned yet */
@@ -80,6 +82,7 @@ struct sim_actor {
 struct sim_actors {
     struct sim_actor **all; /* by number */
     uint32_t count;
+    bool has_delay_points;
     struct sim_actor *ready_head, *ready_tail;
     struct sim_outbox *free_outboxes; /* the one used last first */
 };

@@ -11,7 +11,6 @@
 struct sim_actor;
 struct sim_broker;
 struct sim_delays;
-struct sim_fault_plan;
 struct sim_log_sizes;
 struct sim_operation;
 struct sim_usage;
@@ -43,11 +42,13 @@ struct sim_cluster_hooks {
     sim_item_handler *items[SIM_ITEM_KIND_COUNT];
 
     /* Faults. */
-    bool (*wants_trigger)(const struct sim_fault_plan *plan, uint32_t event);
+    bool (*wants_trigger)(const struct sim_cluster *c, uint32_t event);
     const uint64_t *(*fault_hits)(struct sim_cluster *c, uint32_t kind,
                                   const struct sim_operation *operation);
     const char *(*take_service_hit)(struct sim_cluster *c, uint32_t service, uint32_t trouble,
                                     uint64_t ordinal);
+    /* An actor is about to handle a post or the return from an exporter call, and may stall. */
+    void (*visit_delay_point)(struct sim_actor *actor, const struct wg_event *event);
     /* An actor has run a step, and its claims are about to be made. */
     void (*work_begins)(const struct sim_actor *actor);
 

@@ -21,6 +21,7 @@ enum sim_item_kind {
     SIM_ITEM_TRIGGER,       /* ptr = struct sim_trigger_hit (malloc) */
     SIM_ITEM_BROKER_START,  /* target = node */
     SIM_ITEM_BROKER_STOPPED, /* target = node, a = incarnation */
+    SIM_ITEM_STEP_WAIT,     /* target = index of a step that has waited long enough for its event */
     SIM_ITEM_STEP,          /* target = index of a step, a = 1: a request is given up */
     SIM_ITEM_REQUESTS,      /* the operator asks again who has not answered */
     SIM_ITEM_FAULT_TICK,    /* target = number of an action that does something now and then */

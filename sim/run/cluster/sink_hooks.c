@@ -14,7 +14,7 @@ static void report_event(void *ctx, uint32_t event, uint32_t exporter, wg_node_i
 
 static bool is_awaited(void *ctx, uint32_t event) {
     const struct sim_cluster *c = ctx;
-    return c->hooks->wants_trigger(c->faults, event);
+    return c->hooks->wants_trigger(c, event);
 }
 
 static void resume_at(void *ctx, wg_node_id node, wg_node_id process,

@@ -38,7 +38,7 @@ void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter
     if (exporter >= 0) {
         c->triggers.reached_by[(size_t)exporter * SIM_TRIGGER_COUNT + event]++;
     }
-    if (c->hooks->wants_trigger(c->faults, event)) {
+    if (c->hooks->wants_trigger(c, event)) {
         queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition});
     }
 }

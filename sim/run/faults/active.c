@@ -179,6 +179,13 @@ void sim_fault_heal(void *ctx, const struct sim_fault_action *action, wg_time no
     }
 }
 
+void sim_fault_prolong(void *ctx, const struct sim_fault_action *action) {
+    struct sim_active_fault *fault = sim_active_find(ctx, action->number);
+    SIM_ASSERT(fault != NULL);
+    fault->action.end = action->end;
+    enforce(ctx, fault);
+}
+
 void sim_fault_felt(struct sim_cluster *c, const struct sim_active_fault *fault) {
     SIM_ASSERT(fault->row->felt == NULL);
     sim_fault_plan_counters(c->faults)->effect[fault->row->kind]++;

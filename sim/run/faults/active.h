@@ -57,10 +57,11 @@ void sim_disk_slow_by_clock(struct sim_disk_faults *faults, const struct sim_bro
 /* What the brokers' disks have counted together of what faults do to them. */
 struct sim_disk_counters sim_disks_counted(const struct sim_cluster *c);
 
-/* What the plan asks of the cluster (ports.c), and two of these things (active.c). */
+/* What the plan asks of the cluster (ports.c), and three of these things (active.c). */
 struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c);
 void sim_fault_apply(void *ctx, const struct sim_fault_action *action, wg_time now);
 void sim_fault_heal(void *ctx, const struct sim_fault_action *action, wg_time now);
+void sim_fault_prolong(void *ctx, const struct sim_fault_action *action);
 
 /* work.c: a job has run its step and goes on until its end; its claims are those it will make. */
 void sim_work_begins(const struct sim_actor *actor);

@@ -6,6 +6,8 @@
  * draw that finds no target or would exceed the fault budget is skipped and counted. */
 #include "sim/run/faults/plan_internal.h"
 
+#include "sim/world/spec/trigger_table.h"
+
 #define SITE_INTERVAL 1u
 #define SITE_KIND 2u
 #define SITE_DURATION 3u
@@ -22,6 +24,7 @@
 #define SITE_SERVICE 14u
 #define SITE_FOLLOWS 15u
 #define SITE_DELAY 16u
+#define SITE_STALLS 17u
 
 #define DURATION_MIN (1 * WG_SECOND)
 #define DURATION_MAX (30 * WG_SECOND)
@@ -32,6 +35,13 @@
 /* A fault follows its event at once, or after 64 us to 2 s. */
 #define DELAY_SHORTEST (64 * WG_US)
 #define DELAY_OCTAVES 15
+
+/* A thread stalls at one visit of a delay point in five. Half of the stalls let other steps and
+ * messages pass; the other half are long enough for an election. */
+#define STALLS_PER_MILLION 200000u
+#define STALL_OCTAVES 11
+#define LONG_STALL_MIN (2 * WG_SECOND)
+#define LONG_STALL_MAX (12 * WG_SECOND)
 
 enum bias { BIAS_ANY, BIAS_LEADER, BIAS_LEADER_AGAIN, BIAS_COUNT };
 enum shape { SHAPE_ISOLATE, SHAPE_SPLIT, SHAPE_ONE_WAY, SHAPE_COUNT };
@@ -276,6 +286,14 @@ static wg_time longest(const struct sim_fault_row *row) {
     return row->longest != 0 ? row->longest : DURATION_MAX;
 }
 
+static bool begin_drawn(struct sim_fault_plan *plan, struct sim_fault_options *fault, wg_time now) {
+    if (plan->ports->drawn != NULL) {
+        fault->at = now - plan->t0;
+        plan->ports->drawn(plan->ports->ctx, fault);
+    }
+    return fault_begin(plan, fault, &plan->nemesis_draw, (struct fault_moment){now, WG_NODE_NONE});
+}
+
 static void inject(struct sim_fault_plan *plan, wg_time now) {
     int kind = draw_kind(plan);
     if (kind < 0) {
@@ -285,13 +303,7 @@ static void inject(struct sim_fault_plan *plan, wg_time now) {
     const struct sim_fault_row *row = sim_fault_row(fault.kind);
     fault.duration = sim_between(&plan->nemesis_draw, SITE_DURATION, shortest(row), longest(row));
     draw_params(plan, &fault);
-    struct fault_moment moment = {now, WG_NODE_NONE};
-    bool aimed = aim(plan, &fault);
-    if (aimed && plan->ports->drawn != NULL) {
-        fault.at = now - plan->t0;
-        plan->ports->drawn(plan->ports->ctx, &fault);
-    }
-    if (!aimed || !fault_begin(plan, &fault, &plan->nemesis_draw, moment)) {
+    if (!aim(plan, &fault) || !begin_drawn(plan, &fault, now)) {
         plan->counters.skipped[kind]++;
     }
 }
@@ -317,6 +329,9 @@ void nemesis_on_event(struct sim_fault_plan *plan, uint32_t event, struct fault_
     uint32_t octave = sim_choose(stream, SITE_DELAY, DELAY_OCTAVES + DELAY_OCTAVES / 3);
     wg_time least = octave < DELAY_OCTAVES ? DELAY_SHORTEST << octave : 0;
     wg_time at = moment.now + sim_between(stream, SITE_DELAY, least, 2 * least);
+    if (event == SIM_TRIGGER_THREAD_STALLED && plan->delay_ends > moment.now) {
+        at = moment.now + (at - moment.now) % (plan->delay_ends - moment.now);
+    }
     plan->ignored_until[event] =
         at + WG_MS + sim_exponential(stream, SITE_INTERVAL, options->every_mean);
     if (at > plan->t0 + options->until) {
@@ -337,4 +352,34 @@ void nemesis_follow_up(struct sim_fault_plan *plan, wg_time now) {
         inject(plan, now);
     }
     plan->follow_up_node = WG_NODE_NONE;
+}
+
+static wg_time draw_stall(struct sim_stream *stream) {
+    uint32_t octave = sim_choose(stream, SITE_OCTAVE, 2 * STALL_OCTAVES);
+    return octave < STALL_OCTAVES
+               ? sim_between(stream, SITE_DURATION, WG_MS << octave, 2 * WG_MS << octave)
+               : sim_between(stream, SITE_DURATION, LONG_STALL_MIN, LONG_STALL_MAX);
+}
+
+/* Like an event, a site is ignored for a while after it was used. */
+void nemesis_at_delay_point(struct sim_fault_plan *plan, enum wg_actor thread, uint32_t site,
+                            struct fault_moment moment) {
+    const struct sim_nemesis_options *options = options_of(plan);
+    struct sim_stream *stream = &plan->delay_draw;
+    wg_time *undelayed_until = &plan->undelayed_until[thread][site];
+    if (!plan->started || plan->closed || moment.now < plan->t0 + options->from ||
+        moment.now > plan->t0 + options->until || moment.now <= *undelayed_until ||
+        !sim_chance(stream, SITE_STALLS, STALLS_PER_MILLION)) {
+        return;
+    }
+    struct sim_fault_options fault = {.kind = (uint32_t)sim_fault_find("broker.threadStall"),
+                                      .target_kind = SIM_TARGET_NODE,
+                                      .target = moment.event_node,
+                                      .exporter = -1,
+                                      .duration = draw_stall(stream),
+                                      .params = {thread}};
+    plan->delay_ends = moment.now + fault.duration;
+    *undelayed_until =
+        plan->delay_ends + sim_exponential(stream, SITE_INTERVAL, options->every_mean);
+    begin_drawn(plan, &fault, moment.now);
 }

@@ -19,7 +19,7 @@
  *    the nemesis damages disks of brokers that are down, when the others hold all that is committed,
  *    or was acknowledged there and may become so, and no election is open that a forgotten vote could
  *    decide twice (the driver looks, when the fault ends).
- * 5. After heal_all nothing begins.
+ * 5. After heal_all or heal_brokers nothing begins, and nothing ends by itself.
  *
  * Ports may come back into the plan (an applied fault is itself an event), so no pointer into the
  * books is held over a call of a port. Timers: number i < fault_count begins fault i, fault_count
@@ -33,6 +33,9 @@
 
 #include <stdlib.h>
 #include <string.h>
+
+/* Not forever: a step of a slow broker is planned with the end of its fault. */
+#define PROLONGATION (10 * WG_SECOND)
 
 _Static_assert(SIM_TRIGGER_COUNT <= 64, "a bit for each event");
 
@@ -74,6 +77,7 @@ struct sim_fault_plan *sim_fault_plan_new(const struct sim_scenario *scenario,
     plan->follow_up_node = WG_NODE_NONE;
     sim_stream_init(&plan->nemesis_time, choices, SIM_CONCERN_NEMESIS, 0);
     sim_stream_init(&plan->nemesis_draw, choices, SIM_CONCERN_NEMESIS, 1);
+    sim_stream_init(&plan->delay_draw, choices, SIM_CONCERN_NEMESIS, 2);
     note_waiting(plan);
     return plan;
 }
@@ -123,12 +127,24 @@ static void action_end(struct sim_fault_plan *plan, uint32_t index, wg_time now)
     plan->ports->heal(plan->ports->ctx, &action, now);
 }
 
-static void action_end_number(struct sim_fault_plan *plan, uint32_t number, wg_time now) {
+static void action_prolong(struct sim_fault_plan *plan, uint32_t index) {
+    plan->active[index].end += PROLONGATION;
+    struct sim_fault_action action = plan->active[index];
+    plan->ports->prolong(plan->ports->ctx, &action);
+    plan->ports->set_timer(plan->ports->ctx, nemesis_timer(plan) + action.number, action.end);
+}
+
+static void action_expire(struct sim_fault_plan *plan, uint32_t number, wg_time now) {
     for (uint32_t i = 0; i < plan->active_count; i++) {
-        if (plan->active[i].number == number) {
-            action_end(plan, i, now);
-            return;
+        if (plan->active[i].number != number) {
+            continue;
         }
+        if (plan->closed) {
+            action_prolong(plan, i);
+        } else {
+            action_end(plan, i, now);
+        }
+        return;
     }
 }
 
@@ -241,7 +257,7 @@ void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time n
     }
     SIM_ASSERT(plan->started && id <= nemesis + plan->last_number); /* its own */
     if (id > nemesis) {
-        action_end_number(plan, id - nemesis, now);
+        action_expire(plan, id - nemesis, now);
     } else if (plan->closed) {
         return;
     } else if (id == nemesis) {
@@ -281,26 +297,51 @@ bool sim_fault_plan_wants(const struct sim_fault_plan *plan, uint32_t event) {
            ((plan->waiting_events & event_bit(event)) != 0 || nemesis_wants(plan, event));
 }
 
-void sim_fault_plan_heal_all(struct sim_fault_plan *plan, wg_time now) {
+/* An operator's pause has an action for each broker, but is resumed on all of them. */
+static bool hits_any_of(const struct sim_fault_action *action, struct sim_node_set brokers) {
+    const struct sim_fault_row *row = sim_fault_row(action->kind);
+    for (uint32_t i = 0; i < action->link_count; i++) {
+        struct sim_node_set from = sim_nodes_and(action->links[i].from, brokers);
+        struct sim_node_set to = sim_nodes_and(action->links[i].to, brokers);
+        if (!sim_nodes_empty(&from) || !sim_nodes_empty(&to)) {
+            return true;
+        }
+    }
+    return (row->targets == SIM_TARGETS_BROKER || row->takes_down) &&
+           sim_nodes_has(&brokers, action->node);
+}
+
+void sim_fault_plan_heal_brokers(struct sim_fault_plan *plan, struct sim_node_set brokers,
+                                 wg_time now) {
     SIM_ASSERT(plan->started && now >= plan->t0);
+    struct sim_node_set others = sim_nodes_without(fault_all_brokers(plan), brokers);
     plan->closed = true;
-    while (plan->active_count > 0) {
-        action_end(plan, 0, now);
+    for (uint32_t i = 0; i < plan->active_count;) {
+        if (hits_any_of(&plan->active[i], others)) {
+            i++;
+        } else {
+            action_end(plan, i, now);
+        }
     }
 }
 
-wg_time sim_fault_plan_busy_until(const struct sim_fault_plan *plan) {
+void sim_fault_plan_heal_all(struct sim_fault_plan *plan, wg_time now) {
+    sim_fault_plan_heal_brokers(plan, fault_all_brokers(plan), now);
+}
+
+static wg_time last_planned(const struct sim_fault_plan *plan, bool counts_ends) {
     wg_time until = plan->t0;
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = fault_at(plan, i);
         const struct fault_state *state = &plan->faults[i];
         bool is_delayed = state->triggered && !state->fired;
         wg_time begin = is_delayed ? state->due : plan->t0 + fault->at;
-        if ((is_delayed || fault->trigger == SIM_AT) && begin + fault->duration > until) {
-            until = begin + fault->duration;
+        wg_time last = begin + (counts_ends ? fault->duration : 0);
+        if ((is_delayed || fault->trigger == SIM_AT) && last > until) {
+            until = last;
         }
     }
-    for (uint32_t i = 0; i < plan->active_count; i++) {
+    for (uint32_t i = 0; i < plan->active_count && counts_ends; i++) {
         wg_time end = plan->active[i].end;
         if (end != WG_TIME_NEVER && end > until) {
             until = end;
@@ -310,6 +351,14 @@ wg_time sim_fault_plan_busy_until(const struct sim_fault_plan *plan) {
         until = plan->t0 + plan->scenario->nemesis.until;
     }
     return until;
+}
+
+wg_time sim_fault_plan_busy_until(const struct sim_fault_plan *plan) {
+    return last_planned(plan, true);
+}
+
+wg_time sim_fault_plan_last_start(const struct sim_fault_plan *plan) {
+    return last_planned(plan, false);
 }
 
 uint32_t sim_fault_plan_waiting(const struct sim_fault_plan *plan) {

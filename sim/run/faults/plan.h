@@ -36,6 +36,8 @@ struct sim_fault_ports {
     void (*apply)(void *ctx, const struct sim_fault_action *action, wg_time now);
     /* End it. Called once for every applied action that lasts. */
     void (*heal)(void *ctx, const struct sim_fault_action *action, wg_time now);
+    /* The action has a later end now. */
+    void (*prolong)(void *ctx, const struct sim_fault_action *action);
     /* Call sim_fault_plan_on_timer(id) at `at`, once. */
     void (*set_timer)(void *ctx, uint32_t id, wg_time at);
     /* Role holder now, WG_NODE_NONE = nobody. */
@@ -75,11 +77,17 @@ void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, uint32_t event, int3
                                wg_node_id node, wg_partition_id partition, wg_time now);
 /* Whether any fault waits for this event: spares the driver the call. */
 bool sim_fault_plan_wants(const struct sim_fault_plan *plan, uint32_t event);
+/* Lets nothing begin any more, and ends all faults except those of other brokers and their links.
+ * These then last until a later call includes their brokers. */
+void sim_fault_plan_heal_brokers(struct sim_fault_plan *plan, struct sim_node_set brokers,
+                                 wg_time now);
 /* Ends all that is active and lets nothing begin any more. */
 void sim_fault_plan_heal_all(struct sim_fault_plan *plan, wg_time now);
 
 /* Chaos may not end before this: the last end of timed faults, of active ones, of the nemesis. */
 wg_time sim_fault_plan_busy_until(const struct sim_fault_plan *plan);
+/* The same for the last start of a fault. */
+wg_time sim_fault_plan_last_start(const struct sim_fault_plan *plan);
 /* Scenario faults that wait for an event that has not come. */
 uint32_t sim_fault_plan_waiting(const struct sim_fault_plan *plan);
 struct sim_fault_counters *sim_fault_plan_counters(struct sim_fault_plan *plan);

@@ -3,6 +3,7 @@
 #ifndef SIM_FAULTS_PLAN_INTERNAL_H
 #define SIM_FAULTS_PLAN_INTERNAL_H
 
+#include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/faults/plan.h"
 
@@ -32,6 +33,10 @@ struct sim_fault_plan {
     wg_node_id follow_up_node;  /* of the event that the next fault follows */
     bool awaits_follow_up;      /* its timer is set */
     wg_time ignored_until[64];  /* by event */
+    /* `nemesis.delayPoints` */
+    struct sim_stream delay_draw;
+    wg_time delay_ends; /* of the last stall */
+    wg_time undelayed_until[WG_ACTOR_COUNT][SIM_DELAY_SITES];
     struct sim_fault_counters counters;
 };
 
@@ -71,6 +76,9 @@ void nemesis_on_event(struct sim_fault_plan *plan, uint32_t event, struct fault_
 /* Its second timer: the fault that follows an event. */
 #define NEMESIS_FOLLOW_UP_TIMER UINT32_MAX
 void nemesis_follow_up(struct sim_fault_plan *plan, wg_time now);
+/* That thread has reached a delay point, and may stall there. `site` < SIM_DELAY_SITES. */
+void nemesis_at_delay_point(struct sim_fault_plan *plan, enum wg_actor thread, uint32_t site,
+                            struct fault_moment moment);
 /* Whether the fault budget allows such a fault on that broker now. */
 bool nemesis_affords(const struct sim_fault_plan *plan, uint32_t kind, const uint64_t *params,
                      wg_node_id node);

@@ -39,6 +39,10 @@ static uint64_t felt_pause(const struct sim_cluster *c) { return c->felt.waited;
 /* In the order of enum wg_actor. */
 static const char *const threads[] = {"raft", "processor", "exporter", "snapshot", "partition"};
 
+static void announce_stall(struct sim_cluster *c, struct sim_active_fault *fault) {
+    sim_cluster_trigger(c, SIM_TRIGGER_THREAD_STALLED, -1, fault->action.node, 0);
+}
+
 static void add_stall(struct sim_conditions *sum, const struct sim_active_fault *fault) {
     if (sum->process->node != NULL && sum->process->incarnation == fault->incarnation) {
         sum->stalled |= (uint8_t)(1u << fault->action.params[0]);
@@ -184,6 +188,7 @@ const struct sim_fault_row sim_faults_of_process[] = {
      .params = {SIM_PARAM_WORD("thread", threads)},
      .by_name = true,
      .holds_up = true,
+     .begin = announce_stall,
      .add = add_stall,
      .felt = felt_stall},
     {.name = NULL}};

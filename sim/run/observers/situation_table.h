@@ -46,6 +46,11 @@
     X(DAMAGED_DOWN, "disk-damaged-while-down",                                                     \
       "A broker's stored data changed while its process was not running.")                         \
     X(CLOCK_BACK_AT_LEADER, "clock-goes-back-at-leader", "A leader's wall clock was set back.")    \
+    /* --- the liveness phase --- */                                                               \
+    X(CORE_PROGRESS, "core-progresses-despite-faults",                                             \
+      "The stable core reached all its goals while faults continued outside it.")                  \
+    X(OUTSIDER_LEADS, "leader-outside-core-healed",                                                \
+      "A broker outside the stable core was healed, because the core followed it as leader.")      \
     /* --- what clients and sinks see --- */                                                       \
     X(OUTCOME_UNKNOWN, "request-outcome-unknown", "A client request timed out.")                   \
     X(EXPORTED_AGAIN, "record-exported-again-by-next-leader",                                      \

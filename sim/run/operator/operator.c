@@ -18,6 +18,7 @@ struct sim_operator *sim_operator_new(struct sim_cluster *c) {
     o->restores = sim_restores_new(c);
     o->outside = sim_outside_new(c);
     sim_stream_init(&o->targets, c->choices, SIM_CONCERN_FAULT, UINT32_MAX);
+    o->waiting_step = SIM_NO_STEP;
     return o;
 }
 
@@ -37,14 +38,24 @@ void sim_operator_free(const struct sim_cluster *c) {
     free(o);
 }
 
+void sim_operator_resume(struct sim_cluster *c) {
+    if (!c->operator->healing) {
+        c->operator->healing = true;
+        sim_outside_close(c);
+        sim_requests_heal(c);
+    }
+}
+
+bool sim_operator_needs_all_brokers(const struct sim_cluster *c) {
+    return c->restoring || c->operator->purge.phase == SIM_PURGE_STOPS;
+}
+
 void sim_operator_heal(struct sim_cluster *c) {
-    c->operator->healing = true;
-    sim_outside_close(c);
     sim_repairs_begin(c);
     for (wg_node_id id = 0; id < c->broker_count; id++) {
         sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, id, 0, NULL);
     }
-    sim_requests_heal(c);
+    sim_operator_resume(c);
 }
 
 /* The request's kind is its last byte. */
@@ -96,7 +107,7 @@ static bool find_target(struct sim_cluster *c, const struct sim_step_options *st
     return true;
 }
 
-void sim_operator_step(struct sim_cluster *c, uint32_t index) {
+static void perform(struct sim_cluster *c, uint32_t index) {
     const struct sim_step_options *step = &c->scenario->steps[index];
     wg_node_id only;
     if (!c->operator->healing && step->action == SIM_STEP_REQUEST) {
@@ -142,6 +153,39 @@ void sim_operator_step(struct sim_cluster *c, uint32_t index) {
                 sim_operator_request(c, node, p, step->action);
             }
         }
+    }
+}
+
+bool sim_operator_has_waiting_step(const struct sim_cluster *c) {
+    return c->operator->waiting_step != SIM_NO_STEP;
+}
+
+bool sim_operator_awaits(const struct sim_cluster *c, uint32_t event) {
+    return sim_operator_has_waiting_step(c) &&
+           c->scenario->steps[c->operator->waiting_step].event == event;
+}
+
+void sim_operator_stop_waiting(struct sim_cluster *c) {
+    uint32_t index = c->operator->waiting_step;
+    if (index != SIM_NO_STEP) {
+        c->operator->waiting_step = SIM_NO_STEP;
+        perform(c, index);
+    }
+}
+
+void sim_operator_wait_expires(struct sim_cluster *c, const struct sim_item *item) {
+    if (c->operator->waiting_step == item->target) {
+        sim_operator_stop_waiting(c);
+    }
+}
+
+void sim_operator_step(struct sim_cluster *c, uint32_t index) {
+    sim_operator_stop_waiting(c);
+    if (c->scenario->steps[index].waits) {
+        c->operator->waiting_step = index;
+        sim_cluster_push(c, c->now + SIM_STEP_WAIT_LIMIT, SIM_ITEM_STEP_WAIT, index, 0, NULL);
+    } else {
+        perform(c, index);
     }
 }
 

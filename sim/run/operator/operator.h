@@ -17,6 +17,12 @@ void sim_operator_free(const struct sim_cluster *c);
 
 /* Chaos begins: the scenario's steps are due at their times. */
 void sim_operator_start(struct sim_cluster *c);
+/* Chaos ends: there are no more steps, and pauses are resumed. */
+void sim_operator_resume(struct sim_cluster *c);
+/* Whether a restore or a purge has stopped the whole cluster. */
+bool sim_operator_needs_all_brokers(const struct sim_cluster *c);
+/* The first partition whose replica on that running broker has failed; 0 = none. */
+wg_partition_id sim_broker_failed_partition(const struct sim_broker *broker);
 /* Everything heals: clocks are put right, brokers started, pauses resumed. */
 void sim_operator_heal(struct sim_cluster *c);
 /* One look at all brokers, now and then from healing on. */
@@ -33,6 +39,14 @@ void sim_operator_step(struct sim_cluster *c, uint32_t index);
 void sim_operator_request_is_over(struct sim_cluster *c, uint32_t index);
 void sim_operator_repeat_requests(struct sim_cluster *c);
 void sim_operator_look_at_change(struct sim_cluster *c);
+
+/* A step with `waitFor`. At most one waits at a time, so that steps keep their order. */
+bool sim_operator_has_waiting_step(const struct sim_cluster *c);
+bool sim_operator_awaits(const struct sim_cluster *c, uint32_t event);
+/* Performs that step now, if there is one. */
+void sim_operator_stop_waiting(struct sim_cluster *c);
+/* SIM_ITEM_STEP_WAIT */
+void sim_operator_wait_expires(struct sim_cluster *c, const struct sim_item *item);
 
 /* Asks one replica, if there is one; `kind` = enum wg_admin_kind. */
 void sim_operator_request(struct sim_cluster *c, wg_node_id node, wg_partition_id partition,

@@ -52,6 +52,7 @@ struct sim_operator {
     int64_t forgotten_backups; /* DELETE /backupRuntime/state has hidden those up to this ID */
     struct sim_stream targets; /* draws of steps with a random target */
     wg_time next_status_read;
+    uint32_t waiting_step;     /* or SIM_NO_STEP */
     bool healing;              /* no steps any more */
 };
 

@@ -124,7 +124,7 @@ static bool have_leaders(const struct sim_cluster *c) {
 
 void sim_operator_look_at_purge(struct sim_cluster *c) {
     struct sim_purge *purge = &c->operator->purge;
-    if (purge->phase == SIM_PURGE_WAITS && !is_hindered(c)) {
+    if (purge->phase == SIM_PURGE_WAITS && c->phase != SIM_PHASE_LIVENESS && !is_hindered(c)) {
         purge->phase = SIM_PURGE_STOPS;
         purge->stop_began = c->now;
     }

@@ -46,8 +46,7 @@ static void restart(struct sim_cluster *c, struct sim_broker *broker) {
     sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, broker->id, 0, NULL);
 }
 
-/* The first partition of the broker that has given up; 0 = none. */
-static wg_partition_id given_up(const struct sim_broker *broker) {
+wg_partition_id sim_broker_failed_partition(const struct sim_broker *broker) {
     for (uint32_t i = 0; i < broker->partition_count; i++) {
         struct wg_partition_view view;
         if (wg_node_glance(broker->node, broker->partitions[i].id, &view) == WG_OK &&
@@ -90,7 +89,7 @@ static void look_after(struct sim_cluster *c, struct sim_broker *broker) {
         restart_outdated(c, broker)) {
         return;
     }
-    wg_partition_id partition = given_up(broker);
+    wg_partition_id partition = sim_broker_failed_partition(broker);
     bool wipes = repair->restarted;
     if (partition == 0 || (wipes && !sim_broker_can_be_spared(broker, partition))) {
         return;

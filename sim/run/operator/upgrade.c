@@ -102,7 +102,7 @@ static bool advance(struct sim_cluster *c, struct sim_broker *broker) {
 
 void sim_operator_look_at_upgrade(struct sim_cluster *c) {
     struct sim_rollout *rollout = &c->operator->rollout;
-    bool may_restart = !c->restoring && c->operator->purge.phase != SIM_PURGE_STOPS;
+    bool may_restart = !sim_operator_needs_all_brokers(c) && c->phase != SIM_PHASE_LIVENESS;
     if (may_restart && advance(c, c->brokers[whose_turn(c)]) &&
         ++rollout->brokers_done == c->broker_count) {
         rollout->brokers_done = 0;

@@ -42,6 +42,9 @@ static struct sim_moment fault_sentence(const struct sim_cluster *c, const struc
 struct sim_moment sim_fact_sentence(const struct sim_cluster *c, const struct sim_fact *fact) {
     switch (fact->kind) {
     case SIM_FACT_PHASE:
+        if (fact->a == SIM_PHASE_LIVENESS) {
+            return of(WG_NODE_NONE, wg_phrase("Faults ended in the stable core"));
+        }
         return of(WG_NODE_NONE, wg_phrase("%s", fact->a == SIM_PHASE_HEAL ?
             "Fault injection ended" : ""));
     case SIM_FACT_BROKER_START:

@@ -139,7 +139,7 @@ void sim_timeline_caught_up(struct sim_timeline *timeline, uint32_t exporter,
 
 /* --- text -------------------------------------------------------------------------------------- */
 
-static const char *const phases[] = {"warmUp", "chaos", "heal", "verify", "end"};
+static const char *const phases[] = {"warmUp", "chaos", "heal", "verify", "end", "liveness"};
 static const char *const ends[] = {"killed", "stopped", "powerLoss", "panicked"};
 static const char *const roles[] = {"inactive", "passive",   "promotable",
                                     "follower", "candidate", "leader"};

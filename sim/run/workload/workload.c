@@ -463,7 +463,7 @@ void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now) {
 }
 
 void sim_workload_stop_chaos(struct sim_workload *w, wg_time now) {
-    if (w->trickle || w->generator_count == 0) {
+    if (w->generator_count == 0) {
         return;
     }
     w->chaos_over = now;

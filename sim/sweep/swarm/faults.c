@@ -1,5 +1,6 @@
 /* Draws the nemesis: a random subset of all faults that the scenario allows. Small subsets matter,
  * because one fault often hides the effect of another. */
+#include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/sweep/swarm/plots.h"
 
@@ -9,6 +10,11 @@
 static const char failovers[] = "broker.kill|broker.kill|broker.stop|broker.powerLoss|"
                                 "broker.crashAtCall|"
                                 "network.partition|network.partition|cluster.rebalance";
+
+static const char outages[] =
+    "broker.kill, budget: keep|broker.powerLoss, budget: keep|broker.pause|network.partition|"
+    "network.partition, direction: firstToSecond|network.partition, direction: secondToFirst|"
+    "disk.full|disk.syncError, probability: 100%";
 
 static const char cluster_events[] =
     "fault.begin|fault.begin|fault.begin|role.leader|role.leader|broker.restart|"
@@ -108,6 +114,9 @@ static bool draw_weights(struct swarm_draw *d, uint32_t *ret_weights) {
 static void draw_events(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     swarm_open_list(w, "after");
+    if (d->has_delay_points) {
+        swarm_put(w, NULL, "thread.stalled");
+    }
     swarm_pick(w, NULL, cluster_events);
     if (swarm_chance(w, 50)) {
         swarm_pick(w, NULL, cluster_events);
@@ -121,6 +130,17 @@ static void draw_events(struct swarm_draw *d) {
     swarm_close(w);
 }
 
+static void draw_delay_points(struct swarm_writer *w) {
+    uint32_t certain = swarm_below(w, SIM_DELAY_POINT_COUNT);
+    swarm_open_list(w, "delayPoints");
+    for (uint32_t point = 0; point < SIM_DELAY_POINT_COUNT; point++) {
+        if (point == certain || swarm_chance(w, 50)) {
+            swarm_put(w, NULL, "%s", sim_delay_point_names[point]);
+        }
+    }
+    swarm_close(w);
+}
+
 static void put_nemesis(struct swarm_draw *d, const uint32_t *weights) {
     struct swarm_writer *w = &d->w;
     swarm_open_mapping(w, "nemesis");
@@ -128,8 +148,11 @@ static void put_nemesis(struct swarm_draw *d, const uint32_t *weights) {
     swarm_put(w, "until", "%us", d->faults_end);
     swarm_pick(w, "every", "{ mean: 2s }|{ mean: 4s }|{ mean: 6s }|{ mean: 10s }|{ mean: 20s }");
     swarm_pick(w, "strength", "usual|wide");
-    if (swarm_chance(w, 60)) {
+    if (swarm_chance(w, d->has_delay_points ? 85 : 60)) {
         draw_events(d);
+    }
+    if (d->has_delay_points) {
+        draw_delay_points(w);
     }
     swarm_open_mapping(w, "weights");
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -196,15 +219,26 @@ static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
     swarm_close(&d->w);
 }
 
+/* Few faults of the nemesis are both active at the end and severe enough to leave the stable core
+ * on its own. Broker 0 is the first leader and the coordinator. */
+static void draw_last_outage(struct swarm_draw *d) {
+    uint32_t before_ms = swarm_number(&d->w, "1|300|3000|10000");
+    wg_node_id broker = swarm_chance(&d->w, 40) ? 0 : swarm_below(&d->w, d->brokers);
+    swarm_put_fault(d, d->end * 1000 - before_ms, before_ms + 5000, broker, outages);
+}
+
 void swarm_draw_faults(struct swarm_draw *d) {
     uint32_t weights[SIM_FAULT_KINDS_MAX] = {0};
+    swarm_open_list(&d->w, "faults");
     if (d->plot->faults != NULL) {
-        swarm_open_list(&d->w, "faults");
         d->plot->faults(d);
-        swarm_close(&d->w);
     }
+    if (d->replication >= 3 && !d->needs.has_no_nemesis && swarm_chance(&d->w, 40)) {
+        draw_last_outage(d);
+    }
+    swarm_close(&d->w);
     /* Half of the plots unfold undisturbed. */
-    bool has_nemesis = d->plot->per_mille == 0 || swarm_chance(&d->w, 50);
+    bool has_nemesis = d->plot->per_mille == 0 || d->has_delay_points || swarm_chance(&d->w, 25);
     if (has_nemesis && !d->needs.has_no_nemesis && draw_weights(d, weights)) {
         put_nemesis(d, weights);
     }

@@ -60,6 +60,7 @@ struct swarm_draw {
     struct swarm_needs needs;
     /* times, in seconds */
     uint32_t faults_end, end; /* a calm period lies between them */
+    bool has_delay_points;
     /* cluster */
     uint32_t brokers, partitions, replication, segment_kib, disk_mib;
     uint32_t version; /* enum wg_zeebe_version */

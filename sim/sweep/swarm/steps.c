@@ -25,12 +25,20 @@ static void open_step(struct step_draw *o, const char *actions) {
     swarm_open_step(o->d, o->at_ms, actions);
 }
 
+/* The same for a step that is often aimed into a delay point. */
+static void open_aimed_step(struct step_draw *o, const char *actions) {
+    open_step(o, actions);
+    if (o->d->has_delay_points && swarm_chance(o->w, 70)) {
+        swarm_put(o->w, "waitFor", "thread.stalled");
+    }
+}
+
 static void put_step(struct step_draw *o, const char *actions) {
     swarm_put_step(o->d, o->at_ms, actions);
 }
 
 static void put_replica_step(struct step_draw *o, const char *actions) {
-    open_step(o, actions);
+    open_aimed_step(o, actions);
     uint32_t scope = swarm_below(o->w, 10);
     if (scope == 0) {
         swarm_put(o->w, "partition", "%u", swarm_between(o->w, 1, o->d->partitions));
@@ -53,11 +61,13 @@ static void take_snapshot(struct step_draw *o) {
 }
 
 static void rebalance(struct step_draw *o) {
-    put_step(o, "rebalance");
+    open_aimed_step(o, "rebalance");
+    swarm_close(o->w);
 }
 
 static void read_status(struct step_draw *o) {
-    put_step(o, "partitionStatus|exporterStatus");
+    open_aimed_step(o, "partitionStatus|exporterStatus");
+    swarm_close(o->w);
 }
 
 /* Unlike a step, a request does not wait for the change before it, and is not repeated. */
@@ -85,7 +95,7 @@ static void change_exporter(struct step_draw *o) {
     uint32_t source = swarm_below(o->w, d->exporter_count);
     bool enables = swarm_chance(o->w, 50);
     bool deletes = d->version >= WG_ZEEBE_8_8 && swarm_chance(o->w, 20);
-    open_step(o, enables ? "enableExporter" : deletes ? "deleteExporter" : "disableExporter");
+    open_aimed_step(o, enables ? "enableExporter" : deletes ? "deleteExporter" : "disableExporter");
     swarm_put(o->w, "exporter", "%s", d->exporters[exporter]);
     if (enables && source != exporter && swarm_chance(o->w, 60)) {
         swarm_put(o->w, "initializeFrom", "%s", d->exporters[source]);
@@ -121,7 +131,7 @@ static void put_backup_id(struct step_draw *o) {
 }
 
 static void take_backup(struct step_draw *o) {
-    open_step(o, "takeBackup");
+    open_aimed_step(o, "takeBackup");
     if (o->d->is_continuous) {
         o->last_backup++;
     } else if (o->last_backup > 0 && swarm_chance(o->w, 15)) {
@@ -148,7 +158,7 @@ static void manage_backups(struct step_draw *o) {
     } else if (swarm_chance(o->w, 25)) {
         list_backups(o);
     } else {
-        open_step(o, "deleteBackup|backupStatus");
+        open_aimed_step(o, "deleteBackup|backupStatus");
         put_backup_id(o);
         swarm_close(o->w);
     }

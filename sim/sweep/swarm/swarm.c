@@ -16,10 +16,12 @@ static void draw_outline(struct swarm_draw *d) {
     d->end = d->faults_end + (swarm_chance(&d->w, 20) ? swarm_number(&d->w, "60|120|300") : 0);
     swarm_draw_plot(d);
     swarm_put(&d->w, "duration", "%us", d->end);
+    swarm_put(&d->w, "heal", "coreFirst");
     swarm_pick(&d->w, "verify", "sparse|brief");
     bool needs_variety = d->focus == SWARM_MESSAGES || d->focus == SWARM_SERVICES;
     d->draws_bpmn = d->given == NULL &&
                     swarm_favour(d, SWARM_ANYTHING, 60, needs_variety ? 50 : 18);
+    d->has_delay_points = swarm_chance(&d->w, 35) && !d->needs.has_no_nemesis;
 }
 
 static void draw_contents(struct swarm_draw *d) {

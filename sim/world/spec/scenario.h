@@ -259,9 +259,11 @@ struct sim_nemesis_options {
     wg_time from, until, every_mean;
     uint32_t strength; /* enum sim_strength */
     uint64_t after;    /* bits by enum sim_trigger_event */
+    uint32_t delay_points; /* bits by enum sim_delay_point */
     uint32_t weights[SIM_FAULT_KINDS_MAX];
 };
 
+enum sim_heal { SIM_HEAL_ALL, SIM_HEAL_CORE_FIRST };
 enum sim_verify { SIM_VERIFY_FULL, SIM_VERIFY_BRIEF, SIM_VERIFY_SPARSE, SIM_VERIFY_UNSET };
 
 enum sim_expect_kind {
@@ -306,8 +308,12 @@ struct sim_tolerate_options {
 };
 
 /* What an operator does at a time (`steps:`). */
+#define SIM_STEP_WAIT_LIMIT (20 * WG_SECOND)
+
 struct sim_step_options {
     wg_time at;
+    bool waits;         /* from `at` on, for `event` */
+    uint32_t event;     /* enum sim_trigger_event */
     uint32_t action;    /* enum wg_admin_kind, or enum sim_step_action (step_table.h) */
     uint32_t partition; /* 0 = all */
     uint32_t target_kind, target; /* brokers: enum sim_target_kind; NONE = all */
@@ -354,6 +360,7 @@ struct sim_scenario {
     uint32_t checks_close;
     uint32_t contract_check; /* enum sim_contract_check */
     uint64_t max_backlog;  /* records; 0 = no limit */
+    uint32_t heal;         /* enum sim_heal */
     uint32_t verify;       /* enum sim_verify */
     bool budget_exceed; /* budget: exceed */
     wg_time duration;   /* least end of chaos; 0 = from the rest */

@@ -73,7 +73,8 @@
     X(DB_NEW_KIND, "db.newKind", true,                                                             \
       "the proxy is about to forward a kind of statement for the first time")                      \
     X(HTTP_NEW_KIND, "http.newKind", true,                                                         \
-      "a kind of request has left an exporter's broker for the first time")
+      "a kind of request has left an exporter's broker for the first time")                       \
+    X(THREAD_STALLED, "thread.stalled", false, "a thread stalled, for example at a delay point")
 
 enum sim_trigger_event {
 #define SIM_TRIGGER_ENUM(name, text, exporter, what) SIM_TRIGGER_##name,

@@ -1,0 +1,125 @@
+"""The liveness phase, delay points and steps that wait, as timelines show them."""
+
+import json
+
+from sweep_case import Case, main
+
+SECOND = 10**9
+LOAD = """verify: brief
+workload: [{ process: one-task, rate: 1/s, until: 20s }]
+"""
+BASE = LOAD + "exporters: [{ id: mine, type: recorder }]\n"
+CORE = BASE + "heal: coreFirst\n"
+
+
+def times(timeline, **fields):
+    return [event["at_ns"] for event in timeline if fields.items() <= event.items()]
+
+
+def liveness_phase(timeline):
+    return times(timeline, phase="liveness")[0], times(timeline, phase="heal")[0]
+
+
+class Timelines(Case):
+    def timelines(self, body, seeds=1, code=0):
+        self.scenario("s", body)
+        self.shell("rm -rf o")
+        self.waggle(f"run scenarios/s.yaml --seeds {seeds} --timelines all --out o", code)
+        texts = [self.read(f"o/runs/s/{run['seed']}/timeline.ndjson") for run in self.runs("o")]
+        return [[json.loads(line) for line in text.splitlines()] for text in texts]
+
+
+class LivenessPhase(Timelines):
+    def test_a_scenario_must_ask_for_it(self):
+        [timeline] = self.timelines(BASE)
+        phases = [event["phase"] for event in timeline if "phase" in event]
+        self.assertEqual(phases, ["warmUp", "chaos", "heal", "verify", "end"])
+
+    def test_a_random_minimal_majority_starts_and_the_rest_stays_down(self):
+        body = CORE + "cluster: { brokers: 5, replicationFactor: 5 }\n"
+        body += "faults: [{ at: 19s, for: 2s, fault: cluster.powerLoss }]"
+        cores = set()
+        for timeline in self.timelines(body, 6):
+            begin, end = liveness_phase(timeline)
+            starts = [times(timeline, kind="broker.start", broker=b)[1:] for b in range(5)]
+            self.assertGreater(end, 21 * SECOND)
+            self.assertEqual(sorted(starts), [[begin]] * 3 + [[end]] * 2)
+            cores.add(tuple(start == [begin] for start in starts))
+        self.assertGreater(len(cores), 2)
+
+    def test_links_sinks_and_pauses_are_healed_for_the_core(self):
+        [timeline] = self.timelines(f"""{CORE}faults:
+  - {{ at: 5s, fault: network.clog, target: all }}
+  - {{ at: 5s, fault: sink.down }}
+steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
+        begin, end = liveness_phase(timeline)
+        self.assertEqual(times(timeline, kind="fault.end", fault="sink.down"), [begin])
+        self.assertEqual(times(timeline, kind="fault.end", fault="network.clog"), [end])
+
+    def test_a_leader_outside_is_healed_only_if_raft_keeps_it(self):
+        for thread, expected in (("processor", {"core", "later"}), ("raft", {"core", "last"})):
+            fault = f"at: 19s, fault: broker.threadStall, target: {{ broker: 0 }}, thread: {thread}"
+            seen = {"core"}
+            for timeline in self.timelines(f"{CORE}faults: [{{ {fault}, for: 1m }}]", 4):
+                begin, end = liveness_phase(timeline)
+                names = {begin: "core", begin + 30 * SECOND: "later", end: "last"}
+                seen.add(names[times(timeline, kind="fault.end")[0]])
+            self.assertEqual(seen, expected)
+
+    def test_without_an_intact_majority_it_is_not_checked(self):
+        body = "duration: 2s\nheal: coreFirst\nverify: brief\nbudget: exceed\n"
+        body += "faults: [{ at: 1s, fault: disk.bitRot, file: snapshot, target: all }]"
+        [timeline] = self.timelines(body)
+        self.assertEqual(times(timeline, phase="liveness"), [])
+        self.assertIn("left no stable core", str(self.runs("o")[0]["not_checked"]))
+
+    def test_a_stuck_core_is_reported_with_its_cause(self):
+        exporter = "{ id: bad, type: faulty, args: { mode: fails, position: 100 } }"
+        self.timelines(f"{LOAD}heal: coreFirst\nexporters: [{exporter}]", code=1)
+        [found] = [v for v in self.runs("o")[0]["violations"] if "stable core" in v["message"]]
+        self.assertEqual(
+            [found[key] for key in ("invariant", "blame", "exporter")],
+            ["liveness", "plugin", "bad"],
+        )
+
+
+class DelayPoints(Timelines):
+    def nemesis(self, keys):
+        """Snapshots are requested at whole seconds, and random faults are rare."""
+        steps = ", ".join(f"{{ at: {at}s, do: takeSnapshot }}" for at in range(1, 20))
+        rest = "until: 20s, every: { mean: 1h }, weights: { sink.slow: 1 }"
+        return self.timelines(f"{BASE}steps: [{steps}]\nnemesis: {{ {keys}, {rest} }}", 6)
+
+    def test_only_the_listed_points_stall(self):
+        for timeline in self.nemesis("delayPoints: [start, close, roleChange, install, backup]"):
+            self.assertEqual(times(timeline, fault="broker.threadStall"), [])
+
+    def test_faults_are_aimed_into_the_gap(self):
+        aimed = 0
+        for timeline in self.nemesis("delayPoints: [snapshot], after: [thread.stalled]"):
+            begins = times(timeline, kind="fault.begin", fault="broker.threadStall")
+            ends = times(timeline, kind="fault.end", fault="broker.threadStall")
+            self.assertLess(begins[0] % SECOND, SECOND // 10)
+            for at in times(timeline, kind="fault.begin", fault="sink.slow"):
+                self.assertGreater(sum(t <= at for t in begins), sum(t <= at for t in ends))
+                aimed += 1
+        self.assertGreater(aimed, 1)
+
+    def test_a_step_waits_for_its_event_the_next_step_or_its_limit(self):
+        [timeline] = self.timelines(f"""{BASE}faults:
+  - {{ at: 3s, for: 1s, fault: broker.threadStall, target: {{ broker: 1 }} }}
+steps:
+  - {{ at: 1s, waitFor: thread.stalled, do: takeSnapshot }}
+  - {{ at: 5s, waitFor: thread.stalled, do: takeSnapshot }}
+  - {{ at: 9s, waitFor: thread.stalled, do: takeSnapshot }}""")
+        requests = times(timeline, kind="request", broker=0)
+        self.assertEqual(requests, [3 * SECOND, 9 * SECOND, 29 * SECOND])
+
+    def test_a_request_cannot_wait(self):
+        step = "at: 1s, waitFor: role.leader, do: request, request: GET /exporters"
+        self.scenario("s", f"{BASE}steps: [{{ {step} }}]")
+        self.waggle("run scenarios/s.yaml", 2, says="`request` cannot wait for an event")
+
+
+if __name__ == "__main__":
+    main()

@@ -98,21 +98,25 @@ static void carry_out(struct broker *b, const struct wg_effect *effect) {
     }
 }
 
+/* Carries out what the service has asked for so far; false if that is nothing. */
+static bool respond_once(struct broker *b) {
+    uint32_t count;
+    struct wg_effect taken[64];
+    const struct wg_effect *effects = test_env_effects(b->world.env, &count);
+    assert_true(count <= 64);
+    for (uint32_t i = 0; i < count; i++) {
+        taken[i] = effects[i];
+    }
+    test_env_clear_effects(b->world.env);
+    for (uint32_t i = 0; i < count; i++) {
+        carry_out(b, &taken[i]);
+    }
+    return count > 0;
+}
+
 /* Until the service waits for nothing. */
 static void settle(struct broker *b) {
-    for (;;) {
-        uint32_t count;
-        struct wg_effect taken[64];
-        const struct wg_effect *effects = test_env_effects(b->world.env, &count);
-        if (count == 0) {
-            return;
-        }
-        assert_true(count <= 64);
-        memcpy(taken, effects, count * sizeof *taken);
-        test_env_clear_effects(b->world.env);
-        for (uint32_t i = 0; i < count; i++) {
-            carry_out(b, &taken[i]);
-        }
+    while (respond_once(b)) {
     }
 }
 
@@ -486,6 +490,27 @@ static void what_the_former_leader_begins_late_is_found(void **unused) {
     broker_free(&b);
 }
 
+/* Both leaders start backup 3, and this one is still uploading at the next search. */
+static void former_leaders_copy_of_a_running_backup_is_failed(void **unused) {
+    (void)unused;
+    struct broker b = broker_new(0);
+    struct wg_backup_key former = {2, 1, 3};
+    for (char name[] = "partitions/1/raft-2.log"; name[18] <= '9'; name[18]++) {
+        make_file(&b.world, name, 3000);
+    }
+    lead(&b);
+    begin_taking(&b, 3);
+    assert_true(respond_once(&b));
+    make_in_progress(&b, 2, 3);
+    look_again(&b);
+    assert_int_equal(backup(&b, 3).backup, WG_BACKUP_COMPLETED);
+    assert_int_equal(find(&b.world, former).backup, WG_BACKUP_IN_PROGRESS);
+    look_again(&b);
+    assert_int_equal(find(&b.world, former).backup, WG_BACKUP_FAILED);
+    assert_int_equal(backup(&b, 3).backup, WG_BACKUP_COMPLETED);
+    broker_free(&b);
+}
+
 static void backup_that_could_not_be_failed_is_failed_later(void **unused) {
     (void)unused;
     struct broker b = broker_new(0);
@@ -742,6 +767,7 @@ int main(void) {
         cmocka_unit_test(backup_that_is_completed_after_all_stays_so),
         cmocka_unit_test(what_is_left_is_looked_for_again),
         cmocka_unit_test(what_the_former_leader_begins_late_is_found),
+        cmocka_unit_test(former_leaders_copy_of_a_running_backup_is_failed),
         cmocka_unit_test(backup_that_could_not_be_failed_is_failed_later),
         cmocka_unit_test(save_that_is_refused_leaves_the_other),
         cmocka_unit_test(status_is_that_of_the_best_copy),

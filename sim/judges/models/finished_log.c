@@ -39,7 +39,9 @@ static wg_position acknowledged(const struct sim_judges *b, wg_node_id leader, w
             continue;
         }
         const struct judge_slot *slot = &judge_ledger(b, p, e)->slots[leader];
-        bool counts = slot->has_start && slot->incarnation == b->brokers[leader].incarnation;
+        /* An exporter that was enabled again has no position until the director starts it. */
+        bool counts = slot->has_start && slot->incarnation == b->brokers[leader].incarnation &&
+                      !judge_enabled_on(b, leader, p, e)->opens_soon;
         wg_position own = counts ? slot->stored : WG_POSITION_NONE;
         if (counts && judge_exporting_moves(b, leader, p)) {
             wg_position earned = judge_ledger_earned(b, leader, p, e);

@@ -65,7 +65,8 @@ void wg_peers_send(struct wg_processor *p) {
                                    out->key, out->value);
         wg_command_message_stamp(message, p->checkpoint);
         wg_charge(p->env, p->options->costs.process_record);
-        message->source = p->partition;
+        message->origin = (struct wg_command_origin){
+            p->partition, p->term, p->positions.last_processed, p->positions.last_written};
         wg_emit_send(p->env, &message->head);
     }
     p->results.outgoing_count = 0;

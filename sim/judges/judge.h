@@ -251,6 +251,9 @@ void sim_judges_request_taken(struct sim_judges *judges, wg_node_id node,
                               const struct wg_request *request);
 void sim_judges_response_sent(struct sim_judges *judges, wg_time at, wg_node_id node,
                               const struct wg_reply *reply);
+/* The leader of `term` writes the record at `position` because of that WG_MSG_COMMAND. */
+void sim_judges_command_written(struct sim_judges *judges, const struct wg_message *message,
+                                wg_term term, wg_position position);
 /* A fault makes processing of the command at that position fail. */
 void sim_judges_command_fails(struct sim_judges *judges, wg_partition_id partition,
                               wg_position position);

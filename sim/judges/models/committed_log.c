@@ -10,12 +10,19 @@
 
 #define FARTHEST_CANDIDATE (1u << 20) /* an index beyond that is nonsense and not kept */
 
+struct received {
+    wg_term term;
+    wg_position position;
+    struct wg_command_origin origin;
+};
+
 void judge_canon_init(struct judge_canon *canon) {
     memset(canon, 0, sizeof *canon);
     canon->entries.elem = sizeof(struct judge_canon_entry);
     canon->records.elem = sizeof(struct judge_canon_record);
     canon->reigns.elem = sizeof(struct judge_canon_reign);
     canon->candidates.elem = sizeof(struct judge_entry *);
+    canon->received.elem = sizeof(struct received);
     canon->first = 1;
     canon->first_position = 1;
     canon->chain_before = JUDGE_CHAIN_START;
@@ -61,6 +68,7 @@ void judge_canon_free(struct judge_canon *canon) {
     free_entries(canon->spare);
     canon->spare = NULL;
     judge_deque_free(&canon->candidates);
+    judge_deque_free(&canon->received);
     judge_deque_free(&canon->reigns);
     sim_paged_free(&canon->entries);
     sim_paged_free(&canon->records);
@@ -118,6 +126,7 @@ static struct judge_entry *decode(struct judge_canon *canon, const struct judge_
                                   bool records) {
     struct judge_entry *entry = take_entry(canon);
     entry->count = 0;
+    entry->origin.partition = 0;
     entry->job_count = 0;
     entry->detail_count = 0;
     entry->follows_flow = canon->follows_flow;
@@ -189,6 +198,31 @@ bool judge_canon_offer(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     }
     add_candidate(b, node, p, judge_canon_candidates(canon, frame->index), frame, chain);
     return false;
+}
+
+/* --- commands from other partitions ---------------------------------------------------------- */
+
+/* Once a newer leader writes, nothing that an older one adds can be committed. */
+void sim_judges_command_written(struct sim_judges *judges, const struct wg_message *message,
+                                wg_term term, wg_position position) {
+    struct judge_deque *all = &judge_canon(judges, message->partition)->received;
+    if (all->count == 0 || ((struct received *)judge_deque_at(all, all->count - 1))->term <= term) {
+        *(struct received *)judge_deque_push_blank(all) = (struct received){
+            term, position, ((const struct wg_command_message *)message)->origin};
+    }
+}
+
+static void find_origin(struct judge_canon *canon, struct judge_entry *entry) {
+    for (; canon->received.count > 0; judge_deque_pop_front(&canon->received, 1)) {
+        const struct received *next = judge_deque_at(&canon->received, 0);
+        bool is_same_term = next->term == entry->term;
+        if (next->term > entry->term || (is_same_term && next->position > entry->lowest)) {
+            return;
+        }
+        if (is_same_term && next->position == entry->lowest) {
+            entry->origin = next->origin;
+        }
+    }
 }
 
 /* --- looking up ------------------------------------------------------------------------------ */
@@ -334,6 +368,7 @@ static void adopt(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_i
         judge_deque_pop_front(&canon->candidates, 1);
         canon->committed += b->setup->raft_only ? 1 : entry->count;
         chain = chain_with(chain, entry);
+        find_origin(canon, entry);
         add(b, p, canon, chain, entry);
         release_candidates(canon, waited);
     }

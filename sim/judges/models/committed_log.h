@@ -19,6 +19,7 @@
 #include "sim/base/grow.h"
 #include "sim/judges/detail.h"
 #include "sim/judges/wire.h"
+#include "waggle/command_message.h"
 #include "waggle/trace.h"
 
 struct sim_judges;
@@ -68,6 +69,8 @@ struct judge_entry {
     uint32_t job_count, job_cap;
     struct judge_detail *details; /* which records name by DETAIL */
     uint32_t detail_count, detail_cap;
+    /* Once committed: of the message that brought its command. Partition 0 = no message did. */
+    struct wg_command_origin origin;
 };
 static inline const struct judge_detail *judge_entry_detail(const struct judge_entry *entry,
                                                             const struct judge_record *record) {
@@ -79,6 +82,7 @@ struct judge_canon {
     struct sim_paged_deque records; /* struct judge_canon_record, from position `first_position` */
     struct judge_deque reigns;     /* struct judge_canon_reign, by index */
     struct judge_deque candidates; /* struct judge_entry *, from index last + 1 */
+    struct judge_deque received;   /* uncommitted commands of messages, by term and position */
     struct judge_entry *spare;     /* list of entries to use again, with room for records */
     wg_index first;
     uint64_t chain_before; /* chain of entry first - 1 */

@@ -606,6 +606,8 @@ static void run_job(struct sim_actor *actor, struct wg_event *event) {
     actor->job = sim_disk_job_synced(broker->disk) ? job : 0;
     if (event->kind == WG_EVENT_PLUGIN_RETURNED) {
         drop_actions(actor); /* the step has copied what it keeps; the next call may start now */
+    } else if (event->kind == WG_EVENT_MESSAGE && event->u.message->kind == WG_MSG_COMMAND) {
+        sim_transport_command_handled(actor, event->u.message);
     }
     c->steps++;
     if (__builtin_expect(broker->crashing, 0)) {

@@ -4,6 +4,7 @@
 
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/cluster/second_process.h"
+#include "waggle/seams/log_writer.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,18 @@ void sim_transport_message_arrives(struct sim_cluster *c, const struct sim_item 
     sim_cluster_everyday_fact(c, &fact, SIM_FACT_MESSAGE_DELIVERED);
     struct wg_event event = {.kind = WG_EVENT_MESSAGE, .u.message = message};
     sim_actor_deliver(actor, &event, false);
+}
+
+__attribute__((noinline))
+void sim_transport_command_handled(const struct sim_actor *actor,
+                                   const struct wg_message *message) {
+    for (const struct wg_effect *e = actor->outbox->effects; e < actor->outbox->room.effect; e++) {
+        if (e->kind == WG_EFFECT_POST && e->u.post.what == WG_POST_APPEND) {
+            const struct wg_append_task *task = e->u.post.ptr;
+            sim_judges_command_written(actor->broker->cluster->judges, message, task->term,
+                                       task->lowest);
+        }
+    }
 }
 
 void sim_transport_request(void *ctx, wg_node_id node, const struct wg_request *request) {

@@ -12,6 +12,8 @@ struct sim_item;
 /* A job of `from` sends it; takes over the reference. */
 void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
                         struct wg_message *message);
+/* The current step of `actor` has handled a command from another partition. */
+void sim_transport_command_handled(const struct sim_actor *actor, const struct wg_message *message);
 /* A client sends it; copied. `ctx` = the cluster. */
 void sim_transport_request(void *ctx, wg_node_id node, const struct wg_request *request);
 /* A broker answers a client; takes over the reference on its value. */

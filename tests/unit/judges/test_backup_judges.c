@@ -398,6 +398,33 @@ static void judge_checkpoint_ids_fires_when_one_comes_again(void **unused) {
     world_free(w);
 }
 
+/* Partition `to` commits a command that the other one sent after processing `cause`. */
+static void command_arrives(struct world *w, wg_partition_id to, wg_position cause,
+                            wg_position position) {
+    struct judge_record command = {.position = position, .record_type = WG_COMMAND};
+    struct judge_entry entry = {
+        .records = &command, .count = 1, .origin = {3 - to, 1, cause, cause + 1}};
+    judge_backup_cut_rule.on.entry(w->judges, to, &entry);
+}
+
+/* The first DELETE is rejected and acknowledged. The subscription is deleted only by a second one,
+ * after the checkpoint, which did not cause the instance's DELETED. */
+static void delete_that_overtakes_its_create_keeps_the_cut(void **unused) {
+    (void)unused;
+    struct world *w = with_store();
+    struct judge_detail waiter = {.waiter = 9, .message = -1};
+    command_arrives(w, 2, 40, 50);
+    command_arrives(w, 1, 50, 60);
+    event(w, 1, 60, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION, WG_PROCESS_SUBSCRIPTION_DELETED, waiter);
+    checkpoint(w, 1, 100, WG_CHECKPOINT_CREATED, 3, 100);
+    checkpoint(w, 2, 100, WG_CHECKPOINT_CREATED, 3, 100);
+    command_arrives(w, 2, 140, 150);
+    event(w, 2, 150, WG_VT_MESSAGE_SUBSCRIPTION, WG_MESSAGE_SUBSCRIPTION_DELETED, waiter);
+    judge_backup_cut_rule.on.finish(w->judges);
+    world_expect_silence(w);
+    world_free(w);
+}
+
 /* Instances in partition 1, messages in 2. Only who asks behind his checkpoint and is heard before
  * the other one's breaks the cut. */
 static void judge_backup_cut_fires_when_a_message_crosses_it(void **unused) {
@@ -405,10 +432,7 @@ static void judge_backup_cut_fires_when_a_message_crosses_it(void **unused) {
     for (uint32_t i = 0; i < 4; i++) {
         struct world *w = with_store();
         wg_position asks = i / 2 == 0 ? 50 : 150, heard = i % 2 == 0 ? 50 : 150;
-        struct judge_detail waiter = {.waiter = 9, .message = -1};
-        event(w, 2, heard, WG_VT_MESSAGE_SUBSCRIPTION, WG_MESSAGE_SUBSCRIPTION_CREATED, waiter);
-        event(w, 1, asks, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION, WG_PROCESS_SUBSCRIPTION_CREATING,
-              waiter);
+        command_arrives(w, 2, asks, heard);
         checkpoint(w, 1, 100, WG_CHECKPOINT_CREATED, 3, 100);
         checkpoint(w, 2, 100, WG_CHECKPOINT_CREATED, 3, 100);
         judge_backup_cut_rule.on.finish(w->judges);
@@ -471,6 +495,7 @@ int main(void) {
         cmocka_unit_test(snapshots_lie_before_the_checkpoint),
         cmocka_unit_test(judge_backup_reserved_fires_when_something_goes),
         cmocka_unit_test(judge_checkpoint_ids_fires_when_one_comes_again),
+        cmocka_unit_test(delete_that_overtakes_its_create_keeps_the_cut),
         cmocka_unit_test(judge_backup_cut_fires_when_a_message_crosses_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -155,50 +155,48 @@ static void judge_message_correlation_fires_when_a_message_goes_to_two(void **un
     rig_free(r);
 }
 
-/* The leader of `term` writes an offer of `message` to `waiter`; it is not committed yet. */
-static void write_offer(struct rig *r, wg_term term, uint64_t waiter, wg_key message) {
-    subscription(r, WG_MESSAGE_SUBSCRIPTION_CORRELATING, 10 + (wg_key)waiter, waiter, message);
-    r->entry.records = r->records;
-    r->entry.details = r->details;
-    r->entry.term = term;
-    judge_message_correlation_rule.on.written(r->judges, 0, MESSAGES, &r->entry);
-    r->entry = (struct judge_entry){.count = 0};
+/* The committed log of the messages continues in `term` after that position. */
+static void start_term(struct rig *r, wg_term term, wg_position after) {
+    struct judge_entry initial = {.kind = JUDGE_INITIAL, .term = term};
+    judge_canon(r->judges, MESSAGES)->last_position = after;
+    judge_message_correlation_rule.on.new_entry(r->judges, MESSAGES, &initial);
 }
 
-static uint32_t violations_after_taking(struct rig *r, uint64_t waiter, wg_key message) {
+/* The leader of `term` has sent the offer with its record 20, which no disk needs to have seen. */
+static uint32_t violations_after_taking(struct rig *r, uint64_t waiter, wg_term term) {
+    wg_key message = wg_key_encode(MESSAGES, 50);
+    instance(r, WG_PROCESS_SUBSCRIPTION_CORRELATE, waiter, message);
+    r->records[0].record_type = WG_COMMAND;
+    r->entry.origin = (struct wg_command_origin){MESSAGES, term, 19, 20};
+    commit(r, HOME);
     instance(r, WG_PROCESS_SUBSCRIPTION_CORRELATED, waiter, message);
+    r->records[0].source = r->position - 1;
     commit(r, HOME);
     return violations(r, "message-correlation");
 }
 
 static void discarded_offer_excuses_only_its_own_instance(void **unused) {
     (void)unused;
-    wg_key message = wg_key_encode(MESSAGES, 50);
-    for (uint64_t first = 1; first <= 2; first++) {
+    for (wg_term first = 1; first <= 2; first++) {
         struct rig *r = rig_new();
-        write_offer(r, 1, 1, message);
-        write_offer(r, 2, 2, message);
-        assert_int_equal(violations_after_taking(r, first, message), 0);
-        assert_int_equal(violations_after_taking(r, 3 - first, message), 0);
-        assert_int_equal(violations_after_taking(r, 3, message), 1);
+        start_term(r, 2, 19);
+        assert_int_equal(violations_after_taking(r, 1, first), 0);
+        assert_int_equal(violations_after_taking(r, 2, 3 - first), 0);
+        assert_int_equal(violations_after_taking(r, 3, 2), 1);
         rig_free(r);
     }
 }
 
 static void offer_that_is_not_discarded_excuses_nothing(void **unused) {
     (void)unused;
-    wg_key message = wg_key_encode(MESSAGES, 50);
     for (uint32_t is_committed = 0; is_committed <= 1; is_committed++) {
         struct rig *r = rig_new();
-        open_both(r);
-        write_offer(r, 1, 1, message);
+        start_term(r, 1, 0);
         if (is_committed) {
-            subscription(r, WG_MESSAGE_SUBSCRIPTION_CORRELATING, 11, 1, message);
-            commit(r, MESSAGES);
+            start_term(r, 2, 20);
         }
-        write_offer(r, 1 + is_committed, 2, message);
-        assert_int_equal(violations_after_taking(r, 1, message), 0);
-        assert_int_equal(violations_after_taking(r, 2, message), 1);
+        assert_int_equal(violations_after_taking(r, 1, 1), 0);
+        assert_int_equal(violations_after_taking(r, 2, 1 + is_committed), 1);
         rig_free(r);
     }
 }

@@ -41,7 +41,7 @@
  * command is committed, so the batch comes; hence only what is 90 s old.
  * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
  * Memory: 120 bytes per message until it expires, 100 per open subscription on either side, on the
- * instance's for 90 s longer; paged, 32 for each message that an instance has ever taken. */
+ * instance's for 90 s longer; paged, 64 for each message that an instance has ever taken. */
 #include "sim/base/paged_pairs.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
@@ -69,6 +69,17 @@ struct check {
     int64_t timestamp_ms;
 };
 
+struct term_start {
+    wg_term term;
+    wg_position after; /* the last position of all earlier terms */
+};
+
+/* A command that offers a message to an instance. */
+struct offer {
+    wg_position position;
+    struct wg_command_origin origin;
+};
+
 struct correlation {
     struct check checks[CHECKS];
     uint32_t check_count;
@@ -78,13 +89,13 @@ struct correlation {
     wg_position expired_by;     /* the last look that ended a message */
     int64_t expired_deadline;   /* the latest one of those; earlier looks had other clocks */
     wg_time expired_at;         /* when it ended the last one */
-    struct judge_map uncommitted; /* offers, by taking() and waiter -> term of their entry */
-    wg_term written_term;         /* the highest of any written entry */
+    struct judge_deque terms;   /* struct term_start, of the committed log */
 };
 
 struct taker {
     uint64_t taking; /* message, process and subject */
     uint64_t waiter;
+    struct wg_command_origin origin; /* of the offer */
 };
 
 struct taken {
@@ -92,6 +103,7 @@ struct taken {
     struct sim_paged_pairs takers_by_message; /* its key, and a place in `takers` */
     struct judge_map counts;    /* waiter -> messages taken, and counted as taken << 32 */
     struct judge_deque owed;    /* struct owed */
+    struct judge_deque offers;  /* struct offer, until it has been processed */
     struct judge_waits waits;
     struct judge_map banned;    /* instances */
 };
@@ -115,7 +127,8 @@ static void release(void *state) {
     judge_subjects_free(&own->correlation.subscriptions);
     judge_map_free(&own->correlation.by_waiter);
     judge_map_free(&own->correlation.offered);
-    judge_map_free(&own->correlation.uncommitted);
+    judge_deque_free(&own->correlation.terms);
+    judge_deque_free(&own->home.offers);
     sim_paged_free(&own->home.takers);
     sim_pairs_free(&own->home.takers_by_message);
     judge_map_free(&own->home.counts);
@@ -307,33 +320,31 @@ static bool is_offer(const struct judge_record *record) {
            record->intent == WG_MESSAGE_SUBSCRIPTION_CORRELATING;
 }
 
-static void note_written_offers(struct correlation *c, const struct judge_entry *entry) {
-    if (entry->term > c->written_term) {
-        c->written_term = entry->term;
-    }
-    for (uint32_t i = 0; entry->detail_count > 0 && i < entry->count; i++) {
-        if (is_offer(&entry->records[i])) {
-            const struct judge_detail *detail = judge_entry_detail(entry, &entry->records[i]);
-            judge_map_put(&c->uncommitted, both(taking(detail), detail->waiter), entry->term);
-        }
+static void on_new_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
+    if (entry->kind == JUDGE_INITIAL) {
+        struct judge_deque *terms = &correlation_of(b, p)->terms;
+        terms->elem = sizeof(struct term_start);
+        *(struct term_start *)judge_deque_push(terms) =
+            (struct term_start){entry->term, judge_canon(b, p)->last_position};
     }
 }
 
-/* Whether the offer of the message to `waiter` was written and will never be committed. A leader
- * commits what it has of earlier terms before it processes a command. */
-static bool is_offer_discarded(const struct sim_judges *b, const struct judge_detail *detail,
-                               uint64_t waiter) {
-    wg_partition_id p = wg_key_partition(detail->message);
-    uint64_t term;
-    return judge_knows(b, 0, p) &&
-           judge_map_get(&correlation_of(b, p)->uncommitted, both(taking(detail), waiter), &term) &&
-           term < correlation_of(b, p)->written_term;
+/* Whether a later leader has discarded results that the sender had written. */
+static bool is_discarded(const struct sim_judges *b, const struct wg_command_origin *origin) {
+    wg_partition_id p = origin->partition;
+    for (uint32_t i = 0; p != 0 && i < correlation_of(b, p)->terms.count; i++) {
+        const struct term_start *start = judge_deque_at(&correlation_of(b, p)->terms, i);
+        if (start->term > origin->term) {
+            return start->after < origin->written;
+        }
+    }
+    return false;
 }
 
 /* The waiter that took it last; one whose offer was discarded only if there is no other, or if it
  * is the record's own. False if none did. */
 static bool find_taker(const struct sim_judges *b, const struct judge_detail *detail,
-                       uint64_t *ret_waiter) {
+                       struct taker *ret_taker) {
     const struct taken *all = home_of(b, 1);
     struct sim_pair pair = {(uint64_t)detail->message, 0};
     struct sim_pair_cursor cursor = sim_pairs_seek(&all->takers_by_message, pair);
@@ -342,9 +353,8 @@ static bool find_taker(const struct sim_judges *b, const struct judge_detail *de
            pair.key == (uint64_t)detail->message) {
         const struct taker *taker = sim_paged_at(&all->takers, pair.value);
         if (taker->taking == taking(detail) &&
-            (!found || taker->waiter == detail->waiter ||
-             !is_offer_discarded(b, detail, taker->waiter))) {
-            *ret_waiter = taker->waiter;
+            (!found || taker->waiter == detail->waiter || !is_discarded(b, &taker->origin))) {
+            *ret_taker = *taker;
             found = true;
         }
     }
@@ -353,10 +363,10 @@ static bool find_taker(const struct sim_judges *b, const struct judge_detail *de
 
 static void free_message(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
                          const struct judge_detail *detail) {
-    uint64_t taker;
+    struct taker taker;
     judge_map_remove(&correlation_of(b, p)->offered,
                      both((uint64_t)detail->message, detail->process));
-    if (find_taker(b, detail, &taker) && taker == detail->waiter) {
+    if (find_taker(b, detail, &taker) && taker.waiter == detail->waiter) {
         violate(b, p, record, "taken-message-released",
                 "releases a message that was already correlated to its instance");
     }
@@ -384,7 +394,6 @@ static void subscription_event(struct sim_judges *b, wg_partition_id p,
         judge_map_put(&c->by_waiter, detail->waiter, (uint64_t)record->key);
         break;
     case WG_MESSAGE_SUBSCRIPTION_CORRELATING:
-        judge_map_remove(&c->uncommitted, both(taking(detail), detail->waiter));
         offer(b, p, record, detail);
         break;
     case WG_MESSAGE_SUBSCRIPTION_CORRELATED:
@@ -557,18 +566,28 @@ static void check_batch(struct sim_judges *b, wg_partition_id p, const struct ju
 
 /* --- the instance's partition ----------------------------------------------------------------- */
 
+/* Of the command at that position; partition 0 if no message brought it. Forgets earlier ones. */
+static struct wg_command_origin take_origin(struct taken *home, wg_position command) {
+    struct offer found = {.position = 0};
+    while (home->offers.count > 0 &&
+           ((const struct offer *)judge_deque_at(&home->offers, 0))->position <= command) {
+        found = *(const struct offer *)judge_deque_at(&home->offers, 0);
+        judge_deque_pop_front(&home->offers, 1);
+    }
+    return found.position == command ? found.origin : (struct wg_command_origin){.partition = 0};
+}
+
 /* Rule 2. */
 static void check_first_taker(struct sim_judges *b, wg_partition_id p,
-                              const struct judge_record *record,
-                              const struct judge_detail *detail) {
-    uint64_t known = 0;
+                              const struct judge_record *record, const struct judge_detail *detail,
+                              const struct wg_command_origin *origin) {
+    struct taker known;
     if (!find_taker(b, detail, &known)) {
         return;
     }
-    if (known == detail->waiter) {
+    if (known.waiter == detail->waiter) {
         violate(b, p, record, "taken-twice", "correlates a message to the same instance twice");
-    } else if (is_offer_discarded(b, detail, known) ||
-               is_offer_discarded(b, detail, detail->waiter)) {
+    } else if (is_discarded(b, &known.origin) || is_discarded(b, origin)) {
         judge_excuse(b, RULE_MESSAGE_CORRELATION,
                      "a deposed leader sent the message to another instance without committing it");
     } else {
@@ -580,11 +599,13 @@ static void check_first_taker(struct sim_judges *b, wg_partition_id p,
 static void take(struct sim_judges *b, wg_partition_id p, const struct judge_record *record,
                  const struct judge_detail *detail) {
     struct taken *all = home_of(b, 1);
-    check_first_taker(b, p, record, detail);
+    struct taker taker = {taking(detail), detail->waiter,
+                          take_origin(home_of(b, p), record->source)};
+    check_first_taker(b, p, record, detail, &taker.origin);
     sim_pairs_insert(&all->takers_by_message,
                      (struct sim_pair){(uint64_t)detail->message, all->takers.count});
     all->takers.elem = sizeof(struct taker);
-    *(struct taker *)sim_paged_push(&all->takers) = (struct taker){taking(detail), detail->waiter};
+    *(struct taker *)sim_paged_push(&all->takers) = taker;
     set_counts(all, detail->waiter, counts_of(all, detail->waiter) + TOOK);
 }
 
@@ -671,6 +692,11 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
         const struct judge_record *record = &entry->records[i];
         if (record->record_type == WG_COMMAND && record->value_type == WG_VT_MESSAGE_BATCH) {
             note_check(correlation_of(b, p), record);
+        } else if (record->value_type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION &&
+                   record->intent == WG_PROCESS_SUBSCRIPTION_CORRELATE) {
+            own->home.offers.elem = sizeof(struct offer);
+            *(struct offer *)judge_deque_push(&own->home.offers) =
+                (struct offer){record->position, entry->origin};
         } else if (record->record_type == WG_EVENT && record->value_type == WG_VT_ERROR &&
                    record->instance > 0) {
             judge_map_put(&home_of(b, p)->banned, (uint64_t)record->instance, 1);
@@ -701,7 +727,6 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                        const struct judge_entry *entry) {
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
     judge_write_room_written(b, &own->room, node, p, entry);
-    note_written_offers(&own->correlation, entry);
 }
 
 static bool had_room(struct sim_judges *b, wg_partition_id p) {
@@ -901,6 +926,7 @@ const struct judge_rule judge_message_correlation_rule = {
     .bytes = sizeof(struct message_correlation),
     .release = release,
     .on = {.fact[SIM_FACT_MESSAGE_LOST] = on_loss,
+           .new_entry = on_new_entry,
            .entry = on_entry,
            .written = on_written,
            .progress = on_progress,

@@ -238,7 +238,7 @@ static void check_size(const struct sending *s) {
         }
     } else if (!is_large && s->request->call_kind == WG_PLUGIN_EXPORT) {
         int64_t documents = size_of(s->request->body).documents;
-        if (documents < plan->bulk_size && is_unexcused(s, s->now.at)) {
+        if (documents < plan->bulk_size) {
             REPORT(s, "bulk-sent-early",
                    "flushed %lld documents in export, although neither bulk.size nor "
                    "bulk.memoryLimit was reached",
@@ -274,7 +274,7 @@ static void check_component(const struct sending *s) {
     struct instance *instance = s->instance;
     uint64_t component = wg_hash_bytes(s->request->path.ptr, s->request->path.len, 0);
     if (!s->plan->has_quirks && component == instance->component &&
-        instance->taken > instance->taken_at_component && is_unexcused(s, s->now.at)) {
+        instance->taken > instance->taken_at_component) {
         REPORT(s, "schema-repeated", "put %.*s again, although its templates were complete",
                TEXT_ARG(s->request->path));
     }

@@ -32,7 +32,8 @@ static void destroy(void *instance) {
     text_free(&self->document);
     text_free(&self->patch);
     text_free(&self->incidents.ids);
-    text_free(&self->incidents.instances);
+    text_free(&self->incidents.after);
+    text_free(&self->incidents.round_after);
     text_free(&self->incidents.targets);
     text_free(&self->archiver.instances);
     text_free(&self->archiver.date);

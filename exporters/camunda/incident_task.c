@@ -21,14 +21,18 @@ static enum camunda_progress end_round(struct camunda *self) {
     }
     client_count(&self->client, "incidentUpdates", incidents->updates);
     incidents->done = incidents->round_end;
+    incidents->after.len = 0;
+    text_put(&incidents->after, text_all(&incidents->round_after));
     return CAMUNDA_WORKED;
 }
 
 /* The source of an open incident of that instance or flow node. */
-static text_view incident_at(text_view open, int64_t key) {
+static text_view incident_at(text_view open, text_view source) {
+    int64_t key = scan_int_or(scan_get(source, "key"), 0);
+    int64_t instance = scan_int_or(scan_get(source, "processInstanceKey"), 0);
     for (struct scan hit = scan_items(open); scan_next(&hit);) {
-        if (camunda_hit_number(hit.value, "processInstanceKey") == key ||
-            camunda_hit_number(hit.value, "flowNodeInstanceKey") == key) {
+        if (camunda_hit_number(hit.value, "processInstanceKey") == instance &&
+            (key == instance || camunda_hit_number(hit.value, "flowNodeInstanceKey") == key)) {
             return scan_get(hit.value, "_source");
         }
     }
@@ -43,8 +47,7 @@ static void put_member(struct text *out, const char *name, text_view value) {
 static void put_mark(struct text *lines, text_view source, bool is_flow_node, text_view open) {
     text_view activity = scan_get(source, "activityState");
     bool is_active = text_is(activity.len > 0 ? activity : scan_get(source, "state"), "\"ACTIVE\"");
-    text_view incident =
-        is_active ? incident_at(open, scan_int_or(scan_get(source, "key"), 0)) : TEXT_NONE;
+    text_view incident = is_active ? incident_at(open, source) : TEXT_NONE;
     text_add(lines, incident.len > 0 ? "\"incident\":true" : "\"incident\":false");
     if (is_flow_node) {
         put_member(lines, "incidentKey", scan_get(incident, "key"));
@@ -94,6 +97,8 @@ static const char *all_hits(const struct camunda *self) {
     return (self->options.quirks & CAMUNDA_DEFAULT_SEARCH_SIZE) != 0 ? "" : "\"size\":10000,";
 }
 
+/* The documents name the instances: the keys in an entry that a restore has left behind may belong
+ * to other instances by now. */
 static enum camunda_progress find_open_incidents(struct camunda *self) {
     struct camunda_incidents *incidents = &self->incidents;
     text_view hits = TEXT_NONE;
@@ -101,19 +106,21 @@ static enum camunda_progress find_open_incidents(struct camunda *self) {
         return CAMUNDA_FAILED;
     }
     text_put(&incidents->targets, hits);
-    text_format(
-        client_begin(&self->client, "POST", "/%s/_search", self->indices.names[CAMUNDA_INCIDENT]),
-        "{%s\"query\":{\"bool\":{\"filter\":{\"terms\":{\"processInstanceKey\":[%.*s]}},"
-        "\"must_not\":{\"term\":{\"state\":\"RESOLVED\"}}}},\"_source\":"
-        "[\"key\",\"processInstanceKey\",\"flowNodeInstanceKey\",\"errorMessage\"]}",
-        all_hits(self), TEXT_ARG(incidents->instances));
+    struct text *body =
+        client_begin(&self->client, "POST", "/%s/_search", self->indices.names[CAMUNDA_INCIDENT]);
+    text_format(body, "{%s\"query\":{\"bool\":{\"filter\":{\"terms\":{\"processInstanceKey\":[",
+                all_hits(self));
+    for (struct scan hit = scan_items(text_all(&incidents->targets)); scan_next(&hit);) {
+        text_comma(body);
+        text_int(body, camunda_hit_number(hit.value, "processInstanceKey"));
+    }
+    text_add(body, "]}},\"must_not\":{\"term\":{\"state\":\"RESOLVED\"}}}},\"_source\":"
+                   "[\"key\",\"processInstanceKey\",\"flowNodeInstanceKey\",\"errorMessage\"]}");
     return camunda_ask(&incidents->task, write_marks);
 }
 
 static void note_entry(struct camunda_incidents *incidents, text_view hit) {
     int64_t instance = camunda_hit_number(hit, "processInstanceKey");
-    text_comma(&incidents->instances);
-    text_int(&incidents->instances, instance);
     text_comma(&incidents->ids);
     text_format(&incidents->ids, "\"%lld\",\"%lld\",\"%lld\"", (long long)instance,
                 (long long)camunda_hit_number(hit, "flowNodeInstanceKey"),
@@ -122,40 +129,46 @@ static void note_entry(struct camunda_incidents *incidents, text_view hit) {
 
 static enum camunda_progress find_targets(struct camunda *self) {
     struct camunda_incidents *incidents = &self->incidents;
-    text_view hits = TEXT_NONE;
-    int64_t count = 0, last = 0;
+    text_view hits = TEXT_NONE, last = TEXT_NONE;
+    int64_t count = 0;
     if (!camunda_hits(self, &hits)) {
         return CAMUNDA_FAILED;
     }
     for (struct scan hit = scan_items(hits); scan_next(&hit); count++) {
         note_entry(incidents, hit.value);
-        last = camunda_hit_number(hit.value, "position");
+        last = hit.value;
     }
     if (count == 0) {
         return end_round(self);
     }
-    if (count >= incidents->task.batch_size && last < incidents->round_end) {
-        incidents->round_end = last;
+    if (count >= incidents->task.batch_size) {
+        incidents->round_end = camunda_hit_number(last, "position") - 1;
+        text_put(&incidents->round_after, scan_get(last, "sort"));
     }
     text_format(client_begin(&self->client, "POST", "/%s,%s,%s/_search",
                              self->indices.names[CAMUNDA_LIST_VIEW],
                              self->indices.names[CAMUNDA_FLOW_NODE],
                              self->indices.names[CAMUNDA_INCIDENT]),
                 "{%s\"query\":{\"ids\":{\"values\":[%.*s]}},\"seq_no_primary_term\":true,"
-                "\"_source\":[\"key\",\"state\",\"activityState\"]}",
+                "\"_source\":[\"key\",\"state\",\"activityState\",\"processInstanceKey\"]}",
                 all_hits(self), TEXT_ARG(incidents->ids));
     return camunda_ask(&incidents->task, find_open_incidents);
 }
 
 static enum camunda_progress read_queue(struct camunda *self) {
     struct camunda_incidents *incidents = &self->incidents;
-    text_format(
-        client_begin(&self->client, "POST", "/%s/_search", self->indices.names[CAMUNDA_QUEUE]),
-        "{\"size\":%lld,\"sort\":[\"position\"],\"query\":{\"bool\":{\"filter\":["
-        "{\"term\":{\"partitionId\":%d}},"
-        "{\"range\":{\"position\":{\"gt\":%lld,\"lte\":%lld}}}]}}}",
-        (long long)incidents->task.batch_size, self->partition, (long long)incidents->done,
-        (long long)incidents->round_end);
+    struct text *body =
+        client_begin(&self->client, "POST", "/%s/_search", self->indices.names[CAMUNDA_QUEUE]);
+    text_format(body,
+                "{\"size\":%lld,\"sort\":[\"position\",\"key\",\"flowNodeInstanceKey\"],"
+                "\"query\":{\"bool\":{\"filter\":[{\"term\":{\"partitionId\":%d}},"
+                "{\"range\":{\"position\":{\"gt\":%lld,\"lte\":%lld}}}]}}",
+                (long long)incidents->task.batch_size, self->partition, (long long)incidents->done,
+                (long long)incidents->round_end);
+    if (incidents->after.len > 0) {
+        put_member(body, "search_after", text_all(&incidents->after));
+    }
+    text_add(body, "}");
     return camunda_ask(&incidents->task, find_targets);
 }
 
@@ -166,6 +179,7 @@ enum camunda_progress camunda_update_incidents(struct camunda *self) {
         return CAMUNDA_IDLE;
     }
     incidents->round_end = self->flushed;
-    incidents->ids.len = incidents->instances.len = incidents->targets.len = incidents->updates = 0;
+    incidents->ids.len = incidents->round_after.len = incidents->targets.len = 0;
+    incidents->updates = 0;
     return camunda_refresh(self, &incidents->task, read_queue);
 }

@@ -29,8 +29,11 @@ struct camunda_incidents {
     int64_t last_queued; /* no entry of the queue lies behind this position */
     int64_t done;        /* entries up to this one have had their effect */
     int64_t round_end;
-    struct text ids, instances; /* of this round, as items of JSON */
-    struct text targets;        /* their documents, as hits */
+    /* The sort values of the entry that ended the last full batch, and of this round's. After a
+     * restore, an entry of the discarded log can have the same position as a new one. */
+    struct text after, round_after;
+    struct text ids;     /* of this round, as items of JSON */
+    struct text targets; /* their documents, as hits */
     size_t updates;
 };
 

@@ -4,8 +4,8 @@
  * Marks of incidents and the archive follow later than the records, so a case (an instance with all
  * its documents) has some minutes after the last acknowledgement, or the last write of a
  * background task, to be right, once and as a whole.
- * Not judged: cases with records that are not acknowledged or not owed, those that a restore has
- * disturbed, and finished instances whose archive retention has deleted. */
+ * Not judged: cases with records that are not acknowledged or not owed, stale documents
+ * (view_restore.c), and finished instances whose archive retention has deleted. */
 #include "sim/judges/rule.h"
 #include "sim/sinks/search/query.h"
 #include "sim/sinks/search_checks/view.h"
@@ -91,11 +91,10 @@ struct operator_view *operator_view_new(struct search_engine *engine, uint32_t e
 void operator_view_free(struct operator_view *view) {
     for (size_t i = 0; i < TRUTH_FAMILIES; i++) {
         text_free(&view->aliases[i]);
+        search_id_table_free(&view->stale[i]);
     }
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
-        sim_paged_free(&view->partitions[p].unwritten);
-        sim_paged_free(&view->partitions[p].unmarked);
-        sim_paged_free(&view->partitions[p].unarchived);
+        view_drop_duties(&view->partitions[p]);
     }
     truth_done(&view->truth);
     truth_copy_free(&view->wanted);
@@ -119,18 +118,9 @@ void operator_view_witness(struct operator_view *view, uint32_t exporter, wg_par
         return;
     }
     own->heard = record->position;
-    if (record->record_type == WG_EVENT && record->key > own->highest_key &&
-        wg_key_partition(record->key) == partition) {
-        own->highest_key = record->key;
-    }
-    uint32_t whole = truth_hear(&view->truth, partition, record);
-    if (whole == SEARCH_NO_ID) {
-        return;
-    }
-    view_add_duties(view, partition, record);
-    if (own->reused_to > 0 &&
-        walk_int_or(truth_id(&view->truth, whole, &view->buffer), 0) <= own->reused_to) {
-        truth_edit(&view->truth, whole)->is_disturbed = true;
+    if (truth_hear(&view->truth, partition, record) != SEARCH_NO_ID) {
+        view_note_stale(view);
+        view_add_duties(view, partition, record);
     }
 }
 
@@ -261,7 +251,8 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         search_hit_load(&hits, i, &view->hit);
         uint32_t number = truth_find(&view->truth, family, hit->id);
         if (number == SEARCH_NO_ID) {
-            if (view->tells && view->knows_all && view->wrong++ < VIEW_MOST_REPORTED) {
+            if (view->tells && view->knows_all && !view_is_stale(view, family, hit->id) &&
+                view->wrong++ < VIEW_MOST_REPORTED) {
                 sim_service_violate(view->engine->service, VIEW_INVARIANT,
                                     sim_reason("unknown-document"), blame_of(view),
                                     hit->version.writer, (int32_t)view->exporter,
@@ -276,7 +267,8 @@ static void look_at(struct operator_view *view, enum truth_family family) {
                            text_equal(hit->id, truth_id(&view->truth, whole, &view->buffer));
         view->instances += is_instance;
         view->archived += is_instance && view_is_archive(hit->index);
-        if (is_in_question(truth_at(&view->truth, whole))) {
+        if (is_in_question(truth_at(&view->truth, whole)) &&
+            !truth_at(&view->truth, number)->is_stale) {
             compare(view, number);
         }
     }
@@ -291,7 +283,7 @@ static void look(struct operator_view *view) {
     }
     for (uint32_t i = 0; i < truth->entities.count; i++) {
         const struct truth_entity *entity = truth_at(truth, i);
-        if (entity->family != TRUTH_CASE && entity->found_in == NULL &&
+        if (entity->family != TRUTH_CASE && entity->found_in == NULL && !entity->is_stale &&
             is_in_question(truth_at(truth, entity->of_case))) {
             truth_load(truth, i, &view->wanted);
             complain(view, "document-missing", "is missing from %.*s",
@@ -312,8 +304,7 @@ static void look(struct operator_view *view) {
 bool view_knows_all(const struct operator_view *view) {
     const struct sim_service *service = view->engine->service;
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
-        if (view->partitions[p].reused_to != 0 ||
-            sim_service_owed_after(service, view->exporter, p) != 0) {
+        if (sim_service_owed_after(service, view->exporter, p) != 0) {
             return false;
         }
     }
@@ -327,11 +318,8 @@ const char *view_why_not_comparable(const struct operator_view *view,
         return SIM_BUDGET_EXCEEDED;
     }
     wg_position owed_after = sim_service_owed_after(service, view->exporter, whole->partition);
-    if (owed_after > 0 && (!whole->has_start || whole->first_position <= owed_after)) {
-        return "the exporter was disabled after the process or instance started";
-    }
-    return whole->is_disturbed || (!whole->has_start && !view_knows_all(view))
-               ? "the search engine kept documents of records that a restore discarded"
+    return (whole->has_start ? whole->first_position <= owed_after : !view_knows_all(view))
+               ? "the exporter was disabled after the process or instance started"
                : NULL;
 }
 
@@ -342,10 +330,14 @@ static void choose_cases(struct operator_view *view) {
     for (uint32_t i = 0; i < view->truth.entities.count; i++) {
         const struct truth_entity *whole = truth_at(&view->truth, i);
         if (whole->family != TRUTH_CASE) {
+            sim_service_not_checked(service, VIEW_INVARIANT, view->exporter,
+                                    "the search engine kept documents of records that a restore "
+                                    "discarded",
+                                    truth_is_stale(&view->truth, i));
             continue;
         }
         const char *reason = view_why_not_comparable(view, whole);
-        bool is_awaited = reason == NULL &&
+        bool is_awaited = reason == NULL && !whole->is_stale &&
                           whole->last_position <=
                               sim_service_acknowledged(service, view->exporter, whole->partition);
         if (reason != NULL) {

@@ -24,6 +24,7 @@ struct logged_record {
     uint32_t json_len;
     wg_partition_id partition;
     uint8_t value_type, intent;
+    struct truth_effects effects;
 };
 
 struct hearing {
@@ -466,13 +467,6 @@ static listener listener_of(const struct wg_record *record) {
 static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
                           const struct wg_record *record, text_view json) {
     listener listen = listener_of(record);
-    if (truth->keeps_log) {
-        uint64_t json_at = sim_paged_append(&truth->texts, json.ptr, json.len);
-        *(struct logged_record *)sim_paged_push(&truth->log) =
-            (struct logged_record){record->position, record->timestamp_ms, json_at,
-                                   (uint32_t)json.len, partition, record->value_type,
-                                   record->intent};
-    }
     truth->effects = (struct truth_effects){.ends_instance = false};
     struct hearing hearing = {
         .truth = truth, .record = record, .partition = partition, .of_case = truth->entities.count};
@@ -495,6 +489,13 @@ static uint32_t hear_json(struct truth *truth, wg_partition_id partition,
     whole->is_awaited = false; /* it has moved on since it was to be compared */
     listen(&hearing);
     store_open(truth);
+    if (truth->keeps_log) {
+        uint64_t json_at = sim_paged_append(&truth->texts, json.ptr, json.len);
+        *(struct logged_record *)sim_paged_push(&truth->log) =
+            (struct logged_record){record->position, record->timestamp_ms, json_at,
+                                   (uint32_t)json.len, partition, record->value_type,
+                                   record->intent, truth->effects};
+    }
     return hearing.of_case;
 }
 
@@ -505,12 +506,22 @@ uint32_t truth_hear(struct truth *truth, wg_partition_id partition,
     return json.len == 0 ? SEARCH_NO_ID : hear_json(truth, partition, record, json);
 }
 
-void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last) {
+void truth_make_stale(struct truth *truth, const uint32_t *entities, uint32_t count) {
+    for (uint32_t i = 0; i < count; i++) {
+        truth_edit(truth, entities[i])->is_stale = true;
+    }
+}
+
+void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last,
+                   bool documents_stay) {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < truth->log.count; i++) {
         struct logged_record logged = *(const struct logged_record *)sim_paged_at(&truth->log, i);
         if (logged.partition != partition || logged.position <= last) {
             *(struct logged_record *)sim_paged_edit(&truth->log, kept++) = logged;
+        } else if (documents_stay) {
+            truth_make_stale(truth, logged.effects.changed, logged.effects.changed_count);
+            truth_make_stale(truth, logged.effects.marked, logged.effects.marked_count);
         }
     }
     sim_paged_pop_back(&truth->log, truth->log.count - kept);

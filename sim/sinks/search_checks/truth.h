@@ -38,12 +38,14 @@ struct truth_entity {
      * a process that was DELETED. */
     wg_position stored_position;
     bool is_in_runtime, is_archived, is_marked;
+    /* Its document may show a record that a restore has discarded. Of a case: that of its instance
+     * may, and the archiver then moves all others at the wrong time. */
+    bool is_stale;
     /* Of a case. */
     wg_partition_id partition;
     wg_position first_position, last_position;
     int64_t ended_ms;
-    bool has_start;    /* the start of its instance was heard */
-    bool is_disturbed; /* a restore has discarded some of its records, or reuses its keys */
+    bool has_start; /* the start of its instance was heard */
     /* For who compares. */
     bool is_awaited, is_wrong, is_reported, has_expired;
     const struct search_index *found_in;
@@ -86,8 +88,11 @@ void truth_done(struct truth *truth);
 /* Each committed record once, in the order of its partition. Returns the number of its case, or
  * SEARCH_NO_ID. */
 uint32_t truth_hear(struct truth *truth, wg_partition_id partition, const struct wg_record *record);
-/* Removes the records of a partition after `last` from the log; entities stay as they are. */
-void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last);
+/* Removes the records of a partition after `last` from the log. If `documents_stay`, the entities
+ * that they affected become stale. */
+void truth_cut_log(struct truth *truth, wg_partition_id partition, wg_position last,
+                   bool documents_stay);
+void truth_make_stale(struct truth *truth, const uint32_t *entities, uint32_t count);
 /* Hears record `i` of the log of `from`. Returns its partition, and the record without a value. */
 wg_partition_id truth_hear_again(struct truth *truth, const struct truth *from, uint32_t i,
                                  struct wg_record *ret_record);
@@ -100,6 +105,10 @@ static inline const struct truth_entity *truth_at(const struct truth *truth, uin
 }
 static inline struct truth_entity *truth_edit(struct truth *truth, uint32_t number) {
     return sim_paged_edit(&truth->entities, number);
+}
+static inline bool truth_is_stale(const struct truth *truth, uint32_t number) {
+    const struct truth_entity *entity = truth_at(truth, number);
+    return entity->is_stale || truth_at(truth, entity->of_case)->is_stale;
 }
 /* Replaces the content of `buffer`. */
 text_view truth_id(const struct truth *truth, uint32_t number, struct text *buffer);

@@ -18,8 +18,6 @@ struct view_duty {
 
 struct partition_view {
     wg_position heard, redelivered_to;
-    wg_key highest_key;
-    wg_key reused_to; /* documents of a discarded log may have keys up to this one */
     /* struct view_duty, in log order: documents to write, incident marks, instances to archive. */
     struct sim_paged_deque unwritten, unmarked, unarchived;
     wg_position marked_to; /* the incident task's position, as last acknowledged */
@@ -39,6 +37,7 @@ struct operator_view {
     struct search_engine *engine;
     uint32_t exporter;
     struct truth truth;
+    struct search_id_table stale[TRUTH_FAMILIES]; /* documents that discarded records affected */
     struct truth_copy wanted; /* the entity that is being compared, ... */
     struct search_hit hit;    /* ... and its document */
     struct truth_copy incident; /* that is open there */
@@ -90,11 +89,18 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
 /* Notes that the entity has this document in that index. */
 void view_note_stored(struct operator_view *view, uint32_t entity, const struct search_index *index,
                       text_view source);
-/* Whether the entity can be checked while the run goes on. */
+/* Whether the records of the entity's case are known, and its documents are the exporter's work. */
+bool view_is_followed(const struct operator_view *view, uint32_t entity);
+/* Whether the entity can be compared while the run goes on. */
 bool view_is_watched(const struct operator_view *view, uint32_t entity);
 /* Reports a violation about that entity, once per case. */
 void view_report(struct operator_view *view, uint32_t entity, struct sim_reason reason,
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* --- view_restore.c --- */
+bool view_is_stale(struct operator_view *view, enum truth_family family, text_view id);
+/* Marks the entities of the record that the truth has just heard, if their documents are stale. */
+void view_note_stale(struct operator_view *view);
 
 /* --- view_progress.c --- */
 struct view_pace view_pace_of(const struct search_engine *engine, uint32_t exporter);
@@ -103,8 +109,7 @@ void view_add_duties(struct operator_view *view, wg_partition_id partition,
                      const struct wg_record *record);
 /* A background task has written or deleted a document. */
 void view_note_progress(struct partition_view *own, bool is_archiver);
-/* Forgets the duties after `last`. */
-void view_drop_duties(struct partition_view *own, wg_position last);
+void view_drop_duties(struct partition_view *own);
 /* Whether an instance that was due when the run converged still waits for a working archiver. */
 bool view_awaits_archiver(struct operator_view *view);
 

@@ -75,14 +75,10 @@ void view_add_duties(struct operator_view *view, wg_partition_id partition,
     }
 }
 
-void view_drop_duties(struct partition_view *own, wg_position last) {
-    struct sim_paged_deque *const lists[] = {&own->unwritten, &own->unmarked, &own->unarchived};
-    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        while (lists[i]->count > 0 &&
-               view_duty_at(lists[i], lists[i]->count - 1)->position > last) {
-            sim_paged_pop_back(lists[i], 1);
-        }
-    }
+void view_drop_duties(struct partition_view *own) {
+    sim_paged_free(&own->unwritten);
+    sim_paged_free(&own->unmarked);
+    sim_paged_free(&own->unarchived);
     own->marked_to = own->marks_due_since = own->archive_due_since = 0;
 }
 
@@ -102,7 +98,7 @@ static bool is_binding(const struct operator_view *view, wg_partition_id partiti
     while (index != NULL && view_family_of(view, index) == TRUTH_FAMILIES) {
         index = index->next;
     }
-    return index != NULL && view_is_watched(view, duty->entity) &&
+    return index != NULL && view_is_followed(view, duty->entity) &&
            duty->position >
                sim_service_owed_after(view->engine->service, view->exporter, partition);
 }
@@ -116,16 +112,19 @@ static bool is_written(const struct operator_view *view, const struct view_duty 
 }
 
 /* What the incident task has not yet changed for this duty, or NULL. A later record may have
- * replaced the duty. */
+ * replaced the duty. No incident may stay PENDING, even if its document is stale; but the archiver
+ * may take a stale instance for finished, and move its entries out of the queue. */
 static const char *missing_mark(const struct operator_view *view, const struct view_duty *duty) {
     const struct truth_entity *entity = truth_at(&view->truth, duty->entity);
-    if (entity->has_ended || entity->incident_position != duty->position) {
+    const struct truth_entity *whole = truth_at(&view->truth, entity->of_case);
+    if (entity->has_ended || entity->incident_position != duty->position ||
+        (whole->is_archived && truth_is_stale(&view->truth, duty->entity))) {
         return NULL;
     }
     if (entity->family == TRUTH_INCIDENT) {
         return entity->is_marked ? NULL : "state is \"PENDING\", but \"ACTIVE\"";
     }
-    if (entity->is_marked == (entity->open_incidents > 0)) {
+    if (entity->is_stale || entity->is_marked == (entity->open_incidents > 0)) {
         return NULL;
     }
     return entity->is_marked ? "incident is true, but false" : "incident is false, but true";
@@ -137,8 +136,17 @@ void operator_view_acknowledged(struct operator_view *view, wg_partition_id part
     wg_position marked_to = argument(metadata, "lastIncidentUpdatePosition", WG_POSITION_NONE);
     struct view_duty duty;
     own->marked_to = marked_to;
+    if (marked_to > position && view->reported++ < VIEW_MOST_REPORTED) {
+        sim_service_violate(view->engine->service, VIEW_INVARIANT,
+                            sim_reason_position("incident-task-ahead", position), SIM_BLAME_PLUGIN,
+                            partition, (int32_t)view->exporter,
+                            "the incident task is at position %lld, but only records up to %lld "
+                            "were written, so it will skip the incidents in between",
+                            (long long)marked_to, (long long)position);
+    }
     while (take_duty(&own->unwritten, position, &duty)) {
-        if (!is_written(view, &duty) && is_binding(view, partition, &duty)) {
+        if (!is_written(view, &duty) && !truth_is_stale(&view->truth, duty.entity) &&
+            is_binding(view, partition, &duty)) {
             enum truth_family family = truth_at(&view->truth, duty.entity)->family;
             view_report(view, duty.entity,
                         sim_reason_position("acknowledged-unwritten", duty.position),
@@ -191,7 +199,8 @@ static bool find_unarchived(struct operator_view *view, wg_partition_id partitio
         if (ret->position > acknowledged) {
             return false;
         }
-        if ((!instance.is_archived || instance.is_in_runtime) && is_binding(view, partition, ret)) {
+        if ((!instance.is_archived || instance.is_in_runtime) && !instance.is_stale &&
+            is_binding(view, partition, ret)) {
             int64_t ended_ms = truth_at(&view->truth, instance.of_case)->ended_ms;
             return at_ms - ended_ms > view->pace.archive_after_ms;
         }

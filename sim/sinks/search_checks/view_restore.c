@@ -1,27 +1,48 @@
-/* Checker operator-view, after a restore: it follows the restored log if the indices went back to a
- * dump, and otherwise leaves out the cases that documents of the discarded log may disturb. */
+/* Checker operator-view, after a restore: it follows the restored log. Unless the indices went back
+ * to a dump, it remembers which documents the discarded records have affected. */
 #include "sim/sinks/search_checks/view.h"
 
-static void mark_disturbed(struct operator_view *view, wg_partition_id partition,
-                           wg_position last) {
-    view->partitions[partition].reused_to = view->partitions[partition].highest_key;
+bool view_is_stale(struct operator_view *view, enum truth_family family, text_view id) {
+    struct search_id_key key = search_id_key_of(id, TEXT_NONE, 1);
+    return search_id_find(&view->stale[family], &key) != SEARCH_NO_ID;
+}
+
+/* The marks for an incident are derived from its document, so they are stale if that is. */
+void view_note_stale(struct operator_view *view) {
+    struct truth *truth = &view->truth;
+    for (uint32_t i = 0; i < truth->effects.changed_count; i++) {
+        uint32_t number = truth->effects.changed[i];
+        enum truth_family family = truth_at(truth, number)->family;
+        if (view->stale[family].entries.count == 0 ||
+            !view_is_stale(view, family, truth_id(truth, number, &view->buffer))) {
+            continue;
+        }
+        uint32_t whole = truth_find(truth, TRUTH_CASE, text_all(&view->buffer));
+        truth_make_stale(truth, &number, 1);
+        truth_make_stale(truth, &whole, whole != SEARCH_NO_ID);
+        truth_make_stale(truth, truth->effects.marked, truth->effects.marked_count);
+    }
+}
+
+static void remember_stale(struct operator_view *view) {
     for (uint32_t i = 0; i < view->truth.entities.count; i++) {
-        const struct truth_entity *whole = truth_at(&view->truth, i);
-        if (whole->family == TRUTH_CASE && whole->partition == partition &&
-            (!whole->has_ended || whole->last_position > last)) {
-            truth_edit(&view->truth, i)->is_disturbed = true;
+        struct truth_entity entity = *truth_at(&view->truth, i);
+        if (entity.is_stale && entity.family != TRUTH_CASE &&
+            !view_is_stale(view, entity.family, truth_id(&view->truth, i, &view->buffer))) {
+            struct search_id_key key = search_id_key_of(text_all(&view->buffer), TEXT_NONE, 1);
+            search_id_add(&view->stale[entity.family], &key, 0);
         }
     }
 }
 
-/* What earlier restores and retention did to a case does not follow from the log. */
+/* What the archiver and retention did to a case does not follow from the log. */
 static void inherit_cases(struct operator_view *view, struct truth *old) {
     for (uint32_t i = 0; i < view->truth.entities.count; i++) {
         if (truth_at(&view->truth, i)->family == TRUTH_CASE) {
             text_view id = truth_id(&view->truth, i, &view->buffer);
             struct truth_entity before = *truth_at(old, truth_find(old, TRUTH_CASE, id));
             struct truth_entity *whole = truth_edit(&view->truth, i);
-            whole->is_disturbed = before.is_disturbed;
+            whole->is_archived = before.is_archived;
             whole->is_reported = before.is_reported;
             whole->has_expired = before.has_expired && whole->has_ended;
         }
@@ -43,11 +64,12 @@ static void rebuild(struct operator_view *view) {
     struct truth old = view->truth;
     truth_init(&view->truth, true, view->truth.preview_bytes);
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
-        view_drop_duties(&view->partitions[p], 0);
+        view_drop_duties(&view->partitions[p]);
     }
     for (uint32_t i = 0; i < old.log.count; i++) {
         struct wg_record record;
         wg_partition_id partition = truth_hear_again(&view->truth, &old, i, &record);
+        view_note_stale(view);
         view_add_duties(view, partition, &record);
     }
     inherit_cases(view, &old);
@@ -61,18 +83,10 @@ void operator_view_restored(struct operator_view *view, bool from_dump) {
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
         struct partition_view *own = &view->partitions[p];
         wg_position last = sim_service_last_position(view->engine->service, p);
-        if (own->heard <= last) {
-            continue; /* nothing that was discarded has reached the exporter */
-        }
-        own->heard = last;
+        own->heard = last < own->heard ? last : own->heard;
         own->redelivered_to = last < own->redelivered_to ? last : own->redelivered_to;
-        view_drop_duties(own, last);
-        truth_cut_log(&view->truth, p, last);
-        if (!from_dump) {
-            mark_disturbed(view, p, last);
-        }
+        truth_cut_log(&view->truth, p, last, !from_dump);
     }
-    if (from_dump) {
-        rebuild(view);
-    }
+    remember_stale(view);
+    rebuild(view);
 }

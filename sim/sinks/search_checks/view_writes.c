@@ -19,10 +19,14 @@ static bool is_disturbed(const struct operator_view *view) {
     return view->engine->has_lost || view->is_shared;
 }
 
-bool view_is_watched(const struct operator_view *view, uint32_t entity) {
+bool view_is_followed(const struct operator_view *view, uint32_t entity) {
     struct truth_entity whole = *truth_at(&view->truth, truth_at(&view->truth, entity)->of_case);
     return !is_disturbed(view) && !whole.has_expired && !whole.is_reported &&
            view_why_not_comparable(view, &whole) == NULL;
+}
+
+bool view_is_watched(const struct operator_view *view, uint32_t entity) {
+    return !truth_is_stale(&view->truth, entity) && view_is_followed(view, entity);
 }
 
 void view_report(struct operator_view *view, uint32_t entity, struct sim_reason reason,
@@ -60,6 +64,7 @@ void view_note_stored(struct operator_view *view, uint32_t entity, const struct 
     own->stored_position = position > own->stored_position ? position : own->stored_position;
     if (view_is_archive(index)) {
         own->is_archived = own->is_archived || source.len > 0;
+        truth_edit(&view->truth, own->of_case)->is_archived = true;
         return;
     }
     own->is_in_runtime = source.len > 0;
@@ -261,7 +266,9 @@ void view_on_change(void *ctx, const struct search_call *call, const struct sear
     }
     uint32_t number = truth_find(&view->truth, family, write->id);
     if (number == SEARCH_NO_ID) {
-        check_unknown(view, call, write);
+        if (!view_is_stale(view, family, write->id)) {
+            check_unknown(view, call, write);
+        }
         return;
     }
     if (view_is_watched(view, number)) {

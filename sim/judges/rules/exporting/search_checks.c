@@ -9,13 +9,15 @@ const struct judge_rule judge_operator_view_rule = {
         "process exactly once, in the state that the log gives it. A document only shows states "
         "that the log has had, never returns to an older one, and is written before its record is"
         " acknowledged. Incidents are marked, and finished instances are archived completely, in "
-        "bounded time.",
+        "bounded time. The position of the incident task never passes an incident that it has not "
+        "marked, or a record that has not been written.",
     .scope =
         "The `camunda` exporter on a simulated search engine: at each write and acknowledgement, "
         "and within 3 minutes after the last one or the last write of a background task. "
         "Excluded: documents deleted by retention, instances started before the exporter was last"
-        " enabled, and instances whose records or keys a restore discarded while the search "
-        "engine kept its contents.",
+        " enabled, and the content of documents that were affected by records which a restore "
+        "discarded. If that is an instance's own document, its other documents are checked only "
+        "for skipped incidents.",
     .blame = "plugin; configuration for a wrong index prefix; sink if it has lost documents",
 };
 

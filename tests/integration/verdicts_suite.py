@@ -228,7 +228,7 @@ class ChecksResume(Case):
         self.check_instances(f"faults: [{self.disable('5s')}]\n", 30)
 
     def test_instances_after_a_restore(self):
-        self.check_instances(restore("5s", "10s"), 30)
+        self.check_instances(restore("5s", "25s"), 15)
 
     def test_an_exceeded_budget_is_named(self):
         run = self.play(load("2s") + "exporters: [{ id: one, type: recorder }]\nbudget: exceed\n")

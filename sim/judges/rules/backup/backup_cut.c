@@ -49,7 +49,8 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 }
 
 /* The latest checkpoint that the sender had processed, or NULL. */
-static const struct cut *cut_before(const struct cuts *own, const struct wg_command_origin *origin) {
+static const struct cut *cut_before(const struct cuts *own,
+                                    const struct wg_command_origin *origin) {
     for (uint32_t i = own->cuts.count; i > 0; i--) {
         const struct cut *cut = judge_deque_at(&own->cuts, i - 1);
         if (cut->partition == origin->partition && cut->position <= origin->processed) {

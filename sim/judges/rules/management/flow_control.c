@@ -275,12 +275,15 @@ static void on_exporter_start(struct sim_judges *b, wg_node_id node, const struc
     flow_of(b, node, claim->partition)->backlog_at = b->now;
 }
 
-/* An exporter has been handed at least what it has acknowledged. */
+/* An exporter has been handed at least what it has acknowledged, except during a replay. */
 static void note_backlog(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          struct flow *flow, wg_position written) {
     for (uint32_t e = 0; e < b->exporter_count; e++) {
-        wg_position backlog = written - judge_ledger(b, p, e)->slots[node].stored + 1;
-        if (2 * backlog > b->setup->write_limit.acceptable_backlog ||
+        const struct judge_slot *slot = &judge_ledger(b, p, e)->slots[node];
+        bool may_replay = slot->last_ok < slot->replay_to || slot->called > b->now - REACHES_DISK;
+        wg_position handed =
+            may_replay && slot->last_ok < slot->stored ? slot->last_ok : slot->stored;
+        if (2 * (written - handed + 1) > b->setup->write_limit.acceptable_backlog ||
             judge_replica(b, node, p)->director != 1) {
             flow->backlog_at = b->now;
         }

@@ -214,7 +214,11 @@ static bool advance(struct sim_liveness *phase, wg_partition_id p) {
     const struct wg_partition_options *partition = &c->partitions[p - 1];
     wg_node_id leader = sim_cluster_leader(c, p);
     struct replica r = {.phase = phase, .c = c, .progress = &phase->partitions[p - 1], .p = p};
-    r.leader = leader == WG_NODE_NONE ? NULL : c->brokers[leader];
+    if (leader != WG_NODE_NONE) {
+        r.leader = c->brokers[leader];
+        /* As a gateway learns it. A deposed leader with a stalled thread never redirects them. */
+        sim_workload_set_leader(c->workload, p, leader);
+    }
     while (r.progress->goal < GOAL_COUNT) {
         for (uint32_t m = 0; m < partition->member_count; m++) {
             r.broker = c->brokers[partition->members[m]];

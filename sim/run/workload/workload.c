@@ -470,6 +470,10 @@ void sim_workload_stop_chaos(struct sim_workload *w, wg_time now) {
     workload_clients_trickle(w, now);
 }
 
+void sim_workload_set_leader(struct sim_workload *w, wg_partition_id partition, wg_node_id leader) {
+    w->clients[partition].guess = leader;
+}
+
 void sim_workload_quiesce(struct sim_workload *w, wg_time now) {
     w->quiesced = true;
     w->last_work = now;

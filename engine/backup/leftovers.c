@@ -3,7 +3,6 @@
 #include "backup/work.h"
 
 static const wg_time pause = 60 * WG_SECOND;
-#define MOST_UNREADABLE 3u
 
 #define LEFT "nobody went on with the backup"
 
@@ -21,17 +20,6 @@ void backup_look_later(struct wg_backups *backups) {
     }
 }
 
-/* A manifest that cannot be read may have been damaged on its way; or for good, and then nothing is
- * gained by looking for ever. */
-static void note_outcome(struct wg_backups *backups, const struct wg_backup_task *done) {
-    const char *why;
-    wg_status status = wg_backup_task_status(done, &why);
-    backups->unreadable = status == WG_CORRUPT ? backups->unreadable + 1 : 0;
-    if (status != WG_OK && backups->unreadable < MOST_UNREADABLE) {
-        backup_look_later(backups);
-    }
-}
-
 static struct wg_backup_task *leftovers_next(struct backup_work *work,
                                              struct wg_backup_task *done) {
     struct leftovers *l = (struct leftovers *)work;
@@ -41,7 +29,6 @@ static struct wg_backup_task *leftovers_next(struct backup_work *work,
         return wg_backup_find(backups->env, &backups->layout,
                               backup_any_node(backups, one ? (uint64_t)l->latest : WG_BACKUP_ANY));
     }
-    note_outcome(backups, done);
     if (work->kept == NULL) {
         work->kept = done;
     }
@@ -58,6 +45,8 @@ static struct wg_backup_task *leftovers_next(struct backup_work *work,
                                      l->latest == INT64_MAX ? LEFT : BACKUP_LEADER_CHANGED);
         }
     }
+    /* A former leader that was frozen may begin a backup at any later time. */
+    backup_look_later(backups);
     return NULL;
 }
 
@@ -73,8 +62,6 @@ static void look(struct wg_backups *backups, int64_t latest) {
 void wg_backups_recover(struct wg_backups *backups, int64_t latest) {
     backups->begun = latest > backups->begun ? latest : backups->begun;
     look(backups, latest);
-    /* Whoever led before may not know yet that it does not, and begin one after this look. */
-    backup_look_later(backups);
 }
 
 void backup_look_now(struct wg_backups *backups) { look(backups, INT64_MAX); }

@@ -164,9 +164,6 @@ static struct wg_backup_task *save(struct take *t) {
 static struct wg_backup_task *end(struct take *t, enum wg_backup_status outcome) {
     struct wg_backups *backups = t->work.service;
     backup_release(backups, t->id);
-    /* The store may not have heard of a failure. And until now, the search for abandoned backups
-     * has skipped this ID, which a former leader may have started too. */
-    backup_look_later(backups);
     wg_claim(backups->env, WG_CLAIM_BACKUP, backups->partition, (uint64_t)t->id, outcome,
              (uint64_t)t->position, 0);
     return NULL;

@@ -50,7 +50,6 @@ struct wg_backups {
     struct backup_hold holds[BACKUP_HOLDS];
     struct wg_backup_layout layout;
     wg_time look_at; /* for unfinished backups; WG_TIME_NEVER = nobody knows of any */
-    uint32_t unreadable; /* looks in a row that met a manifest which could not be read */
 };
 
 /* service.c */
@@ -77,7 +76,7 @@ void backup_stop_saving(struct wg_backups *backups, int64_t id);
 bool backup_is_being_deleted(const struct wg_backups *backups, int64_t id);
 
 /* leftovers.c */
-/* One may have been left in progress, because the store could not be told: looks in a minute. */
+/* Searches for abandoned backups in a minute, and then again a minute after each search. */
 void backup_look_later(struct wg_backups *backups);
 void backup_look_now(struct wg_backups *backups);
 

@@ -472,7 +472,6 @@ static void what_is_left_is_looked_for_again(void **unused) {
     assert_int_equal(backup(&b, 3).backup, WG_BACKUP_IN_PROGRESS);
     look_again(&b);
     expect(&b, 3, WG_BACKUP_FAILED, "nobody went on with the backup");
-    assert_int_equal(b.later, 0);
     broker_free(&b);
 }
 
@@ -483,10 +482,11 @@ static void what_the_former_leader_begins_late_is_found(void **unused) {
     lead(&b);
     wg_backups_recover(b.backups, 3);
     settle(&b);
+    look_again(&b);
+    look_again(&b);
     make_in_progress(&b, 2, 3);
     look_again(&b);
     expect(&b, 3, WG_BACKUP_FAILED, "nobody went on with the backup");
-    assert_int_equal(b.later, 0);
     broker_free(&b);
 }
 

@@ -35,6 +35,7 @@ static void add(struct sums *sums, const char *scenario, uint32_t run,
             is_same_text(sum->total.exporter, entry->exporter) &&
             is_same_text(sum->total.reason, entry->reason)) {
             sum->total.count += entry->count;
+            sum->total.evaluations += entry->evaluations;
             sum->runs += sum->last_run != run;
             sum->last_run = run;
             return;
@@ -123,9 +124,13 @@ void wg_excused_lines(const struct wg_run_result *runs, uint32_t count, uint32_t
     for (uint32_t i = 0; i < shown; i++) {
         const struct sum *sum = &sums.all[i];
         struct wg_phrase line = wg_phrase(
-            "excused: %s reported no failure, because %s (%s in %s)", sum->total.check,
-            sum->total.reason, wg_counted(sum->total.count, "time").text,
-            wg_counted(sum->runs, "run").text);
+            "excused: %s reported no failure, because %s (in %u of %s: ", sum->total.check,
+            sum->total.reason, sum->runs, wg_counted(count, "run").text);
+        wg_phrase_add(&line, "%s", wg_counted(sum->total.count, "time").text);
+        if (sum->total.evaluations > 0) {
+            wg_phrase_add(&line, " in %s", wg_counted(sum->total.evaluations, "check").text);
+        }
+        wg_phrase_add(&line, ")");
         put(line.text, out);
     }
     if (shown < sums.count) {

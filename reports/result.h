@@ -40,6 +40,7 @@ struct wg_result_not_checked { /* a check that was not made, or a failure that w
     char *check, *reason;
     char *exporter; /* id or NULL */
     uint64_t count;
+    uint64_t evaluations; /* of the invariant, if it was excused; 0 = unknown */
 };
 
 /* Where judges looked for what an exporter has stored. */

@@ -99,6 +99,9 @@ json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
     set(object, "exporter", wg_json_text(entry->exporter));
     set(object, "reason", wg_json_text(entry->reason));
     set(object, "count", number(entry->count));
+    if (entry->evaluations > 0) {
+        set(object, "evaluations", number(entry->evaluations));
+    }
     return object;
 }
 

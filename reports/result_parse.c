@@ -72,6 +72,7 @@ static struct wg_result_not_checked *parse_not_checked(const json_t *list, uint3
             .reason = text_of(object, "reason"),
             .exporter = text_of(object, "exporter"),
             .count = number_of(object, "count"),
+            .evaluations = number_of(object, "evaluations"),
         };
     }
     return entries;

@@ -201,7 +201,8 @@ struct sim_fact {
      * exporter + 1; DISK_WRITE: a number that only writes of these very bytes have, 0 = none;
      * PLUGIN_BREACH: enum sim_breach; BROKER_START: 1 = an older process still runs; PLUGIN_ACK:
      * 1 = with metadata, even if it is empty; ADMIN: the ID of its backup; WRITE_LIMIT: 1 = with a
-     * ramp or throttling; PLUGIN_RETURN: the time that the call still takes after `at`. */
+     * ramp or throttling; PLUGIN_RETURN: the time that the call still takes after `at`;
+     * MESSAGE_LOST: 1 = its link has a fault. */
     uint64_t more;
 };
 

@@ -10,29 +10,18 @@
 
 /* The order matters where a model asks another one. Rows end with NULL. */
 static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
-    [SIM_FACT_PHASE] = {judge_replica_phase, judge_calm_fact},
-    [SIM_FACT_BROKER_START] = {judge_replica_start, judge_calm_fact, judge_unclaimed_started,
-                               judge_enabled_fact, judge_ledger_broker_start,
-                               judge_disruptions_fact},
-    [SIM_FACT_BROKER_END] = {judge_replica_end, judge_calm_fact, judge_enabled_fact,
-                             judge_instance_end, judge_kept_end, judge_repeats_end,
-                             judge_disruptions_fact},
-    [SIM_FACT_BROKER_PAUSED] = {judge_calm_fact},
-    [SIM_FACT_BROKER_RESUMED] = {judge_calm_fact},
-    [SIM_FACT_CLOCK] = {judge_calm_fact},
-    [SIM_FACT_MESSAGE_LOST] = {judge_calm_fact, judge_links_fact, judge_disruptions_fact},
-    [SIM_FACT_MESSAGE_DELIVERED] = {judge_links_fact, judge_enabled_mail},
-    [SIM_FACT_FAULT_BEGIN] = {judge_calm_fact},
-    [SIM_FACT_FAULT_END] = {judge_calm_fact, judge_disruptions_fact},
-    [SIM_FACT_ADMIN] = {judge_calm_fact, judge_exporting_admin, judge_enabled_mail,
-                        judge_enabled_asked},
-    [SIM_FACT_ADMIN_DONE] = {judge_calm_fact, judge_exporting_admin, judge_enabled_fact,
-                             judge_ledger_resumed},
-    [SIM_FACT_DISK_SPACE] = {judge_calm_fact, judge_replica_disk},
-    [SIM_FACT_DISK_ERROR] = {judge_calm_fact, judge_mirror_failed, judge_replica_disk},
+    [SIM_FACT_PHASE] = {judge_replica_phase},
+    [SIM_FACT_BROKER_START] = {judge_replica_start, judge_unclaimed_started, judge_enabled_fact,
+                               judge_ledger_broker_start},
+    [SIM_FACT_BROKER_END] = {judge_replica_end, judge_enabled_fact, judge_instance_end,
+                             judge_kept_end, judge_repeats_end},
+    [SIM_FACT_CLOCK] = {judge_clock_set},
+    [SIM_FACT_MESSAGE_DELIVERED] = {judge_enabled_mail},
+    [SIM_FACT_ADMIN] = {judge_exporting_admin, judge_enabled_mail, judge_enabled_asked},
+    [SIM_FACT_ADMIN_DONE] = {judge_exporting_admin, judge_enabled_fact, judge_ledger_resumed},
+    [SIM_FACT_DISK_ERROR] = {judge_mirror_failed},
     [SIM_FACT_DISK_REFUSED] = {judge_room_fact},
-    [SIM_FACT_DISK_WIPED] = {judge_replica_emptied, judge_calm_fact, judge_exporting_wiped,
-                             judge_enabled_fact, judge_disruptions_fact},
+    [SIM_FACT_DISK_WIPED] = {judge_replica_emptied, judge_exporting_wiped, judge_enabled_fact},
     [SIM_FACT_DISK_OPEN] = {judge_mirror_open},
     [SIM_FACT_DISK_WRITE] = {judge_mirror_write},
     [SIM_FACT_DISK_RESIZE] = {judge_mirror_resize},
@@ -41,36 +30,32 @@ static const judge_fact_fn model_facts[SIM_FACT_COUNT][MOST_MODELS + 1] = {
                                judge_enabled_renamed},
     [SIM_FACT_DISK_REMOVED] = {judge_mirror_removed, judge_unclaimed_removed},
     [SIM_FACT_DISK_POWER_LOST] = {judge_mirror_power_lost},
-    [SIM_FACT_DISK_DAMAGED] = {judge_mirror_damaged, judge_enabled_fact, judge_disruptions_fact},
+    [SIM_FACT_DISK_DAMAGED] = {judge_mirror_damaged, judge_enabled_fact},
     [SIM_FACT_PLUGIN_CALL] = {judge_ledger_call, judge_enabled_call, judge_instance_call},
-    [SIM_FACT_PLUGIN_RETURN] = {judge_ledger_return, judge_instance_return, judge_calm_return},
+    [SIM_FACT_PLUGIN_RETURN] = {judge_ledger_return, judge_instance_return},
     [SIM_FACT_PLUGIN_ACK] = {judge_ledger_ack},
     [SIM_FACT_PLUGIN_FILTER] = {judge_ledger_filter},
     [SIM_FACT_PLUGIN_CONTRACT] = {judge_ledger_contract, judge_missing_note},
     [SIM_FACT_PLUGIN_SKIP] = {judge_ledger_skip},
     [SIM_FACT_STORAGE] = {judge_tally_storage},
-    [SIM_FACT_OBJECT] = {judge_stored_fact, judge_disruptions_fact},
+    [SIM_FACT_OBJECT] = {judge_stored_fact, judge_stored_upload},
     [SIM_FACT_SINK_PUT] = {judge_ledger_put},
     [SIM_FACT_SINK_DURABLE] = {judge_ledger_durable},
     [SIM_FACT_SINK_HOLDS] = {judge_holdings_note},
     [SIM_FACT_SINK_RESTORED] = {judge_ledger_sink_restored},
-    [SIM_FACT_RESTORED] = {judge_restored, judge_disruptions_fact}};
+    [SIM_FACT_RESTORED] = {judge_restored}};
 
 static const judge_claim_fn model_claims[WG_CLAIM_COUNT][MOST_MODELS + 1] = {
-    [WG_CLAIM_ROLE] = {judge_replica_claim, judge_calm_claim, judge_enabled_role,
-                       judge_disruptions_claim},
+    [WG_CLAIM_ROLE] = {judge_replica_claim, judge_enabled_role},
     [WG_CLAIM_COMMIT] = {judge_room_claim, judge_canon_commit},
     [WG_CLAIM_PROCESSED] = {judge_replica_processed, judge_pace_processed},
     [WG_CLAIM_SNAPSHOT] = {judge_replica_claim, judge_room_claim},
-    [WG_CLAIM_SNAPSHOT_RECEIVED] = {judge_replica_claim, judge_calm_claim, judge_room_claim},
-    [WG_CLAIM_PARTITION_FAILED] = {judge_replica_claim, judge_calm_claim, judge_disruptions_claim},
-    [WG_CLAIM_TRANSITION] = {judge_replica_claim, judge_calm_claim, judge_instance_transition,
-                             judge_room_claim, judge_disruptions_claim},
-    [WG_CLAIM_REPLAY_DONE] = {judge_disruptions_claim},
+    [WG_CLAIM_SNAPSHOT_RECEIVED] = {judge_replica_claim, judge_room_claim},
+    [WG_CLAIM_PARTITION_FAILED] = {judge_replica_claim},
+    [WG_CLAIM_TRANSITION] = {judge_replica_claim, judge_instance_transition},
     [WG_CLAIM_BACKUP_HOLD] = {judge_kept_claim},
-    [WG_CLAIM_DIRECTOR] = {judge_replica_claim, judge_calm_claim, judge_enabled_director,
-                           judge_instance_start},
-    [WG_CLAIM_EXPORTER_SETTING] = {judge_enabled_claim, judge_calm_claim},
+    [WG_CLAIM_DIRECTOR] = {judge_replica_claim, judge_enabled_director, judge_instance_start},
+    [WG_CLAIM_EXPORTER_SETTING] = {judge_enabled_claim},
     [WG_CLAIM_EXPORTER_START] = {judge_ledger_start, judge_instance_start},
     [WG_CLAIM_EXPORTER_POSITION] = {judge_ledger_stored, judge_finished_stored}};
 
@@ -177,8 +162,8 @@ void judge_audience_make(struct judge_audience *audience) {
         hear_facts(audience, judge_rules[i]->on.fact_before, 1);
         hear_claims(audience, judge_rules[i]->on.claim_before, 1);
     }
-    hear_facts(audience, judge_troubles_handlers.fact, 1);
-    hear_claims(audience, judge_troubles_handlers.claim, 1);
+    hear_facts(audience, judge_cause_handlers.fact, 1);
+    hear_claims(audience, judge_cause_handlers.claim, 1);
     hear_facts(audience, model_facts[0], MOST_MODELS + 1);
     hear_claims(audience, model_claims[0], MOST_MODELS + 1);
     for (uint32_t i = 0; i < RULE_COUNT; i++) {

@@ -4,6 +4,7 @@
 #define SIM_JUDGES_JUDGE_H
 
 #include "sim/base/facts.h"
+#include "sim/judges/cause.h"
 #include "sim/judges/reason.h"
 #include "waggle/node.h"
 #include "waggle/trace.h"
@@ -46,8 +47,6 @@ struct sim_store_reader {
                  void (*each)(void *, const char *name, uint64_t size, bool damaged),
                  void *each_ctx);
     uint64_t (*read)(void *ctx, const char *name, uint64_t offset, void *out, uint64_t len);
-    /* When the last call ends that a fault has affected; 0 = none. May be NULL. */
-    wg_time (*troubled_until)(void *ctx);
     wg_time latency; /* of a call, on average */
 };
 
@@ -99,9 +98,8 @@ struct sim_judge_setup {
     uint32_t multi_count;
     struct sim_judge_timer *timers; /* of all processes */
     uint32_t timer_count;
-    /* Whether faults of that kind affect only exporters and what they write to, or the backup
-     * store. NULL = none does. */
-    bool (*is_downstream_fault)(uint32_t kind);
+    /* Whether faults of that kind hit exporters or what they write to. NULL = none does. */
+    bool (*is_sink_fault)(uint32_t kind);
     struct sim_judge_element *elements; /* of general processes (elements.h) */
     uint32_t element_count;             /* if there are any, committed records keep their values */
     /* Told every committed event then, for the clients; may be NULL. */
@@ -244,8 +242,9 @@ bool sim_judges_backup_is_slow(const struct sim_judges *judges);
 /* The network made another copy of a request that is under way; `client` as in its fact. */
 void sim_judges_request_doubled(struct sim_judges *judges, wg_partition_id partition,
                                 uint64_t client, uint64_t request);
-/* The network lost a request or an answer; no fact tells of those. */
-void sim_judges_request_lost(struct sim_judges *judges);
+/* A request was sent to that broker. With `is_hit`, it or its response was lost or late. */
+void sim_judges_request_routed(struct sim_judges *judges, wg_node_id node,
+                               wg_partition_id partition, uint64_t request, bool is_hit);
 /* The stream processor of that broker takes a request, or the broker sends a response. */
 void sim_judges_request_taken(struct sim_judges *judges, wg_node_id node,
                               const struct wg_request *request);
@@ -257,9 +256,8 @@ void sim_judges_command_written(struct sim_judges *judges, const struct wg_messa
 /* A fault makes processing of the command at that position fail. */
 void sim_judges_command_fails(struct sim_judges *judges, wg_partition_id partition,
                               wg_position position);
-/* A call of an exporter for that replica lasts until then. */
-void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
-                               wg_partition_id partition, wg_time until);
+/* An exporter call on that broker lasts until then. */
+void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node, wg_time until);
 /* When the last exporter call on that broker ends that takes at least 30 s; 0 = there was none. */
 wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node);
 /* Jobs of that partition that no worker has activated, although workers polled 30 s after they
@@ -268,11 +266,11 @@ uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition
 /* A job of that broker begins, and keeps its thread until then. Shorter ones need not be told. */
 #define SIM_LONG_JOB (100 * WG_MS)
 void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time until);
-/* A copy of the message arrives at `at` or later: it is a duplicate, takes SIM_SLOW_MESSAGE or
- * more, or is held by a clogged link. */
+/* A copy of the message arrives at `until` or later: it is a duplicate, takes SIM_SLOW_MESSAGE or
+ * more, or is held by a clogged link. Unless `by_fault`, the configured network did that. */
 #define SIM_SLOW_MESSAGE (400 * WG_MS)
-void sim_judges_late_message(struct sim_judges *judges, const struct wg_message *message,
-                             wg_time at);
+void sim_judges_message_hit(struct sim_judges *judges, const struct wg_message *message,
+                            wg_time until, bool by_fault);
 /* Called at least once per virtual second, so that checkers notice when nothing happens. */
 void sim_judges_tick(struct sim_judges *judges, wg_time at);
 /* How many judges there are, what they are called, and how often each had something to judge. */
@@ -299,6 +297,8 @@ void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_
  * Reports count these, but their headlines do not change. Arguments as above. */
 void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,
                         uint64_t count);
+/* How often that invariant was evaluated, including exemptions; 0 = it has no checker. */
+uint64_t sim_judges_evaluations(const struct sim_judges *judges, const char *check);
 /* Entry `i`, in order of first occurrence; NULL after the last. */
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i);
@@ -307,8 +307,9 @@ bool sim_judges_metadata_is_old(const struct sim_judges *judges, wg_node_id node
                                 wg_partition_id partition, uint32_t exporter);
 /* The run driver is about to give up: reports new builds that fail on old metadata first. */
 void sim_judges_report_failed_upgrades(struct sim_judges *judges);
-/* Violations found by others (liveness by the run driver, plugin crash by the worker). */
-void sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
+/* Violations found by others (liveness by the run driver, plugin crash by the worker). Returns
+ * false if it is exempt. */
+bool sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
                        const struct sim_violation *violation);
 
 /* The exporter was handed everything at least once, or told not to by an acknowledgement: then what

@@ -42,6 +42,7 @@ static struct sim_violation *new_violation(struct sim_judges *b) {
 static struct sim_reason with_record_type(struct sim_judges *b, wg_partition_id partition,
                                           struct sim_reason reason) {
     assert(reason.id != NULL);
+    reason.context = NULL;
     if (reason.has_record_type || reason.position <= 0 || partition == 0) {
         return reason;
     }
@@ -52,21 +53,21 @@ static struct sim_reason with_record_type(struct sim_judges *b, wg_partition_id 
     return reason;
 }
 
-void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
+bool judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
                    uint32_t blame, wg_partition_id partition, int32_t exporter, const char *format,
                    ...) {
     assert(rule < RULE_COUNT && blame < JUDGE_BLAMES);
     assert(partition <= b->setup->partition_count);
     assert(exporter >= -1 && exporter < (int32_t)b->setup->exporter_count);
-    if (b->goes_back) {
-        return;
+    if (b->goes_back || judge_is_exempt(b, rule, reason)) {
+        return false;
     }
     struct judge_filed *filed = &b->filed[rule][blame];
     if (filed->count++ >= KEPT_PER_RULE) {
         bool first = filed->count == KEPT_PER_RULE + 1;
         filed->partition = first || filed->partition == partition ? partition : 0;
         filed->exporter = first || filed->exporter == exporter ? exporter : -1;
-        return;
+        return true;
     }
     struct sim_violation *violation = new_violation(b);
     violation->invariant = judge_rules[rule]->id;
@@ -79,6 +80,7 @@ void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim
     va_start(args, format);
     vsnprintf(violation->message, sizeof violation->message, format, args);
     va_end(args);
+    return true;
 }
 
 void judge_withdraw(struct sim_judges *b, enum judge_rule_number rule, const char *reason,
@@ -119,11 +121,23 @@ static void tell_unkept(struct sim_judges *b) {
     }
 }
 
-void sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
+enum judge_rule_number judge_rule_named(const char *id) {
+    enum judge_rule_number rule = 0;
+    while (rule < RULE_COUNT && strcmp(judge_rules[rule]->id, id) != 0) {
+        rule++;
+    }
+    return rule;
+}
+
+bool sim_judges_report(struct sim_judges *judges, struct sim_reason reason,
                        const struct sim_violation *violation) {
+    if (judge_is_exempt(judges, judge_rule_named(violation->invariant), reason)) {
+        return false;
+    }
     struct sim_violation *filed = new_violation(judges);
     *filed = *violation;
     filed->reason = with_record_type(judges, violation->partition, reason);
+    return true;
 }
 
 /* --- life ------------------------------------------------------------------------------------ */
@@ -204,7 +218,7 @@ static void make_models_of_logs(struct sim_judges *b) {
     b->replicas = sim_must_zeros(replicas * sizeof *b->replicas);
     b->mirrors = sim_must_zeros(replicas * sizeof *b->mirrors);
     b->canons = sim_must_zeros(partitions * sizeof *b->canons);
-    judge_links_init(b);
+    b->lives = sim_must_zeros(replicas * sizeof *b->lives);
     judge_pace_init(b);
     judge_room_init(b);
     judge_exporting_init(b);
@@ -228,11 +242,9 @@ static void make_models(struct sim_judges *b) {
     b->verify_from = sim_must_zeros(partitions * sizeof *b->verify_from);
     b->backlog_excused = sim_must_zeros(partitions * sizeof *b->backlog_excused);
     b->disks_full = sim_must_zeros(partitions * sizeof *b->disks_full);
-    judge_calm_init(b);
-    judge_troubles_init(b);
+    judge_causes_init(b);
     judge_enabled_init(b);
     judge_kept_init(b);
-    judge_disruptions_init(b);
     make_models_of_logs(b);
     for (uint32_t i = 0; i < b->setup->brokers; i++) {
         b->brokers[i].files.elem = sizeof(uint64_t);
@@ -282,7 +294,7 @@ static void free_models_of_logs(struct sim_judges *b) {
     free(b->replicas);
     free(b->mirrors);
     free(b->canons);
-    judge_links_free(b);
+    free(b->lives);
     judge_pace_free(b);
     judge_room_free(b);
     judge_exporting_free(b);
@@ -306,9 +318,7 @@ static void free_models(struct sim_judges *b) {
     judge_deque_free(&b->backups);
     judge_deque_free(&b->cancelled_backups);
     free(b->kept);
-    judge_disruptions_free(b);
-    judge_calm_free(b);
-    judge_troubles_free(b);
+    free(b->causes.times);
     judge_enabled_free(b);
     judge_heard_free(b);
 }
@@ -327,8 +337,7 @@ void judge_models_go_back(struct sim_judges *b) {
     for (uint32_t i = 0; i < copies_of(b, JUDGE_PER_STREAM); i++) {
         judge_ledger_goes_back(&b->ledgers[i]);
     }
-    judge_calm_restored(b);
-    judge_troubles_restored(b);
+    b->restored_at = b->now;
 }
 
 void sim_judges_free(struct sim_judges *judges) {
@@ -425,7 +434,7 @@ static void note_shared_directory(struct sim_judges *b) {
         RULE_GIVING_UP,       RULE_ELECTION_PROTOCOL, RULE_REPLICATION_PROTOCOL,
         RULE_LEADER_STABILITY, RULE_ROLE_TRANSITION,  RULE_FOLLOWER_PROGRESS,
         RULE_SNAPSHOT_PROGRESS, RULE_DISK_LEAKS, RULE_SNAPSHOT_TRANSFER};
-    for (size_t i = 0; b->troubles.shared && i < sizeof rules / sizeof rules[0]; i++) {
+    for (size_t i = 0; b->shares_directory && i < sizeof rules / sizeof rules[0]; i++) {
         sim_judges_not_checked(b, judge_rules[rules[i]]->id, -1,
                                "two processes shared a data directory", 1);
     }
@@ -434,8 +443,9 @@ static void note_shared_directory(struct sim_judges *b) {
 void sim_judges_tick(struct sim_judges *judges, wg_time at) {
     assert(at >= judges->now && judge_has_probe(judges));
     judges->now = at;
-    judge_troubles_tick(judges);
+    judge_causes_tick(judges);
     judge_tell_tick(judges);
+    judges->tick_at = at;
 }
 
 void sim_judges_finish(struct sim_judges *judges, wg_time at) {
@@ -514,11 +524,6 @@ bool sim_judges_owes(const struct sim_judges *judges, wg_partition_id partition,
                      uint32_t exporter) {
     assert(has_stream(judges, partition, exporter));
     return judge_enabled_owes(judges, partition, exporter);
-}
-
-bool sim_judges_commits_lag(const struct sim_judges *judges, wg_partition_id partition) {
-    assert(has_partition(judges, partition));
-    return judge_pace_lags(judges, partition);
 }
 
 void sim_judges_excuse_backlog(struct sim_judges *judges, wg_partition_id partition,

@@ -1,9 +1,13 @@
 /* Counts the checks that were left out and the failures that were excused, so that a pass does not
  * claim them. */
-#include "sim/judges/models/models.h"
+#include "sim/judges/rule.h"
 
 #include <assert.h>
 #include <string.h>
+
+static bool is_same(const char *one, const char *other) {
+    return one == other || (*one == *other && strcmp(one, other) == 0);
+}
 
 __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_not_checked new) {
     if (new.count == 0 || judges->goes_back) { /* a log that is replayed was counted before */
@@ -11,8 +15,9 @@ __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_
     }
     for (uint32_t i = 0; i < judges->not_checked.count; i++) {
         struct sim_not_checked *entry = judge_deque_at(&judges->not_checked, i);
-        if (entry->exporter == new.exporter && entry->excused == new.excused &&
-            strcmp(entry->check, new.check) == 0 && strcmp(entry->reason, new.reason) == 0) {
+        if (entry->exporter == new.exporter &&
+            entry->excused == new.excused &&is_same(entry->check, new.check) &&
+            is_same(entry->reason, new.reason)) {
             entry->count += new.count;
             return;
         }
@@ -35,4 +40,9 @@ void sim_judges_excused(struct sim_judges *judges, const char *check, const char
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,
                                                         uint32_t i) {
     return i < judges->not_checked.count ? judge_deque_at(&judges->not_checked, i) : NULL;
+}
+
+uint64_t sim_judges_evaluations(const struct sim_judges *judges, const char *check) {
+    enum judge_rule_number rule = judge_rule_named(check);
+    return rule == RULE_COUNT ? 0 : judges->judged[rule];
 }

@@ -16,6 +16,7 @@ struct sim_reason {
     uint32_t count;       /* of the unlisted violations that this one summarises; 0 = none */
     bool has_record_type; /* if not, the type of a committed record is looked up by its position */
     uint8_t record_type;  /* enum wg_record_type */
+    const struct judge_context *context; /* only while it is being reported; may be NULL */
 };
 
 static inline struct sim_reason sim_reason(const char *id) { return (struct sim_reason){.id = id}; }

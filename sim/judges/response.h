@@ -29,7 +29,7 @@ struct sim_response {
     bool replicas_succeeded; /* every replica that had to be asked has responded with OK */
     int64_t backup;          /* its ID; for a list, the digits that IDs begin with, 0 = any */
     bool documented;         /* in the format of Zeebe's old page on backups */
-    bool disk_failed;        /* SIM_OF_RESTORE: a new disk did, of which checkers hear nothing */
+    uint64_t marks;          /* SIM_OF_RESTORE: the causes that hit its calls */
     bool left_files;         /* SIM_OF_RESTORE: a broker whose restore failed has files */
     wg_node_id broker;       /* SIM_OF_PARTITIONS: that was asked */
     /* SIM_OF_PARTITIONS, by partition - 1: no actor of the replica is in the middle of a step, so

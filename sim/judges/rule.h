@@ -56,13 +56,41 @@ static inline struct sim_reason judge_reason(const char *id, const struct judge_
     return sim_reason_record(id, record->position, record->record_type);
 }
 
-/* Files a violation at b->now. Keeps 20 of each invariant and counts the rest. */
-void judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
-                   uint32_t blame, wg_partition_id partition, int32_t exporter, const char *format,
-                   ...)
-    __attribute__((cold, format(printf, 7, 8)));
+/* When to repeat a scan of so many entries: every 10 s, and less often if they are very many. */
+static inline wg_time judge_next_scan(wg_time now, uint64_t entries) {
+    return now + 10 * WG_SECOND + (wg_time)entries * WG_MS;
+}
 
-/* Counts one failure that a fault or a limit explains; `reason` is a string literal. */
+/* Where and when a cause would have had to occur to explain a deviation. */
+struct judge_context {
+    struct judge_place place;
+    wg_time since;
+    uint64_t marks;  /* causes that hit the very step, request or object */
+    uint64_t except; /* causes that cannot explain this case */
+};
+
+static inline struct sim_reason judge_in_context(struct sim_reason reason,
+                                                 const struct judge_context *context) {
+    reason.context = context;
+    return reason;
+}
+
+/* A reason with a place, the start of the period, and optionally `.marks` and `.except`. */
+#define JUDGE_WHERE(reason, where, ...)                                                            \
+    judge_in_context(reason, &(struct judge_context){.place = (where), .since = __VA_ARGS__})
+
+/* Whether exemptions.c excuses it, which is then counted. Only for the functions that report. */
+bool judge_is_exempt(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason);
+/* RULE_COUNT if no checker has that ID. */
+enum judge_rule_number judge_rule_named(const char *id);
+
+/* Files a violation at b->now, or returns false if it is exempt. Keeps 20 of each invariant and
+ * counts the rest. */
+bool judge_violate(struct sim_judges *b, enum judge_rule_number rule, struct sim_reason reason,
+                   uint32_t blame, wg_partition_id partition, int32_t exporter, const char *format,
+                   ...) __attribute__((cold, format(printf, 7, 8)));
+
+/* Counts an exemption that exemptions.c cannot express; `reason` is a string literal. */
 static inline void judge_excuse(struct sim_judges *b, enum judge_rule_number rule,
                                 const char *reason) {
     sim_judges_excused(b, judge_rules[rule]->id, reason, 1);

@@ -96,6 +96,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
             return false;
         }
     }
+    sim_hold_mark(c);
     sim_judges_tick(c->judges, c->now);
     publish_stall(c);
     sim_delays_tick(c->delays);

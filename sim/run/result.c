@@ -116,7 +116,8 @@ static void fill_not_checked(const struct sim_cluster *c, struct wg_run_result *
             .check = copy_text(from->check),
             .reason = copy_text(from->reason),
             .exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id),
-            .count = from->count};
+            .count = from->count,
+            .evaluations = from->excused ? sim_judges_evaluations(c->judges, from->check) : 0};
     }
 }
 

@@ -31,6 +31,7 @@
 
 struct link {
     bool started; /* the stream exists */
+    bool has_fault;
     struct sim_stream stream;
     wg_time last_arrival; /* of messages in order */
     struct sim_net_effect now; /* options and all active effects together */
@@ -132,9 +133,11 @@ static void fold_effects(struct sim_net *net) {
     for (uint32_t from = 0; from < net->nodes; from++) {
         for (uint32_t to = 0; to < net->nodes; to++) {
             struct sim_net_effect sum = calm(&net->options);
+            link_at(net, from, to)->has_fault = false;
             for (uint32_t i = 0; i < net->effect_count; i++) {
                 if (affects(net, &net->effects[i], from, to)) {
                     add_up(&sum, &net->effects[i].effect);
+                    link_at(net, from, to)->has_fault = true;
                 }
             }
             link_at(net, from, to)->now = sum;
@@ -188,6 +191,10 @@ bool sim_net_blocked(const struct sim_net *net, uint32_t from, uint32_t to) {
 
 bool sim_net_clogged(const struct sim_net *net, uint32_t from, uint32_t to) {
     return link_at(net, from, to)->now.clog;
+}
+
+bool sim_net_has_fault(const struct sim_net *net, uint32_t from, uint32_t to) {
+    return link_at(net, from, to)->has_fault;
 }
 
 bool sim_net_any_clog(const struct sim_net *net) { return net->any_clog; }
@@ -323,6 +330,7 @@ static void emit_lost(struct sim_net *net, const struct wg_message *message, uin
     if (net->fact != NULL) {
         struct sim_fact fact = fact_of(message, SIM_FACT_MESSAGE_LOST, now);
         fact.c = why;
+        fact.more = sim_net_has_fault(net, message->from, message->to);
         net->fact(net->fact_ctx, &fact);
     }
 }

@@ -74,6 +74,7 @@ bool sim_net_blocked(const struct sim_net *net, uint32_t from, uint32_t to);
 bool sim_net_clogged(const struct sim_net *net, uint32_t from, uint32_t to);
 /* Whether any link is: spares the driver the question. */
 bool sim_net_any_clog(const struct sim_net *net);
+bool sim_net_has_fault(const struct sim_net *net, uint32_t from, uint32_t to);
 void sim_net_note_held(struct sim_net *net);
 /* Emits MESSAGE_LOST for a message that could not be delivered; does not drop the reference. */
 void sim_net_lost(struct sim_net *net, const struct wg_message *message, enum sim_loss why,

@@ -47,7 +47,9 @@ struct sim_store {
     struct objects objects; /* by name */
     struct objects uploads; /* by number */
     uint64_t last_number;
-    wg_time *busy_until; /* by broker: its line */
+    struct line {
+        wg_time busy_until, slowed_until;
+    } * lines; /* by broker */
     void (*fact)(void *ctx, const struct sim_fact *fact);
     void *ctx;
     struct wg_env *env; /* of a writer; allocates what is read */
@@ -63,7 +65,7 @@ struct sim_store *sim_store_new(const struct sim_store_options *options, uint32_
     store->options = *options;
     store->fact = fact;
     store->ctx = ctx;
-    store->busy_until = sim_must_zeros(brokers * sizeof *store->busy_until);
+    store->lines = sim_must_zeros(brokers * sizeof *store->lines);
     sim_stream_init(&store->stream, choices, SIM_CONCERN_SINK, UINT32_MAX);
     sim_stream_init(&store->bad_luck, choices, SIM_CONCERN_SINK, UINT32_MAX - 1);
     return store;
@@ -128,7 +130,7 @@ void sim_store_free(struct sim_store *store) {
     if (store != NULL) {
         free_table(&store->objects);
         free_table(&store->uploads);
-        free(store->busy_until);
+        free(store->lines);
         free(store);
     }
 }
@@ -377,7 +379,9 @@ uint64_t sim_store_count(const struct sim_store *store, enum sim_store_mishap mi
 
 wg_time sim_store_troubled_until(const struct sim_store *store) { return store->troubled_until; }
 
-static wg_time note_trouble(struct sim_store *store, bool troubled, wg_time until) {
+static wg_time note_trouble(struct sim_store *store, struct sim_errand *errand, bool troubled,
+                            wg_time until) {
+    errand->is_hit |= troubled;
     if (troubled && until > store->troubled_until) {
         store->troubled_until = until;
     }
@@ -412,8 +416,9 @@ static void refuse(struct sim_errand *errand, const struct sim_store_refusal *re
 
 /* --- the way there and back ------------------------------------------------------------------- */
 
-static wg_time travel(struct sim_store *store, wg_node_id node, uint64_t bytes, wg_time now) {
-    wg_time *line = &store->busy_until[node];
+static wg_time travel(struct sim_store *store, struct sim_errand *errand, uint64_t bytes,
+                      wg_time now) {
+    struct line *line = &store->lines[errand->node];
     wg_time latency =
         store->options.latency.base / 2 +
         sim_exponential(&store->stream, SITE_LATENCY, store->options.latency.jitter / 2);
@@ -426,10 +431,13 @@ static wg_time travel(struct sim_store *store, wg_node_id node, uint64_t bytes, 
     wg_time needed = (wg_time)(bytes * (uint64_t)WG_SECOND / pace);
     latency += store->faults.latency / 2;
     if (bytes <= SMALL_BYTES) {
-        return note_trouble(store, slow, now + needed + latency); /* on its own connection */
+        return note_trouble(store, errand, slow,
+                            now + needed + latency); /* on its own connection */
     }
-    *line = (*line > now ? *line : now) + needed;
-    return note_trouble(store, slow, *line + latency);
+    line->busy_until = (line->busy_until > now ? line->busy_until : now) + needed;
+    line->slowed_until = slow ? line->busy_until : line->slowed_until;
+    return note_trouble(store, errand, slow || line->slowed_until > now,
+                        line->busy_until + latency);
 }
 
 static const char *copy(char **at, const char *text) {
@@ -458,7 +466,7 @@ struct sim_errand *sim_store_send(struct sim_store *store, wg_node_id node,
     errand->call.key = copy(&at, call->key);
     errand->call.after = copy(&at, call->after);
     errand->call.if_version = copy(&at, call->if_version);
-    *ret_at = travel(store, node, call->content == NULL ? 0 : call->content->len, now);
+    *ret_at = travel(store, errand, call->content == NULL ? 0 : call->content->len, now);
     return errand;
 }
 
@@ -503,8 +511,8 @@ wg_time sim_store_do(struct sim_store *store, struct sim_errand *errand, wg_time
     wg_buf_unref(errand->call.content);
     errand->call.content = NULL;
     uint64_t bytes = errand->answer.content == NULL ? 0 : errand->answer.content->len;
-    return note_trouble(store, mishap != SIM_STORE_GOES_WELL,
-                        refusal.after + travel(store, errand->node, bytes, now));
+    return note_trouble(store, errand, mishap != SIM_STORE_GOES_WELL,
+                        refusal.after + travel(store, errand, bytes, now));
 }
 
 void sim_errand_free(struct sim_errand *errand) {

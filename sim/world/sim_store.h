@@ -40,6 +40,7 @@ struct sim_errand {
     wg_partition_id partition;
     uint64_t incarnation; /* of the process that waits */
     bool done;
+    bool is_hit; /* a fault failed or delayed it, or a call before it on the line */
     char *texts; /* of call and answer */
     char version[24];
     const char **names;

@@ -302,11 +302,12 @@ class Records(Case):
         self.play(scenario("default", "1"), codes=(0,))
         results = self.read_json("r.json")
         entry = {"check": "backup-end", "exporter": None, "reason": "why", "count": 3}
-        runs = [results["runs"][0] | {"seed": seed, "excused": [entry]} for seed in range(2)]
+        excused = [[entry | {"evaluations": 10}], [], [entry | {"evaluations": 30}]]
+        runs = [results["runs"][0] | {"seed": i, "excused": e} for i, e in enumerate(excused)]
         self.write("n/results.json", json.dumps(results | {"runs": runs}))
         self.write("r.html", self.waggle("report", "n", "--out", "-"))
         self.assertNotIn("not fully checked", self.headline())
-        line = "backup-end reported no failure, because why (6 times in 2 runs)"
+        line = "backup-end reported no failure, because why (in 2 of 3 runs: 6 times in 40 checks)"
         self.assertIn(line, self.text("r.html"))
 
     def test_the_summary_leaves_out_what_was_excused_in_the_engine(self):

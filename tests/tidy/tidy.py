@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 
+import exemptions
 import layers
 import unused
 import vocabulary
@@ -233,7 +234,7 @@ def prune(root):
 
 def main():
     if sys.argv[1:] == ["--self-test"]:
-        return 1 if self_test() else 0
+        return 1 if self_test() or not exemptions.self_test() else 0
     root = sys.argv[1]
     if sys.argv[2:] == ["--prune"]:
         prune(root)
@@ -243,6 +244,7 @@ def main():
     for path, text in texts(root):
         findings += check_file(path, text, old)
         files += 1
+    findings += exemptions.check(exemptions.read_sources(root), exemptions.LIMITS)
     if libs:
         findings += check_engine_symbols([lib for lib in libs if "/engine/" in lib])
         findings += unused.check_unused(libs)

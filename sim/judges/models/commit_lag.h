@@ -1,9 +1,8 @@
-/* Whether commits of a partition keep up with what is written to its log. Where disks or links are slower than
- * the load, commands and outcomes wait for seconds between the job that writes them and their commit; who
- * judges "within a bounded time" must not blame the engine for what waits behind them. One command at a time is
- * watched, from the claim that it was processed until its follow-ups are committed.
+/* Measures whether a partition keeps up with its load, and records the causes COMMIT_LAG, BACKLOG,
+ * LOG_FULL, THROTTLED and BEHIND. One command at a time is watched, from its processing until its
+ * results are committed.
  *
- * Memory: 88 bytes per partition. */
+ * Memory: about 600 bytes per partition. */
 #ifndef SIM_JUDGES_MODELS_COMMIT_LAG_H
 #define SIM_JUDGES_MODELS_COMMIT_LAG_H
 
@@ -14,16 +13,20 @@
 struct sim_judges;
 struct judge_entry;
 
+#define JUDGE_PACE_COMMITS 64U
+
 struct judge_pace {
     wg_position followed; /* highest command with committed follow-ups */
     wg_position watched;  /* command whose follow-ups are waited for; 0 = none */
     wg_time watched_since;
     wg_position latest; /* the last command that was processed; it is watched next */
     wg_time latest_since;
-    wg_time late_at;     /* when commits were last found to be more than JUDGE_PACE_LATE behind; 0 = never */
     wg_position queued;  /* a client's committed command that is watched until it has results */
     wg_time queued_since;
-    wg_time backlog_at;  /* when one was last found to wait for more than JUDGE_PACE_LATE */
+    wg_time full_at; /* the last LOG_FULL; 0 = never */
+    wg_time next_look;
+    wg_index looked_at;                       /* the commit index at the last look */
+    wg_time committed_at[JUDGE_PACE_COMMITS]; /* of the last entries, by index */
     wg_time last_commit;   /* 0 = none */
     wg_time last_followup; /* of results of a command, 0 = none */
 };
@@ -32,14 +35,17 @@ struct judge_pace {
 
 void judge_pace_init(struct sim_judges *b);
 void judge_pace_free(struct sim_judges *b);
-/* When commits were last found late; 0 = never. */
-wg_time judge_pace_late(const struct sim_judges *b, wg_partition_id p);
-/* Whether commits go on, but late. */
-bool judge_pace_lags(const struct sim_judges *b, wg_partition_id p);
-/* Whether, since that time, commits were not late and no command waited long to be processed. */
-bool judge_pace_kept_up(const struct sim_judges *b, wg_partition_id p, wg_time since);
+/* Whether entries wait, and none was committed in the last JUDGE_PACE_LATE. */
+bool judge_pace_is_stuck(const struct sim_judges *b, wg_partition_id p);
+/* Whether a write limit is configured, or an operator has changed that broker's. */
+bool judge_limits_writes(const struct sim_judges *b, wg_node_id node);
+/* Whether, in addition, a fault or a pause may let the exporters' backlog grow. */
+bool judge_is_throttled(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 
 /* Handlers. */
+void judge_pace_look(struct sim_judges *b, wg_partition_id p);
+void judge_pace_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                        const struct judge_entry *entry);
 void judge_pace_processed(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim);
 void judge_pace_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry);
 

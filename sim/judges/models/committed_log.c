@@ -167,6 +167,7 @@ static inline struct judge_entry *add_candidate(struct sim_judges *b, wg_node_id
     entry->next = *head;
     *head = entry;
     if (node != WG_NODE_NONE) {
+        judge_pace_written(b, node, p, entry);
         judge_tell_written(b, node, p, entry);
     }
     return entry;

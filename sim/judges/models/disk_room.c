@@ -60,8 +60,6 @@ void judge_room_claim(struct sim_judges *b, wg_node_id node, const struct wg_cla
     struct judge_room *room = room_of(b, node, claim->partition);
     if (claim->kind == WG_CLAIM_COMMIT) {
         note_commit(b, room, claim->a);
-    } else if (claim->kind == WG_CLAIM_TRANSITION) {
-        room->installed = b->now;
     } else {
         room->was_refused = false;
     }
@@ -106,7 +104,7 @@ static bool confirms_backup_after(const struct judge_canon *canon, wg_position p
 
 /* The entry that a snapshot of that replica stands for by now, if there was room for it; 0 = none. */
 static wg_index due_on(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    if (room_of(b, node, p)->installed > judge_finished_bound_ago(b)) {
+    if (judge_life(b, node, p)->services_since > judge_finished_bound_ago(b)) {
         return 0; /* the period began anew */
     }
     wg_position processed = judge_processed_by(judge_canon(b, p), known_then(b, node, p));
@@ -151,7 +149,8 @@ bool sim_judges_had_no_room(const struct sim_judges *judges, wg_node_id node,
 }
 
 bool sim_judges_rejects_writes(const struct sim_judges *judges, wg_node_id node) {
-    return judges->troubles.brokers[node].disk_refused >= judges->now - JUDGE_AFTERMATH;
+    return judge_disturbed(judges, judge_at_broker(node), SIM_BY(DISK_FULL)).until >=
+           judges->now - JUDGE_AFTERMATH;
 }
 
 static bool is_of(const struct judge_path *path, const struct judge_snapshot *snapshot) {
@@ -166,7 +165,9 @@ static bool is_of_a_snapshot(const struct judge_path *path) {
 
 bool sim_judges_is_waste(const struct sim_judges *judges, wg_node_id node, const char *text) {
     struct judge_path path = judge_path_read(text, (uint32_t)strlen(text));
-    if (!judge_knows(judges, node, path.partition) || judges->brokers[node].call_failed) {
+    if (!judge_knows(judges, node, path.partition) ||
+        judge_disturbed(judges, judge_at_replica(node, path.partition), SIM_BY(DISK_ERROR)).until >=
+            judges->brokers[node].started_at) {
         return false;
     }
     const struct judge_replica *replica = judge_replica(judges, node, path.partition);

@@ -16,7 +16,6 @@ struct sim_judges;
 struct judge_room {
     struct judge_deque known; /* struct judge_room_sample: of each second in which it was told */
     wg_time next_look;
-    wg_time installed; /* when its services were installed last */
     wg_time refused;   /* when there was no room for a file of the snapshot that it took last */
     bool was_refused;
 };
@@ -33,7 +32,7 @@ struct judge_canon;
  * processed. WG_POSITION_NONE = none, or forgotten because no disk holds an entry that low. */
 wg_position judge_processed_by(const struct judge_canon *canon, wg_index index);
 
-/* Handlers: DISK_REFUSED; COMMIT, TRANSITION, SNAPSHOT and SNAPSHOT_RECEIVED. */
+/* Handlers: DISK_REFUSED; COMMIT, SNAPSHOT and SNAPSHOT_RECEIVED. */
 void judge_room_fact(struct sim_judges *b, const struct sim_fact *fact);
 void judge_room_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim);
 

@@ -2,7 +2,7 @@
  * claims. Judge backup-reserved sees to it that they are kept; judges of what should have gone ask
  * here.
  *
- * Memory: 24 bytes per replica. */
+ * Memory: 136 bytes per replica. */
 #ifndef SIM_JUDGES_MODELS_KEPT_LOGS_H
 #define SIM_JUDGES_MODELS_KEPT_LOGS_H
 
@@ -11,10 +11,14 @@
 
 struct sim_judges;
 
+#define JUDGE_KEPT_PERIODS 8U
+
 struct judge_kept {
-    uint32_t count;  /* backups that something is kept for now */
-    wg_index lowest; /* entries up to here could go all the while */
-    wg_time until;   /* when the last of them ended */
+    uint32_t count; /* backups that something is kept for now */
+    struct {
+        wg_index lowest;           /* entries up to here could go all the while */
+        wg_time until;             /* 0 = unused */
+    } periods[JUDGE_KEPT_PERIODS]; /* newest first; the last one includes all older ones */
 };
 
 void judge_kept_init(struct sim_judges *b);

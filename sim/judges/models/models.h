@@ -6,23 +6,20 @@
 #include "sim/judges/events.h"
 #include "sim/judges/judge.h"
 #include "sim/judges/lookup.h"
+#include "sim/judges/models/causes.h"
 #include "sim/judges/models/commit_lag.h"
 #include "sim/judges/models/committed_log.h"
 #include "sim/judges/models/disk_mirror.h"
 #include "sim/judges/models/disk_room.h"
-#include "sim/judges/models/disruptions.h"
 #include "sim/judges/models/export_ledger.h"
 #include "sim/judges/models/exporter_instances.h"
 #include "sim/judges/models/exporter_settings.h"
 #include "sim/judges/models/exporting_phase.h"
 #include "sim/judges/models/finished_log.h"
 #include "sim/judges/models/kept_logs.h"
-#include "sim/judges/models/links.h"
 #include "sim/judges/models/missing_capabilities.h"
-#include "sim/judges/models/quiet_time.h"
 #include "sim/judges/models/replicas.h"
 #include "sim/judges/models/stored_backups.h"
-#include "sim/judges/models/troubles.h"
 #include "sim/judges/models/unannounced_snapshots.h"
 #include "sim/judges/paths.h"
 
@@ -49,11 +46,11 @@ struct sim_judges {
     struct judge_room *rooms;       /* same */
     struct judge_canon *canons;     /* by partition - 1 */
     struct judge_ledger *ledgers;   /* judge_stream_number */
-    wg_time long_call_at; /* a plugin call that had lasted for 2 s or more returned then; 0 = none did */
-    struct judge_calm calm;
-    struct judge_disruptions disruptions;
-    struct judge_troubles troubles;
-    struct judge_link *links;       /* by replica number and member */
+    struct judge_causes causes;
+    struct judge_replica_life *lives; /* judge_replica_number */
+    bool shares_directory; /* two processes have run in one, after which anything can happen */
+    wg_time restored_at;   /* 0 = never */
+    wg_time tick_at;       /* of the previous tick */
     struct judge_pace *paces;       /* by partition - 1 */
     struct judge_enabled enabled;
     struct judge_exporting *exporting;     /* judge_replica_number */
@@ -125,17 +122,22 @@ static inline bool judge_has_probe(const struct sim_judges *b) {
 }
 /* Whether facts carry the content of messages, and each replica is one process. */
 static inline bool judge_sees_raft(const struct sim_judges *b) {
-    return judge_has_probe(b) && !b->troubles.shared;
+    return judge_has_probe(b) && !b->shares_directory;
 }
 static inline bool judge_has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
     return (b->setup->quirks & wg_quirk_bit(quirk)) != 0;
 }
 static inline struct judge_replica_life *judge_life(const struct sim_judges *b, wg_node_id node,
                                                     wg_partition_id p) {
-    return &b->troubles.replicas[judge_replica_number(b, node, p)];
+    return &b->lives[judge_replica_number(b, node, p)];
 }
 static inline struct judge_path judge_path_of(struct sim_judges *b, const struct sim_fact *fact) {
     return judge_path_recall(&b->last_path, fact->ptr, fact->len);
+}
+
+/* Whether a broker may have lost its exporter settings. */
+static inline bool judge_has_lost_data(const struct sim_judges *b, wg_node_id node) {
+    return judge_disturbed(b, judge_at_broker(node), JUDGE_DATA_LOSS).until != JUDGE_LONG_AGO;
 }
 
 const char *judge_exporter_id(const struct sim_judges *b, uint32_t exporter);

@@ -19,18 +19,6 @@ void judge_replica_start(struct sim_judges *b, const struct sim_fact *fact) {
         broker->up = true;
         broker->incarnation = fact->a;
         broker->started_at = b->now;
-        broker->call_failed = false;
-        broker->was_short = b->calm.brokers[fact->node].space != 0;
-    }
-}
-
-/* DISK_ERROR, DISK_SPACE */
-void judge_replica_disk(struct sim_judges *b, const struct sim_fact *fact) {
-    if (fact->node < b->setup->brokers) {
-        struct judge_broker *broker = &b->brokers[fact->node];
-        broker->call_failed = broker->call_failed || fact->kind == SIM_FACT_DISK_ERROR;
-        broker->was_short =
-            broker->was_short || (fact->kind == SIM_FACT_DISK_SPACE && fact->b != 0);
     }
 }
 
@@ -45,7 +33,6 @@ void judge_replica_end(struct sim_judges *b, const struct sim_fact *fact) {
     }
     struct judge_broker *broker = &b->brokers[fact->node];
     broker->up = false;
-    broker->long_call_ends = broker->stalled_until = 0;
     broker->last_end = (uint32_t)fact->b;
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_replica *replica = judge_replica(b, fact->node, p);
@@ -140,22 +127,57 @@ void judge_replica_claim(struct sim_judges *b, wg_node_id node, const struct wg_
     }
 }
 
-#define STALLING_CALL (30 * WG_SECOND)
-
-void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node,
-                               wg_partition_id partition, wg_time until) {
-    judge_replica(judges, node, partition)->exporter_works = until;
-    if (until - judges->now >= JUDGE_LONG_CALL) {
-        struct judge_broker *broker = &judges->brokers[node];
-        broker->long_call_ends = until > broker->long_call_ends ? until : broker->long_call_ends;
-        if (until - judges->now >= STALLING_CALL && until > broker->stalled_until) {
-            broker->stalled_until = until;
+wg_node_id judge_leader(const struct sim_judges *b, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        wg_node_id node = members->members[i];
+        if (node < b->setup->brokers && b->brokers[node].up &&
+            judge_replica(b, node, p)->director == 1 &&
+            judge_replica(b, node, p)->role == WG_ROLE_LEADER) {
+            return node;
         }
     }
+    return WG_NODE_NONE;
 }
 
-wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node) {
-    return judges->brokers[node].stalled_until;
+wg_node_id judge_raft_leader(const struct sim_judges *b, wg_partition_id p) {
+    const struct wg_partition_options *members = judge_members(b, p);
+    wg_node_id leader = WG_NODE_NONE;
+    wg_term term = 0;
+    for (uint32_t i = 0; i < members->member_count; i++) {
+        wg_node_id node = members->members[i];
+        const struct judge_replica *replica = judge_replica(b, node, p);
+        if (replica->role == WG_ROLE_LEADER && replica->term > term) {
+            leader = node;
+            term = replica->term;
+        }
+    }
+    return leader;
+}
+
+bool judge_services_fit(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_replica *replica = judge_replica(b, node, p);
+    const struct judge_replica_life *life = judge_life(b, node, p);
+    if (replica->role == WG_ROLE_INACTIVE || replica->given_up) {
+        return false;
+    }
+    if (replica->role == WG_ROLE_LEADER) {
+        return life->services == WG_ROLE_LEADER && life->services_term == replica->term;
+    }
+    return life->services == WG_ROLE_FOLLOWER || life->services == WG_ROLE_CANDIDATE;
+}
+
+bool judge_is_stopping(const struct sim_judges *b, wg_node_id node) {
+    return judge_has_probe(b) && b->setup->probe.is_stopping(b->setup->probe.ctx, node);
+}
+
+bool judge_lacks_space(const struct sim_judges *b, wg_node_id node) {
+    const struct sim_judge_setup *setup = b->setup;
+    if ((b->brokers[node].space & SIM_SPACE_NO_REPLICATION) != 0) {
+        return true;
+    }
+    return judge_has_probe(b) &&
+           setup->probe.free_bytes(setup->probe.ctx, node) < setup->segment_bytes;
 }
 
 static void on_old_position(struct sim_judges *b, const struct wg_claim *claim) {

@@ -164,13 +164,21 @@ bool judge_backup_changed(const struct sim_judges *b, wg_partition_id p, wg_time
 
 static void note_damage(void *ctx, const char *name, uint64_t size, bool damaged) {
     (void)name, (void)size;
-    *(bool *)ctx = damaged;
+    *(bool *)ctx |= damaged;
+}
+
+bool judge_store_corrupted(const struct sim_judges *b, const char *prefix) {
+    bool corrupted = false;
+    if (b->setup->store.look != NULL) {
+        b->setup->store.look(b->setup->store.ctx, prefix, note_damage, &corrupted);
+    }
+    return corrupted;
 }
 
 bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup) {
     return backup->state == WG_BACKUP_IN_PROGRESS &&
            b->now - backup->since >= JUDGE_BACKUP_PATIENCE &&
-           b->now - b->disruptions.uploaded[backup->node] < WG_MINUTE;
+           b->now - b->brokers[backup->node].uploaded < WG_MINUTE;
 }
 
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {
@@ -277,7 +285,7 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     if (known != NULL && known->damaged) {
-        b->disruptions.corrupt_manifest_gone[known->partition - 1] = b->now;
+        sim_judges_hit(b, WG_NODE_NONE, known->partition, SIM_CAUSE_STORE, b->now);
     }
     manifest.backup.damaged = writes ? fact->more != 0 : known != NULL && known->damaged;
     manifest.before = known == NULL ? (uint32_t)WG_BACKUP_DOES_NOT_EXIST : known->state;
@@ -298,4 +306,17 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
         keep(b, &manifest.backup);
     }
     free(bytes);
+}
+
+/* Uploads of backups that complete quickly do not explain why another one is stuck. Deleting a
+ * backup does not withdraw its queued uploads, so they still delay those of later backups. */
+void judge_stored_upload(struct sim_judges *b, const struct sim_fact *fact) {
+    bool uploads = (fact->a == WG_STORE_PUT || fact->a == WG_STORE_PART) && fact->b == WG_STORE_OK;
+    const struct judge_backup *backup = uploads ? judge_backup_of_file(b, fact) : NULL;
+    if (uploads && backup == NULL) {
+        backup = judge_cancelled_backup_of_file(b, fact);
+    }
+    if (backup != NULL && b->now - backup->begun >= WG_MINUTE && fact->node < b->broker_count) {
+        b->brokers[fact->node].uploaded = b->now;
+    }
 }

@@ -57,5 +57,9 @@ const struct judge_backup *judge_backup_under_way(const struct sim_judges *b);
 
 /* Handler. Raises `manifest`. */
 void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact);
+void judge_stored_upload(struct sim_judges *b, const struct sim_fact *fact);
+
+/* Whether the store has corrupted an object whose name begins with `prefix`. */
+bool judge_store_corrupted(const struct sim_judges *b, const char *prefix);
 
 #endif

@@ -103,7 +103,12 @@ void sim_actor_deliver(struct sim_actor *actor, const struct wg_event *event, bo
     mail->event = *event;
     mail->event.actor = actor->kind;
     mail->event.partition = actor->partition;
+    mail->marks = 0;
     make_ready(actor);
+}
+
+void sim_actor_mark_mail(struct sim_actor *actor, uint8_t marks) {
+    mail_at(actor, actor->mail_count - 1)->marks |= marks;
 }
 
 /* --- timers ---------------------------------------------------------------------------------- */
@@ -155,6 +160,7 @@ void sim_actor_timer_fired(struct sim_actor *actor, uint32_t slot, uint32_t gene
                                     .partition = actor->partition,
                                     .u.timer = slot};
     mail->timer_armed = timer->armed;
+    mail->marks = 0;
     make_ready(actor);
 }
 
@@ -296,7 +302,7 @@ await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
     }
     if (c->brokers[broker->id] == broker) {
         sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome->spent);
-        sim_judges_exporter_works(c->judges, broker->id, actor->partition, c->now + outcome->spent);
+        sim_judges_exporter_works(c->judges, broker->id, c->now + outcome->spent);
     }
 }
 
@@ -445,6 +451,7 @@ void sim_actor_late_note(struct sim_actor *actor) {
     SIM_ASSERT_ON(actor->broker->id, actor->late_head != NULL);
     struct sim_late_note *note = take_late(actor);
     sim_actor_deliver(actor, &note->event, note->coalesce);
+    sim_actor_mark_mail(actor, note->marks);
     free(note);
 }
 
@@ -463,13 +470,30 @@ static inline struct sim_actor *actor_meant(struct sim_actor *by, const struct w
     return sim_broker_actor(by->broker, effect->partition, (enum wg_actor)effect->actor);
 }
 
+/* A service that has failed repeats that in later steps. Wake-ups and appends are routine, and
+ * would keep a mark alive for as long as there is load. */
+static uint8_t __attribute__((noinline))
+marks_of_post(struct sim_actor *from, const struct wg_effect *post) {
+    bool is_service = from->kind != WG_ACTOR_RAFT && from->kind != WG_ACTOR_PARTITION;
+    if (post->u.post.what == WG_POST_FAILED && is_service) {
+        from->failure_marks |= from->marks;
+        return from->failure_marks;
+    }
+    from->failure_marks = post->u.post.what == WG_POST_CLOSED ? 0 : from->failure_marks;
+    return post->coalesce || post->u.post.what == WG_POST_APPEND ? 0 : from->marks;
+}
+
 static void release_post(struct sim_actor *actor, const struct wg_effect *effect) {
     struct sim_actor *to = actor_meant(actor, effect);
     if (to != actor && (actor->broker->notes_late > 0 || to->late_head != NULL)) {
         post_late(to, effect);
+        to->late_tail->marks = marks_of_post(actor, effect);
     } else {
         struct wg_event event = event_of(effect);
         sim_actor_deliver(to, &event, effect->coalesce);
+        if ((actor->marks | actor->failure_marks) != 0) {
+            sim_actor_mark_mail(to, marks_of_post(actor, effect));
+        }
     }
 }
 
@@ -541,6 +565,11 @@ static bool __attribute__((flatten, noinline)) release_effects(struct sim_actor 
     return in_call;
 }
 
+static void __attribute__((noinline)) show_marks(const struct sim_actor *actor, uint8_t marks) {
+    const struct sim_cluster *c = actor->broker->cluster;
+    sim_judges_marked_step(c->judges, c->now, actor->broker->id, actor->partition, marks);
+}
+
 static inline __attribute__((always_inline)) void end_job(struct sim_actor *actor) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
@@ -549,6 +578,9 @@ static inline __attribute__((always_inline)) void end_job(struct sim_actor *acto
     }
     const struct sim_outbox *outbox = actor->outbox;
     bool in_call = false;
+    if (actor->marks != 0) {
+        show_marks(actor, actor->marks);
+    }
     if (outbox->room.claim != outbox->claims) {
         release_claims(actor);
     }
@@ -557,6 +589,10 @@ static inline __attribute__((always_inline)) void end_job(struct sim_actor *acto
         in_call = call_plugin(actor, &outbox->effects->u.call);
     } else if (outbox->room.effect != outbox->effects) {
         in_call = release_effects(actor);
+    }
+    if (actor->marks != 0) {
+        show_marks(actor, 0);
+        actor->marks = actor->call_kind == WG_PLUGIN_EXPORT ? 0 : actor->marks;
     }
     give_outbox(c, actor);
     if (in_call) {
@@ -681,6 +717,7 @@ static bool take_mail(struct sim_actor *actor, struct wg_event *ret_event) {
             continue;
         }
         *ret_event = mail->event;
+        actor->marks = mail->marks;
         return true;
     }
     return false;
@@ -799,6 +836,7 @@ void sim_actor_reset(struct sim_actor *actor) {
     drop_late_notes(actor);
     actor->mail_count = actor->mail_head = 0;
     actor->coalesced = 0;
+    actor->failure_marks = 0;
     actor->busy = actor->waiting = actor->has_started = actor->return_is_stalled = false;
     for (uint32_t i = 0; i < WG_TIMER_SLOTS; i++) {
         struct sim_timer *timer = &actor->timers[i];

@@ -25,6 +25,7 @@ struct sim_timer {
 struct sim_mail {
     struct wg_event event;
     uint32_t timer_armed; /* TIMER: sim_timer.armed when it fired */
+    uint8_t marks;        /* sim/judges/cause.h */
 };
 
 #define SIM_FIRST_MAIL 2 /* a power of two */
@@ -33,6 +34,7 @@ struct sim_mail {
 struct sim_late_note {
     struct wg_event event;
     bool coalesce;
+    uint8_t marks;
     wg_time at;
     struct sim_late_note *next;
 };
@@ -55,6 +57,8 @@ struct sim_actor {
     uint8_t kind;    /* enum wg_actor */
     uint8_t group;   /* enum sim_pool_group */
     bool busy, in_ready, waiting;
+    uint8_t marks;         /* the faults that hit its current step, or a step that led to it */
+    uint8_t failure_marks; /* of the step in which its service failed, until that is closed */
     uint32_t coalesced; /* bit per enum wg_post that waits in the ring */
     uint32_t mail_head, mail_count, mail_capacity;
     struct sim_mail *mail; /* ring; `first_mail` until that is too short */
@@ -99,6 +103,8 @@ struct sim_actor *sim_broker_actor(struct sim_broker *broker, wg_partition_id pa
                                    enum wg_actor kind);
 /* Puts an event into the actor's mailbox; owned pointers pass to it. */
 void sim_actor_deliver(struct sim_actor *actor, const struct wg_event *event, bool coalesce);
+/* Marks the event that was delivered last, without coalescing. */
+void sim_actor_mark_mail(struct sim_actor *actor, uint8_t marks);
 /* The first of its late notes comes. */
 void sim_actor_late_note(struct sim_actor *actor);
 void sim_actor_timer_fired(struct sim_actor *actor, uint32_t slot, uint32_t generation);

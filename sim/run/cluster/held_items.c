@@ -5,6 +5,7 @@
 
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/cluster/second_process.h"
+#include "sim/run/cluster/transport.h"
 
 #include <stdlib.h>
 
@@ -64,16 +65,20 @@ bool sim_hold_item(struct sim_cluster *c, const struct sim_item *item) {
     bool clogged = link_is_clogged(c, item);
     if (clogged) {
         sim_net_note_held(c->net);
-        if (item->kind == SIM_ITEM_MESSAGE) {
-            sim_judges_late_message(c->judges, item->ptr, c->now);
-        }
     } else if (process_stands_still(c, item)) {
         c->felt.waited++;
     } else {
         return false;
     }
+    sim_transport_mark(c, item);
     keep(c, item);
     return true;
+}
+
+void sim_hold_mark(struct sim_cluster *c) {
+    for (uint32_t i = 0; i < c->held.count; i++) {
+        sim_transport_mark(c, &c->held.items[i]);
+    }
 }
 
 static bool anybody_paused(const struct sim_cluster *c) {
@@ -101,6 +106,7 @@ static bool goes_on_later(struct sim_cluster *c, const struct sim_item *item) {
 }
 
 void sim_hold_release(struct sim_cluster *c) {
+    sim_hold_mark(c);
     struct sim_item *items = c->held.items;
     uint32_t count = c->held.count;
     c->held = (struct sim_held_items){.possible = sim_net_any_clog(c->net) || anybody_paused(c)};

@@ -16,6 +16,8 @@ struct sim_held_items {
 void sim_hold_begins(struct sim_cluster *c);
 /* true = the item waits. */
 bool sim_hold_item(struct sim_cluster *c, const struct sim_item *item);
+/* Records that the held items have been delayed until now. */
+void sim_hold_mark(struct sim_cluster *c);
 /* Something ended that may have held items back. */
 void sim_hold_release(struct sim_cluster *c);
 

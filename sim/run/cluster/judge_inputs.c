@@ -73,11 +73,6 @@ static struct wg_bytes probe_state_file(void *ctx, wg_node_id node, wg_partition
     return copy;
 }
 
-static wg_time store_troubled_until(void *ctx) {
-    const struct sim_cluster *c = ctx;
-    return c->store == NULL ? 0 : sim_store_troubled_until(c->store);
-}
-
 static bool only_one_task(const struct sim_scenario *scenario) {
     bool only = true;
     for (uint32_t i = 0; i < scenario->workload_count; i++) {
@@ -168,7 +163,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
             c->scenario->exporters[i].contents != NULL || c->scenario->exporters[i].state != NULL;
     }
     inputs->setup = (struct sim_judge_setup){
-        .is_downstream_fault = inputs->setup.is_downstream_fault, /* set with the fault ports */
+        .is_sink_fault = inputs->setup.is_sink_fault, /* set with the fault ports */
         .brokers = c->broker_count,
         .partition_count = c->partition_count,
         .partitions = c->partitions,
@@ -205,7 +200,6 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .probe = {c, probe_free_bytes, probe_list, probe_is_stopping, probe_is_overloaded,
                   probe_waits_for_exporter, probe_state_file, probe_unnamed_bytes},
         .store = {c, c->scenario->cluster.store.on != 0 ? store_look : NULL, store_read,
-                  store_troubled_until,
                   c->scenario->cluster.store.latency.base +
                       c->scenario->cluster.store.latency.jitter},
         .budget_exceeded = c->scenario->budget_exceed};

@@ -134,10 +134,24 @@ void sim_cluster_everyday_fact(struct sim_cluster *c, const struct sim_fact *fac
     }
 }
 
+/* Marks the actor step that made the call, if there is one. */
+static void __attribute__((noinline))
+report_failed_call(struct sim_cluster *c, const struct sim_fact *fact) {
+    struct sim_actor *actor = c->brokers[fact->node]->running;
+    if (actor != NULL) {
+        actor->marks |= fact->kind == SIM_FACT_DISK_ERROR ? SIM_BY(DISK_ERROR) : SIM_BY(DISK_FULL);
+        sim_judges_marked_step(c->judges, c->now, fact->node, actor->partition, actor->marks);
+    }
+    sim_cluster_fact(c, fact);
+    sim_judges_marked_step(c->judges, c->now, fact->node, 0, 0);
+}
+
 __attribute__((flatten)) void sim_cluster_disk_fact(void *ctx,
                                                     const struct sim_fact *restrict fact) {
     if (fact->kind == SIM_FACT_DISK_WRITE) {
         sim_cluster_everyday_fact(ctx, fact, SIM_FACT_DISK_WRITE);
+    } else if (fact->kind == SIM_FACT_DISK_ERROR || fact->kind == SIM_FACT_DISK_REFUSED) {
+        report_failed_call(ctx, fact);
     } else {
         sim_cluster_everyday_fact(ctx, fact, SIM_FACT_DISK_SYNCED);
     }

@@ -13,6 +13,13 @@ void sim_store_line_open(struct sim_cluster *c) {
     }
 }
 
+static void schedule(struct sim_cluster *c, struct sim_errand *errand, wg_time at) {
+    if (errand->is_hit) {
+        sim_judges_hit(c->judges, WG_NODE_NONE, errand->partition, SIM_CAUSE_STORE, at);
+    }
+    sim_cluster_push(c, at, SIM_ITEM_STORE, errand->node, errand->incarnation, errand);
+}
+
 void sim_store_line_call(const struct sim_actor *from, struct wg_store_call *call) {
     struct sim_broker *broker = from->broker;
     struct sim_cluster *c = broker->cluster;
@@ -22,14 +29,13 @@ void sim_store_line_call(const struct sim_actor *from, struct wg_store_call *cal
         sim_store_send(c->store, broker->id, from->partition, call, c->now, &at);
     errand->incarnation = broker->incarnation;
     wg_free(&broker->env, call, sizeof *call);
-    sim_cluster_push(c, at, SIM_ITEM_STORE, broker->id, errand->incarnation, errand);
+    schedule(c, errand, at);
 }
 
 void sim_store_line_arrives(struct sim_cluster *c, const struct sim_item *item) {
     struct sim_errand *errand = item->ptr;
     if (!errand->done) {
-        sim_cluster_push(c, sim_store_do(c->store, errand, c->now), SIM_ITEM_STORE, item->target,
-                         item->a, errand);
+        schedule(c, errand, sim_store_do(c->store, errand, c->now));
         return;
     }
     struct sim_broker *broker = sim_duplicate_find(c->brokers[item->target], item->a);
@@ -38,8 +44,9 @@ void sim_store_line_arrives(struct sim_cluster *c, const struct sim_item *item) 
         return;
     }
     struct wg_event event = {.kind = WG_EVENT_STORE_ANSWER, .u.answer = &errand->answer};
-    sim_actor_deliver(sim_broker_actor(broker, errand->partition, WG_ACTOR_PARTITION), &event,
-                      false);
+    struct sim_actor *actor = sim_broker_actor(broker, errand->partition, WG_ACTOR_PARTITION);
+    sim_actor_deliver(actor, &event, false);
+    sim_actor_mark_mail(actor, errand->is_hit ? SIM_BY(STORE) : 0);
 }
 
 void sim_store_line_drop(void *errand) {

@@ -26,7 +26,8 @@ void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
     uint32_t count = sim_net_send(c->net, message, c->now, out);
     for (uint32_t i = 0; i < count; i++) {
         if (i > 0 || out[i].at - c->now >= SIM_SLOW_MESSAGE) {
-            sim_judges_late_message(c->judges, out[i].message, out[i].at);
+            sim_judges_message_hit(c->judges, out[i].message, out[i].at,
+                                   sim_net_has_fault(c->net, from->broker->id, to));
         }
         sim_cluster_push(c, out[i].at, SIM_ITEM_MESSAGE, to, incarnation, out[i].message);
     }
@@ -79,14 +80,17 @@ void sim_transport_command_handled(const struct sim_actor *actor,
     }
 }
 
+static bool is_lost_or_late(const struct sim_cluster *c, const struct sim_route *route) {
+    return route->count == 0 || route->at[0] - c->now >= SIM_SLOW_MESSAGE;
+}
+
 void sim_transport_request(void *ctx, wg_node_id node, const struct wg_request *request) {
     struct sim_cluster *c = ctx;
     SIM_ASSERT_ON(node, node < c->broker_count && request->partition <= c->partition_count);
     struct sim_route route =
         sim_net_route(c->net, c->broker_count, node, request->value.len + 64, c->now);
-    if (route.count == 0) {
-        sim_judges_request_lost(c->judges);
-    }
+    sim_judges_request_routed(c->judges, node, request->partition, request->request_id,
+                              is_lost_or_late(c, &route));
     for (uint32_t i = 0; i < route.count; i++) {
         if (i > 0) {
             sim_judges_request_doubled(c->judges, request->partition, (uint32_t)request->stream_id,
@@ -123,6 +127,8 @@ void sim_transport_request_arrives(struct sim_cluster *c, const struct sim_item 
     if (actor == NULL || !heard) {
         if (heard && !broker->paused) {
             refuse_stranger(c, broker, request);
+        } else {
+            sim_transport_mark(c, item);
         }
         free(request);
         return;
@@ -139,8 +145,8 @@ void sim_transport_reply(struct sim_cluster *c, const struct sim_broker *from,
     }
     uint32_t bytes = 64 + (reply->value == NULL ? 0 : reply->value->len);
     struct sim_route route = sim_net_route(c->net, from->id, c->broker_count, bytes, c->now);
-    if (route.count == 0) {
-        sim_judges_request_lost(c->judges);
+    if (is_lost_or_late(c, &route)) {
+        sim_judges_request_routed(c->judges, from->id, reply->partition, reply->request_id, true);
     }
     for (uint32_t i = 0; i < route.count; i++) {
         struct wg_reply *copy = sim_must_alloc(sizeof *copy);
@@ -157,8 +163,22 @@ void sim_transport_reply_arrives(struct sim_cluster *c, const struct sim_item *i
     struct wg_reply *reply = item->ptr;
     if (!sim_net_blocked(c->net, item->target, c->broker_count)) {
         sim_workload_on_reply(c->workload, reply, c->now);
+    } else {
+        sim_transport_mark(c, item);
     }
     sim_transport_drop_reply(reply);
+}
+
+void sim_transport_mark(struct sim_cluster *c, const struct sim_item *item) {
+    if (item->kind == SIM_ITEM_MESSAGE) {
+        sim_judges_message_hit(c->judges, item->ptr, c->now, true);
+    } else if (item->kind == SIM_ITEM_REQUEST) {
+        const struct wg_request *request = item->ptr;
+        sim_judges_request_routed(c->judges, item->target, request->partition, item->a, true);
+    } else if (item->kind == SIM_ITEM_REPLY) {
+        const struct wg_reply *reply = item->ptr;
+        sim_judges_request_routed(c->judges, item->target, reply->partition, item->a, true);
+    }
 }
 
 void sim_transport_drop_message(void *message) { wg_message_unref(message); }

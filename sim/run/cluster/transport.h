@@ -14,6 +14,8 @@ void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
                         struct wg_message *message);
 /* The current step of `actor` has handled a command from another partition. */
 void sim_transport_command_handled(const struct sim_actor *actor, const struct wg_message *message);
+/* A fault holds or drops the item: marks it, if it is a message, request or response. */
+void sim_transport_mark(struct sim_cluster *c, const struct sim_item *item);
 /* A client sends it; copied. `ctx` = the cluster. */
 void sim_transport_request(void *ctx, wg_node_id node, const struct wg_request *request);
 /* A broker answers a client; takes over the reference on its value. */

@@ -53,14 +53,13 @@ static void drawn(void *ctx, const struct sim_fault_options *fault) {
 
 /* The faults that disable or remove an exporter act through requests and restarts, which the
  * checkers see for themselves. */
-static bool is_downstream_fault(uint32_t kind) {
+static bool is_sink_fault(uint32_t kind) {
     uint32_t targets = sim_fault_row(kind)->targets;
-    return targets == SIM_TARGETS_EXPORTER || targets == SIM_TARGETS_SERVICE ||
-           targets == SIM_TARGETS_SHARED;
+    return targets == SIM_TARGETS_EXPORTER || targets == SIM_TARGETS_SERVICE;
 }
 
 struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
-    c->judge_inputs.setup.is_downstream_fault = is_downstream_fault;
+    c->judge_inputs.setup.is_sink_fault = is_sink_fault;
     return (struct sim_fault_ports){.ctx = c,
                                     .apply = sim_fault_apply,
                                     .heal = sim_fault_heal,

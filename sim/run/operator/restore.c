@@ -259,7 +259,10 @@ static void show_checkers(struct sim_cluster *c, const char *failure) {
         .body = failure == NULL ? "" : failure,
         .backup = restores->backup,
         .left_files = failures_left_files(c),
-        .disk_failed = count_disk_failures(c) != restores->disk_failures};
+        .marks = (count_disk_failures(c) != restores->disk_failures ? SIM_BY(DISK_ERROR) : 0) |
+                 (c->store != NULL && sim_store_troubled_until(c->store) >= restores->asked_at
+                      ? SIM_BY(STORE)
+                      : 0)};
     sim_judges_response(c->judges, c->now, response);
 }
 

@@ -3,6 +3,7 @@
  * layout_pace.c for when it is sent. */
 #include "sim/sinks/search_checks/layout.h"
 
+#include "sim/judges/rule.h"
 #include "sim/world/spec/upgrades.h"
 #include "waggle/node.h"
 
@@ -80,40 +81,40 @@ void search_layout_free(struct search_layout *layout) {
 
 __attribute__((format(printf, 5, 0))) static void
 report(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
-       const char *reason, const char *format, va_list list) {
+       struct sim_reason reason, const char *format, va_list list) {
     struct sim_service *service = layout->engine->service;
     char what[400];
     if (!layout->exporters[exporter].is_reported) {
-        layout->exporters[exporter].is_reported = true;
         vsnprintf(what, sizeof what, format, list);
-        sim_service_violate(service, LAYOUT_INVARIANT, sim_reason(reason), SIM_BLAME_PLUGIN,
-                            partition, (int32_t)exporter, "exporter %s %s",
-                            sim_service_scenario(service)->exporters[exporter].id, what);
+        layout->exporters[exporter].is_reported = sim_service_violate(
+            service, LAYOUT_INVARIANT, reason, SIM_BLAME_PLUGIN, partition, (int32_t)exporter,
+            "exporter %s %s", sim_service_scenario(service)->exporters[exporter].id, what);
     }
 }
 
 void layout_report(struct search_layout *layout, const char *reason, const char *format, ...) {
     va_list list;
     va_start(list, format);
-    report(layout, layout->request->exporter, layout->request->partition, reason, format, list);
+    report(layout, layout->request->exporter, layout->request->partition, sim_reason(reason),
+           format, list);
     va_end(list);
 }
 
 void layout_report_on(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
-                      const char *reason, const char *format, ...) {
+                      struct sim_reason reason, const char *format, ...) {
     va_list list;
     va_start(list, format);
     report(layout, exporter, partition, reason, format, list);
     va_end(list);
 }
 
-static const char *why_disputed(const struct search_layout *layout) {
+static const char *why_disputed(const struct search_layout *layout, bool needs_templates) {
     const struct sim_service_request *request = layout->request;
     const struct layout_exporter *sender = layout->sender;
     if (sender->shares_schema || layout->has_foreign_schema) {
         return "another exporter may change the same indices, templates or retention policy";
     }
-    if (!sender->plan.creates_schema && sender->plan.is_camunda) {
+    if (!sender->plan.creates_schema && (needs_templates || sender->plan.is_camunda)) {
         return "the exporter is configured not to create its schema";
     }
     if (request->is_purge ? sender->has_upgrades : sender->other_build_at >= request->opened_at) {
@@ -124,8 +125,9 @@ static const char *why_disputed(const struct search_layout *layout) {
                : NULL;
 }
 
-bool layout_is_undisputed(struct search_layout *layout) {
-    const char *reason = why_disputed(layout);
+bool layout_is_undisputed(struct search_layout *layout, bool needs_templates) {
+    const char *reason = why_disputed(layout, needs_templates);
+    sim_service_weigh(layout->engine->service, RULE_SEARCH_LAYOUT);
     if (reason != NULL) {
         sim_service_excused(layout->engine->service, LAYOUT_INVARIANT, reason, 1);
     }
@@ -176,7 +178,7 @@ void search_layout_damaged(struct search_layout *layout) {
 static void check_type(struct search_layout *layout, uint32_t exporter, const char *name,
                        bool is_accepted, bool is_wanted) {
     if (is_accepted != is_wanted) {
-        layout_report_on(layout, exporter, 0, "wrong-filter",
+        layout_report_on(layout, exporter, 0, sim_reason("wrong-filter"),
                          "%s %s records, but its arguments %s them",
                          is_accepted ? "accepts" : "filters out", name,
                          is_wanted ? "include" : "exclude");

@@ -85,10 +85,10 @@ void layout_report(struct search_layout *layout, const char *reason, const char 
     __attribute__((format(printf, 3, 4)));
 /* The same outside the serving of a request. */
 void layout_report_on(struct search_layout *layout, uint32_t exporter, wg_partition_id partition,
-                      const char *reason, const char *format, ...)
+                      struct sim_reason reason, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
 /* Whether the sender alone has shaped its schema since it was opened; counts it if not. */
-bool layout_is_undisputed(struct search_layout *layout);
+bool layout_is_undisputed(struct search_layout *layout, bool needs_templates);
 
 /* --- layout_pace.c --- */
 struct layout_pace *layout_pace_new(const struct search_engine *engine);

@@ -98,7 +98,7 @@ static void check_archive_policy(struct search_layout *layout, const struct layo
     struct layout_name name;
     if (index != NULL && index->copied_by == layout->request->partition &&
         layout_parse_name(&layout->sender->plan, text_all(&index->name), &name) &&
-        layout_is_undisputed(layout)) {
+        layout_is_undisputed(layout, false)) {
         check_policy(layout, index, &name);
     }
 }
@@ -117,7 +117,7 @@ void layout_check_retention(struct search_layout *layout) {
                                               writer->checked_changes != layout->changes)) {
         writer->checked_instance = request->opened_at;
         writer->checked_changes = layout->changes;
-        if (layout_is_undisputed(layout)) {
+        if (layout_is_undisputed(layout, false)) {
             check_all_policies(layout);
         }
     }
@@ -214,10 +214,7 @@ void layout_on_creation(void *ctx, struct search_index *index) {
         return;
     }
     index->copied_by = has_path(layout, "/_reindex") ? layout->request->partition : 0;
-    if (!layout->sender->plan.creates_schema) {
-        sim_service_excused(layout->engine->service, LAYOUT_INVARIANT,
-                            "the exporter is configured not to create its schema", 1);
-    } else if (layout_is_undisputed(layout)) {
+    if (layout_is_undisputed(layout, true)) {
         index->has_checked_mapping = true;
         check_sizes(layout, index, &name);
         check_alias(layout, index, &name);

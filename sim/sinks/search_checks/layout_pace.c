@@ -3,6 +3,7 @@
  * requests as they leave and end, because a fault may keep them from the search engine.
  *
  * Timers wait while any exporter of the broker is in a call, so that time does not count. */
+#include "sim/judges/rule.h"
 #include "sim/sinks/search_checks/layout.h"
 
 #include "waggle/base/hash.h"
@@ -53,7 +54,6 @@ struct sending {
     const struct layout_plan *plan;
     struct instance *instance;
     struct moment now;
-    wg_time calm_since;
 };
 
 struct layout_pace *layout_pace_new(const struct search_engine *engine) {
@@ -107,7 +107,8 @@ static void on_acknowledgement(struct search_layout *layout, struct instance *in
                                const struct sim_fact *fact) {
     int64_t position = incident_position_of(fact);
     if (position < instance->incident_position && layout->exporters[fact->b].plan.is_camunda) {
-        layout_report_on(layout, (uint32_t)fact->b, fact->partition, "incident-position-reverted",
+        layout_report_on(layout, (uint32_t)fact->b, fact->partition,
+                         sim_reason("incident-position-reverted"),
                          "moved lastIncidentUpdatePosition back from %lld to %lld",
                          (long long)instance->incident_position, (long long)position);
     }
@@ -124,20 +125,20 @@ static void on_return(struct search_layout *layout, struct instance *instance,
         instance->taken = (wg_position)fact->d;
     }
     if (is_ok && instance->failed_setup[0] != '\0') {
-        layout_report_on(layout, (uint32_t)fact->b, fact->partition, "failure-ignored",
+        layout_report_on(layout, (uint32_t)fact->b, fact->partition, sim_reason("failure-ignored"),
                          "went on although its request for %s had failed", instance->failed_setup);
     }
     if (instance->must_split) {
-        layout_report_on(layout, (uint32_t)fact->b, fact->partition, "bulk-not-split",
+        layout_report_on(layout, (uint32_t)fact->b, fact->partition, sim_reason("bulk-not-split"),
                          "did not split a bulk that was rejected as too large");
     }
     if (instance->taken <= instance->acknowledged) {
         return;
     }
     if (kind == WG_PLUGIN_CLOSE && is_ok && !instance->has_sent_bulk) {
-        layout_report_on(layout, (uint32_t)fact->b, fact->partition, "closed-without-flush",
-                         "closed without trying to flush the records up to %lld",
-                         (long long)instance->taken);
+        layout_report_on(
+            layout, (uint32_t)fact->b, fact->partition, sim_reason("closed-without-flush"),
+            "closed without trying to flush the records up to %lld", (long long)instance->taken);
     }
     if (instance->waiting.at == 0) {
         instance->waiting = (struct moment){fact->at, layout->pace->busy[fact->node]};
@@ -184,27 +185,21 @@ void search_layout_call(struct search_layout *layout, const struct sim_fact *fac
 
 static long long ms(wg_time time) { return (long long)(time / WG_MS); }
 
-/* Asked when something has gone against the arguments since that time. */
-static bool is_unexcused(const struct sending *s, wg_time since) {
-    if (s->calm_since > since) {
-        sim_service_excused(s->layout->engine->service, LAYOUT_INVARIANT,
-                            "a fault, an operator or an election disturbed the exporter's timing",
-                            1);
-    }
-    return s->calm_since <= since;
+static struct judge_place place_of(const struct sending *s) {
+    return judge_at_replica(s->request->node, s->request->partition);
 }
 
 static bool is_late(const struct sending *s, struct moment since, wg_time limit) {
-    return since.at != 0 && s->now.at - since.at - (s->now.busy - since.busy) > limit + MARGIN &&
-           is_unexcused(s, since.at);
+    return since.at != 0 && s->now.at - since.at - (s->now.busy - since.busy) > limit + MARGIN;
 }
 
 /* Notes the time of something that a timer with that delay repeats. */
 static void check_interval(const struct sending *s, wg_time *last, wg_time delay, const char *what,
                            const char *key) {
-    if (*last != 0 && s->now.at - *last < delay - delay / 10 && is_unexcused(s, *last)) {
-        REPORT(s, "delay-too-short", "%s twice within %lld ms, but %s is %lld ms", what,
-               ms(s->now.at - *last), key, ms(delay));
+    if (*last != 0 && s->now.at - *last < delay - delay / 10) {
+        REPORT(s, JUDGE_WHERE(sim_reason("delay-too-short"), place_of(s), *last),
+               "%s twice within %lld ms, but %s is %lld ms", what, ms(s->now.at - *last), key,
+               ms(delay));
     }
     *last = s->now.at;
 }
@@ -232,14 +227,14 @@ static void check_size(const struct sending *s) {
     if (is_large && plan->is_camunda) {
         struct bulk_size size = size_of(s->request->body);
         if (size.bytes - 2 * size.largest >= plan->bulk_bytes) {
-            REPORT(s, "bulk-exceeds-memory-limit",
+            REPORT(s, sim_reason("bulk-exceeds-memory-limit"),
                    "sent a bulk of %lld bytes, but bulk.memoryLimit is %lld", (long long)size.bytes,
                    (long long)plan->bulk_bytes);
         }
     } else if (!is_large && s->request->call_kind == WG_PLUGIN_EXPORT) {
         int64_t documents = size_of(s->request->body).documents;
         if (documents < plan->bulk_size) {
-            REPORT(s, "bulk-sent-early",
+            REPORT(s, sim_reason("bulk-sent-early"),
                    "flushed %lld documents in export, although neither bulk.size nor "
                    "bulk.memoryLimit was reached",
                    (long long)documents);
@@ -257,7 +252,8 @@ static void check_bulk(const struct sending *s) {
     check_size(s);
     if (s->request->call_kind != WG_PLUGIN_CLOSE &&
         is_late(s, instance->waiting, s->plan->bulk_delay)) {
-        REPORT(s, "bulk-sent-late", "held records for %lld ms, but bulk.delay is %lld ms",
+        REPORT(s, JUDGE_WHERE(sim_reason("bulk-sent-late"), place_of(s), instance->waiting.at),
+               "held records for %lld ms, but bulk.delay is %lld ms",
                ms(s->now.at - instance->waiting.at), ms(s->plan->bulk_delay));
     }
     if (s->request->call_kind == WG_PLUGIN_TIMER) {
@@ -275,8 +271,8 @@ static void check_component(const struct sending *s) {
     uint64_t component = wg_hash_bytes(s->request->path.ptr, s->request->path.len, 0);
     if (!s->plan->has_quirks && component == instance->component &&
         instance->taken > instance->taken_at_component) {
-        REPORT(s, "schema-repeated", "put %.*s again, although its templates were complete",
-               TEXT_ARG(s->request->path));
+        REPORT(s, sim_reason("schema-repeated"),
+               "put %.*s again, although its templates were complete", TEXT_ARG(s->request->path));
     }
     instance->component = component;
     instance->taken_at_component = instance->taken;
@@ -290,12 +286,12 @@ static void check_queue_read(const struct sending *s) {
         after = walk_int_or(walk_path(filter.value, text_of("range.position.gt")), after);
     }
     if (size > s->plan->incident_batch) {
-        REPORT(s, "incident-batch-too-large",
+        REPORT(s, sim_reason("incident-batch-too-large"),
                "asked for %lld entries of the queue at once, but postExport.batchSize is %lld",
                (long long)size, (long long)s->plan->incident_batch);
     }
     if (s->instance->has_failed_marks && after > s->instance->queue_read_after) {
-        REPORT(s, "failure-ignored",
+        REPORT(s, sim_reason("failure-ignored"),
                "read the queue after position %lld, although the incident updates after %lld had "
                "failed",
                (long long)after, (long long)s->instance->queue_read_after);
@@ -317,7 +313,9 @@ static void check_archiver_round(const struct sending *s) {
     pause = longer(pause, s->plan->archiver_delay);
     if (is_late(s, instance->archiver_request,
                 pause + LATENCIES * (latency.base + latency.jitter))) {
-        REPORT(s, "archiver-late", "paused its archiver for %lld ms %s, but history.%s is %lld ms",
+        REPORT(s,
+               JUDGE_WHERE(sim_reason("archiver-late"), place_of(s), instance->archiver_request.at),
+               "paused its archiver for %lld ms %s, but history.%s is %lld ms",
                ms(s->now.at - instance->archiver_request.at),
                has_worked ? "after a move" : "between two runs",
                has_worked ? "delayBetweenRuns" : "maxDelayBetweenRuns",
@@ -365,18 +363,17 @@ void search_layout_sending(struct search_layout *layout,
         layout_plan_of(request->build, plan);
     }
     size_t replica = replica_of(layout, request->node, request->partition);
-    struct sending s = {
-        .layout = layout,
-        .request = request,
-        .plan = plan,
-        .instance = instance_of(layout, replica, request->exporter),
-        .now = {request->leaves_at, pace->busy[request->node]},
-        .calm_since = sim_service_calm_since(layout->engine->service, request->partition)};
+    struct sending s = {.layout = layout,
+                        .request = request,
+                        .plan = plan,
+                        .instance = instance_of(layout, replica, request->exporter),
+                        .now = {request->leaves_at, pace->busy[request->node]}};
+    sim_service_weigh(layout->engine->service, RULE_SEARCH_LAYOUT);
     if (pace->call_began[replica] != 0) {
         s.now.busy += request->leaves_at - pace->call_began[replica];
     }
     if (request->timeout != plan->timeout && plan->timeout <= LONGEST_CHECKED_TIMEOUT) {
-        REPORT(&s, "wrong-timeout",
+        REPORT(&s, sim_reason("wrong-timeout"),
                "sent a request with a timeout of %lld ms, but its arguments ask for %lld ms",
                ms(request->timeout), ms(plan->timeout));
     }

@@ -55,9 +55,10 @@ wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_i
     if (leader == WG_NODE_NONE) {
         return WG_TIME_NEVER;
     }
-    wg_time since = judge_calm_since(judges, partition);
-    wg_time stalled_until = sim_judges_stalled_until(judges, leader);
-    return stalled_until > since ? stalled_until : since;
+    wg_time until =
+        judge_disturbed(judges, judge_at_replica(leader, partition), JUDGE_DELAYS_EXPORTER_TASKS)
+            .until;
+    return until < judges->now ? until : WG_TIME_NEVER;
 }
 
 wg_position sim_service_leader_position(const struct sim_service *service, uint32_t exporter,

@@ -375,7 +375,7 @@ bool sim_services_found_full(const struct sim_services *services, uint32_t expor
     return sim_writer_of(services, exporter, 1)->found_full;
 }
 
-void sim_service_violate(struct sim_service *service, const char *invariant,
+bool sim_service_violate(struct sim_service *service, const char *invariant,
                          struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
                          int32_t exporter, const char *format, ...) {
     struct sim_violation violation = {.invariant = invariant,
@@ -387,7 +387,7 @@ void sim_service_violate(struct sim_service *service, const char *invariant,
     va_start(list, format);
     vsnprintf(violation.message, sizeof violation.message, format, list);
     va_end(list);
-    sim_judges_report(service->all->ports.judges, reason, &violation);
+    return sim_judges_report(service->all->ports.judges, reason, &violation);
 }
 
 void sim_service_figure(struct sim_service *service, const char *name, uint64_t value) {

@@ -249,7 +249,7 @@ void sim_service_missed_alert(struct sim_service *service, const struct sim_held
 void sim_service_refuses(struct sim_service *service, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* `invariant`: an id of sim/judges/invariants.c. `partition` may be 0, `exporter` -1. */
-void sim_service_violate(struct sim_service *service, const char *invariant,
+bool sim_service_violate(struct sim_service *service, const char *invariant,
                          struct sim_reason reason, enum sim_blame blame, wg_partition_id partition,
                          int32_t exporter, const char *format, ...)
     __attribute__((format(printf, 7, 8)));

@@ -517,7 +517,11 @@ static void judge_configuration_fidelity_waits_for_calls_before_an_exporter_is_o
 static void judge_configuration_fidelity_waits_for_calm_before_an_exporter_is_opened(void **state) {
     (void)state;
     struct world *w = enabled_and_quiet(false);
-    world_fact(w, SIM_FACT_FAULT_BEGIN, 1, 1, 4, 0, 0);
+    world_fact(w, SIM_FACT_FAULT_BEGIN, 1, 1, 4, 0, SIM_HARM_HOLDS_UP);
+    w->now += 40 * WG_SECOND;
+    assert_int_equal(not_open(w), 1); /* a follower's fault does not delay the leader */
+    w = enabled_and_quiet(false);
+    world_fact(w, SIM_FACT_FAULT_BEGIN, 0, 1, 4, 0, SIM_HARM_HOLDS_UP);
     w->now += 40 * WG_SECOND;
     assert_int_equal(not_open(w), 0);
     w = enabled_and_quiet(false);

@@ -18,7 +18,7 @@ static bool is_late_after_a_burst(wg_position committed) {
     }
     w->now += JUDGE_PACE_LATE + WG_SECOND;
     world_commands(w, 1, 1);
-    bool is_late = judge_pace_lags(w->judges, 1);
+    bool is_late = sim_judges_commits_lag(w->judges, 1);
     world_free(w);
     return is_late;
 }

@@ -1,5 +1,6 @@
 /* Judges of raft and the journal: each fires on the fault it is for, and on nothing else. */
 #include "judge_world.h"
+#include "waggle/raft_messages.h"
 
 #include <stdio.h>
 
@@ -800,13 +801,19 @@ static void judge_snapshot_stays_silent_on_growing_ids(void **state) {
     world_free(w);
 }
 
-/* The leader asks so often, while broker 2 and it hear each other for that long. */
-static void ask(struct world *w, uint32_t requests, wg_time seconds) {
+/* The leader asks once per second. Its first `steps` requests each go back by one entry. */
+static void ask(struct world *w, uint32_t steps, wg_time seconds) {
     for (wg_time i = 0; i < seconds; i++) {
         w->now += WG_SECOND;
-        uint64_t kind = i < requests ? WG_MSG_APPEND_REQUEST : WG_MSG_EXPORTER_STATE;
-        world_fact(w, SIM_FACT_MESSAGE_DELIVERED, 2, 0, kind, 0, 0);
-        world_fact(w, SIM_FACT_MESSAGE_DELIVERED, 0, 2, WG_MSG_APPEND_RESPONSE, 0, 0);
+        world_fact(w, SIM_FACT_MESSAGE_DELIVERED, 2, 0, WG_MSG_APPEND_REQUEST, 0, 0);
+        struct raft_response rejection = {.last_index = 20 - (wg_index)(i < steps ? i : steps - 1)};
+        struct sim_fact sent = {.kind = SIM_FACT_MESSAGE_SENT,
+                                .node = 2,
+                                .partition = 1,
+                                .at = w->now,
+                                .b = WG_MSG_APPEND_RESPONSE,
+                                .ptr = &rejection};
+        sim_judges_fact(w->judges, &sent);
     }
 }
 
@@ -814,7 +821,7 @@ static void ask(struct world *w, uint32_t requests, wg_time seconds) {
  * one begins at the end again. */
 static void judge_replication_progress_waits_for_the_common_entry(void **state) {
     (void)state;
-    for (uint32_t requests = 20; requests <= 40; requests += 20) {
+    for (uint32_t steps = 2; steps <= 20; steps += 18) {
         struct world *w = world_new();
         world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
         world_director(w, 0, 2);
@@ -830,8 +837,8 @@ static void judge_replication_progress_waits_for_the_common_entry(void **state) 
         world_commands(w, 2, 30);
         ask(w, 20, 30);
         world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 3, 0, 0);
-        ask(w, requests, 70);
-        assert_int_equal(world_count(w, "replication-progress"), requests > 20);
+        ask(w, steps, 70);
+        assert_int_equal(world_count(w, "replication-progress"), steps < 20);
         world_free(w);
     }
 }
@@ -911,7 +918,7 @@ static void judge_giving_up_stays_silent_when_the_disk_failed_the_replica(void *
         world_commands(w, 1, 2);
         wg_status status = WG_CORRUPT;
         if (what == ERROR) {
-            world_fact(w, SIM_FACT_DISK_ERROR, 2, 10, SIM_CALL_READ, (uint64_t)WG_IO, 0);
+            sim_judges_marked_step(w->judges, w->now, 2, 1, SIM_BY(DISK_ERROR));
             w->setup.quirks = wg_quirk_bit(WG_QUIRK_STORAGE_ERROR_ENDS_REPLICA);
             status = WG_IO;
         } else if (what == ROT) {

@@ -54,6 +54,8 @@ static struct rig *rig_new(void) {
         claim(r, p, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1);
         claim(r, p, WG_CLAIM_DIRECTOR, 1, 0);
     }
+    r->now += 31 * WG_SECOND; /* every partition knows the leaders */
+    r->judges->now = r->now;
     return r;
 }
 
@@ -94,6 +96,7 @@ static void commit(struct rig *r, wg_partition_id p) {
     r->entry.records = r->records;
     r->entry.details = r->details;
     r->judges->now = r->now;
+    judge_pace_entry(r->judges, p, &r->entry);
     judge_message_correlation_rule.on.entry(r->judges, p, &r->entry);
     judge_distribution_rule.on.entry(r->judges, p, &r->entry);
     r->entry = (struct judge_entry){.count = 0};
@@ -370,10 +373,10 @@ static void questions_that_found_no_room_are_no_fault(void **unused) {
     commit(r, HOME);
     assert_int_equal(at_the_end(r, 100 * WG_SECOND, "message-correlation"), 1);
     r->entry.index = r->setup.append_limit - 1;
-    judge_message_correlation_rule.on.written(r->judges, 0, MESSAGES, &r->entry);
+    judge_pace_written(r->judges, 0, MESSAGES, &r->entry);
     assert_int_equal(at_the_end(r, 0, "message-correlation"), 2);
     r->entry.index++;
-    judge_message_correlation_rule.on.written(r->judges, 0, MESSAGES, &r->entry);
+    judge_pace_written(r->judges, 0, MESSAGES, &r->entry);
     assert_int_equal(at_the_end(r, 60 * WG_SECOND, "message-correlation"), 2);
     assert_int_equal(at_the_end(r, 60 * WG_SECOND, "message-correlation"), 3);
     rig_free(r);
@@ -391,7 +394,7 @@ static void batches_that_wait_for_raft_take_room(void **unused) {
         commit(r, HOME);
         r->records[0].timestamp_ms = judge_wall_ms(r->judges, 0) - waited_ms;
         struct judge_entry next = {.index = 1, .count = 1, .records = r->records};
-        judge_message_correlation_rule.on.written(r->judges, 0, HOME, &next);
+        judge_pace_written(r->judges, 0, HOME, &next);
         assert_int_equal(at_the_end(r, 0, "message-correlation"), waited_ms == 0);
         rig_free(r);
     }
@@ -557,6 +560,7 @@ static void subscription_may_stay_behind_an_offer_that_was_lost(void **unused) {
             r->now += WG_SECOND;
             if (disturbed) {
                 claim(r, HOME, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2);
+                claim(r, HOME, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 2);
             }
             assert_int_equal(at_the_end(r, 100 * WG_SECOND, "message-correlation"),
                              known || !disturbed);
@@ -718,7 +722,7 @@ static uint32_t violations_with_a_busy_log(wg_partition_id p, uint32_t places, b
     }
     r->now += 10 * WG_SECOND;
     r->judges->now = r->now;
-    judge_distribution_rule.on.written(r->judges, 0, p, &batch);
+    judge_pace_written(r->judges, 0, p, &batch);
     r->now += WG_SECOND;
     if (!is_after) {
         deploy(r);

@@ -101,7 +101,7 @@ static void stays_silent_before_the_answer_and_after_a_failed_request(void **sta
     struct world *w = leading();
     ask(w, 0, 1, WG_ADMIN_PAUSE_PROCESSING);
     world_claim(w, 0, WG_CLAIM_PROCESSED, 4, 4, 0, 0);
-    world_fact(w, SIM_FACT_DISK_ERROR, 0, 99, SIM_CALL_WRITE, WG_IO, 0);
+    sim_judges_marked_step(w->judges, w->now, 0, 1, SIM_BY(DISK_ERROR));
     answer(w, 0, 1, WG_ADMIN_PAUSE_PROCESSING, WG_IO);
     world_claim(w, 0, WG_CLAIM_PROCESSED, 5, 5, 0, 0);
     world_claim(w, 0, WG_CLAIM_PROCESSING, WG_PAUSED_BY_ADMIN, 1, 0, 0);

@@ -418,11 +418,27 @@ static void a_response_needs_a_majority_that_stores_entries(void **state) {
     }
 }
 
+static void only_the_loss_of_that_request_excuses_its_timeout(void **state) {
+    (void)state;
+    for (uint64_t lost = 1; lost <= 2; lost++) {
+        struct world *w = world_new();
+        world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+        w->now += 20 * WG_SECOND;
+        request(w, 1, WG_VT_JOB, WG_JOB_FAIL);
+        request(w, 2, WG_VT_JOB, WG_JOB_FAIL);
+        sim_judges_request_routed(w->judges, 0, 1, lost, true);
+        w->now += 10 * WG_SECOND;
+        world_fact(w, SIM_FACT_REQUEST_TIMEOUT, WG_NODE_NONE, 1, CLIENT, 0, 0);
+        assert_int_equal(world_count(w, "answers"), lost != 1);
+        world_free(w);
+    }
+}
+
 static bool is_kind_one(uint32_t kind) { return kind == 1; }
 
 static uint32_t unanswered_during_fault(uint32_t kind, bool limits_writes) {
     struct world *w = world_new();
-    w->setup.is_downstream_fault = is_kind_one;
+    w->setup.is_sink_fault = is_kind_one;
     w->setup.write_limit.enabled = limits_writes;
     world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
     world_director(w, 0, 1);
@@ -440,7 +456,7 @@ static void a_fault_of_a_sink_excuses_no_missing_response(void **state) {
     (void)state;
     assert_int_equal(unanswered_during_fault(1, false), 1);
     assert_int_equal(unanswered_during_fault(1, true), 0);
-    assert_int_equal(unanswered_during_fault(2, false), 0);
+    assert_int_equal(unanswered_during_fault(2, true), 1); /* it has hit nothing */
 }
 
 static void judge_answers_knows_that_a_new_leader_waits_for_exporters(void **state) {
@@ -448,8 +464,9 @@ static void judge_answers_knows_that_a_new_leader_waits_for_exporters(void **sta
     for (uint32_t installed = 0; installed < 2; installed++) {
         struct world *w = world_new();
         world_director(w, 0, 1); /* of its former leadership */
+        world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1, 0, 0);
         world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
-        sim_judges_exporter_works(w->judges, 0, 1, w->now + 40 * WG_SECOND);
+        sim_judges_exporter_works(w->judges, 0, w->now + 40 * WG_SECOND);
         if (installed != 0) {
             world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 2, 0, 0);
         }
@@ -821,6 +838,7 @@ int main(void) {
         cmocka_unit_test(judge_refused_requests_fires_when_the_limit_refuses_what_frees),
         cmocka_unit_test(judge_answers_fires_when_nothing_is_processed),
         cmocka_unit_test(a_response_needs_a_majority_that_stores_entries),
+        cmocka_unit_test(only_the_loss_of_that_request_excuses_its_timeout),
         cmocka_unit_test(a_fault_of_a_sink_excuses_no_missing_response),
         cmocka_unit_test(judge_answers_knows_that_a_new_leader_waits_for_exporters),
         cmocka_unit_test(judge_client_model_stays_silent_on_a_whole_instance),
@@ -839,7 +857,8 @@ int main(void) {
         cmocka_unit_test(judge_client_model_stays_silent_on_a_cancelled_instance),
         cmocka_unit_test(judge_client_model_fires_when_a_cancelled_instance_keeps_its_timer),
         cmocka_unit_test(judge_client_model_fires_when_an_instance_ends_twice),
-        cmocka_unit_test(judge_client_model_fires_when_an_instance_is_completed_before_its_user_task),
+        cmocka_unit_test(
+            judge_client_model_fires_when_an_instance_is_completed_before_its_user_task),
         cmocka_unit_test(judge_client_model_fires_when_a_user_task_is_completed_twice),
         cmocka_unit_test(judge_client_model_knows_banned_instances),
         cmocka_unit_test(judge_client_model_fires_when_a_timer_is_triggered_twice),

@@ -627,14 +627,14 @@ static void judge_retention_counts_from_when_a_replica_has_the_entries(void **st
     world_free(w);
 }
 
-static void judge_retention_stays_silent_until_the_bound_and_after_a_disturbance(void **state) {
+static void retention_waits_for_the_bound_and_for_a_disturbed_replica(void **state) {
     (void)state;
     struct world *w = with_a_long_log();
     go_on(w, 80);
     world_expect_silence(w);
     world_fact(w, SIM_FACT_MESSAGE_LOST, 0, 1, WG_MSG_EXPORTER_STATE, SIM_LOSS_RANDOM, 0);
     go_on(w, 40);
-    world_expect_silence(w);
+    assert_int_equal(world_count(w, "retention"), 2); /* only broker 1 has missed the message */
     world_free(w);
 }
 
@@ -1312,7 +1312,7 @@ int main(void) {
         cmocka_unit_test(judge_recovery_stays_silent_on_a_snapshot_of_a_job_under_way),
         cmocka_unit_test(judge_retention_fires_when_a_replica_keeps_what_it_need_not),
         cmocka_unit_test(judge_retention_counts_from_when_a_replica_has_the_entries),
-        cmocka_unit_test(judge_retention_stays_silent_until_the_bound_and_after_a_disturbance),
+        cmocka_unit_test(retention_waits_for_the_bound_and_for_a_disturbed_replica),
         cmocka_unit_test(judge_retention_waits_where_commits_come_late),
         cmocka_unit_test(judge_retention_stays_silent_when_the_log_is_cut),
         cmocka_unit_test(judge_pause_fidelity_fires_when_a_paused_replica_exports),

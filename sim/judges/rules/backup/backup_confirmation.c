@@ -4,14 +4,12 @@
  * Evidence: the manifests (models/stored_backups.h) and committed records.
  * Memory: 16 bytes per completed backup. */
 #include "sim/judges/detail.h"
-#include "sim/judges/models/write_room.h"
 #include "sim/judges/rule.h"
 
 #define CONFIRMED_WITHIN (20 * WG_SECOND)
 
 struct confirmations {
     struct judge_map completed; /* by ID: the checkpoint's position */
-    struct judge_write_room room;
     int64_t awaited; /* the ID of a completed backup without a confirmation; 0 = none */
     wg_time begun, since;
 };
@@ -61,7 +59,6 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         return;
     }
     struct confirmations *own = confirmations_of(b, p);
-    judge_write_room_committed(b, &own->room, entry);
     const struct judge_record *record = entry->records;
     if (entry->count == 0 || record->value_type != WG_VT_CHECKPOINT) {
         return;
@@ -74,24 +71,6 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
 }
 
-static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    if (b->setup->continuous_backups) {
-        judge_write_room_written(b, &confirmations_of(b, p)->room, node, p, entry);
-    }
-}
-
-/* The leader tries once, when the store has told it that the backup is complete. */
-static bool was_hindered(const struct sim_judges *b, wg_partition_id p,
-                         const struct confirmations *own) {
-    wg_time since = own->since - CONFIRMED_WITHIN;
-    return b->calm.faults > 0 || b->calm.since >= since ||
-           b->disruptions.leader_changed[p - 1] >= own->begun ||
-           judge_store_failed(b, own->begun) || !judge_is_unhurried(b, p, since) ||
-           judge_disk_failed(b, judge_leader(b, p)) >= since ||
-           !judge_had_write_room(&own->room, since);
-}
-
 static void on_tick(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->partition_count && b->setup->continuous_backups; p++) {
         struct confirmations *own = confirmations_of(b, p);
@@ -99,15 +78,14 @@ static void on_tick(struct sim_judges *b) {
             b->now - own->since < CONFIRMED_WITHIN + 10 * b->setup->store.latency) {
             continue;
         }
-        if (was_hindered(b, p, own)) {
-            judge_excuse(b, RULE_BACKUP_CONFIRMATION,
-                         "a fault or a limit may have prevented the confirmation of a backup");
-        } else {
-            judge_violate(b, RULE_BACKUP_CONFIRMATION, sim_reason("not-confirmed"),
-                          SIM_BLAME_ENGINE, p, -1,
-                          "backup %lld was completed %lld s ago, but the log does not confirm it",
-                          (long long)own->awaited, (long long)((b->now - own->since) / WG_SECOND));
-        }
+        /* The leader tries once, when the store has reported that the backup is complete. */
+        judge_weigh(b, RULE_BACKUP_CONFIRMATION);
+        judge_violate(b, RULE_BACKUP_CONFIRMATION,
+                      JUDGE_WHERE(sim_reason("not-confirmed"), judge_at_partition(p, WG_NODE_NONE),
+                                  own->begun),
+                      SIM_BLAME_ENGINE, p, -1,
+                      "backup %lld was completed %lld s ago, but the log does not confirm it",
+                      (long long)own->awaited, (long long)((b->now - own->since) / WG_SECOND));
         own->awaited = 0;
     }
 }
@@ -129,4 +107,4 @@ const struct judge_rule judge_backup_confirmation_rule = {
     .bytes = sizeof(struct confirmations),
     .release = release,
     .inherit = inherit,
-    .on = {.manifest = on_manifest, .entry = on_entry, .written = on_written, .tick = on_tick}};
+    .on = {.manifest = on_manifest, .entry = on_entry, .tick = on_tick}};

@@ -109,8 +109,8 @@ static void check_files(struct sim_judges *b, wg_node_id leader, wg_partition_id
     if (left[0] == '\0') {
         return;
     }
-    wg_time since = b->disruptions.replicas[judge_replica_number(b, leader, p)].processing_since;
-    if (since == 0 || since + SIM_LATEST_NOTE >= deletion->asked || b->disruptions.restored != 0) {
+    wg_time since = judge_life(b, leader, p)->processing_since;
+    if (since == 0 || since + SIM_LATEST_NOTE >= deletion->asked || b->restored_at != 0) {
         judge_excuse(b, RULE_BACKUP_DELETION,
                      "files without a manifest remained, because the leader's log did not show "
                      "their backup");

@@ -2,7 +2,7 @@
  *
  * Sound: a call of the store is repeated ten times, 10 s apart at most, and a lost answer is
  * noticed after 30 s. Whoever leads next looks for what others have left behind.
- * Evidence: the manifests in the store (models/stored_backups.h), quiet_time.h. */
+ * Evidence: the manifests in the store (models/stored_backups.h), causes.h. */
 #include "sim/judges/rule.h"
 
 static void on_manifest(struct sim_judges *b, const struct judge_manifest *manifest) {
@@ -22,12 +22,14 @@ static void on_finish(struct sim_judges *b) {
     if (backup == NULL) {
         return;
     }
-    wg_time calm = judge_calm_since(b, backup->partition);
-    wg_time since = backup->since > calm ? backup->since : calm;
-    if (calm != WG_TIME_NEVER && b->now - since >= JUDGE_BACKUP_PATIENCE) {
-        judge_violate(b, RULE_BACKUP_END, sim_reason("backup-never-ends"), SIM_BLAME_ENGINE,
-                      backup->partition, -1,
-                      "backup %lld by broker %u is still in progress, %lld s after the last "
+    wg_time since = b->now - JUDGE_BACKUP_PATIENCE;
+    if (backup->since <= since) {
+        judge_weigh(b, RULE_BACKUP_END);
+        judge_violate(b, RULE_BACKUP_END,
+                      JUDGE_WHERE(sim_reason("backup-never-ends"),
+                                  judge_at_replica(backup->node, backup->partition), since + 1),
+                      SIM_BLAME_ENGINE, backup->partition, -1,
+                      "backup %lld by broker %u is still in progress after %lld s without a "
                       "disruption",
                       (long long)backup->id, backup->node,
                       (long long)((b->now - since) / WG_SECOND));

@@ -2,7 +2,7 @@
  *
  * The time in question begins when the checkpoint's command is committed. A snapshot that is
  * persisted between then and the processing of that command may replace the only usable one.
- * Evidence: committed checkpoint records, the manifests, models/disruptions.h.
+ * Evidence: committed checkpoint records, the manifests, models/causes.h.
  * Memory: 48 bytes per checkpoint. */
 #include "sim/judges/response.h"
 #include "sim/judges/rule.h"
@@ -73,7 +73,7 @@ __attribute__((noinline)) static void take_checkpoint(struct sim_judges *b, wg_p
 
 static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct attempts *attempts = attempts_of(b, claim->partition);
-    if (!b->disruptions.replicas[judge_replica_number(b, node, claim->partition)].leads) {
+    if (judge_replica(b, node, claim->partition)->role != WG_ROLE_LEADER) {
         return;
     }
     attempts->snapshot_at = b->now;
@@ -141,22 +141,12 @@ static void on_deletion(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* --- backups ---------------------------------------------------------------------------------- */
 
-static bool manifest_is_corrupt(const struct sim_judges *b, wg_partition_id p, int64_t id) {
+/* The mark of a backup with a corrupted object in that folder of the store. */
+static uint64_t marks_of(const struct sim_judges *b, const char *folder, wg_partition_id p,
+                         int64_t id) {
     char prefix[JUDGE_FOLDER_TEXT];
-    snprintf(prefix, sizeof prefix, "manifests/%u/%lld/", p, (long long)id);
-    return judge_store_corrupted(b, prefix);
-}
-
-/* Why a backup may not have reached the store; NULL = for no reason. */
-static const char *interruption(const struct sim_judges *b, wg_partition_id p, int64_t id,
-                                wg_time since) {
-    if (b->disruptions.leader_changed[p - 1] >= since) {
-        return "the leader changed during a backup";
-    }
-    if (judge_store_failed(b, since) || manifest_is_corrupt(b, p, id)) {
-        return "the store failed during a backup";
-    }
-    return NULL;
+    snprintf(prefix, sizeof prefix, "%s/%u/%lld/", folder, p, (long long)id);
+    return judge_store_corrupted(b, prefix) ? SIM_BY(STORE) : 0;
 }
 
 /* The earlier of its checkpoint and its first manifest, which may be from before a restore. */
@@ -172,11 +162,6 @@ static const char *cause_of_failure(const struct sim_judges *b, const struct jud
     if (judge_map_get(&attempts->deletions, (uint64_t)backup->id, &deleted) &&
         (wg_time)deleted >= since - WG_MINUTE) {
         return "a backup was deleted while it was taken";
-    }
-    if (judge_disk_failed(b, backup->node) >= since ||
-        b->disruptions.data_lost[backup->node] >= since ||
-        judge_life(b, backup->node, backup->partition)->corrupted_count > 0) {
-        return "the leader's disk failed during a backup";
     }
     if (attempt != NULL && attempt->contested) {
         return "a former leader worked on a backup before its services closed";
@@ -210,14 +195,16 @@ static void on_manifest(struct sim_judges *b, const struct judge_manifest *manif
         return;
     }
     wg_time since = start_of(backup, attempt);
-    const char *cause = interruption(b, backup->partition, backup->id, since);
-    cause = cause != NULL ? cause : cause_of_failure(b, backup, attempt, since);
+    const char *cause = cause_of_failure(b, backup, attempt, since);
     if (cause != NULL) {
         judge_excuse(b, RULE_BACKUP_FAILURE, cause);
         return;
     }
-    judge_violate(b, RULE_BACKUP_FAILURE, sim_reason("failed-without-cause"), SIM_BLAME_ENGINE,
-                  backup->partition, -1,
+    judge_violate(b, RULE_BACKUP_FAILURE,
+                  JUDGE_WHERE(sim_reason("failed-without-cause"),
+                              judge_at_replica(backup->node, backup->partition), since,
+                              .marks = marks_of(b, "manifests", backup->partition, backup->id)),
+                  SIM_BLAME_ENGINE, backup->partition, -1,
                   "backup %lld by broker %u failed (\"%.*s\"), although its leader, disk and store "
                   "have worked since its checkpoint",
                   (long long)backup->id, backup->node,
@@ -237,25 +224,24 @@ static bool is_stored(const struct sim_judges *b, wg_partition_id p, int64_t id)
 
 /* Whether its time to start is over. */
 static bool check_start(struct sim_judges *b, wg_partition_id p, const struct attempt *attempt) {
-    wg_time since = attempt->created > b->disruptions.fault_ended ? attempt->created
-                                                               : b->disruptions.fault_ended;
-    if (attempt->created == 0 || b->calm.faults > 0 ||
-        b->now - since < STARTS_WITHIN + STORE_CALLS * b->setup->store.latency) {
+    wg_time due = b->now - STARTS_WITHIN - STORE_CALLS * b->setup->store.latency;
+    struct judge_place leader = judge_at_replica(WG_NODE_NONE, p);
+    if (attempt->created == 0 || attempt->created > due ||
+        judge_disturbed(b, leader, SIM_BY(SLOW)).until > due) {
         return false;
     }
     uint64_t deleted;
-    const char *cause = interruption(b, p, attempt->id, attempt->committed);
     if (is_stored(b, p, attempt->id) ||
         judge_map_get(&attempts_of(b, p)->deletions, (uint64_t)attempt->id, &deleted)) {
         return true; /* the store has or had one with this ID from before a restore */
     }
-    if (cause != NULL) {
-        judge_excuse(b, RULE_BACKUP_FAILURE, cause);
-    } else {
-        judge_violate(b, RULE_BACKUP_FAILURE, sim_reason("never-started"), SIM_BLAME_ENGINE, p, -1,
-                      "checkpoint %lld was created %lld s ago, but its backup has no manifest",
-                      (long long)attempt->id, (long long)((b->now - attempt->created) / WG_SECOND));
-    }
+    judge_weigh(b, RULE_BACKUP_FAILURE);
+    judge_violate(b, RULE_BACKUP_FAILURE,
+                  JUDGE_WHERE(sim_reason("never-started"), leader, attempt->committed,
+                              .marks = marks_of(b, "manifests", p, attempt->id)),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "checkpoint %lld was created %lld s ago, but its backup has no manifest",
+                  (long long)attempt->id, (long long)((b->now - attempt->created) / WG_SECOND));
     return true;
 }
 
@@ -299,42 +285,28 @@ static bool is_completed_since(const struct sim_judges *b, wg_partition_id p, in
     return false;
 }
 
-static const char *cause_of_failed_restore(const struct sim_judges *b,
-                                           const struct sim_response *response) {
-    int64_t id = response->backup;
-    wg_time since = response->asked;
-    for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-        char files[JUDGE_FOLDER_TEXT];
-        snprintf(files, sizeof files, "contents/%u/%lld/", p, (long long)id);
-        if (!is_completed_since(b, p, id, since)) {
-            return "the backup to restore was not complete";
-        }
-        if (manifest_is_corrupt(b, p, id) || judge_store_corrupted(b, files)) {
-            return "the store had corrupted the backup to restore";
-        }
-    }
-    if (response->disk_failed) {
-        return "a disk failed during a restore";
-    }
-    return judge_store_failed(b, since) ? "the store failed during a restore" : NULL;
-}
-
 static void on_response(struct sim_judges *b, const struct sim_response *response) {
     if (response->subject != SIM_OF_RESTORE || response->status == 200) {
         return;
     }
-    if (response->left_files && !response->disk_failed) {
+    if (response->left_files && (response->marks & SIM_BY(DISK_ERROR)) == 0) {
         judge_violate(b, RULE_BACKUP_FAILURE, sim_reason("failed-restore-left-files"),
                       SIM_BLAME_ENGINE, 0, -1,
                       "restoring backup %lld failed and left files in the data directory: %.250s",
                       (long long)response->backup, response->body);
     }
-    const char *cause = cause_of_failed_restore(b, response);
-    if (cause != NULL) {
-        judge_excuse(b, RULE_BACKUP_FAILURE, cause);
-        return;
+    uint64_t marks = response->marks;
+    for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+        if (!is_completed_since(b, p, response->backup, response->asked)) {
+            return; /* an incomplete backup must be rejected */
+        }
+        marks |= marks_of(b, "manifests", p, response->backup) |
+                 marks_of(b, "contents", p, response->backup);
     }
-    judge_violate(b, RULE_BACKUP_FAILURE, sim_reason("restore-failed-without-cause"),
+    judge_weigh(b, RULE_BACKUP_FAILURE);
+    judge_violate(b, RULE_BACKUP_FAILURE,
+                  JUDGE_WHERE(sim_reason("restore-failed-without-cause"), judge_at_cluster(),
+                              response->asked, .marks = marks),
                   SIM_BLAME_ENGINE, 0, -1,
                   "backup %lld is complete and intact, but restoring it failed: %.250s",
                   (long long)response->backup, response->body);

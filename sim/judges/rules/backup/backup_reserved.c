@@ -35,7 +35,7 @@ static struct hold *hold_of(const struct sim_judges *b, wg_node_id node, wg_part
 }
 
 static void end(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct hold *hold) {
-    if (hold->broken != 0 && b->now - hold->broken > JOB && b->calm.brokers[node].held_up == 0) {
+    if (hold->broken != 0 && b->now - hold->broken > JOB && b->brokers[node].slow_faults == 0) {
         judge_violate(b, RULE_BACKUP_RESERVED, sim_reason("reserved-data-removed"),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u removed %s %lld ms before releasing its reservation for backup "

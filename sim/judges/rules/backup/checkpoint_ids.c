@@ -29,7 +29,7 @@ static void asked(struct sim_judges *b, struct latest *latest, int64_t id) {
 /* A partition that is asked twice, because a response was lost, rejects its own checkpoint. */
 static void on_response(struct sim_judges *b, const struct sim_response *response) {
     if (response->subject != SIM_OF_TAKE_BACKUP || !response->replicas_succeeded ||
-        response->asked <= b->disruptions.restored) {
+        response->asked <= b->restored_at) {
         return;
     }
     bool everywhere = true, is_new = false, outdated = false, all_repeated = true;

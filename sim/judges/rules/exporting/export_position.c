@@ -62,7 +62,12 @@ static wg_position highest_anywhere(const struct sim_judges *b, wg_partition_id 
 
 static void complain(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
                      const char *reason, const char *what, wg_position other) {
-    judge_violate(b, RULE_EXPORT_POSITION, sim_reason_position(reason, (wg_position)claim->b),
+    /* Quirks can reset an exporter that was enabled again, or move one without a position to 0. */
+    bool fits_quirk = claim->kind == WG_CLAIM_EXPORTER_START ? claim->d > 0 : claim->b == 0;
+    judge_violate(b, RULE_EXPORT_POSITION,
+                  JUDGE_WHERE(sim_reason_position(reason, (wg_position)claim->b),
+                              judge_at_replica(node, claim->partition), b->now,
+                              .except = fits_quirk ? 0 : SIM_BY(QUIRK)),
                   SIM_BLAME_ENGINE, claim->partition, (int32_t)claim->a,
                   "broker %u set the position of exporter %s to %lld, %s %lld", node,
                   judge_exporter_id(b, (uint32_t)claim->a), (long long)claim->b, what,
@@ -131,13 +136,6 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
     bool discarded = row->kept && row->live && (wg_position)claim->b < row->position &&
                      claim->kind == WG_CLAIM_EXPORTER_START && claim->d == row->version &&
                      (row->offered == 0 || b->now - row->offered > WG_MINUTE);
-    /* A distribution without versions makes the row look like that of an earlier enabling. */
-    if (discarded && claim->d > 0 &&
-        (b->setup->quirks & wg_quirk_bit(WG_QUIRK_BROADCAST_REVIVES)) != 0) {
-        judge_excuse(b, RULE_EXPORT_POSITION,
-                     "the quirk broadcast-revives-disabled reset an enabled exporter's position");
-        discarded = false;
-    }
     if (discarded) {
         complain(b, node, claim, "live-position-discarded", "although its live state had",
                  row->position);
@@ -178,9 +176,6 @@ static void move(struct sim_judges *b, wg_node_id node, const struct wg_claim *c
     wg_position highest = highest_anywhere(b, claim->partition, (uint32_t)claim->a);
     if (row->live && to < row->position) {
         complain(b, node, claim, "position-lowered", "below the previous position", row->position);
-    } else if (claim->c == BY_ACK && to == 0 && row->acked < 0 &&
-               (b->setup->quirks & wg_quirk_bit(WG_QUIRK_RESUME_MAKES_ZERO)) != 0) {
-        judge_excuse(b, RULE_EXPORT_POSITION, "the quirk resume-makes-zero moved a position to 0");
     } else if (claim->c == BY_ACK && to > row->acked) {
         complain(b, node, claim, "beyond-acknowledged", "although the exporter acknowledged only",
                  row->acked);

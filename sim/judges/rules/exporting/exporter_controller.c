@@ -206,7 +206,7 @@ static struct timer *overdue_timer(const struct sim_judges *b, wg_node_id node, 
     for (uint32_t i = 0; i < timers->count; i++) {
         struct timer *timer = judge_deque_at(timers, i);
         if (!timer->serves_requests && timer->due < judge_own_time(b, node) - OVERDUE &&
-            judge_was_slow(b, node) < timer->set_at) {
+            judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until < timer->set_at) {
             return timer;
         }
     }
@@ -221,7 +221,7 @@ static bool retry_is_overdue(const struct sim_judges *b, wg_node_id node, wg_par
     const struct judge_slot *slot = slot_of(b, node, p, retry->exporter);
     uint32_t phase = judge_exporting_phase(b, node, p);
     return slot->called <= retry->failed_at && slot->max_ack < retry->position &&
-           judge_was_slow(b, node) < retry->failed_at &&
+           judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until < retry->failed_at &&
            (phase == WG_EXPORTING || phase == WG_EXPORTING_SOFT_PAUSED);
 }
 

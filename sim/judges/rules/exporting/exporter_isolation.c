@@ -70,14 +70,6 @@ static uint64_t digest_of(const void *ptr, uint32_t len) {
     return len == 0 ? EMPTY : (uint64_t)len << 32 | judge_crc32c(ptr, len);
 }
 
-/* With these quirks, Zeebe pairs positions and metadata differently. */
-static bool pairs_loosely(const struct sim_judges *b) {
-    uint64_t quirks = wg_quirk_bit(WG_QUIRK_LAST_ACK_WINS) | wg_quirk_bit(WG_QUIRK_ACKS_REVERSED) |
-                      wg_quirk_bit(WG_QUIRK_METADATA_FORGOTTEN) |
-                      wg_quirk_bit(WG_QUIRK_ZOMBIE_ROW) | wg_quirk_bit(WG_QUIRK_OPEN_TRIED_AGAIN);
-    return (b->setup->quirks & quirks) != 0;
-}
-
 /* --- what was stored -------------------------------------------------------------------------- */
 
 static void begin_span(struct instance *instance, uint64_t digest, wg_position from) {
@@ -253,15 +245,17 @@ static void report_stale(struct sim_judges *b, wg_node_id node, wg_partition_id 
     const char *id = judge_exporter_id(b, exporter);
     if (search->digest == EMPTY) {
         judge_violate(b, RULE_EXPORTER_ISOLATION,
-                      sim_reason_position("metadata-lost", search->position), SIM_BLAME_ENGINE, p,
-                      (int32_t)exporter,
+                      JUDGE_WHERE(sim_reason_position("metadata-lost", search->position),
+                                  judge_at_replica(node, p), b->now),
+                      SIM_BLAME_ENGINE, p, (int32_t)exporter,
                       "broker %u %s exporter %s at position %lld without the metadata that it had "
                       "stored",
                       node, where, id, (long long)search->position);
         return;
     }
     judge_violate(b, RULE_EXPORTER_ISOLATION,
-                  sim_reason_position("metadata-of-another-position", search->position),
+                  JUDGE_WHERE(sim_reason_position("metadata-of-another-position", search->position),
+                              judge_at_replica(node, p), b->now),
                   SIM_BLAME_ENGINE, p, (int32_t)exporter,
                   "broker %u %s exporter %s at position %lld with the metadata of position %lld, "
                   "which is not the last that it had stored by then",
@@ -284,9 +278,6 @@ __attribute__((noinline)) static void check(struct sim_judges *b, wg_node_id nod
                      "metadata from before the start of every log was not compared");
     } else if (search.match == NEVER_STORED && search.digest != EMPTY) {
         report_foreign(b, node, p, exporter, search.digest, in_snapshot);
-    } else if (pairs_loosely(b)) {
-        judge_excuse(b, RULE_EXPORTER_ISOLATION,
-                     "a quirk paired a position with the metadata of another one");
     } else {
         report_stale(b, node, p, exporter, &search, in_snapshot);
     }

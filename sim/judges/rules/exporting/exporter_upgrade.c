@@ -93,8 +93,7 @@ static void note_open(struct sim_judges *b, const struct sim_fact *fact) {
 
 __attribute__((cold, noinline))
 static void on_fault(struct sim_judges *b, const struct sim_fact *fact) {
-    if (b->setup->is_downstream_fault == NULL ||
-        !b->setup->is_downstream_fault((uint32_t)fact->b)) {
+    if (b->setup->is_sink_fault == NULL || !b->setup->is_sink_fault((uint32_t)fact->b)) {
         return;
     }
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {

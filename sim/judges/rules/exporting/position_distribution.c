@@ -2,7 +2,7 @@
  * many records a new leader delivers again, because it starts where it stood as a follower
  * (export-position).
  *
- * Evidence: claims EXPORTER_START and EXPORTER_POSITION of leader and followers, quiet_time.h.
+ * Evidence: claims EXPORTER_START and EXPORTER_POSITION of leader and followers, causes.h.
  * Memory: 24 bytes per partition and exporter. */
 #include "sim/judges/rule.h"
 
@@ -44,16 +44,10 @@ static void check_follower(struct sim_judges *b, wg_node_id node, wg_partition_i
                      "a new exporter had not reached the start of a follower's log");
         return;
     }
-    if (judge_unhindered_since(b, node) > sample->at ||
-        judge_unhindered_since(b, sample->leader) > sample->at ||
-        judge_pace_late(b, p) > sample->at) {
-        judge_excuse(b, RULE_POSITION_DISTRIBUTION,
-                     "a long exporter call or an overload delayed the distribution of positions");
-        return;
-    }
     judge_violate(b, RULE_POSITION_DISTRIBUTION,
-                  sim_reason_position("follower-behind", sample->position), SIM_BLAME_ENGINE, p,
-                  (int32_t)exporter,
+                  JUDGE_WHERE(sim_reason_position("follower-behind", sample->position),
+                              judge_at_link(sample->leader, node, p), sample->at),
+                  SIM_BLAME_ENGINE, p, (int32_t)exporter,
                   "broker %u has position %lld for exporter %s, although the leader, broker %u, "
                   "had %lld already %lld s ago and no distribution was lost",
                   node, (long long)slot->stored, judge_exporter_id(b, exporter), sample->leader,
@@ -68,7 +62,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         sample->at = 0;
         return;
     }
-    if (sample->at != 0 && judge_calm_since(b, p) < sample->at) {
+    if (sample->at != 0 && sample->leader == leader) {
         if (b->now - sample->at < limit_of(b)) {
             return;
         }
@@ -100,8 +94,8 @@ const struct judge_rule judge_position_distribution_rule = {
     .id = "position-distribution",
     .demand = "Every follower has the leader's exporter positions after one distribution interval "
               "and a few seconds, so that a failover repeats no more records than that.",
-    .scope = "Every enabled exporter, while nothing disrupts the partition and no distribution is "
-             "lost.",
+    .scope = "Every enabled exporter, while nothing disturbs the leader or that follower, and no "
+             "distribution to it is lost.",
     .copies = JUDGE_PER_STREAM,
     .bytes = sizeof(struct sample),
     .on = {.tick = on_tick}};

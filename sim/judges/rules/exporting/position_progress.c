@@ -29,7 +29,7 @@ struct claimed {
  * thread that the job needs. */
 static bool has_gone_on(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
                         wg_time since) {
-    wg_time begun = 0, last = b->brokers[leader].long_call_ends;
+    wg_time begun = 0, last = judge_disturbed(b, judge_at_broker(leader), SIM_BY(LONG_CALL)).until;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         const struct judge_ledger *ledger = judge_ledger(b, p, e);
         wg_time own = ledger->slots[leader].called;
@@ -39,28 +39,15 @@ static bool has_gone_on(const struct sim_judges *b, wg_partition_id p, wg_node_i
     return begun > since || b->now - last >= LONGEST_CALL;
 }
 
-/* Since when the position is behind, or since a disabled exporter was called last, or since a long
- * call returned: while one waits for its sink, its director and its thread skip no record. */
+/* Since when the position is behind, or since a disabled exporter was called last. */
 static wg_time behind_since(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
                             const struct claimed *claimed) {
-    wg_time since = claimed->since > b->long_call_at ? claimed->since : b->long_call_at;
+    wg_time since = claimed->since;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         wg_time called = judge_ledger(b, p, e)->slots[leader].called;
         since = !judge_enabled_runs(b, leader, p, e) && called > since ? called : since;
     }
     return since;
-}
-
-/* Of any partition: they share the broker's threads. */
-static bool is_in_long_call(const struct sim_judges *b, wg_node_id node) {
-    for (uint32_t i = 0; i < b->setup->partition_count * b->setup->exporter_count; i++) {
-        const struct judge_slot *slot = &b->ledgers[i].slots[node];
-        if (slot->call_began != 0 && b->now - slot->call_began >= JUDGE_LONG_CALL &&
-            slot->incarnation == b->brokers[node].incarnation) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
@@ -80,12 +67,11 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
         return;
     }
     wg_time since = behind_since(b, p, leader, claimed);
-    if (b->now - since >= LIMIT && !claimed->told && has_gone_on(b, p, leader, since) &&
-        !is_in_long_call(b, leader)) {
-        claimed->told = true;
-        judge_violate(
-            b, RULE_POSITION_PROGRESS, sim_reason("position-stalled"), SIM_BLAME_ENGINE, p,
-            (int32_t)exporter,
+    if (b->now - since >= LIMIT && !claimed->told && has_gone_on(b, p, leader, since)) {
+        claimed->told = judge_violate(
+            b, RULE_POSITION_PROGRESS,
+            JUDGE_WHERE(sim_reason("position-stalled"), judge_at_broker(leader), b->now - LIMIT),
+            SIM_BLAME_ENGINE, p, (int32_t)exporter,
             "on broker %u, the position of exporter %s has stayed at %lld for %lld s, although the "
             "exporter acknowledged the records up to %lld",
             leader, judge_exporter_id(b, exporter), (long long)stored,
@@ -96,8 +82,8 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
 __attribute__((noinline))
 static void look(struct sim_judges *b, wg_partition_id p) {
     wg_node_id leader = judge_leader(b, p);
-    bool moves = leader != WG_NODE_NONE && b->calm.brokers[leader].held_up == 0 &&
-                 judge_exporting_moves(b, leader, p) && judge_ledger_refuser(b, p) < 0;
+    bool moves = leader != WG_NODE_NONE && judge_exporting_moves(b, leader, p) &&
+                 judge_ledger_refuser(b, p) < 0;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         struct claimed *claimed =
             judge_state(b, RULE_POSITION_PROGRESS, judge_stream_number(b, p, e));

@@ -8,7 +8,7 @@
  * mailbox: three, and as many as broadcasts of positions and requests of operators that its replica
  * was sent since it leads (exporter_settings.h). Where a fault delays what threads tell each other,
  * the news may come that much later. Who is configured and not disabled by the operator runs: told
- * when a replica takes a snapshot 30 s after the last disturbance (quiet_time.h) and keeps the
+ * when a replica takes a snapshot 30 s after the last disturbance (causes.h) and keeps the
  * exporter disabled all the same, unless a request that was not answered with success may have come
  * into force (exporter_settings.h); and when the director of a leader has not opened one that is
  * enabled there, 30 s after the last disturbance, change or pause, while no call keeps a director
@@ -65,14 +65,14 @@ static bool is_gone(const struct sim_judges *b, wg_node_id node, wg_partition_id
 static void check_wanted(struct sim_judges *b, wg_node_id node, wg_partition_id p, uint32_t e) {
     const struct judge_setting *setting = judge_enabled_on(b, node, p, e);
     if (setting->disabled && !setting->dropped && judge_enabled_wanted(b, p, e) &&
-        b->now >= setting->since + WANTED_WITHIN && b->now >= judge_calm_since(b, p) &&
-        b->now - judge_calm_since(b, p) >= WANTED_WITHIN) {
-        judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("disabled-unasked"),
-                      SIM_BLAME_ENGINE, p, (int32_t)e,
-                      "on broker %u, exporter %s has been disabled for %lld s, although it is "
-                      "configured and no operator disabled it",
-                      node, judge_exporter_id(b, e),
-                      (long long)((b->now - setting->since) / WG_SECOND));
+        b->now >= setting->since + WANTED_WITHIN) {
+        judge_violate(
+            b, RULE_CONFIGURATION_FIDELITY,
+            JUDGE_WHERE(sim_reason("disabled-unasked"), judge_at_cluster(), b->now - WANTED_WITHIN),
+            SIM_BLAME_ENGINE, p, (int32_t)e,
+            "on broker %u, exporter %s has been disabled for %lld s, although it is "
+            "configured and no operator disabled it",
+            node, judge_exporter_id(b, e), (long long)((b->now - setting->since) / WG_SECOND));
     }
 }
 
@@ -135,6 +135,13 @@ static void on_removed(struct sim_judges *b, wg_node_id node, const struct wg_cl
     }
 }
 
+/* Whether a post between two actors of the broker, sent at `since`, may still be on its way. */
+static bool post_is_late(const struct sim_judges *b, wg_node_id node, wg_time since) {
+    const struct judge_broker *broker = &b->brokers[node];
+    return b->now <= since + SIM_LATEST_NOTE && broker->notes_from <= since &&
+           broker->notes_until > since;
+}
+
 static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c != WG_PLUGIN_EXPORT) {
         return;
@@ -143,8 +150,7 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
     const struct judge_setting *setting =
         judge_enabled_on(b, fact->node, fact->partition, exporter);
     if (!judge_enabled_runs(b, fact->node, fact->partition, exporter) &&
-        setting->calls > setting->allowed &&
-        !judge_note_is_late(b, fact->node, setting->since)) {
+        setting->calls > setting->allowed && !post_is_late(b, fact->node, setting->since)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
                       sim_reason_position("exported-while-disabled", (wg_position)fact->d),
                       SIM_BLAME_ENGINE, fact->partition, (int32_t)exporter,
@@ -168,9 +174,6 @@ static void on_call(struct sim_judges *b, const struct sim_fact *fact) {
 
 /* Whether plugins may keep this director, or the threads that it needs, from going on. */
 static bool plugins_hold_it_up(const struct sim_judges *b, wg_partition_id p) {
-    if (b->long_call_at != 0 && b->long_call_at + WANTED_WITHIN > b->now) {
-        return true;
-    }
     uint32_t exporters = b->setup->exporter_count;
     for (uint32_t i = 0; i < b->setup->partition_count * exporters; i++) {
         const struct judge_ledger *ledger = &b->ledgers[i];
@@ -185,22 +188,25 @@ static bool plugins_hold_it_up(const struct sim_judges *b, wg_partition_id p) {
 
 static void check_open(struct sim_judges *b, wg_partition_id p) {
     wg_node_id leader = judge_leader(b, p);
-    wg_time calm = judge_calm_since(b, p);
-    if (leader == WG_NODE_NONE || calm > b->now - WANTED_WITHIN ||
-        judge_replica(b, leader, p)->given_up || !judge_exporting_moves(b, leader, p)) {
+    if (leader == WG_NODE_NONE || judge_replica(b, leader, p)->given_up ||
+        !judge_exporting_moves(b, leader, p)) {
         return;
     }
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
         const struct judge_setting *setting = judge_enabled_on(b, leader, p, e);
         if (judge_enabled_runs(b, leader, p, e) && !setting->open && !plugins_hold_it_up(b, p)) {
             struct fidelity *fidelity = judge_state(b, RULE_CONFIGURATION_FIDELITY, p - 1);
-            fidelity->next_look = b->now + WANTED_WITHIN;
-            judge_violate(b, RULE_CONFIGURATION_FIDELITY, sim_reason("exporter-not-opened"),
-                          SIM_BLAME_ENGINE, p, (int32_t)e,
-                          "broker %u is the leader but has not opened the enabled exporter %s, "
-                          "%lld s after the last disruption",
-                          leader, judge_exporter_id(b, e),
-                          (long long)((b->now - calm) / WG_SECOND));
+            judge_weigh(b, RULE_CONFIGURATION_FIDELITY);
+            if (judge_violate(b, RULE_CONFIGURATION_FIDELITY,
+                              JUDGE_WHERE(sim_reason("exporter-not-opened"),
+                                          judge_at_replica(leader, p), b->now - WANTED_WITHIN),
+                              SIM_BLAME_ENGINE, p, (int32_t)e,
+                              "broker %u is the leader but has not opened the enabled exporter %s, "
+                              "%lld s after the last disruption",
+                              leader, judge_exporter_id(b, e),
+                              (long long)(WANTED_WITHIN / WG_SECOND))) {
+                fidelity->next_look = b->now + WANTED_WITHIN;
+            }
         }
     }
 }

@@ -33,7 +33,7 @@ static const char *flaw_of_source(const struct sim_judges *b, const struct sim_f
         return "the exporter to initialize it from has another type";
     }
     bool is_disabled = setting->disabled && stream->unwanted && !stream->in_doubt &&
-                       b->disruptions.data_lost[done->node] == 0;
+                       !judge_has_lost_data(b, done->node);
     return setting->absent || is_disabled ? "the exporter to initialize it from does not run"
                                           : NULL;
 }
@@ -53,8 +53,7 @@ static const char *flaw_of(const struct sim_judges *b, const struct sim_fact *do
         return "it is not configured";
     }
     if (judge_enabled_runs(b, done->node, done->partition, exporter) &&
-        judge_enabled_wanted(b, done->partition, exporter) &&
-        b->disruptions.data_lost[done->node] == 0) {
+        judge_enabled_wanted(b, done->partition, exporter) && !judge_has_lost_data(b, done->node)) {
         return "it is enabled already";
     }
     return source < b->exporter_count ? flaw_of_source(b, done, exporter, source) : NULL;

@@ -101,8 +101,8 @@ static void check_appends(struct sim_judges *b, wg_node_id node, wg_partition_id
  */
 
 static bool is_clock_unsure(const struct sim_judges *b, wg_node_id node) {
-    wg_time set = b->calm.brokers[node].clock_since;
-    return b->calm.brokers[node].drift_ppm != 0 || (set > 0 && b->now < set + AFTER_CLOCK);
+    wg_time set = b->brokers[node].clock_since;
+    return b->brokers[node].drift_ppm != 0 || (set > 0 && b->now < set + AFTER_CLOCK);
 }
 
 /* The leader took that record no later than this. */
@@ -234,8 +234,8 @@ static bool is_initial_batch(const struct judge_entry *entry) {
 static int64_t ramped(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       int64_t limit) {
     wg_time since = judge_life(b, node, p)->role_since, ramp = b->setup->write_limit.ramp_up;
-    bool is_timed = b->calm.brokers[node].drift_ppm == 0 &&
-                    b->calm.brokers[node].clock_since <= since && judge_sees_raft(b);
+    bool is_timed = b->brokers[node].drift_ppm == 0 && b->brokers[node].clock_since <= since &&
+                    judge_sees_raft(b);
     if (!is_timed || b->now - since >= ramp || is_set_by_operator(&b->brokers[node])) {
         return limit;
     }
@@ -248,7 +248,7 @@ static void check_write_rate(struct sim_judges *b, wg_node_id node, wg_partition
     int64_t limit = ramped(b, node, p, write_limit_of(b, node, entry));
     int64_t now_ms = entry->records[0].timestamp_ms;
     bool is_sure = !is_clock_unsure(b, node);
-    wg_time clock_since = b->calm.brokers[node].clock_since;
+    wg_time clock_since = b->brokers[node].clock_since;
     bool is_same_limit = flow->written_ms > b->brokers[node].write_limit.since_ms;
     int64_t excess = is_sure && flow->is_timed && flow->clock_since == clock_since && is_same_limit
                          ? flow->excess - (now_ms - flow->written_ms) * limit
@@ -298,16 +298,16 @@ static bool has_full_rate(const struct sim_judges *b, wg_node_id node, wg_partit
     const struct judge_broker *broker = &b->brokers[node];
     wg_time then = b->now - REACHES_DISK;
     if (!is_current(b, node, p, flow) || is_clock_unsure(b, node) ||
-        judge_was_slow(b, node) >= then) {
+        judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until >= then) {
         return false;
     }
     if (is_set_by_operator(broker)) {
         return !broker->write_limit.varies;
     }
-    bool is_throttled = options->throttled != 0 &&
-                        (flow->backlog_at >= then - options->resolution ||
-                         b->calm.brokers[node].clock_since >= then - options->resolution);
-    wg_time ramp_from = judge_later(flow->began, b->calm.brokers[node].clock_since);
+    bool is_throttled =
+        options->throttled != 0 && (flow->backlog_at >= then - options->resolution ||
+                                    b->brokers[node].clock_since >= then - options->resolution);
+    wg_time ramp_from = judge_later(flow->began, b->brokers[node].clock_since);
     return !is_throttled && (options->ramp_up == 0 || ramp_from + options->ramp_up < then);
 }
 
@@ -326,7 +326,7 @@ static void check_rejection(struct sim_judges *b, wg_node_id node, wg_partition_
     int64_t used = flow->used - (passed_ms - ROUNDING_MS) * flow->full_rate;
     flow->rejected_at = 0;
     if (flow->full_rate != 0 && has_full_rate(b, node, p, flow) &&
-        flow->clock_since == b->calm.brokers[node].clock_since &&
+        flow->clock_since == b->brokers[node].clock_since &&
         used < USED_AT_REJECTION_MS * flow->full_rate) {
         judge_violate(b, RULE_FLOW_CONTROL, sim_reason("write-limit-not-reached"), SIM_BLAME_ENGINE,
                       p, -1,
@@ -348,8 +348,7 @@ static void follow_allowance(struct sim_judges *b, wg_node_id node, wg_partition
         check_rejection(b, node, p, flow);
     }
     int64_t rate = has_full_rate(b, node, p, flow) ? limit : 0, used = 1000 * limit;
-    if (rate != 0 && rate == flow->full_rate &&
-        flow->clock_since == b->calm.brokers[node].clock_since) {
+    if (rate != 0 && rate == flow->full_rate && flow->clock_since == b->brokers[node].clock_since) {
         int64_t left = flow->used - (now_ms - flow->written_ms) * rate;
         used = left < 0 ? 0 : left < used ? left : used;
     }

@@ -3,7 +3,7 @@
  *
  * Pauses and changes of exporters are followed by pause-fidelity, processing-pause and
  * management-status; snapshots and rebalancing are followed here.
- * Evidence: facts ADMIN and ADMIN_DONE against models/disruptions.h.
+ * Evidence: facts ADMIN and ADMIN_DONE against models/causes.h.
  * Memory: 32 bytes per open request. */
 #include "sim/judges/response.h"
 #include "sim/judges/rule.h"
@@ -36,11 +36,6 @@ static struct requests *requests_of(const struct sim_judges *b, wg_node_id node,
     return judge_state(b, RULE_MANAGEMENT_REQUESTS, judge_replica_number(b, node, p));
 }
 
-static const struct judge_replica_changes *changes_of(const struct sim_judges *b, wg_node_id node,
-                                                        wg_partition_id p) {
-    return &b->disruptions.replicas[judge_replica_number(b, node, p)];
-}
-
 static const char *name_of(uint32_t kind) {
     static const char *const names[WG_ADMIN_KIND_COUNT] = {
         [WG_ADMIN_PAUSE_EXPORTING] = "pause exporting",
@@ -65,10 +60,6 @@ static bool uses_store(uint32_t kind) {
            kind == WG_ADMIN_DELETE_BACKUP;
 }
 
-static bool is_stopping(const struct sim_judges *b, wg_node_id node) {
-    return judge_has_probe(b) && b->setup->probe.is_stopping(b->setup->probe.ctx, node);
-}
-
 static void remove_at(struct judge_deque *open, uint32_t i) {
     *(struct request *)judge_deque_at(open, i) =
         *(struct request *)judge_deque_at(open, open->count - 1);
@@ -86,8 +77,7 @@ static bool may_copy(const struct sim_judges *b, const struct sim_fact *done, ui
             all[exporter].type != NULL && strcmp(all[source].type, all[exporter].type) == 0);
 }
 
-static const char *cause_for_change(const struct sim_judges *b, const struct sim_fact *done,
-                                    wg_time asked) {
+static const char *cause_for_change(const struct sim_judges *b, const struct sim_fact *done) {
     static const char invalid[] = "a change of exporters was not valid";
     uint32_t exporter = (uint32_t)(done->d >> 32);
     const struct judge_setting *setting =
@@ -95,10 +85,7 @@ static const char *cause_for_change(const struct sim_judges *b, const struct sim
     const struct judge_stream *stream =
         &b->enabled.streams[judge_stream_number(b, done->partition, exporter)];
     bool is_disabled = setting->disabled && stream->unwanted && !stream->in_doubt &&
-                       b->disruptions.data_lost[done->node] == 0;
-    wg_time disturbed = judge_later(
-        judge_later(b->disruptions.process_changed, b->disruptions.settings_lost),
-        b->calm.faults > 0 ? b->now : b->disruptions.fault_ended);
+                       !judge_has_lost_data(b, done->node);
     switch (done->c) {
     case WG_NOT_FOUND:
         return setting->absent ? invalid : NULL;
@@ -111,10 +98,6 @@ static const char *cause_for_change(const struct sim_judges *b, const struct sim
         return may_copy(b, done, exporter) ? NULL : invalid;
     case WG_STALE:
         return "another change of exporters was in progress";
-    case WG_CLOSED:
-        return b->now - disturbed < HEARS_WITHIN || b->disruptions.settings_late >= asked
-                   ? "the coordinator could not reach the other brokers"
-                   : NULL;
     default:
         return NULL;
     }
@@ -122,31 +105,18 @@ static const char *cause_for_change(const struct sim_judges *b, const struct sim
 
 static const char *cause_for_backup(const struct sim_judges *b, const struct sim_fact *done,
                                     const struct request *request) {
-    const struct judge_replica_changes *replica = changes_of(b, done->node, done->partition);
-    const struct judge_calm_broker *broker = &b->calm.brokers[done->node];
+    const struct judge_replica_life *replica = judge_life(b, done->node, done->partition);
     bool takes = request->kind == WG_ADMIN_TAKE_BACKUP;
-    char manifests[JUDGE_FOLDER_TEXT];
-    snprintf(manifests, sizeof manifests, "manifests/%u/", done->partition);
     if (done->c == WG_UNSUPPORTED && b->setup->store.look == NULL) {
         return "no backup store is configured";
     }
     if ((done->c == WG_NOT_LEADER || takes) &&
         (replica->processing_since == 0 || replica->processing_since >= request->asked ||
-         is_stopping(b, done->node))) {
+         judge_is_stopping(b, done->node))) {
         return "the broker was not the leader, or was starting or stopping";
-    }
-    if (takes && done->c == WG_NO_SPACE &&
-        (broker->space != 0 || judge_is_recent(b, done->node, broker->space_since))) {
-        return "the leader's disk was full";
     }
     if (takes && done->c == WG_FULL) {
         return "a limit on writing to the log was reached";
-    }
-    bool store_failed = judge_store_failed(b, request->asked) ||
-                        judge_store_corrupted(b, manifests) ||
-                        b->disruptions.corrupt_manifest_gone[done->partition - 1] >= request->asked;
-    if (!takes && done->c != WG_NOT_LEADER && store_failed) {
-        return "the backup store failed";
     }
     return request->kind == WG_ADMIN_DELETE_BACKUP && done->c == WG_INVALID &&
                    judge_backup_changed(b, done->partition, request->asked)
@@ -159,18 +129,38 @@ static const char *cause_of_error(const struct sim_judges *b, const struct sim_f
     const struct judge_replica *replica = judge_replica(b, done->node, done->partition);
     bool changes = wg_admin_changes_exporter(request->kind);
     if (!changes && done->c == WG_CLOSED) {
-        return replica->given_up || is_stopping(b, done->node) || !request->was_serving
+        return replica->given_up || judge_is_stopping(b, done->node) || !request->was_serving
                    ? "the replica was starting, stopping or had failed"
                    : NULL;
     }
     if (uses_store(request->kind) || request->kind == WG_ADMIN_TAKE_BACKUP) {
         return cause_for_backup(b, done, request);
     }
-    if ((done->c == WG_IO || done->c == WG_NO_SPACE) &&
-        judge_disk_failed(b, done->node) >= request->asked) {
-        return "the broker's disk failed or was full";
+    return changes ? cause_for_change(b, done) : NULL;
+}
+
+/* The faults that fit the error depend on what the request needs. */
+static struct judge_context context_of_error(const struct sim_judges *b,
+                                             const struct sim_fact *done,
+                                             const struct request *request) {
+    struct judge_context context = {judge_at_replica(done->node, done->partition), request->asked,
+                                    b->causes.marks, UINT64_MAX};
+    if (uses_store(request->kind) && done->c != WG_NOT_LEADER && done->c != WG_CLOSED) {
+        char manifests[JUDGE_FOLDER_TEXT];
+        snprintf(manifests, sizeof manifests, "manifests/%u/", done->partition);
+        context.marks |= judge_store_corrupted(b, manifests) ? SIM_BY(STORE) : 0;
+        context.except = ~SIM_BY(STORE);
+    } else if (request->kind == WG_ADMIN_TAKE_BACKUP && done->c == WG_NO_SPACE) {
+        context.since -= JUDGE_AFTERMATH;
+        context.except = ~(SIM_BY(WATERMARK) | JUDGE_SLOWNESS);
+    } else if (done->c == WG_IO || done->c == WG_NO_SPACE) {
+        context.except = ~JUDGE_DISK_CALLS;
+    } else if (wg_admin_changes_exporter(request->kind) && done->c == WG_CLOSED) {
+        context.place = judge_at_cluster();
+        context.since = b->now - HEARS_WITHIN;
+        context.except = ~(SIM_BY(DOWN) | SIM_BY(SLOW) | SIM_BY(SETTINGS_MESSAGE));
     }
-    return changes ? cause_for_change(b, done, request->asked) : NULL;
+    return context;
 }
 
 static void check_error(struct sim_judges *b, const struct sim_fact *done,
@@ -180,7 +170,9 @@ static void check_error(struct sim_judges *b, const struct sim_fact *done,
         judge_excuse(b, RULE_MANAGEMENT_REQUESTS, cause);
         return;
     }
-    judge_violate(b, RULE_MANAGEMENT_REQUESTS, sim_reason("failed-without-cause"), SIM_BLAME_ENGINE,
+    struct judge_context context = context_of_error(b, done, request);
+    judge_violate(b, RULE_MANAGEMENT_REQUESTS,
+                  judge_in_context(sim_reason("failed-without-cause"), &context), SIM_BLAME_ENGINE,
                   done->partition, -1,
                   "broker %u responded to a request to %s with the error \"%s\", which no fault or "
                   "limit explains",
@@ -253,11 +245,7 @@ static void on_done(struct sim_judges *b, const struct sim_fact *fact) {
             check_error(b, fact, request);
         }
         request->accepted = fact->c == WG_OK && request->has_effect;
-        if (request->accepted && (request->too_old || snapshot_is_too_old(b, fact))) {
-            judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
-                         "no snapshot was taken while a new exporter was behind the latest one");
-            request->accepted = false;
-        }
+        request->too_old |= snapshot_is_too_old(b, fact);
         if (!request->accepted) {
             remove_at(open, i);
         }
@@ -276,17 +264,6 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_c
 static void on_object(struct sim_judges *b, const struct sim_fact *fact) {
     if (judge_knows(b, fact->node, fact->partition)) {
         requests_of(b, fact->node, fact->partition)->store_called = b->now;
-    }
-}
-
-static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
-    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        struct judge_deque *open = &requests_of(b, fact->node, p)->open;
-        for (; open->count > 0; judge_deque_pop_back(open, 1)) {
-            if (!((struct request *)judge_deque_at(open, open->count - 1))->accepted) {
-                judge_excuse(b, RULE_MANAGEMENT_REQUESTS, "the broker ended before it responded");
-            }
-        }
     }
 }
 
@@ -312,65 +289,71 @@ static void on_response(struct sim_judges *b, const struct sim_response *respons
 
 /* --- what is overdue -------------------------------------------------------------------------- */
 
-/* Whether nothing more can be expected of the request. */
-static bool has_lapsed(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct request *request) {
-    bool changed = changes_of(b, node, p)->changed >= request->asked;
-    if (request->accepted) {
-        bool no_disk = judge_disk_failed(b, node) >= request->asked &&
-                       request->kind == WG_ADMIN_TAKE_SNAPSHOT;
-        if (request->has_effect && request->kind == WG_ADMIN_TAKE_SNAPSHOT &&
-            (changed || no_disk)) {
-            judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
-                         "a change of role or a disk error prevented a requested snapshot");
-        }
-        return !request->has_effect || changed || no_disk;
+/* Why nothing more can be expected of the request, or NULL. */
+static const char *cause_of_lapse(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                  const struct request *request) {
+    uint64_t causes = 0;
+    if (!b->brokers[node].up) {
+        causes = SIM_BY(DOWN);
+    } else if (request->accepted && request->too_old) {
+        return "no snapshot was taken while a new exporter was behind the latest one";
+    } else if (request->accepted && request->kind == WG_ADMIN_TAKE_SNAPSHOT) {
+        causes = SIM_BY(ROLE_CHANGE) | JUDGE_DISK_CALLS;
+    } else if (!request->accepted && b->now - request->asked >= LIMIT) {
+        causes = SIM_BY(FAILED) | (request->kind == WG_ADMIN_TAKE_BACKUP ? SIM_BY(ROLE_CHANGE) : 0);
     }
-    bool deposed = changed && request->kind == WG_ADMIN_TAKE_BACKUP;
-    bool lost =
-        (deposed || judge_replica(b, node, p)->given_up) && b->now - request->asked >= LIMIT;
-    if (lost) {
-        judge_excuse(b, RULE_MANAGEMENT_REQUESTS,
-                     "the replica failed or lost its leadership before it responded");
-    }
-    return lost;
+    struct judge_disturbance last = judge_disturbed(b, judge_at_replica(node, p), causes);
+    return last.until >= request->asked ? judge_cause_text(last.cause) : NULL;
 }
 
-static bool is_overdue(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct request *request) {
+static bool report_if_overdue(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                              const struct request *request) {
+    struct judge_place place = judge_at_replica(node, p);
+    uint64_t causes = JUDGE_SLOWNESS | SIM_BY(LONG_CALL) | SIM_BY(DOWN);
     wg_time due = b->now - LIMIT;
-    if (request->asked > due || judge_unhindered_since(b, node) > due) {
-        return false;
-    }
+    bool is_due = request->asked <= due;
     if (uses_store(request->kind)) {
         due -= STORE_CALLS * b->setup->store.latency;
-        return requests_of(b, node, p)->store_called <= due && !judge_store_failed(b, due);
+        is_due &= requests_of(b, node, p)->store_called <= due;
+        causes |= SIM_BY(STORE);
+    } else if (request->kind == WG_ADMIN_TAKE_BACKUP) { /* it waits its turn in the log */
+        is_due &= b->phase == SIM_PHASE_END;
+        place = judge_at_partition(p, node);
+        causes |= JUDGE_DELAYS_PROCESSING;
+    } else if (request->accepted && request->kind == WG_ADMIN_TAKE_SNAPSHOT) {
+        is_due &= !sim_judges_waits_for_commit(b, node, p);
+        causes |= SIM_BY(COMMIT_LAG);
     }
-    if (request->kind == WG_ADMIN_TAKE_BACKUP) { /* it waits its turn in the log */
-        return b->phase == SIM_PHASE_END && judge_calm_since(b, p) <= due &&
-               b->calm.brokers[node].space == 0;
-    }
-    return !request->accepted || request->kind != WG_ADMIN_TAKE_SNAPSHOT ||
-           (judge_pace_late(b, p) <= due && !sim_judges_waits_for_commit(b, node, p));
+    struct sim_reason reason = sim_reason(request->accepted ? "no-effect" : "no-response");
+    return is_due &&
+           judge_violate(b, RULE_MANAGEMENT_REQUESTS,
+                         JUDGE_WHERE(reason, place, due + 1, .except = ~causes), SIM_BLAME_ENGINE,
+                         p, -1, "broker %u was asked to %s %lld s ago and %s", node,
+                         name_of(request->kind), (long long)((b->now - request->asked) / WG_SECOND),
+                         request->accepted ? "accepted, but has not done it" : "has not responded");
 }
 
 static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct judge_deque *open = &requests_of(b, node, p)->open;
     for (uint32_t i = open->count; i > 0; i--) {
         const struct request *request = judge_deque_at(open, i - 1);
-        if (has_lapsed(b, node, p, request)) {
-            remove_at(open, i - 1);
-        } else if (is_overdue(b, node, p, request)) {
-            judge_violate(b, RULE_MANAGEMENT_REQUESTS,
-                          sim_reason(request->accepted ? "no-effect" : "no-response"),
-                          SIM_BLAME_ENGINE, p, -1,
-                          "broker %u was asked to %s %lld s ago and %s", node,
-                          name_of(request->kind),
-                          (long long)((b->now - request->asked) / WG_SECOND),
-                          request->accepted ? "accepted, but has not done it"
-                                            : "has not responded");
+        bool has_stepped_down = request->kind == WG_ADMIN_REBALANCE &&
+                                judge_life(b, node, p)->changed_at >= request->asked;
+        bool is_done = request->accepted && (!request->has_effect || has_stepped_down);
+        const char *lapse = is_done ? NULL : cause_of_lapse(b, node, p, request);
+        judge_weigh(b, RULE_MANAGEMENT_REQUESTS);
+        if (lapse != NULL) {
+            judge_excuse(b, RULE_MANAGEMENT_REQUESTS, lapse);
+        }
+        if (is_done || lapse != NULL || report_if_overdue(b, node, p, request)) {
             remove_at(open, i - 1);
         }
+    }
+}
+
+static void on_end(struct sim_judges *b, const struct sim_fact *fact) {
+    for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
+        look_at(b, fact->node, p);
     }
 }
 
@@ -389,9 +372,10 @@ const struct judge_rule judge_management_requests_rule = {
               "if a fault, a limit or the request itself explains it. It takes a snapshot or gives "
               "up its leadership within 30 s of accepting to. The gateway reports success exactly "
               "if all replicas did.",
-    .scope = "Every request. The time does not count while a fault is active or an exporter call "
-             "blocks the broker. A request for a backup waits its turn in the log, and is checked "
-             "at the end of the run.",
+    .scope =
+        "Every request. The time does not count while that broker is slow, an exporter call "
+        "blocks it, or a fault hits its calls to the backup store. A request for a backup waits "
+        "its turn in the log, and is checked at the end of the run.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct requests),
     .release = release,

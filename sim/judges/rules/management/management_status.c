@@ -172,16 +172,14 @@ static const char *status_of(const struct sim_judges *b, const json_t *list, uin
     return "missing";
 }
 
-/* Whether every broker has been able to take part in a change for long enough. */
-static bool should_have_settled(const struct sim_judges *b) {
-    wg_time due = b->now - SETTLES_WITHIN;
+/* A change may never complete after a broker has lost its settings. */
+static uint64_t marks_of_settings(const struct sim_judges *b) {
     for (wg_node_id node = 0; node < b->broker_count; node++) {
-        if (!b->brokers[node].up || judge_disk_failed(b, node) > due ||
-            b->disruptions.data_lost[node] != 0) {
-            return false;
+        if (judge_has_lost_data(b, node)) {
+            return SIM_BY(DAMAGED);
         }
     }
-    return b->calm.faults == 0 && b->calm.since <= due && b->disruptions.settings_lost <= due;
+    return 0;
 }
 
 /* A broker that has lost its settings goes by its configuration until it hears from another. */
@@ -189,8 +187,7 @@ static bool knows_setting(const struct sim_judges *b, wg_node_id node, wg_partit
                           uint32_t exporter) {
     return judge_replica(b, node, p)->role != WG_ROLE_INACTIVE &&
            !judge_enabled_on(b, node, p, exporter)->absent &&
-           (node == 0 || (b->disruptions.data_lost[node] == 0 &&
-                          b->disruptions.data_lost[0] == 0 &&
+           (node == 0 || (!judge_has_lost_data(b, node) && !judge_has_lost_data(b, 0) &&
                           !has_quirk(b, WG_QUIRK_RETURNED_STAYS_DISABLED)));
 }
 
@@ -238,13 +235,16 @@ static void check_exporter(struct sim_judges *b, uint32_t exporter, const char *
         return;
     }
     judge_weigh(b, RULE_MANAGEMENT_STATUS);
-    if ((changes || ignored) && should_have_settled(b)) {
-        judge_violate(b, RULE_MANAGEMENT_STATUS, sim_reason("change-not-carried-out"),
+    bool is_reported =
+        (changes || ignored) &&
+        judge_violate(b, RULE_MANAGEMENT_STATUS,
+                      JUDGE_WHERE(sim_reason("change-not-carried-out"), judge_at_cluster(),
+                                  b->now - SETTLES_WITHIN, .marks = marks_of_settings(b)),
                       SIM_BLAME_ENGINE, 0, (int32_t)exporter,
                       "exporter %s is still %s, %lld s after the last change or disruption",
                       judge_exporter_id(b, exporter), status,
-                      (long long)((b->now - b->calm.since) / WG_SECOND));
-    } else if (!changes) {
+                      (long long)(SETTLES_WITHIN / WG_SECOND));
+    if (!is_reported && !changes) {
         check_replicas(b, exporter, status);
     }
 }

@@ -4,7 +4,7 @@
  * its answer, and after a request that failed or died with its broker, either holds. Of several
  * requests under way the last one counts. A wiped replica begins anew; one whose directory two
  * processes have shared, with the next request. That a leader goes on is judged once nothing has
- * disturbed its partition for 10 s (quiet_time.h), while it has led all the time, and its disk has
+ * disturbed its partition for 10 s (causes.h), while it has led all the time, and its disk has
  * room.
  * Sound: the pause is durable before the answer leaves, services are installed with it, and the
  * answer comes from the service itself, behind what it did before. A command that nobody had stored
@@ -228,27 +228,23 @@ static wg_position waiting(const struct sim_judges *b, wg_node_id node, wg_parti
     return WG_POSITION_NONE;
 }
 
-/* 10 s have passed in which nothing kept it. */
+/* At least 10 s have passed since it resumed. */
 static void see_through(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         struct replica_pause *pause) {
-    wg_time calm = judge_processing_calm_since(b, p);
-    const struct judge_calm_broker *broker = &b->calm.brokers[node];
     bool still = leads(b, node, p) && judge_replica(b, node, p)->term == pause->resumed_term;
-    if (still && (calm > b->now - GOES_ON_LIMIT || broker->held_up > 0 ||
-                  broker->held_up_since > b->now - GOES_ON_LIMIT ||
-                  broker->space_since > b->now - GOES_ON_LIMIT || broker->space != 0)) {
-        return; /* later */
-    }
     wg_position command = still ? waiting(b, node, p, pause) : WG_POSITION_NONE;
-    if (command != WG_POSITION_NONE) {
-        judge_violate(b, RULE_PROCESSING_PAUSE, sim_reason_position("not-resumed", command),
+    judge_weigh(b, RULE_PROCESSING_PAUSE);
+    if (command == WG_POSITION_NONE ||
+        judge_violate(b, RULE_PROCESSING_PAUSE,
+                      JUDGE_WHERE(sim_reason_position("not-resumed", command),
+                                  judge_at_majority(node, p, 0), b->now - GOES_ON_LIMIT + 1),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u resumed processing %lld s ago and has processed nothing since, "
                       "although command %lld is waiting",
                       node, (long long)((b->now - pause->resumed_at) / WG_SECOND),
-                      (long long)command);
+                      (long long)command)) {
+        pause->resumed_at = 0;
     }
-    pause->resumed_at = 0;
 }
 
 static void see_all_through(struct sim_judges *b, wg_partition_id p) {

@@ -31,16 +31,21 @@ void sim_judges_command_fails(struct sim_judges *judges, wg_partition_id partiti
                               wg_position position) {
     struct command_results *own = judge_state(judges, RULE_COMMAND_RESULTS, partition - 1);
     judge_map_put(&own->injected, (uint64_t)position, 1);
+    sim_judges_hit(judges, WG_NODE_NONE, partition, SIM_CAUSE_COMMAND, judges->now);
+}
+
+static void report(struct sim_judges *b, wg_partition_id p, const struct waiting *command,
+                   struct sim_reason reason, const char *what) {
+    char kind[JUDGE_KIND_TEXT];
+    judge_kind_name(b, WG_COMMAND << 16 | (uint32_t)command->value_type << 8 | command->intent,
+                    kind);
+    judge_violate(b, RULE_COMMAND_RESULTS, reason, SIM_BLAME_ENGINE, p, -1, "record %lld (%s) %s",
+                  (long long)command->position, kind, what);
 }
 
 static void violate(struct sim_judges *b, wg_partition_id p, const struct waiting *command,
                     const char *reason, const char *what) {
-    char kind[JUDGE_KIND_TEXT];
-    judge_kind_name(b, WG_COMMAND << 16 | (uint32_t)command->value_type << 8 | command->intent,
-                    kind);
-    judge_violate(b, RULE_COMMAND_RESULTS, sim_reason_position(reason, command->position),
-                  SIM_BLAME_ENGINE, p, -1, "record %lld (%s) %s", (long long)command->position,
-                  kind, what);
+    report(b, p, command, sim_reason_position(reason, command->position), what);
 }
 
 /* --- commands without results ---------------------------------------------------------------- */
@@ -66,9 +71,7 @@ static bool needs_result(const struct waiting *command) {
 
 static void check_skipped(struct sim_judges *b, wg_partition_id p,
                           const struct command_results *own, const struct waiting *command) {
-    if (is_ignored(own, command)) {
-        judge_excuse(b, RULE_COMMAND_RESULTS, "the command's process instance was banned");
-    } else if (needs_result(command)) {
+    if (!is_ignored(own, command) && needs_result(command)) {
         violate(b, p, command, "command-skipped",
                 "has no result, although a later command has one");
     }
@@ -100,16 +103,13 @@ static bool bans_on_failure(const struct waiting *command) {
 
 static void check_cause(struct sim_judges *b, wg_partition_id p, const struct waiting *command,
                         const struct judge_record *rejection, bool injected) {
-    if (injected) {
-        judge_excuse(b, RULE_COMMAND_RESULTS, "a fault made the command fail");
-    } else if (rejection->rejection == WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE) {
-        judge_excuse(b, RULE_COMMAND_RESULTS, "the engine found the results too large for a batch");
-    } else if (b->setup->poisons && command->value_type == WG_VT_TIMER) {
-        judge_excuse(b, RULE_COMMAND_RESULTS, "the workload poisons timers");
-    } else {
-        violate(b, p, command, "failed-without-cause",
-                "was rejected with PROCESSING_ERROR, although no fault made it fail");
-    }
+    bool is_hit = injected || (b->setup->poisons && command->value_type == WG_VT_TIMER);
+    bool is_too_large = rejection->rejection == WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE;
+    uint64_t marks = (is_hit ? SIM_BY(COMMAND) : 0) | (is_too_large ? SIM_BY(BATCH_SIZE) : 0);
+    report(b, p, command,
+           JUDGE_WHERE(sim_reason_position("failed-without-cause", command->position),
+                       judge_at_partition(p, WG_NODE_NONE), b->now, .marks = marks),
+           "was rejected with PROCESSING_ERROR, although no fault made it fail");
 }
 
 /* The entry begins with the rejection. */

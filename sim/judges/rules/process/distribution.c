@@ -12,12 +12,11 @@
  * Sound: an answer leaves before its batch is committed, but its command is committed, so the next
  * leader takes the deployment over again. Attempts come at 10 s times 1, 2, 4, 8, 16, then every 5
  * min.
- * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
+ * Evidence: committed records (facts DISK_WRITE, claim COMMIT), causes.h.
  * Memory: 100 to 200 bytes per deployment and partition, for ever. */
 #include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
-#include "sim/judges/models/write_room.h"
 
 #include <stdlib.h>
 
@@ -40,7 +39,6 @@ struct distribution {
     struct judge_map received;  /* deployment and partition -> 1 */
     struct judge_map processes; /* process and partition -> 1 */
     struct judge_map versions;  /* process -> version */
-    struct judge_write_room *rooms; /* by partition - 1; NULL until it is needed */
     uint32_t settled;               /* so many of the first parts are */
     wg_time next_check;
 };
@@ -53,15 +51,6 @@ static void release(void *state) {
     judge_map_free(&own->received);
     judge_map_free(&own->processes);
     judge_map_free(&own->versions);
-    free(own->rooms);
-}
-
-static struct judge_write_room *room_of(const struct sim_judges *b, wg_partition_id p) {
-    struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
-    if (own->rooms == NULL) {
-        own->rooms = sim_must_zeros(b->setup->partition_count * sizeof *own->rooms);
-    }
-    return &own->rooms[p - 1];
 }
 
 /* Keys of partition 1 have room for a partition above their counter. */
@@ -190,7 +179,6 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     if (!b->setup->distributes) {
         return;
     }
-    judge_write_room_committed(b, room_of(b, p), entry);
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if ((record->value_type == WG_VT_RESOURCE_DELETION || record->value_type == WG_VT_SIGNAL) &&
@@ -213,43 +201,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
 
 /* --- what must happen eventually -------------------------------------------------------------- */
 
-static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    if (b->setup->distributes) {
-        judge_write_room_written(b, room_of(b, p), node, p, entry);
-    }
-}
-
-static wg_time later(wg_time one, wg_time other) { return one > other ? one : other; }
-
-/* Whether the next attempt was due some time ago, if nothing has been in its way since `calm`. */
-static bool is_overdue(const struct sim_judges *b, const struct part *part, wg_time calm) {
-    if (calm == WG_TIME_NEVER) {
-        return false;
-    }
-    wg_time age = later(calm - part->since, 0);
-    wg_time pause = age < LONGEST_PAUSE ? age : LONGEST_PAUSE;
-    return b->now >= later(calm, part->since) + pause + SLACK &&
-           judge_is_processing(b, DEPLOYMENT_PARTITION) && judge_is_processing(b, part->partition);
-}
-
-/* Since when the partition has been calm and has had room for every command. */
-static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
-    if (!judge_is_unhurried(b, p, b->now)) {
-        return WG_TIME_NEVER;
-    }
-    wg_time behind = later(b->paces[p - 1].late_at, b->paces[p - 1].backlog_at);
-    return later(judge_processing_calm_since(b, p), later(behind, room_of(b, p)->full_at));
-}
-
-/* Whether flow control may have dropped the attempt that was due since `calm`, or its
- * acknowledgement: the log was full, or the distributions alone can fill it. */
-static bool may_be_dropped(const struct sim_judges *b, const struct distribution *own,
-                           const struct part *part, wg_time calm) {
-    wg_time since = later(calm, part->since);
-    return !part->acknowledged && (own->parts.count > b->setup->append_limit ||
-                                   !judge_had_write_room(room_of(b, DEPLOYMENT_PARTITION), since) ||
-                                   !judge_had_write_room(room_of(b, part->partition), since));
+/* An attempt was due between then and SLACK ago, because no pause exceeds the part's age. */
+static wg_time last_pause_began(const struct sim_judges *b, const struct part *part) {
+    wg_time due = b->now - SLACK;
+    return judge_later(due - LONGEST_PAUSE, part->since + (due - part->since) / 2);
 }
 
 static void check_part(struct sim_judges *b, const struct distribution *own, struct part *part,
@@ -258,32 +213,30 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
     part->is_settled = part->is_settled || !judge_knows(b, 0, part->partition) ||
                        (part->acknowledged &&
                         judge_map_get(&own->received, at(part->key, part->partition), &known));
-    if (part->is_settled) {
+    if (part->is_settled || b->now < part->since + SLACK) {
         return;
     }
-    wg_partition_id one = DEPLOYMENT_PARTITION, other = part->partition;
-    wg_time calm =
-        later(judge_processing_calm_since(b, one), judge_processing_calm_since(b, other));
-    bool is_due = is_overdue(b, part, calm);
-    part->is_settled =
-        is_overdue(b, part, later(free_since(b, one), free_since(b, other))) ||
-        (is_finishing && is_due && !may_be_dropped(b, own, part, calm));
-    if (!part->is_settled) {
-        if (is_finishing) {
-            judge_excuse(b, RULE_DISTRIBUTION,
-                         is_due ? "flow control may have dropped a command"
-                                : "the run ended before the next attempt was due");
-        }
-    } else if (part->acknowledged) {
-        judge_violate(b, RULE_DISTRIBUTION, sim_reason("acknowledged-but-missing"),
-                      SIM_BLAME_ENGINE, part->partition, -1,
-                      "deployment %lld was acknowledged by partition %u but is missing from it",
-                      (long long)part->key, part->partition);
+    /* At the end of the run the load is light, unless the distributions alone can fill the log. */
+    bool is_light =
+        is_finishing && (part->acknowledged || own->parts.count <= b->setup->append_limit);
+    struct judge_context context = {.place =
+                                        judge_at_partitions(DEPLOYMENT_PARTITION, part->partition),
+                                    .since = last_pause_began(b, part),
+                                    .except = is_light ? JUDGE_LOAD : 0};
+    judge_weigh(b, RULE_DISTRIBUTION);
+    if (part->acknowledged) {
+        part->is_settled =
+            judge_violate(b, RULE_DISTRIBUTION,
+                          judge_in_context(sim_reason("acknowledged-but-missing"), &context),
+                          SIM_BLAME_ENGINE, part->partition, -1,
+                          "deployment %lld was acknowledged by partition %u but is missing from it",
+                          (long long)part->key, part->partition);
     } else {
-        judge_violate(b, RULE_DISTRIBUTION, sim_reason("never-acknowledged"), SIM_BLAME_ENGINE,
-                      DEPLOYMENT_PARTITION, -1,
-                      "deployment %lld was never acknowledged by partition %u",
-                      (long long)part->key, part->partition);
+        part->is_settled = judge_violate(
+            b, RULE_DISTRIBUTION, judge_in_context(sim_reason("never-acknowledged"), &context),
+            SIM_BLAME_ENGINE, DEPLOYMENT_PARTITION, -1,
+            "deployment %lld was never acknowledged by partition %u", (long long)part->key,
+            part->partition);
     }
 }
 
@@ -320,5 +273,5 @@ const struct judge_rule judge_distribution_rule = {
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),
     .release = release,
-    .on = {.entry = on_entry, .written = on_written, .progress = on_progress, .finish = on_finish},
+    .on = {.entry = on_entry, .progress = on_progress, .finish = on_finish},
 };

@@ -8,7 +8,6 @@
  * Memory: a map entry per request in progress. */
 #include "sim/judges/rule.h"
 
-#include "sim/judges/models/write_room.h"
 #include "sim/judges/rules/management/flow_control.h"
 #include "sim/judges/rules/process/client_model.h"
 
@@ -88,30 +87,11 @@ static void violate(const struct rejected *r, const char *reason, const char *er
                     const char *although) {
     char kind[JUDGE_KIND_TEXT];
     uint32_t type = (uint32_t)r->own->last.value_type << 8 | r->own->last.intent;
-    judge_violate(r->b, RULE_ERROR_RESPONSES, sim_reason(reason), SIM_BLAME_ENGINE, r->p, -1,
-                  "broker %u rejected %s with %s, although %s", r->node,
-                  judge_kind_name(r->b, WG_COMMAND << 16 | type, kind), error, although);
-}
-
-static bool is_settled(const struct rejected *r) {
-    wg_time since = r->b->now - SETTLED;
-    bool settled = judge_processing_calm_since(r->b, r->p) <= since &&
-                   r->b->calm.brokers[r->node].slowed_until <= since &&
-                   judge_pace_late(r->b, r->p) <= since;
-    if (!settled) {
-        judge_excuse(r->b, RULE_ERROR_RESPONSES, "the partition was disrupted in the last 15 s");
-    }
-    return settled;
-}
-
-static bool disks_have_room(const struct rejected *r) {
-    const struct wg_partition_options *members = judge_members(r->b, r->p);
-    for (uint32_t i = 0; i < members->member_count; i++) {
-        if (r->b->calm.brokers[members->members[i]].space != 0) {
-            return false;
-        }
-    }
-    return true;
+    judge_violate(
+        r->b, RULE_ERROR_RESPONSES,
+        JUDGE_WHERE(sim_reason(reason), judge_at_majority(r->node, r->p, 0), r->b->now - SETTLED),
+        SIM_BLAME_ENGINE, r->p, -1, "broker %u rejected %s with %s, although %s", r->node,
+        judge_kind_name(r->b, WG_COMMAND << 16 | type, kind), error, although);
 }
 
 static void check_requests(const struct rejected *r) {
@@ -130,10 +110,10 @@ static void check_appends(const struct rejected *r) {
     if (r->own->last.bytes + RECORD_OVERHEAD > b->setup->max_message_bytes) {
         return;
     }
-    if (b->paces[r->p - 1].last_commit > b->now - IDLE || !disks_have_room(r) ||
+    if (b->paces[r->p - 1].last_commit > b->now - IDLE ||
         judge_canon(b, r->p)->candidates.count > 0) {
         judge_excuse(b, RULE_ERROR_RESPONSES, "the log was busy and may have been at its limit");
-    } else if (is_settled(r)) {
+    } else {
         violate(r, "append-limit-not-reached", "RESOURCE_EXHAUSTED",
                 "no entry was waiting to be committed");
     }
@@ -151,7 +131,7 @@ static void check_exhausted(const struct rejected *r, uint8_t what) {
         }
     } else if (what != WG_EXHAUSTED_DISK) {
         check_appends(r);
-    } else if ((b->calm.brokers[r->node].space & SIM_SPACE_NO_PROCESSING) == 0 && is_settled(r)) {
+    } else if ((b->brokers[r->node].space & SIM_SPACE_NO_PROCESSING) == 0) {
         violate(r, "disk-not-full", "RESOURCE_EXHAUSTED", "its disk had enough free space");
     }
 }
@@ -159,18 +139,13 @@ static void check_exhausted(const struct rejected *r, uint8_t what) {
 /* A new leader first waits for its exporters to close, replays, and writes the identity setup. */
 static void check_leader_mismatch(const struct rejected *r) {
     const struct sim_judges *b = r->b;
-    const struct judge_replica *replica = judge_replica(b, r->node, r->p);
     wg_time since = b->now - SETTLED;
-    if (judge_leader(b, r->p) != r->node || !is_settled(r)) {
+    if (judge_leader(b, r->p) != r->node) {
         return;
     }
     bool slows_setup = judge_limits_writes(b, r->node) || b->setup->append_limit < SETUP_RECORDS;
-    bool may_be_starting =
-        r->own->replayed_at > since || !disks_have_room(r) ||
-        b->calm.processing_paused[judge_replica_number(b, r->node, r->p)] ||
-        (replica->processing_term != replica->term && replica->exporter_works > since) ||
-        judge_role_waits_for_exporter(b, r->node, r->p) ||
-        (slows_setup && judge_canon(b, r->p)->last_position < SETUP_RECORDS);
+    bool may_be_starting = r->own->replayed_at > since ||
+                           (slows_setup && judge_canon(b, r->p)->last_position < SETUP_RECORDS);
     if (may_be_starting) {
         judge_excuse(r->b, RULE_ERROR_RESPONSES, "the leader had not started processing yet");
     } else {
@@ -195,9 +170,7 @@ void __attribute__((noinline)) sim_judges_response_sent(struct sim_judges *judge
     } else if (reply->error == WG_ERR_PARTITION_LEADER_MISMATCH) {
         check_leader_mismatch(&r);
     } else if (reply->error != WG_ERR_MALFORMED_REQUEST) {
-        if (is_settled(&r)) {
-            violate(&r, "internal-error", "INTERNAL_ERROR", "nothing had disrupted the partition");
-        }
+        violate(&r, "internal-error", "INTERNAL_ERROR", "nothing had disrupted the partition");
     } else if (own->last.bytes > 0 &&
                (own->last.value_type != WG_VT_JOB || own->last.intent != WG_JOB_TIME_OUT)) {
         violate(&r, "request-not-malformed", "MALFORMED_REQUEST", "the request was valid");

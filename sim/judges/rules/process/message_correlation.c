@@ -39,7 +39,7 @@
  * ones are looked at every 30 s and sent again when 10 s old. For 5: a look every 60 s, in the
  * order of the deadlines. For 6 and 7: an answer leaves before its batch is committed, but its
  * command is committed, so the batch comes; hence only what is 90 s old.
- * Evidence: committed records (facts DISK_WRITE, claim COMMIT), quiet_time.h.
+ * Evidence: committed records (facts DISK_WRITE, claim COMMIT), causes.h.
  * Memory: 120 bytes per message until it expires, 100 per open subscription on either side, on the
  * instance's for 90 s longer; paged, 64 for each message that an instance has ever taken. */
 #include "sim/base/paged_pairs.h"
@@ -47,7 +47,6 @@
 #include "sim/judges/detail.h"
 #include "sim/judges/models/subjects.h"
 #include "sim/judges/models/waits.h"
-#include "sim/judges/models/write_room.h"
 #include "waggle/intents.h"
 
 /* Answers, and the end of messages past their deadline. */
@@ -114,10 +113,8 @@ struct taken {
 struct message_correlation {
     struct correlation correlation;
     struct taken home;
-    struct judge_write_room room;
     /* In the first partition's copy, of the run: */
     wg_time next_check;
-    wg_time last_loss; /* of any message between brokers */
     bool is_finishing;
 };
 
@@ -144,35 +141,16 @@ static uint64_t both(uint64_t a, uint64_t b) {
 
 /* --- the first attempt ------------------------------------------------------------------------ */
 
-static void on_loss(struct sim_judges *b, const struct sim_fact *fact) {
-    struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
-    (void)fact;
-    run->last_loss = b->now;
-}
-
-static bool was_undisturbed(const struct sim_judges *b, wg_partition_id p, wg_time since) {
-    const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
-    if (!judge_knows(b, 0, p)) {
-        return false;
-    }
-    const struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    return run->last_loss <= since && judge_processing_calm_since(b, p) <= since &&
-           judge_is_unhurried(b, p, since) && judge_had_write_room(&own->room, since);
-}
-
 /* Rule 8: `record` is the answer to what was asked of partition `other` at `asked`. */
 static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_id other,
                          const struct judge_record *record, wg_time asked) {
-    if (b->now - asked <= ANSWER_WITHIN) {
+    if (b->now - asked <= ANSWER_WITHIN || !judge_knows(b, 0, other)) {
         return;
     }
-    if (!was_undisturbed(b, p, asked - LEADERS_KNOWN) ||
-        !was_undisturbed(b, other, asked - LEADERS_KNOWN)) {
-        judge_excuse(b, RULE_MESSAGE_CORRELATION,
-                     "a disruption or a limit may have delayed a command between partitions");
-        return;
-    }
-    judge_violate(b, RULE_MESSAGE_CORRELATION, judge_reason("response-late", record),
+    judge_weigh(b, RULE_MESSAGE_CORRELATION);
+    judge_violate(b, RULE_MESSAGE_CORRELATION,
+                  JUDGE_WHERE(judge_reason("response-late", record), judge_at_partitions(p, other),
+                              asked - LEADERS_KNOWN + 1),
                   SIM_BLAME_ENGINE, p, -1,
                   "record %lld is the response of partition %u to a request that is %lld s old, "
                   "although nothing disrupted either partition",
@@ -684,10 +662,8 @@ static void process_event(struct sim_judges *b, wg_partition_id p,
     }
 }
 
-static void on_entry(struct sim_judges *b, wg_partition_id p,
-                                   const struct judge_entry *entry) {
+static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    judge_write_room_committed(b, &own->room, entry);
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if (record->record_type == WG_COMMAND && record->value_type == WG_VT_MESSAGE_BATCH) {
@@ -723,36 +699,22 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
 
 /* --- what must happen eventually -------------------------------------------------------------- */
 
-static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    judge_write_room_written(b, &own->room, node, p, entry);
-}
-
-static bool had_room(struct sim_judges *b, wg_partition_id p) {
-    const struct message_correlation *own = judge_state(b, RULE_MESSAGE_CORRELATION, p - 1);
-    bool had = judge_had_write_room(&own->room, b->now - PATIENCE);
-    if (!had) {
-        judge_excuse(b, RULE_MESSAGE_CORRELATION, "flowControl.append may have dropped a command");
-    }
-    return had;
-}
-
-/* At the end of the run, the load has long been light. */
-static bool is_at_work(const struct sim_judges *b, wg_partition_id p) {
+/* For a command that is repeated, and so must cope with the configured network. At the end of the
+ * run, the load has long been light. */
+static struct judge_context context_of(struct sim_judges *b, wg_partition_id one,
+                                       wg_partition_id other) {
     const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
-    return run->is_finishing ? judge_is_processing(b, p)
-                             : judge_is_unhurried(b, p, b->now - PATIENCE);
+    judge_weigh(b, RULE_MESSAGE_CORRELATION);
+    return (struct judge_context){.place = judge_at_partitions(one, other),
+                                  .since = b->now - PATIENCE + 1,
+                                  .except = SIM_BY(PEER_NETWORK) | SIM_BY(RAFT_NETWORK) |
+                                            SIM_BY(LOG_FULL) |
+                                            (run->is_finishing ? JUDGE_LOAD : 0)};
 }
 
-/* Whether something has been due since `since`, and nothing has disturbed either partition. */
 static bool is_overdue(const struct sim_judges *b, wg_time since, wg_partition_id one,
                        wg_partition_id other) {
-    wg_time until = b->now - PATIENCE;
-    return judge_knows(b, 0, one) && judge_knows(b, 0, other) && since <= until &&
-           judge_processing_calm_since(b, one) <= until &&
-           judge_processing_calm_since(b, other) <= until && is_at_work(b, one) &&
-           is_at_work(b, other);
+    return judge_knows(b, 0, one) && judge_knows(b, 0, other) && since <= b->now - PATIENCE;
 }
 
 static long long seconds(const struct sim_judges *b, wg_time since) {
@@ -764,12 +726,14 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
         !is_overdue(b, wait->since, p, wait->message_partition)) {
         return;
     }
+    struct judge_context context = context_of(b, p, wait->message_partition);
     if (wait->state != JUDGE_WAIT_OPEN) {
-        if (may_keep_opening(b, p, wait) || !had_room(b, wait->message_partition) ||
-            !had_room(b, p)) {
+        if (may_keep_opening(b, p, wait)) {
             return;
         }
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-unanswered"),
+        context.except &= ~SIM_BY(LOG_FULL);
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("subscription-unanswered"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "a subscription that has been %s for %lld s has received no response from "
                       "partition %u",
@@ -777,7 +741,8 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
                       seconds(b, wait->since), wait->message_partition);
     } else if (find_open(correlation_of(b, wait->message_partition), wait->waiter) == NULL &&
                wait->other_ended <= b->now - PATIENCE && !is_banned(b, p, wait->instance)) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-missing"),
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("subscription-missing"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "an instance has waited for a message for %lld s, and partition %u has no "
                       "subscription for it",
@@ -785,45 +750,37 @@ static void check_wait(struct sim_judges *b, wg_partition_id p, const struct jud
     }
 }
 
-/* The note that closes what was opened for nobody is sent once: anything may have stopped it. */
-static bool may_be_left(const struct sim_judges *b, wg_partition_id p,
-                        const struct judge_subject_item *item) {
-    return item->stray_since != 0 &&
-           (judge_processing_calm_since(b, p) > item->stray_since ||
-            judge_processing_calm_since(b, item->home) > item->stray_since);
-}
-
 static void check_open(struct sim_judges *b, wg_partition_id p,
                        const struct judge_subject_item *item) {
     if (!item->used || !is_overdue(b, item->since, p, item->home)) {
         return;
     }
-    const struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
     const struct judge_wait *wait = other_side(b, item);
+    struct judge_context context = context_of(b, p, item->home);
+    if (item->offered < 0 && item->stray_since != 0) { /* its closing is sent only once */
+        context = (struct judge_context){.place = context.place,
+                                         .since = item->stray_since - LEADERS_KNOWN};
+    }
     if (item->offered >= 0) {
-        if (!had_room(b, item->home) || !had_room(b, p)) {
-            return;
-        }
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-unanswered"),
+        context.except &= ~SIM_BY(LOG_FULL);
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("correlation-unanswered"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "message %lld was offered to an instance on partition %u %lld s ago, with no "
                       "response",
                       (long long)item->offered, item->home, seconds(b, item->since));
-    } else if (may_be_left(b, p, item)) {
-        if (run->is_finishing) {
-            judge_excuse(b, RULE_MESSAGE_CORRELATION,
-                         "a fault may have stopped the closing of a stray subscription");
-        }
     } else if (wait == NULL ||
                (wait->state == JUDGE_WAIT_ENDED && wait->since <= b->now - PATIENCE)) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-orphaned"),
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("subscription-orphaned"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "subscription %lld has been open for %lld s, and no instance on partition %u "
                       "is waiting for it",
                       (long long)item->key, seconds(b, item->since), item->home);
     } else if (wait->state == JUDGE_WAIT_OPEN && wait->subject != item->subject &&
                wait->since <= b->now - PATIENCE) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("subscription-mismatch"),
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("subscription-mismatch"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "subscription %lld is for a different message than its instance on partition "
                       "%u is waiting for",
@@ -836,13 +793,15 @@ static void check_ended(struct sim_judges *b, wg_partition_id p,
                         const struct judge_subject_item *message) {
     const struct correlation *c = correlation_of(b, p);
     wg_time until = b->now - PATIENCE;
-    if (!message->used || !is_overdue(b, until, p, p)) {
+    if (!message->used || judge_leader(b, p) == WG_NODE_NONE) {
         return;
     }
     int64_t late = judge_wall_ms(b, judge_leader(b, p)) - message->deadline;
     bool in_its_turn = c->expired_at > until && message->deadline >= c->expired_deadline;
     if (late >= PATIENCE / WG_MS && !in_its_turn) {
-        judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("message-not-expired"),
+        struct judge_context context = context_of(b, p, 0);
+        judge_violate(b, RULE_MESSAGE_CORRELATION,
+                      judge_in_context(sim_reason("message-not-expired"), &context),
                       SIM_BLAME_ENGINE, p, -1,
                       "message %lld still exists %lld ms after its deadline",
                       (long long)message->key, (long long)late);
@@ -855,7 +814,9 @@ static void check_owed(struct sim_judges *b) {
         const struct owed *owed = judge_deque_at(&all->owed, i);
         if (is_owed(counts_of(all, owed->waiter)) &&
             is_overdue(b, owed->since, owed->partition, owed->home)) {
-            judge_violate(b, RULE_MESSAGE_CORRELATION, sim_reason("correlation-not-taken"),
+            struct judge_context context = context_of(b, owed->partition, owed->home);
+            judge_violate(b, RULE_MESSAGE_CORRELATION,
+                          judge_in_context(sim_reason("correlation-not-taken"), &context),
                           SIM_BLAME_ENGINE, owed->partition, -1,
                           "message %lld has been marked as correlated for %lld s, but no instance "
                           "on partition %u has received it",
@@ -889,7 +850,8 @@ static uint64_t __attribute__((noinline)) check_all(struct sim_judges *b) {
 /* What is overdue stays so; one report of it is enough. */
 static void on_progress(struct sim_judges *b, wg_partition_id p) {
     struct message_correlation *run = judge_state(b, RULE_MESSAGE_CORRELATION, 0);
-    if (b->now >= run->next_check && judge_processing_calm_since(b, p) <= b->now - PATIENCE) {
+    (void)p;
+    if (b->now >= run->next_check && b->now >= PATIENCE) {
         uint32_t before = sim_judges_violation_count(b);
         uint64_t visited = check_all(b);
         bool reported = sim_judges_violation_count(b) > before;
@@ -925,10 +887,8 @@ const struct judge_rule judge_message_correlation_rule = {
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct message_correlation),
     .release = release,
-    .on = {.fact[SIM_FACT_MESSAGE_LOST] = on_loss,
-           .new_entry = on_new_entry,
+    .on = {.new_entry = on_new_entry,
            .entry = on_entry,
-           .written = on_written,
            .progress = on_progress,
            .finish = on_finish},
 };

@@ -130,11 +130,11 @@ static struct leak __attribute__((noinline)) find_leak(struct sim_judges *b, wg_
     if (own->recent.count == 0) {
         return leak;
     }
+    judge_weigh(b, RULE_STATE_LEAKS);
     if (state->processed < own->older) {
         judge_excuse(b, RULE_STATE_LEAKS, "the replica was far behind the committed log");
         return leak;
     }
-    judge_weigh(b, RULE_STATE_LEAKS);
     struct judge_map later = ended_after(own, state->processed);
     struct judge_state_row row;
     for (struct wg_bytes rows = state->shared;
@@ -184,9 +184,10 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_c
 static void on_finish(struct sim_judges *b) {
     for (wg_partition_id p = 1;
          b->setup->probe.state_file != NULL && p <= b->setup->partition_count; p++) {
-        wg_node_id leader = judge_leader(b, p);
-        if (leader == WG_NODE_NONE || judge_processing_calm_since(b, p) == WG_TIME_NEVER) {
-            judge_excuse(b, RULE_STATE_LEAKS, "the run ended while the partition was disrupted");
+        wg_node_id leader = judge_raft_leader(b, p);
+        if (leader == WG_NODE_NONE) {
+            judge_weigh(b, RULE_STATE_LEAKS);
+            judge_excuse(b, RULE_STATE_LEAKS, "the run ended without a leader");
             continue;
         }
         struct wg_bytes file = b->setup->probe.state_file(b->setup->probe.ctx, leader, p);

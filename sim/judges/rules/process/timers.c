@@ -4,7 +4,7 @@
  * A command that is committed in time may wait its turn behind other commands when there are more
  * than the partition can process; it is late when it has no effect and a command behind it has.
  * Time is that of the last committed record: what is not committed yet is not missed. Lateness only
- * while nothing has disturbed the partition for 15 s (quiet_time.h), its commits keep up
+ * while nothing has disturbed the partition for 15 s (causes.h), its commits keep up
  * (commit_lag.h) and neither an operator nor a full disk keeps the leader from processing. A clock
  * that jumps makes jobs due earlier or later, as in Zeebe; it begins the 15 s anew. Back-off within
  * one director incarnation, by the broker's monotonic clock.
@@ -18,8 +18,7 @@
  * CLOCK, ADMIN, DISK_SPACE; facts PLUGIN_CALL and PLUGIN_RETURN. A banned instance's timers are
  * left alone, as the engine leaves them.
  * Memory: 24 bytes and a map entry per activated or waiting job and timer, one more per timer and
- * per command that waits; 24 bytes per replica; a write_room.h per partition. */
-#include "sim/judges/models/write_room.h"
+ * per command that waits; 24 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define LATEST_MS 15000
@@ -48,8 +47,6 @@ struct timers {
     struct judge_deque queue;   /* struct due, a heap by `from`; ended ones go when they come up */
     wg_time next_look;
     struct committed_command latest, watched; /* one at a time is watched until it is processed */
-    struct judge_write_room room;
-    wg_time crowded_at; /* when the results of a backlog last filled the append limit; 0 = never */
 };
 
 static void release(void *state) {
@@ -110,26 +107,6 @@ static void check_early(struct sim_judges *b, wg_partition_id p, struct timers *
     }
 }
 
-/* Where commits come late the log takes in no more than they let out, and clients compete for that. */
-static wg_time free_since(const struct sim_judges *b, wg_partition_id p) {
-    wg_time calm = judge_processing_calm_since(b, p), late = judge_pace_late(b, p);
-    const struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
-    wg_time busy = late > timers->crowded_at ? late : timers->crowded_at;
-    return busy > calm ? busy : calm;
-}
-
-/* Whether the leader is free to look for due jobs, and has been for long enough. */
-static wg_node_id free_leader(const struct sim_judges *b, wg_partition_id p) {
-    wg_node_id leader = judge_leader(b, p);
-    wg_time calm = free_since(b, p);
-    if (leader == WG_NODE_NONE || calm > b->now - LATEST_MS * WG_MS ||
-        b->calm.processing_paused[judge_replica_number(b, leader, p)] ||
-        (b->calm.brokers[leader].space & SIM_SPACE_NO_PROCESSING) != 0) {
-        return WG_NODE_NONE;
-    }
-    return leader;
-}
-
 /* Whether its TIME_OUT command is in the log and may still be waiting for those before it. */
 static bool waits_its_turn(const struct timers *timers, wg_key key) {
     uint64_t position;
@@ -144,40 +121,41 @@ static bool is_of_banned(const struct timers *timers, wg_key timer) {
            judge_map_get(&timers->banned, instance, &ignored);
 }
 
-/* For how long the leader could have timed the job out, in all that is seen of its log: what waits
- * for a slow disk or a lossy network is not seen yet, and calm must have come before. */
-static int64_t late_by(const struct sim_judges *b, wg_partition_id p, const struct timers *timers,
-                       wg_node_id leader, int64_t from) {
+/* Lateness counts up to the last committed record, because later ones are not visible yet. */
+static bool report_if_late(struct sim_judges *b, wg_partition_id p, const struct timers *timers,
+                           const struct due *due) {
+    wg_node_id leader = judge_leader(b, p);
+    if (leader == WG_NODE_NONE) {
+        return false;
+    }
     int64_t now = judge_wall_ms(b, leader);
-    int64_t calm = now - (b->now - free_since(b, p)) / WG_MS;
-    int64_t seen = timers->log_ms < now ? timers->log_ms : now;
-    return seen - (from > calm ? from : calm);
+    int64_t since_ms = (timers->log_ms < now ? timers->log_ms : now) - LATEST_MS;
+    if (due->from >= since_ms || waits_its_turn(timers, due->key)) {
+        return false;
+    }
+    judge_weigh(b, RULE_TIMERS);
+    return judge_violate(b, RULE_TIMERS,
+                         JUDGE_WHERE(sim_reason("overdue"), judge_at_majority(leader, p, 0),
+                                     judge_dated(b, leader, since_ms)),
+                         SIM_BLAME_ENGINE, p, -1,
+                         "job or timer %lld was due %lld ms ago by the clock of its leader, "
+                         "broker %u, but was not triggered",
+                         (long long)due->key, (long long)(now - due->deadline), leader);
 }
 
 static void check_late(struct sim_judges *b, wg_partition_id p, struct timers *timers) {
-    wg_node_id leader = free_leader(b, p);
     while (timers->queue.count > 0) {
         struct due due = *due_at(timers, 0);
         uint64_t deadline;
         bool open = judge_map_get(&timers->deadlines, (uint64_t)due.key, &deadline) &&
                     (int64_t)deadline == due.deadline && !is_of_banned(timers, due.key);
-        if (open && (leader == WG_NODE_NONE ||
-                     late_by(b, p, timers, leader, due.from) <= LATEST_MS ||
-                     waits_its_turn(timers, due.key))) {
+        if (open && !report_if_late(b, p, timers, &due)) {
             return;
         }
         remove_first(timers);
-        if (is_of_banned(timers, due.key)) {
-            judge_excuse(b, RULE_TIMERS, "the timer's process instance was banned");
-        }
         if (open) {
             judge_map_remove(&timers->deadlines, (uint64_t)due.key);
             judge_map_remove(&timers->asked, (uint64_t)due.key);
-            judge_violate(b, RULE_TIMERS, sim_reason("overdue"), SIM_BLAME_ENGINE, p, -1,
-                          "job or timer %lld was due %lld ms ago by the clock of its leader, "
-                          "broker %u, but was not triggered",
-                          (long long)due.key, (long long)(judge_wall_ms(b, leader) - due.deadline),
-                          leader);
         }
     }
 }
@@ -213,16 +191,6 @@ static bool is_due_work(const struct judge_record *record) {
             (record->value_type == WG_VT_TIMER && record->intent == WG_TIMER_TRIGGER));
 }
 
-/* Anything else that is so late has been reported. */
-static void count_late(struct sim_judges *b, const struct timers *timers,
-                       const struct judge_record *command) {
-    uint64_t deadline;
-    if (judge_map_get(&timers->deadlines, (uint64_t)command->key, &deadline) &&
-        command->timestamp_ms - (int64_t)deadline > LATEST_MS) {
-        judge_excuse(b, RULE_TIMERS, "the partition was disrupted or overloaded");
-    }
-}
-
 static bool ends_activation(uint8_t intent) {
     return intent == WG_JOB_COMPLETED || intent == WG_JOB_FAILED || intent == WG_JOB_TIMED_OUT ||
            intent == WG_JOB_CANCELED || intent == WG_JOB_ERROR_THROWN || intent == WG_JOB_RECURRED_AFTER_BACKOFF;
@@ -245,29 +213,22 @@ static void follow(struct timers *timers, const struct judge_record *record) {
     }
 }
 
-static void watch_backlog(const struct sim_judges *b, struct timers *timers,
+static void watch_backlog(struct sim_judges *b, wg_partition_id p, struct timers *timers,
                           const struct judge_record *record) {
     if (record->record_type == WG_COMMAND && !record->skip) {
         timers->latest = (struct committed_command){record->position, b->now};
     }
     if (record->source > 0 && record->source <= timers->watched.position &&
-        b->now - timers->watched.at > JUDGE_PACE_LATE) {
-        timers->crowded_at = timers->room.full_at;
+        b->now - timers->watched.at > JUDGE_PACE_LATE && b->paces[p - 1].full_at != 0) {
+        sim_judges_hit(b, WG_NODE_NONE, p, SIM_CAUSE_CROWDED, b->paces[p - 1].full_at);
     }
     if (timers->processed >= timers->watched.position) {
         timers->watched = timers->latest;
     }
 }
 
-static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       const struct judge_entry *entry) {
-    struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
-    judge_write_room_written(b, &timers->room, node, p, entry);
-}
-
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct timers *timers = judge_state(b, RULE_TIMERS, p - 1);
-    judge_write_room_committed(b, &timers->room, entry);
     if (entry->term != timers->term) {
         timers->term = entry->term;
         judge_map_free(&timers->pending);
@@ -279,7 +240,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         const struct judge_record *record = &entry->records[i];
         timers->log_ms = record->timestamp_ms;
         timers->processed = record->source > timers->processed ? record->source : timers->processed;
-        watch_backlog(b, timers, record);
+        watch_backlog(b, p, timers, record);
         if (record->value_type == WG_VT_JOB_BATCH && record->jobs > 0) {
             for (uint32_t j = 0; j < record->jobs; j++) {
                 activate(timers, entry->jobs[record->first_job + j], record->deadline,
@@ -288,7 +249,6 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         } else if (is_due_work(record)) {
             check_early(b, p, timers, record);
             check_repeated(b, p, timers, record);
-            count_late(b, timers, record);
             note_asked(timers, record);
         } else if (record->record_type == WG_EVENT &&
                    (record->value_type == WG_VT_JOB || record->value_type == WG_VT_TIMER)) {
@@ -344,12 +304,10 @@ const struct judge_rule judge_timers_rule = {
     .scope =
         "Committed jobs and timers, by the clock of the leader. Lateness is checked if nothing has "
         "disrupted the partition for 15 s, its commits keep up, no backlog of commands fills the "
-        "append limit, and neither an operator nor a full disk stops processing.",
+        "append limit, and neither an operator nor a full disk stops processing. "
+        "Timers of banned instances do not trigger.",
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct timers),
     .release = release,
-    .on = {.attempt = on_attempt,
-           .entry = on_entry,
-           .written = on_written,
-           .finish = on_finish},
+    .on = {.attempt = on_attempt, .entry = on_entry, .finish = on_finish},
 };

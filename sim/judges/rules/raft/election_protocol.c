@@ -105,11 +105,10 @@ static void check_logs(struct sim_judges *b, const struct sim_fact *fact, struct
     if (theirs.term != own.term ? theirs.term > own.term : theirs.index >= own.index) {
         return;
     }
-    if (b->brokers[fact->node].call_failed) {
-        judge_excuse(b, RULE_ELECTION_PROTOCOL, "a voter's disk had failed to change its log");
-        return;
-    }
-    judge_violate(b, RULE_ELECTION_PROTOCOL, sim_reason_entry("voted-for-older-log", own.index),
+    judge_violate(b, RULE_ELECTION_PROTOCOL,
+                  JUDGE_WHERE(sim_reason_entry("voted-for-older-log", own.index),
+                              judge_at_replica(fact->node, fact->partition),
+                              b->brokers[fact->node].started_at),
                   SIM_BLAME_ENGINE, fact->partition, -1,
                   "broker %u gave its %s to broker %llu, whose log ends at entry %llu of term "
                   "%llu, although its own ends at entry %llu of term %llu",

@@ -13,7 +13,7 @@
 struct stall {
     int64_t value;
     wg_time since;
-    wg_time began; /* the same, including the time in which no progress could be expected */
+    bool is_reported;
 };
 
 struct follower {
@@ -28,23 +28,12 @@ static struct follower *follower_of(const struct sim_judges *b, wg_node_id node,
     return judge_state(b, RULE_FOLLOWER_PROGRESS, judge_replica_number(b, node, p));
 }
 
-/* True once per stall. `hindered` is the last time at which no progress could be expected. */
-static bool has_stalled(struct sim_judges *b, struct stall *stall, int64_t value, int64_t goal,
-                        wg_time hindered, const char *excuse) {
+static bool has_stalled(struct sim_judges *b, struct stall *stall, int64_t value, int64_t goal) {
     judge_weigh(b, RULE_FOLLOWER_PROGRESS);
     if (value >= goal || value != stall->value) {
-        *stall = (struct stall){value, b->now, b->now};
+        *stall = (struct stall){value, b->now, false};
     }
-    stall->since = judge_later(stall->since, hindered);
-    if (b->now - stall->since <= LIMIT) {
-        if (b->now - stall->began > LIMIT) {
-            stall->began = WG_TIME_NEVER;
-            judge_excuse(b, RULE_FOLLOWER_PROGRESS, excuse);
-        }
-        return false;
-    }
-    stall->since = stall->began = WG_TIME_NEVER;
-    return true;
+    return b->now - stall->since > LIMIT && !stall->is_reported;
 }
 
 static void check_commit(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
@@ -52,32 +41,22 @@ static void check_commit(struct sim_judges *b, wg_node_id node, wg_partition_id 
     const struct judge_mirror_frame *last = judge_mirror_at(mirror, judge_mirror_last(mirror));
     wg_node_id leader = judge_raft_leader(b, p);
     wg_index commit = judge_replica(b, node, p)->commit, goal = 0;
-    wg_time hindered = b->now;
+    struct stall *stall = &follower_of(b, node, p)->commit;
     if (leader != WG_NODE_NONE && last != NULL && last->term == judge_replica(b, leader, p)->term &&
         !judge_life(b, node, p)->receiving) {
         goal = judge_replica(b, leader, p)->commit;
         goal = goal < mirror->durable ? goal : mirror->durable;
-        hindered = judge_were_apart(b, p, leader, node);
     }
-    if (has_stalled(b, &follower_of(b, node, p)->commit, (int64_t)commit, (int64_t)goal, hindered,
-                    "a bad link, a slow broker or a full or failing disk delayed a follower's "
-                    "commit index")) {
-        judge_violate(
-            b, RULE_FOLLOWER_PROGRESS, sim_reason_entry("commit-not-learned", goal),
+    if (has_stalled(b, stall, (int64_t)commit, (int64_t)goal)) {
+        stall->is_reported = judge_violate(
+            b, RULE_FOLLOWER_PROGRESS,
+            JUDGE_WHERE(sim_reason_entry("commit-not-learned", goal),
+                        judge_at_link(leader, node, p), b->now - LIMIT),
             SIM_BLAME_ENGINE, p, -1,
             "the commit index of broker %u has been %llu for 15 s, although it has stored "
             "entry %llu and is connected to the leader, broker %u, which has committed it",
             node, (unsigned long long)commit, (unsigned long long)goal, leader);
     }
-}
-
-static bool may_replay(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    bool stopped_by_disk = b->calm.brokers[node].space != 0 &&
-                           judge_has_quirk(b, WG_QUIRK_FULL_DISK_STOPS_REPLAY);
-    return judge_services_fit(b, node, p) && !stopped_by_disk &&
-           !judge_life(b, node, p)->receiving &&
-           !b->calm.processing_paused[judge_replica_number(b, node, p)] &&
-           !b->setup->probe.is_stopping(b->setup->probe.ctx, node);
 }
 
 static void note_processed(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
@@ -98,22 +77,21 @@ static void check_replay(struct sim_judges *b, wg_node_id node, wg_partition_id 
         follower->goal = judge_processed_by(judge_canon(b, p), replica->commit);
     }
     wg_position goal = follower->processed < follower->goal ? follower->goal : WG_POSITION_NONE;
-    wg_time hindered = judge_later(judge_was_slow(b, node), judge_life(b, node, p)->services_since);
-    if (goal == WG_POSITION_NONE || !may_replay(b, node, p)) {
-        hindered = b->now;
-    }
-    if (has_stalled(b, &follower->replay, replica->processed, goal, hindered,
-                    "a pause, a slow broker, a full disk or a change of role delayed replay")) {
-        judge_violate(b, RULE_FOLLOWER_PROGRESS, sim_reason_position("replay-stalled", goal),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "broker %u has replayed nothing after command %lld for 15 s, although it "
-                      "knows that the results of command %lld are committed",
-                      node, (long long)follower->processed, (long long)goal);
+    if (has_stalled(b, &follower->replay, replica->processed, goal)) {
+        bool needs_space = judge_has_quirk(b, WG_QUIRK_FULL_DISK_STOPS_REPLAY);
+        follower->replay.is_reported = judge_violate(
+            b, RULE_FOLLOWER_PROGRESS,
+            JUDGE_WHERE(sim_reason_position("replay-stalled", goal), judge_at_replica(node, p),
+                        b->now - LIMIT, .except = needs_space ? 0 : SIM_BY(WATERMARK)),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u has replayed nothing after command %lld for 15 s, although it "
+            "knows that the results of command %lld are committed",
+            node, (long long)follower->processed, (long long)goal);
     }
 }
 
 static void on_tick(struct sim_judges *b) {
-    for (wg_partition_id p = 1; p <= b->partition_count && !b->troubles.shared; p++) {
+    for (wg_partition_id p = 1; p <= b->partition_count && !b->shares_directory; p++) {
         const struct wg_partition_options *members = judge_members(b, p);
         for (uint32_t i = 0; i < members->member_count; i++) {
             wg_node_id node = members->members[i];
@@ -123,7 +101,6 @@ static void on_tick(struct sim_judges *b) {
             } else {
                 struct follower *follower = follower_of(b, node, p);
                 follower->commit.since = follower->replay.since = b->now;
-                follower->commit.began = follower->replay.began = b->now;
             }
         }
     }
@@ -135,7 +112,7 @@ static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        struct stall none = {0, b->now, b->now};
+        struct stall none = {0, b->now, false};
         *follower_of(b, fact->node, p) = (struct follower){.commit = none, .replay = none};
     }
 }

@@ -3,7 +3,7 @@
  *
  * Why a correct engine passes: a leader sends each follower a request at least once per request
  * timeout, and steps down by itself only after two election timeouts without a majority. Without
- * lost or late messages (troubles.h), neither side runs into a timeout. A replica whose disk has
+ * lost or late messages (causes.h), neither side runs into a timeout. A replica whose disk has
  * failed waits up to two election timeouts per member before it polls. One that is still catching
  * up does not poll at all, which can block an election while another member is down.
  * Evidence: messages, disk errors, operator requests, claims ROLE and PARTITION_FAILED.
@@ -21,13 +21,11 @@ struct stability {
     wg_term heard_term;    /* the highest in any message to this replica */
     wg_index catch_up_to;  /* what was committed when the last append request arrived */
     bool caught_up;        /* once in this process */
-    wg_time rebalanced;    /* when an operator last asked it to step down, + 1; 0 = never */
     uint64_t poll;         /* the number of its last poll */
     wg_time asked[WG_MAX_REPLICAS]; /* when it last sent each member a leader's request */
     wg_time heard[WG_MAX_REPLICAS]; /* when it last got a message from each member */
     wg_time waits_since;   /* its election timer began again then, or later */
-    wg_time led_at;        /* in broker 0's copy: when the partition last had or needed no leader */
-    wg_time leaderless_since; /* in the same copy; WG_TIME_NEVER once that has been counted */
+    wg_time led_at;        /* in broker 0's copy: when the partition last had a leader */
 };
 
 static struct stability *stability_of(const struct sim_judges *b, wg_node_id node,
@@ -68,8 +66,8 @@ static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
         stability_of(b, fact->node, p)->catch_up_to = 0;
         stability_of(b, fact->node, p)->caught_up = false;
         struct stability *first = stability_of(b, 0, p);
-        if (first->leaderless_since == 0) { /* the start of the run, or a restore */
-            first->leaderless_since = b->now;
+        if (first->led_at == 0) { /* the start of the run, or a restore */
+            first->led_at = b->now;
         }
     }
 }
@@ -77,38 +75,11 @@ static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
 static void on_admin(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->b == WG_ADMIN_REBALANCE && judge_knows(b, fact->node, fact->partition) &&
         rank_of(b, fact->node, fact->partition) > 0) {
-        stability_of(b, fact->node, fact->partition)->rebalanced = b->now + 1;
+        sim_judges_hit(b, fact->node, fact->partition, SIM_CAUSE_REBALANCE, b->now);
     }
 }
 
 /* --- stepping down ---------------------------------------------------------------------------- */
-
-static bool reaches_majority(const struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
-    const struct wg_partition_options *members = judge_members(b, p);
-    uint32_t count = 1;
-    for (uint32_t i = 0; i < members->member_count; i++) {
-        wg_node_id node = members->members[i];
-        count += node != leader && judge_were_apart(b, p, leader, node) < b->now - JUDGE_AFTERMATH;
-    }
-    return count > members->member_count / 2;
-}
-
-/* NULL = there is none. */
-static const char *cause_of_step_down(const struct sim_judges *b, wg_node_id node,
-                                      wg_partition_id p) {
-    const struct stability *own = stability_of(b, node, p);
-    if (own->rebalanced != 0 && judge_is_recent(b, node, own->rebalanced)) {
-        return "a leader stepped down for a rebalance";
-    }
-    if (judge_is_recent(b, node, judge_had_bad_disk(b, node, p))) {
-        return "a leader with a full or failing disk stepped down";
-    }
-    if (judge_is_recent(b, node, judge_life(b, node, p)->failed_at)) {
-        return "a leader whose services had failed stepped down";
-    }
-    return reaches_majority(b, node, p) ? NULL
-                                        : "a leader without a responsive majority stepped down";
-}
 
 /* Becoming inactive is left to role-transition and giving-up. */
 static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
@@ -122,12 +93,9 @@ static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim
     if (stability_of(b, node, p)->heard_term > replica->term) {
         return; /* the election that deposed it was checked */
     }
-    const char *cause = cause_of_step_down(b, node, p);
-    if (cause != NULL) {
-        judge_excuse(b, RULE_LEADER_STABILITY, cause);
-        return;
-    }
-    judge_violate(b, RULE_LEADER_STABILITY, sim_reason("stepped-down-without-cause"),
+    judge_violate(b, RULE_LEADER_STABILITY,
+                  JUDGE_WHERE(sim_reason("stepped-down-without-cause"),
+                              judge_at_majority(node, p, 0), b->now - JUDGE_AFTERMATH),
                   SIM_BLAME_ENGINE, p, -1,
                   "broker %u stepped down as leader of term %llu, although it knew of no later "
                   "term, reached a majority, had a healthy disk and was not asked to",
@@ -144,12 +112,10 @@ static void check_priority(struct sim_judges *b, wg_node_id node, wg_partition_i
     if (b->now - since >= least - STEP_SLACK) {
         return;
     }
-    if (judge_was_slow(b, node) >= since - STEP_SLACK) {
-        judge_excuse(b, RULE_LEADER_STABILITY, "a slow broker began an election early");
-        return;
-    }
-    judge_violate(b, RULE_LEADER_STABILITY, sim_reason("election-too-early"), SIM_BLAME_ENGINE, p,
-                  -1,
+    judge_violate(b, RULE_LEADER_STABILITY,
+                  JUDGE_WHERE(sim_reason("election-too-early"), judge_at_replica(node, p),
+                              since - STEP_SLACK),
+                  SIM_BLAME_ENGINE, p, -1,
                   "broker %u started an election after waiting for %lld ms, but its priority "
                   "requires %lld ms",
                   node, (long long)((b->now - since) / WG_MS), (long long)(least / WG_MS));
@@ -163,10 +129,11 @@ static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p)
         return;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
-    wg_time since = judge_later(judge_were_apart(b, p, leader, node),
-                                judge_life(b, leader, p)->role_since);
-    if (since < b->now - JUDGE_AFTERMATH) {
-        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("election-without-cause"),
+    wg_time since = b->now - JUDGE_AFTERMATH;
+    if (judge_life(b, leader, p)->role_since < since) {
+        judge_violate(b, RULE_LEADER_STABILITY,
+                      JUDGE_WHERE(sim_reason("election-without-cause"),
+                                  judge_at_link(leader, node, p), since),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u started an election, although the leader, broker %u, has been "
                       "healthy and connected to it for %lld s",
@@ -204,44 +171,44 @@ static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-/* Since when the running members have been a majority that nothing keeps from electing. */
-static wg_time able_since(const struct sim_judges *b, wg_partition_id p) {
+/* Returns the members that have run since then, and records if too few can vote now. */
+static struct judge_place find_voters(struct sim_judges *b, wg_partition_id p, wg_time since) {
     const struct wg_partition_options *members = judge_members(b, p);
     uint32_t running = 0;
     bool catching_up = false;
-    wg_time since = 0;
+    struct judge_place voters = {.extent = JUDGE_MEMBERS, .partition = p};
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];
         if (judge_replica(b, node, p)->role == WG_ROLE_INACTIVE) {
+            voters.without |= judge_life(b, node, p)->changed_at < since ? 1U << i : 0;
             continue;
         }
         running++;
         const struct stability *own = stability_of(b, node, p);
         catching_up |= !own->caught_up && judge_replica(b, node, p)->commit < own->catch_up_to;
-        since = judge_later(since, judge_was_unwell(b, node, p));
-        for (uint32_t k = 0; k < i; k++) {
-            if (judge_replica(b, members->members[k], p)->role != WG_ROLE_INACTIVE) {
-                since = judge_later(since, judge_had_bad_link(b, p, node, members->members[k]));
-            }
-        }
     }
-    bool able = running == members->member_count ||
-                (running > members->member_count / 2 && !catching_up);
-    return able ? since : b->now;
+    if (running < members->member_count && (running <= members->member_count / 2 || catching_up)) {
+        sim_judges_hit(b, WG_NODE_NONE, p, SIM_CAUSE_NO_MAJORITY, b->now);
+    }
+    return voters;
 }
 
 /* Whether or not its messages arrive, and whatever the responses were. */
 static void check_silence(struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
     const struct wg_partition_options *members = judge_members(b, p);
-    wg_time able = judge_later(judge_was_slow(b, leader), judge_life(b, leader, p)->role_since);
+    wg_time able = judge_life(b, leader, p)->role_since;
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_time *asked = &stability_of(b, leader, p)->asked[i];
         if (members->members[i] != leader && b->now - judge_later(able, *asked) > SILENCE_LIMIT) {
-            *asked = WG_TIME_NEVER;
-            judge_violate(b, RULE_LEADER_STABILITY, sim_reason("follower-neglected"),
-                          SIM_BLAME_ENGINE, p, -1,
-                          "broker %u is the leader, but has sent nothing to broker %u for 5 s",
-                          leader, members->members[i]);
+            judge_weigh(b, RULE_LEADER_STABILITY);
+            bool is_reported =
+                judge_violate(b, RULE_LEADER_STABILITY,
+                              JUDGE_WHERE(sim_reason("follower-neglected"),
+                                          judge_at_replica(leader, p), b->now - SILENCE_LIMIT),
+                              SIM_BLAME_ENGINE, p, -1,
+                              "broker %u is the leader, but has sent nothing to broker %u for 5 s",
+                              leader, members->members[i]);
+            *asked = is_reported ? WG_TIME_NEVER : b->causes.excused_until;
         }
     }
 }
@@ -257,15 +224,14 @@ static void check_isolation(struct sim_judges *b, wg_node_id leader, wg_partitio
     if (count > members->member_count / 2 || judge_life(b, leader, p)->role_since >= since) {
         return;
     }
-    if (judge_was_slow(b, leader) >= since) {
-        judge_excuse(b, RULE_LEADER_STABILITY, "a slow leader stayed without a majority");
-    } else {
-        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("isolated-leader-stays"),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "broker %u is still the leader, although it has not heard from a majority "
-                      "for 12 s",
-                      leader);
-    }
+    judge_weigh(b, RULE_LEADER_STABILITY);
+    judge_violate(
+        b, RULE_LEADER_STABILITY,
+        JUDGE_WHERE(sim_reason("isolated-leader-stays"), judge_at_replica(leader, p), since),
+        SIM_BLAME_ENGINE, p, -1,
+        "broker %u is still the leader, although it has not heard from a majority "
+        "for 12 s",
+        leader);
     for (uint32_t i = 0; i < members->member_count; i++) {
         heard[i] = b->now;
     }
@@ -275,25 +241,21 @@ static void check_leadership(struct sim_judges *b, wg_partition_id p) {
     struct stability *first = stability_of(b, 0, p);
     wg_node_id leader = judge_raft_leader(b, p);
     if (leader != WG_NODE_NONE) {
-        first->led_at = first->leaderless_since = b->now;
+        first->led_at = b->now;
         check_silence(b, leader, p);
         return;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
-    first->led_at = judge_later(first->led_at, able_since(b, p));
-    wg_time waited = b->now - first->led_at;
     wg_time limit = ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count;
-    if (waited > limit) {
-        first->led_at = first->leaderless_since = b->now;
-        judge_violate(b, RULE_LEADER_STABILITY, sim_reason("no-leader-elected"), SIM_BLAME_ENGINE,
-                      p, -1,
+    struct judge_place voters = find_voters(b, p, b->now - limit);
+    if (b->now - first->led_at > limit &&
+        judge_violate(b, RULE_LEADER_STABILITY,
+                      JUDGE_WHERE(sim_reason("no-leader-elected"), voters, b->now - limit),
+                      SIM_BLAME_ENGINE, p, -1,
                       "no leader was elected for %lld s, although a majority of the replicas was "
                       "running, healthy and connected",
-                      (long long)(waited / WG_SECOND));
-    } else if (b->now - first->leaderless_since > limit) {
-        first->leaderless_since = WG_TIME_NEVER;
-        judge_excuse(b, RULE_LEADER_STABILITY,
-                     "a partition without a healthy, connected majority had no leader");
+                      (long long)(limit / WG_SECOND))) {
+        first->led_at = b->now;
     }
 }
 

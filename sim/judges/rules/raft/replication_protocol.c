@@ -57,16 +57,13 @@ static void check_own_log(struct sim_judges *b, wg_node_id node, const struct wg
         is_in_snapshot(judge_replica(b, node, p), claim->a)) {
         return;
     }
-    if (judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
-        judge_excuse(b, RULE_REPLICATION_PROTOCOL,
-                     "the quirk heartbeat-acknowledges-unflushed committed an unsynced entry");
-    } else {
-        judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry("commit-not-synced", claim->a),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "broker %u raised its commit index to %llu, although its log was synced "
-                      "only up to entry %llu",
-                      node, (unsigned long long)claim->a, (unsigned long long)mirror->durable);
-    }
+    judge_violate(b, RULE_REPLICATION_PROTOCOL,
+                  JUDGE_WHERE(sim_reason_entry("commit-not-synced", claim->a),
+                              judge_at_replica(node, p), b->now),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "broker %u raised its commit index to %llu, although its log was synced "
+                  "only up to entry %llu",
+                  node, (unsigned long long)claim->a, (unsigned long long)mirror->durable);
 }
 
 static void on_commit(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
@@ -146,17 +143,15 @@ static void check_acknowledgement(struct sim_judges *b, const struct sim_fact *f
     if (!find_flaw(b, fact, &id, &text)) {
         return;
     }
-    if (text == not_synced && judge_has_quirk(b, WG_QUIRK_UNFLUSHED_HEARTBEAT)) {
-        judge_excuse(b, RULE_REPLICATION_PROTOCOL,
-                     "the quirk heartbeat-acknowledges-unflushed acknowledged an unsynced entry");
-    } else {
-        judge_violate(b, RULE_REPLICATION_PROTOCOL, sim_reason_entry(id, response->last_index),
-                      SIM_BLAME_ENGINE, fact->partition, -1,
-                      "broker %u acknowledged entry %llu to broker %llu, the leader of term %llu, "
-                      "although %s",
-                      fact->node, (unsigned long long)response->last_index,
-                      (unsigned long long)fact->a, (unsigned long long)response->id.term, text);
-    }
+    judge_violate(b, RULE_REPLICATION_PROTOCOL,
+                  JUDGE_WHERE(sim_reason_entry(id, response->last_index),
+                              judge_at_replica(fact->node, fact->partition), b->now,
+                              .except = text == not_synced ? 0 : SIM_BY(QUIRK)),
+                  SIM_BLAME_ENGINE, fact->partition, -1,
+                  "broker %u acknowledged entry %llu to broker %llu, the leader of term %llu, "
+                  "although %s",
+                  fact->node, (unsigned long long)response->last_index, (unsigned long long)fact->a,
+                  (unsigned long long)response->id.term, text);
 }
 
 static void on_sent(struct sim_judges *b, const struct sim_fact *fact) {

@@ -37,7 +37,7 @@ static struct unfinished find_unfinished(const struct sim_judges *b, wg_node_id 
     const struct judge_replica *replica = judge_replica(b, node, p);
     const struct unfinished none = {NULL, NULL};
     bool leads = replica->role == WG_ROLE_LEADER;
-    if (b->setup->probe.is_stopping(b->setup->probe.ctx, node)) {
+    if (judge_is_stopping(b, node)) {
         bool stopped = replica->role == WG_ROLE_INACTIVE;
         return stopped
                    ? none
@@ -68,8 +68,9 @@ static struct unfinished find_unfinished(const struct sim_judges *b, wg_node_id 
 
 /* NULL = nothing delays it now. */
 static const char *find_delay(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    if (judge_was_slow(b, node) >= b->now - WG_SECOND) {
-        return "a slow or frozen broker delayed a change of role";
+    struct judge_disturbance slow = judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS);
+    if (slow.until >= b->now - WG_SECOND) {
+        return judge_cause_text(slow.cause);
     }
     bool waits = b->setup->probe.waits_for_exporter(b->setup->probe.ctx, node, p);
     return waits ? "an exporter call delayed a change of role" : NULL;
@@ -91,7 +92,7 @@ static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
         }
         return;
     }
-    t->waited += b->troubles.tick_length;
+    t->waited += b->now - b->tick_at;
     if (t->waited > LIMIT && !t->reported) {
         t->reported = true;
         judge_violate(b, RULE_ROLE_TRANSITION, sim_reason(unfinished.id), SIM_BLAME_ENGINE, p, -1,
@@ -101,7 +102,7 @@ static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
 }
 
 static void on_tick(struct sim_judges *b) {
-    for (wg_partition_id p = 1; p <= b->partition_count && !b->troubles.shared; p++) {
+    for (wg_partition_id p = 1; p <= b->partition_count && !b->shares_directory; p++) {
         const struct wg_partition_options *members = judge_members(b, p);
         for (uint32_t i = 0; i < members->member_count; i++) {
             if (b->brokers[members->members[i]].up) {

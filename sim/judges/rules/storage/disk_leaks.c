@@ -23,15 +23,13 @@ enum leak { LEAK_NONE, LEAK_SEGMENT, LEAK_PENDING, LEAK_SNAPSHOT, LEAK_UNCOMPACT
 struct leaks {
     wg_time next_look;   /* in broker 0's copy of partition 1 */
     wg_time snapshot_at; /* when the last snapshot was taken in this process; 0 = none was */
-    wg_time reserved_since; /* without a backup that needs it */
-    wg_time unneeded_since; /* the same, including the time that does not count */
+    wg_time reserved_since;         /* without a backup that needs it */
     uint64_t uploads[MOST_UPLOADS]; /* the backups that it has begun and not ended */
     uint32_t upload_count;
     uint32_t found;      /* enum leak: of `path`, in the look that is going on */
     char path[PATH_BYTES], suspect[PATH_BYTES]; /* `suspect` is what the previous look found */
-    bool reported, excused;
+    bool reported;
     uint32_t open_looks; /* in partition 1's copy: looks in a row that found removed files open */
-    bool was_wiped;      /* in the same copy: since the process started */
     bool was_overtaken; /* an exporter without a position started before the last compaction */
     bool is_overtaken;  /* one has started while the next snapshot is being stored */
 };
@@ -60,7 +58,9 @@ static wg_time cleaned_at(const struct sim_judges *b, wg_node_id node, wg_partit
 /* That is the time of a claim, whose actor step began earlier. */
 static wg_time before_cleaning(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     wg_time at = cleaned_at(b, node, p) - WG_SECOND;
-    return judge_was_slow(b, node) >= at ? b->brokers[node].started_at : at;
+    return judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until >= at
+               ? b->brokers[node].started_at
+               : at;
 }
 
 static enum leak classify(const struct sim_judges *b, wg_node_id node, const char *text,
@@ -111,15 +111,6 @@ static void look_at_log(struct sim_judges *b, wg_node_id node, wg_partition_id p
     }
 }
 
-static bool is_excused(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                       enum leak leak) {
-    if (leak == LEAK_SEGMENT || leak == LEAK_PENDING) {
-        return b->brokers[node].call_failed;
-    }
-    return b->troubles.brokers[node].disk_failed >= before_cleaning(b, node, p) ||
-           judge_life(b, node, p)->corrupted_count > 0;
-}
-
 static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct leaks *leaks) {
     static const char *const texts[][2] = {
         [LEAK_SEGMENT] = {"deleted-segment-kept", "a segment that it has deleted from its log"},
@@ -129,63 +120,54 @@ static void report(struct sim_judges *b, wg_node_id node, wg_partition_id p, str
         [LEAK_UNCOMPACTED] = {"segment-not-compacted", "a segment that its snapshot covers"}};
     bool is_held = leaks->found == LEAK_UNCOMPACTED &&
                    (leaks->was_overtaken || judge_replica(b, node, p)->snapshot.exported == 0);
-    if (is_held || is_excused(b, node, p, leaks->found)) {
-        if (!leaks->excused) {
-            judge_excuse(b, RULE_DISK_LEAKS,
-                         is_held ? "an exporter without a position held the log"
-                                 : "a failing disk left an obsolete file behind");
-        }
-        leaks->excused = true;
+    bool needs_restart = leaks->found == LEAK_SEGMENT || leaks->found == LEAK_PENDING;
+    wg_time since = needs_restart ? b->brokers[node].started_at : before_cleaning(b, node, p);
+    if (is_held) {
+        judge_excuse(b, RULE_DISK_LEAKS, "an exporter without a position held the log");
     } else if (!leaks->reported) {
-        leaks->reported = true;
-        judge_violate(b, RULE_DISK_LEAKS, sim_reason(texts[leaks->found][0]), SIM_BLAME_ENGINE, p,
-                      -1, "broker %u still has the file %s, %s", node, leaks->path,
-                      texts[leaks->found][1]);
+        leaks->reported = judge_violate(
+            b, RULE_DISK_LEAKS,
+            JUDGE_WHERE(sim_reason(texts[leaks->found][0]), judge_at_replica(node, p), since,
+                        .except = needs_restart || judge_life(b, node, p)->corrupted_count == 0
+                                      ? SIM_BY(CORRUPTED)
+                                      : 0),
+            SIM_BLAME_ENGINE, p, -1, "broker %u still has the file %s, %s", node, leaks->path,
+            texts[leaks->found][1]);
     }
 }
 
-/* A backup reserves its snapshot before it begins. In between, it waits for its checkpoint to be
- * committed and for the store, where a call that a fault has affected can outlast that fault. */
-static bool delays_backups(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    const struct wg_partition_options *members = judge_members(b, p);
-    wg_time since = b->now - LOOK_EVERY;
-    uint32_t full = 0;
-    for (uint32_t i = 0; i < members->member_count; i++) {
-        full += judge_was_short(b, members->members[i]) >= since;
-    }
-    return members->member_count - full <= members->member_count / 2 ||
-           judge_was_slow(b, node) >= since || judge_store_failed(b, since);
-}
-
+/* A backup reserves its snapshot, and then waits for its checkpoint to commit and for the store. */
 static void check_reservation(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct leaks *leaks = leaks_of(b, node, p);
     if (b->kept[judge_replica_number(b, node, p)].count <= leaks->upload_count ||
         judge_replica(b, node, p)->given_up) {
-        leaks->reserved_since = leaks->unneeded_since = b->now;
+        leaks->reserved_since = b->now;
         return;
     }
-    wg_time calm = delays_backups(b, node, p) ? b->now : judge_calm_since(b, p);
-    leaks->reserved_since = judge_later(leaks->reserved_since, calm < b->now ? calm : b->now);
-    if (b->now - leaks->reserved_since > RESERVATION_LIMIT) {
-        leaks->reserved_since = leaks->unneeded_since = WG_TIME_NEVER;
-        judge_violate(b, RULE_DISK_LEAKS, sim_reason("reservation-kept"), SIM_BLAME_ENGINE, p, -1,
-                      "broker %u has reserved its snapshot and log for 30 s for a backup that it "
-                      "is not taking", node);
-    } else if (b->now - leaks->unneeded_since > RESERVATION_LIMIT) {
-        leaks->unneeded_since = WG_TIME_NEVER;
-        judge_excuse(b, RULE_DISK_LEAKS, "a disruption prolonged the reservation for a backup");
+    wg_time since = b->now - RESERVATION_LIMIT;
+    if (leaks->reserved_since < since &&
+        judge_violate(
+            b, RULE_DISK_LEAKS,
+            JUDGE_WHERE(sim_reason("reservation-kept"), judge_at_partition(p, node), since),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u has reserved its snapshot and log for 30 s for a backup that it "
+            "is not taking",
+            node)) {
+        leaks->reserved_since = WG_TIME_NEVER;
     }
 }
 
 /* A file counts once two looks in a row have found it, so no actor step can still be using it. */
 static void conclude(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct leaks *leaks = leaks_of(b, node, p);
+    judge_weigh(b, RULE_DISK_LEAKS);
     check_reservation(b, node, p);
     if (leaks->found == LEAK_NONE) {
         look_at_log(b, node, p);
     }
     if (leaks->found == LEAK_NONE || judge_replica(b, node, p)->role == WG_ROLE_INACTIVE ||
-        judge_was_slow(b, node) >= b->now - LOOK_EVERY) {
+        judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until >=
+            b->now - LOOK_EVERY) {
         leaks->path[0] = '\0';
     } else if (strcmp(leaks->path, leaks->suspect) == 0) {
         report(b, node, p, leaks);
@@ -200,24 +182,18 @@ static void look_at_open_files(struct sim_judges *b, wg_node_id node) {
     uint64_t bytes = probe->unnamed_bytes == NULL ? 0 : probe->unnamed_bytes(probe->ctx, node);
     uint32_t *looks = &leaks_of(b, node, 1)->open_looks;
     *looks = bytes > 0 ? *looks + 1 : 0;
-    if (*looks == 2 && leaks_of(b, node, 1)->was_wiped) {
-        judge_excuse(b, RULE_DISK_LEAKS, "a running broker's files were wiped");
-    } else if (*looks == 2) {
-        judge_violate(b, RULE_DISK_LEAKS, sim_reason("removed-file-open"), SIM_BLAME_ENGINE, 0, -1,
-                      "broker %u keeps %llu bytes of removed files open", node,
-                      (unsigned long long)bytes);
-    }
-}
-
-static void on_wiped(struct sim_judges *b, const struct sim_fact *fact) {
-    if (judge_knows(b, fact->node, 1)) {
-        leaks_of(b, fact->node, 1)->was_wiped = true;
+    if (*looks == 2) {
+        judge_violate(b, RULE_DISK_LEAKS,
+                      JUDGE_WHERE(sim_reason("removed-file-open"), judge_at_broker(node),
+                                  b->brokers[node].started_at + 1),
+                      SIM_BLAME_ENGINE, 0, -1, "broker %u keeps %llu bytes of removed files open",
+                      node, (unsigned long long)bytes);
     }
 }
 
 static void on_tick(struct sim_judges *b) {
     struct leaks *first = leaks_of(b, 0, 1);
-    if (b->now < first->next_look || b->troubles.shared) {
+    if (b->now < first->next_look || b->shares_directory) {
         return;
     }
     first->next_look = b->now + LOOK_EVERY;
@@ -250,8 +226,7 @@ static void look_for_pending(void *ctx, const char *text, uint64_t size) {
 __attribute__((noinline))
 static void check_rejected_transfer(struct sim_judges *b, const struct sim_fact *fact) {
     const struct raft_response *response = fact->ptr;
-    if (!response->failed || response->id.term != response->term ||
-        b->brokers[fact->node].call_failed) {
+    if (!response->failed || response->id.term != response->term) {
         return;
     }
     char path[PATH_BYTES];
@@ -259,8 +234,11 @@ static void check_rejected_transfer(struct sim_judges *b, const struct sim_fact 
     judge_weigh(b, RULE_DISK_LEAKS);
     b->setup->probe.list(b->setup->probe.ctx, fact->node, look_for_pending, path);
     if (path[length] != '\0') {
-        judge_violate(b, RULE_DISK_LEAKS, sim_reason("rejected-snapshot-kept"), SIM_BLAME_ENGINE,
-                      fact->partition, -1,
+        judge_violate(b, RULE_DISK_LEAKS,
+                      JUDGE_WHERE(sim_reason("rejected-snapshot-kept"),
+                                  judge_at_replica(fact->node, fact->partition),
+                                  b->brokers[fact->node].started_at, .except = SIM_BY(CORRUPTED)),
+                      SIM_BLAME_ENGINE, fact->partition, -1,
                       "broker %u rejected a snapshot transfer, but kept the file %s", fact->node,
                       path);
     }
@@ -282,7 +260,11 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node, const struct wg_c
 /* Raft compacts in a step of its own after the snapshot, which a slow broker delays. */
 static void on_exporter_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     struct leaks *leaks = leaks_of(b, node, claim->partition);
-    wg_time compacts_at = judge_later(leaks->snapshot_at, judge_was_slow(b, node)) + WG_SECOND;
+    wg_partition_id p = claim->partition;
+    wg_time compacts_at =
+        judge_later(leaks->snapshot_at,
+                    judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until) +
+        WG_SECOND;
     if ((wg_position)claim->b == WG_POSITION_NONE) {
         leaks->was_overtaken |= b->now < compacts_at;
         leaks->is_overtaken |= judge_replica(b, node, claim->partition)->unclaimed.valid;
@@ -305,8 +287,7 @@ static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_cla
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
         struct leaks *leaks = leaks_of(b, fact->node, p);
-        *leaks = (struct leaks){
-            .next_look = leaks->next_look, .reserved_since = b->now, .unneeded_since = b->now};
+        *leaks = (struct leaks){.next_look = leaks->next_look, .reserved_since = b->now};
     }
 }
 
@@ -322,11 +303,10 @@ const struct judge_rule judge_disk_leaks_rule = {
         "until the next snapshot. After a failed disk operation, so may old snapshots and "
         "segments, and other files until the broker restarts. Segments may also remain while an "
         "exporter has no position. Reservations are checked while "
-        "there are no faults, the backup store responds and a majority has disk space.",
+        "the partition is undisturbed and the backup store responds.",
     .copies = JUDGE_PER_REPLICA,
     .bytes = sizeof(struct leaks),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,
-           .fact[SIM_FACT_DISK_WIPED] = on_wiped,
            .fact[SIM_FACT_MESSAGE_SENT] = on_sent,
            .claim[WG_CLAIM_SNAPSHOT] = on_snapshot,
            .claim[WG_CLAIM_SNAPSHOT_RECEIVED] = on_snapshot,

@@ -1,10 +1,6 @@
 /* Judge disk-space: the rule at the end says what it demands.
  *
- * In detail: every leader whose broker no fault has made stand still or late in those 2 s; new
- * commands again only if at least 20 requests were made behind the first two seconds and nothing
- * disturbed the partition since, no change of space on another of its disks either; exporting only
- * if the disk was the only fault, space was short for 30 s or more, a record waited that had been
- * committed for as long, and no exporter was failing, hanging or paused.
+ * Exporting is checked if a record has waited for 30 s and no exporter was failing or paused.
  * Sound: below the mark client commands are rejected and the processor is paused, which also writes
  * for timers; raft's own entries (a new leader's first) are no application entries. What the log
  * writer took before may wait for a slow disk, so the time that counts is the one in the record. It
@@ -30,7 +26,6 @@
 struct space {
     bool watching; /* space is back at `leader` since `since` */
     bool accepted; /* it has written a client command since then */
-    bool excused;  /* that command was found to wait behind earlier commits */
     bool in_call, failing;
     wg_node_id leader;
     wg_time since;
@@ -47,7 +42,7 @@ static struct space *space_of(const struct sim_judges *b, wg_partition_id p) {
 }
 
 static bool is_short(const struct sim_judges *b, wg_node_id node) {
-    return (b->calm.brokers[node].space & SIM_SPACE_NO_PROCESSING) != 0;
+    return (b->brokers[node].space & SIM_SPACE_NO_PROCESSING) != 0;
 }
 
 /* When the log writer took the entry, by the world's clock. */
@@ -59,9 +54,9 @@ static wg_time taken_at(const struct sim_judges *b, wg_node_id node,
 /* Whether the log writer took the entry, or may have taken it, by a clock that was put back since. */
 static bool older_than_it_looks(const struct sim_judges *b, wg_node_id node,
                                 const struct judge_entry *entry) {
-    wg_time put_back = b->calm.brokers[node].put_back;
-    return put_back >= 0 && (b->now < put_back + LONGEST_WAIT ||
-                             taken_at(b, node, entry) > b->now + WG_SECOND);
+    wg_time put_back = b->brokers[node].put_back;
+    return put_back > 0 &&
+           (b->now < put_back + LONGEST_WAIT || taken_at(b, node, entry) > b->now + WG_SECOND);
 }
 
 /* With continuous backups, the log can be compacted only after this record. */
@@ -91,22 +86,23 @@ static void on_written(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     if (!is_short(b, node)) {
         return;
     }
-    const struct judge_calm_broker *calm = &b->calm.brokers[node];
-    wg_time since = calm->space_since > calm->held_up_since ? calm->space_since
-                                                            : calm->held_up_since;
-    since = calm->slowed_until > since ? calm->slowed_until : since;
-    if (entry->kind != JUDGE_APPLICATION || calm->held_up > 0 ||
-        judge_replica(b, node, p)->role != WG_ROLE_LEADER || b->now < since + GRACE ||
-        calm->clock_since > since || taken_at(b, node, entry) < since + GRACE ||
-        older_than_it_looks(b, node, entry) || confirms_backup(entry)) {
+    wg_time since = b->brokers[node].space_since;
+    if (entry->kind != JUDGE_APPLICATION || judge_replica(b, node, p)->role != WG_ROLE_LEADER ||
+        b->now < since + GRACE || b->brokers[node].clock_since > since ||
+        taken_at(b, node, entry) < since + GRACE || older_than_it_looks(b, node, entry) ||
+        confirms_backup(entry)) {
         return;
     }
-    judge_violate(b, RULE_DISK_SPACE, sim_reason_position("written-without-space", entry->lowest),
+    judge_weigh(b, RULE_DISK_SPACE);
+    judge_violate(b, RULE_DISK_SPACE,
+                  JUDGE_WHERE(sim_reason_position("written-without-space", entry->lowest),
+                              judge_at_replica(node, p), taken_at(b, node, entry) - GRACE + 1,
+                              .except = SIM_BY(OVERLOAD)),
                   SIM_BLAME_ENGINE, p, -1,
                   "broker %u wrote records %lld to %lld although its free disk space has been "
                   "below the processing watermark for %lld ms",
                   node, (long long)entry->lowest, (long long)entry->highest,
-                  (long long)((b->now - b->calm.brokers[node].space_since) / WG_MS));
+                  (long long)((b->now - b->brokers[node].space_since) / WG_MS));
 }
 
 /* --- exporting goes on ----------------------------------------------------------------------- */
@@ -151,14 +147,16 @@ bool sim_judges_export_stands_still(struct sim_judges *judges, wg_partition_id p
 /* The shortage of `node` ends, or the run does. */
 static void look_back(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_time since) {
     const struct space *space = space_of(b, p);
-    bool calm = b->calm.faults <= 1 && b->calm.elections[p - 1] <= since;
-    if (b->now - since >= LONG_SHORTAGE && calm && judge_leader(b, p) == node &&
-        !space->in_call && !space->failing && space->last_call < since + GRACE &&
-        judge_exporting_moves(b, node, p) && has_backlog(b, node, p)) {
-        judge_violate(b, RULE_DISK_SPACE, sim_reason("exporting-stopped"), SIM_BLAME_ENGINE, p, -1,
-                      "broker %u exported nothing during %lld s of low disk space, although "
-                      "committed records were waiting",
-                      node, (long long)((b->now - since) / WG_SECOND));
+    if (b->now - since >= LONG_SHORTAGE && judge_leader(b, p) == node && !space->in_call &&
+        !space->failing && space->last_call < since + GRACE && judge_exporting_moves(b, node, p) &&
+        has_backlog(b, node, p)) {
+        judge_violate(
+            b, RULE_DISK_SPACE,
+            JUDGE_WHERE(sim_reason("exporting-stopped"), judge_at_replica(node, p), since + GRACE),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u exported nothing during %lld s of low disk space, although "
+            "committed records were waiting",
+            node, (long long)((b->now - since) / WG_SECOND));
     }
 }
 
@@ -186,7 +184,7 @@ static void on_changed(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; p <= b->setup->partition_count && was != is; p++) {
         struct space *space = space_of(b, p);
         if (was) {
-            look_back(b, fact->node, p, b->calm.brokers[fact->node].space_since);
+            look_back(b, fact->node, p, b->brokers[fact->node].space_since);
         } else { /* what is committed by now must be exported meanwhile */
             space->newer = judge_canon(b, p)->last_position;
             space->newer_at = b->now;
@@ -196,34 +194,9 @@ static void on_changed(struct sim_judges *b, const struct sim_fact *fact) {
             space->leader = fact->node;
             space->since = b->now;
             space->requests = 0;
-            space->accepted = space->excused = false;
+            space->accepted = false;
         }
     }
-}
-
-/* Whether a disk of the partition has changed since `since` or has no room for a segment: then
- * commands may be taken and wait for a majority. */
-static bool held_by_others(const struct sim_judges *b, wg_partition_id p, wg_node_id leader,
-                           wg_time since) {
-    const struct wg_partition_options *members = judge_members(b, p);
-    for (uint32_t i = 0; i < members->member_count; i++) {
-        const struct judge_calm_broker *broker = &b->calm.brokers[members->members[i]];
-        bool full = judge_was_short(b, members->members[i]) > since + GRACE;
-        if (full || (members->members[i] != leader && broker->space_since > since)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The exemption is counted once per recovery, and ends when commits stop. */
-static bool waits_behind_commits(struct sim_judges *b, struct space *space, wg_partition_id p) {
-    bool waits = space->accepted && b->paces[p - 1].last_commit > b->now - JUDGE_PACE_LATE;
-    if (waits && !space->excused) {
-        space->excused = true;
-        judge_excuse(b, RULE_DISK_SPACE, "an accepted command waited behind earlier commits");
-    }
-    return waits;
 }
 
 static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
@@ -234,22 +207,21 @@ static void on_request(struct sim_judges *b, const struct sim_fact *fact) {
     if (!space->watching || b->now < space->since + GRACE) {
         return;
     }
-    wg_time calm = judge_calm_since(b, fact->partition);
-    bool paused = b->calm.processing_paused[judge_replica_number(b, space->leader,
-                                                                 fact->partition)];
-    if (calm > space->since + GRACE || paused ||
-        held_by_others(b, fact->partition, space->leader, space->since) ||
-        judge_leader(b, fact->partition) != space->leader) {
+    if (judge_leader(b, fact->partition) != space->leader) {
         space->watching = false;
         return;
     }
     if (++space->requests >= ENOUGH_REQUESTS && b->now >= space->since + LIMIT) {
-        if (waits_behind_commits(b, space, fact->partition)) {
-            return;
-        }
-        space->watching = false;
-        judge_violate(b, RULE_DISK_SPACE, sim_reason("processing-not-resumed"), SIM_BLAME_ENGINE,
-                      fact->partition, -1,
+        /* An accepted command may wait for as long as earlier entries are being committed. */
+        space->watching =
+            space->accepted && b->paces[fact->partition - 1].last_commit > b->now - JUDGE_PACE_LATE;
+        judge_weigh(b, RULE_DISK_SPACE);
+        judge_violate(b, RULE_DISK_SPACE,
+                      JUDGE_WHERE(sim_reason("processing-not-resumed"),
+                                  judge_at_majority(space->leader, fact->partition, 0),
+                                  space->since + GRACE,
+                                  .marks = space->watching ? SIM_BY(COMMIT_LAG) : 0),
+                      SIM_BLAME_ENGINE, fact->partition, -1,
                       "broker %u has had enough disk space again for %lld s, but has %s none "
                       "of %u requests",
                       space->leader, (long long)((b->now - space->since) / WG_SECOND),
@@ -289,18 +261,21 @@ static void check_pause(struct sim_judges *b, wg_node_id node, wg_partition_id p
     uint32_t bit = bit_of(b, node, p);
     bool is_paused = (space->paused & bit) != 0;
     if (is_paused == is_short(b, node) || (space->reported & bit) != 0 ||
-        !judge_services_fit(b, node, p) || b->setup->probe.is_stopping(b->setup->probe.ctx, node)) {
+        !judge_services_fit(b, node, p) || judge_is_stopping(b, node)) {
         return;
     }
-    wg_time since = judge_later(b->calm.brokers[node].space_since, judge_was_slow(b, node));
+    wg_time since = b->brokers[node].space_since;
     if (judge_later(since, judge_life(b, node, p)->services_since) < b->now - NOTICED) {
-        space->reported |= bit;
-        judge_violate(b, RULE_DISK_SPACE,
-                      sim_reason(is_paused ? "paused-with-space" : "shortage-not-noticed"),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "the free disk space of broker %u has been %s the processing watermark for "
-                      "4 s, but its replica is %s",
-                      node, is_paused ? "above" : "below", is_paused ? "paused" : "not paused");
+        judge_weigh(b, RULE_DISK_SPACE);
+        bool is_reported = judge_violate(
+            b, RULE_DISK_SPACE,
+            JUDGE_WHERE(sim_reason(is_paused ? "paused-with-space" : "shortage-not-noticed"),
+                        judge_at_replica(node, p), b->now - NOTICED),
+            SIM_BLAME_ENGINE, p, -1,
+            "the free disk space of broker %u has been %s the processing watermark for "
+            "4 s, but its replica is %s",
+            node, is_paused ? "above" : "below", is_paused ? "paused" : "not paused");
+        space->reported |= is_reported ? bit : 0;
     }
 }
 
@@ -315,7 +290,7 @@ static void on_tick(struct sim_judges *b) {
 static void on_finish(struct sim_judges *b) {
     for (wg_node_id node = 0; node < b->setup->brokers; node++) {
         for (wg_partition_id p = 1; p <= b->setup->partition_count && is_short(b, node); p++) {
-            look_back(b, node, p, b->calm.brokers[node].space_since);
+            look_back(b, node, p, b->brokers[node].space_since);
         }
     }
 }

@@ -4,7 +4,7 @@
  * Why a correct engine passes: it gives up in the actor step in which a disk call failed, or a few
  * steps later. A power loss or a failed sync takes only what was not synced, which recovery must
  * cope with. Corrupted bytes can be found at any later time, for as long as their file exists.
- * Evidence: claim PARTITION_FAILED (a=status, b=where) against troubles.h and failed exporter
+ * Evidence: claim PARTITION_FAILED (a=status, b=where) against causes.h and failed exporter
  * calls.
  * Memory: a file's name per replica. */
 #include "sim/judges/rule.h"
@@ -17,6 +17,7 @@
 
 struct giving_up {
     bool exporter_failed;      /* in this process */
+    uint8_t start_marks;       /* of a call for a file that all replicas need to start */
     char opened[LONGEST_NAME]; /* the last file of this replica, or of the whole broker */
 };
 
@@ -26,7 +27,17 @@ static struct giving_up *state_of(const struct sim_judges *b, wg_node_id node, w
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
-        state_of(b, fact->node, p)->exporter_failed = false;
+        *state_of(b, fact->node, p) = (struct giving_up){.exporter_failed = false};
+    }
+}
+
+/* The first replica to start reads the broker's files for all of them. */
+static void on_failed_call(struct sim_judges *b, const struct sim_fact *fact) {
+    wg_partition_id caller = b->causes.marked_partition;
+    if (caller != 0 && strstr(state_of(b, fact->node, caller)->opened, "partitions/") == NULL) {
+        for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+            state_of(b, fact->node, p)->start_marks |= b->causes.marks;
+        }
     }
 }
 
@@ -108,15 +119,8 @@ static bool has_stale_positions(const struct sim_judges *b) {
 }
 
 /* NULL = there is none. */
-static const char *find_cause(const struct sim_judges *b, wg_node_id node,
+static const char *find_quirk(const struct sim_judges *b, wg_node_id node,
                               const struct wg_claim *claim) {
-    if (judge_life(b, node, claim->partition)->corrupted_count > 0) {
-        return "a replica with a corrupted file failed";
-    }
-    if (claim->a == (uint64_t)WG_NO_SPACE) {
-        bool full = judge_is_recent(b, node, judge_was_short(b, node));
-        return full ? "a replica failed on a full disk" : NULL;
-    }
     if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_FATAL &&
         judge_has_quirk(b, WG_QUIRK_DIRECTOR_STAYS_DOWN) &&
         state_of(b, node, claim->partition)->exporter_failed) {
@@ -125,29 +129,42 @@ static const char *find_cause(const struct sim_judges *b, wg_node_id node,
     if (claim->b == WG_ACTOR_EXPORTER && claim->a == (uint64_t)WG_GAP && has_stale_positions(b)) {
         return "a quirk moved an exporter's position to before the log, so its replica failed";
     }
+    return NULL;
+}
+
+/* The causes that fit the status of the failure. */
+static uint64_t fitting_causes(const struct sim_judges *b, const struct wg_claim *claim) {
+    if (claim->a == (uint64_t)WG_NO_SPACE) {
+        return JUDGE_BAD_DISK;
+    }
     bool retries =
         claim->b == WG_ACTOR_RAFT && !judge_has_quirk(b, WG_QUIRK_STORAGE_ERROR_ENDS_REPLICA);
-    bool failed = claim->a == (uint64_t)WG_IO && !retries && b->brokers[node].call_failed &&
-                  judge_is_recent(b, node, b->troubles.brokers[node].disk_failed);
-    return failed ? "a replica failed after a disk error" : NULL;
+    return SIM_BY(CORRUPTED) | (claim->a == (uint64_t)WG_IO && !retries ? SIM_BY(DISK_ERROR) : 0);
 }
 
 static void on_claim(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    if (b->troubles.shared) {
+    if (b->shares_directory) {
         return;
     }
     judge_weigh(b, RULE_GIVING_UP);
-    const char *cause = find_cause(b, node, claim);
+    const char *cause = find_quirk(b, node, claim);
     if (cause != NULL) {
         judge_excuse(b, RULE_GIVING_UP, cause);
         return;
     }
     char text[CULPRIT_BYTES];
+    bool is_starting = judge_replica(b, node, claim->partition)->role == WG_ROLE_INACTIVE;
+    wg_time since = claim->a == (uint64_t)WG_NO_SPACE ? b->now - JUDGE_AFTERMATH : b->now;
     judge_violate(
-        b, RULE_GIVING_UP, sim_reason("gave-up-without-cause"), SIM_BLAME_ENGINE, claim->partition,
-        -1,
-        "broker %u marked its replica as failed because of %s (%s), although no disk error of the "
-        "last 10 s explains that and no stored data was corrupted",
+        b, RULE_GIVING_UP,
+        JUDGE_WHERE(sim_reason("gave-up-without-cause"), judge_at_replica(node, claim->partition),
+                    since,
+                    .marks = b->causes.marks |
+                             (is_starting ? state_of(b, node, claim->partition)->start_marks : 0),
+                    .except = ~fitting_causes(b, claim)),
+        SIM_BLAME_ENGINE, claim->partition, -1,
+        "broker %u marked its replica as failed because of %s (%s), although no failed disk call "
+        "led to that and no stored data was corrupted",
         node, culprit(b, node, claim, text), reason(claim->a));
 }
 
@@ -158,7 +175,7 @@ const struct judge_rule judge_giving_up_rule = {
         "stop, a power loss or an earlier disk error leaves behind.",
     .scope =
         "Every replica that reports a failure. Valid causes are a corrupted file of that replica, "
-        "a full disk (for the status NO_SPACE) and a disk operation that failed in the last 10 s "
+        "a full disk (for the status NO_SPACE) and a failed disk call that led to the failure "
         "(for the status IO). A running Raft role must survive the latter, except with the quirk "
         "`storage-error-ends-replica`. "
         "The exporter director may also fail after a failed exporter call with the quirk "
@@ -168,6 +185,8 @@ const struct judge_rule judge_giving_up_rule = {
     .bytes = sizeof(struct giving_up),
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,
            .fact[SIM_FACT_DISK_OPEN] = on_open,
+           .fact[SIM_FACT_DISK_ERROR] = on_failed_call,
+           .fact[SIM_FACT_DISK_REFUSED] = on_failed_call,
            .fact[SIM_FACT_PLUGIN_RETURN] = on_exporter,
            .fact[SIM_FACT_PLUGIN_BREACH] = on_exporter,
            .claim[WG_CLAIM_PARTITION_FAILED] = on_claim},

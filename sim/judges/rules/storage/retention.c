@@ -1,21 +1,13 @@
 /* Judge retention: the rule at the end says what it demands.
  *
- * In detail: every replica of every partition, in any phase, whenever nothing has disturbed the
- * partition for that long (quiet_time.h: faults, restarts, elections, operators, a lost broadcast
- * begin the bound anew), and commits went on meanwhile and kept up: a leader's snapshot waits until
- * what was written by then is committed, so where that takes more than 5 s the bound begins anew as
- * well (commit_lag.h: a disk that is slower than its load). An exporter that is disabled holds
- * nothing back. Not a replica that neither processes nor replays, by an operator or for want of
- * disk space. Not a replica whose disk lacked more than 100 of the entries at that time: it has to
- * receive and replay them first, and over a slow network that may take longer than the bound. A
- * replica that has given up (claim PARTITION_FAILED, until it installs a role again) stands still:
- * whether it may is for others to say (liveness, after healing).
+ * A leader's snapshot waits until what it has written is committed, so the bound applies only
+ * while commits continue. A disabled exporter holds nothing back.
  * Sound: the leader tells its positions every interval, every replica takes a snapshot each period,
  * its index lies just before min(processed, exported), and persisting one compacts. The position
  * asked for is what the leader itself stored or the exporters have earned (export_ledger.h) by
  * then. Evidence: the segments on the disks (disk_mirror.h) against facts PLUGIN_ACK and claims
  * EXPORTER_POSITION and EXPORTER_START of the leader, and committed follow-ups of commands.
- * Memory: 8 bytes per member and partition; the samples are the model's (finished_log.h). */
+ * Memory: 16 bytes per partition; the samples are the model's (finished_log.h). */
 #include "sim/judges/rule.h"
 
 #define KEPT_ENTRIES 100u
@@ -23,8 +15,6 @@
 struct retention {
     wg_time looked_at;    /* the sample that was looked at last */
     uint64_t complained;  /* bit per member: told already */
-    uint64_t excused;     /* the same */
-    wg_time behind[WG_MAX_REPLICAS]; /* when a member's disk last lacked the entries; 0 = never */
 };
 
 /* First index of the second segment: all before it could go; 0 = there is none yet. */
@@ -60,12 +50,9 @@ static bool has_new_exporter_behind(const struct sim_judges *b, wg_node_id node,
     return false;
 }
 
-/* `excuse` is why the log may be too long, or NULL. */
 static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r, uint32_t member,
-                    const struct judge_finished_sample *sample, const char *excuse) {
-    if (excuse == NULL) {
-        judge_weigh(b, RULE_RETENTION);
-    }
+                    const struct judge_finished_sample *sample) {
+    judge_weigh(b, RULE_RETENTION);
     wg_node_id node = judge_members(b, p)->members[member];
     const struct judge_mirror *mirror = judge_mirror(b, node, p);
     wg_index second = second_segment(mirror);
@@ -74,81 +61,36 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
     wg_index due = kept < sample->index ? kept : sample->index;
     if (second == 0 || due <= KEPT_ENTRIES || second > due - KEPT_ENTRIES) {
         r->complained &= ~bit;
-        r->excused &= ~bit;
         return;
     }
-    if (excuse == NULL && b->troubles.brokers[node].disk_refused >= sample->at) {
-        excuse = "a disk had no space for the snapshot that precedes compaction";
-    } else if (excuse == NULL && has_exporter_of_its_own(b, node, p)) {
-        excuse = "a follower had an exporter that the leader lacked";
-    } else if (excuse == NULL && has_new_exporter_behind(b, node, p, sample)) {
-        excuse = "a new exporter had not reached the latest snapshot";
-    }
-    if (excuse != NULL) {
-        if ((r->excused & bit) == 0) {
-            judge_excuse(b, RULE_RETENTION, excuse);
-        }
-        r->excused |= bit;
+    bool has_own = has_exporter_of_its_own(b, node, p);
+    if (has_own || has_new_exporter_behind(b, node, p, sample)) {
+        judge_excuse(b, RULE_RETENTION,
+                     has_own ? "a follower had an exporter that the leader lacked"
+                             : "a new exporter had not reached the latest snapshot");
     } else if ((r->complained & bit) == 0) {
-        r->complained |= bit;
-        judge_violate(b, RULE_RETENTION, sim_reason_entry("log-not-compacted", mirror->first),
-                      SIM_BLAME_ENGINE, p, -1,
-                      "broker %u still keeps its log from entry %llu in %u segments, although "
-                      "entry %llu was processed and acknowledged by every exporter %lld s ago",
-                      node, (unsigned long long)mirror->first, mirror->segments.count,
-                      (unsigned long long)sample->index,
-                      (long long)((b->now - sample->at) / WG_SECOND));
+        bool is_reported = judge_violate(
+            b, RULE_RETENTION,
+            JUDGE_WHERE(sim_reason_entry("log-not-compacted", mirror->first),
+                        judge_at_partition(p, node), sample->at),
+            SIM_BLAME_ENGINE, p, -1,
+            "broker %u still keeps its log from entry %llu in %u segments, although "
+            "entry %llu was processed and acknowledged by every exporter %lld s ago",
+            node, (unsigned long long)mirror->first, mirror->segments.count,
+            (unsigned long long)sample->index, (long long)((b->now - sample->at) / WG_SECOND));
+        r->complained |= is_reported ? bit : 0;
     }
-}
-
-/* A replica that has given up, or may not replay, takes no newer snapshots. */
-static bool is_kept_from_it(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    return judge_replica(b, node, p)->given_up ||
-           (b->calm.brokers[node].space & SIM_SPACE_NO_PROCESSING) != 0 ||
-           b->calm.processing_paused[judge_replica_number(b, node, p)];
-}
-
-/* Notes which members' disks do not hold what the sample is about. */
-static void note_behind(const struct sim_judges *b, wg_partition_id p, struct retention *r,
-                        const struct judge_finished_sample *sample) {
-    const struct wg_partition_options *members = judge_members(b, p);
-    for (uint32_t i = 0; i < members->member_count && i < WG_MAX_REPLICAS; i++) {
-        wg_node_id node = members->members[i];
-        if (node < b->setup->brokers && judge_cover(b, node, p) + KEPT_ENTRIES < sample->index) {
-            r->behind[i] = sample->at;
-        }
-    }
-}
-
-/* Snapshots and the distribution of positions wait for an exporter call that holds their thread. */
-static bool was_stalled(const struct sim_judges *b, wg_partition_id p, wg_time since) {
-    for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
-        wg_node_id node = judge_members(b, p)->members[i];
-        if (node < b->setup->brokers && b->brokers[node].stalled_until > since) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static void look(struct sim_judges *b, wg_partition_id p, struct retention *r) {
     const struct judge_finished_sample *sample = judge_finished_due(b, p);
-    wg_time calm = judge_calm_since(b, p), busy_since = b->finished_logs[p - 1].busy_since;
-    calm = calm > busy_since ? calm : busy_since;
-    calm = calm > judge_pace_late(b, p) ? calm : judge_pace_late(b, p);
-    if (sample == NULL || sample->index == 0) {
+    if (sample == NULL || sample->index == 0 || b->finished_logs[p - 1].busy_since > sample->at) {
         return;
     }
-    bool disrupted = calm > sample->at || was_stalled(b, p, sample->at);
     for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
         wg_node_id node = judge_members(b, p)->members[i];
-        bool had_it = i >= WG_MAX_REPLICAS || r->behind[i] == 0 || r->behind[i] < sample->at;
         if (node < b->setup->brokers && b->brokers[node].up) {
-            look_at(b, p, r, i, sample,
-                    disrupted ? "a fault, an operator or overload delayed compaction"
-                    : !had_it || is_kept_from_it(b, node, p)
-                        ? "a replica that was behind, paused or failed compacted late"
-                        : NULL);
+            look_at(b, p, r, i, sample);
         }
     }
 }
@@ -160,7 +102,6 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     const struct judge_finished_sample *latest = judge_finished_latest(b, p);
     if (latest->at != r->looked_at) {
         r->looked_at = latest->at;
-        note_behind(b, p, r, latest);
         look(b, p, r);
     }
 }
@@ -173,9 +114,10 @@ const struct judge_rule judge_retention_rule = {
         "interval and 15 s. Only the last 100 of those entries, and the segment in which they "
         "begin, may remain.",
     .scope =
-        "Every replica, if nothing has disrupted the partition for that long and commits keep up "
+        "Every replica, if nothing has disturbed it, the leader or a majority for that long, and "
+        "commits keep up "
         "with the load. Disabled exporters do not delay compaction. These do: a backup in "
-        "progress, a full disk, an exporter call that lasts 30 s or more, an exporter that was "
+        "progress, a full disk, an exporter call that lasts 2 s or more, an exporter that was "
         "removed from the configuration (from version 8.8), and records that a continuous backup "
         "does not contain yet.",
     .copies = JUDGE_PER_PARTITION,

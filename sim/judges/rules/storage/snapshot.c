@@ -180,7 +180,7 @@ static void check_log(struct sim_judges *b, wg_node_id node, wg_partition_id p, 
 static void on_renamed(struct sim_judges *b, const struct sim_fact *fact) {
     struct judge_path path = judge_path_of(b, fact);
     if (path.kind == JUDGE_PATH_SNAPSHOT_MARKER && judge_knows(b, fact->node, path.partition) &&
-        !b->troubles.shared) {
+        !b->shares_directory) {
         check_log(b, fact->node, path.partition, path.index, path.term);
     }
 }
@@ -265,7 +265,8 @@ static void on_tick(struct sim_judges *b) {
             wg_node_id node = judge_members(b, p)->members[i];
             struct files *files = files_of(b, node, p);
             if (files->persisted != 0 && files->persisted < b->now - WG_SECOND &&
-                judge_was_unwell(b, node, p) < b->now - WG_SECOND) {
+                judge_disturbed(b, judge_at_replica(node, p), JUDGE_DELAYS_RAFT).until <
+                    b->now - WG_SECOND) {
                 files->persisted = 0;
                 b->setup->probe.list(b->setup->probe.ctx, node, check_durable,
                                      &(struct look){b, node, p});

@@ -4,7 +4,7 @@
  * was refused because another snapshot was on its way, or if an answer came too late. Five times
  * without any disturbance is no accident. Where the follower's disk has no room for it, each beat
  * of the leader is a new try.
- * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); troubles.h; sizes of messages.
+ * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); causes.h; sizes of messages.
  * Memory: 40 bytes per replica and receiver. */
 #include "sim/judges/rule.h"
 
@@ -28,28 +28,18 @@ static struct sendings *sendings_of(const struct sim_judges *b, wg_node_id node,
     return judge_state(b, RULE_SNAPSHOT_INSTALL, judge_replica_number(b, node, p));
 }
 
-static wg_time last_disturbance(const struct sim_judges *b, wg_partition_id p, wg_node_id from,
-                                wg_node_id to) {
-    /* A transfer must cope with what the network does without a fault. */
-    wg_time link = judge_had_bad_link(b, p, from, to), calm = judge_calm_elections(b, p);
-    wg_time at = judge_later(b->calm.elections[p - 1], link < calm ? link : calm);
-    at = judge_later(at, judge_later(judge_was_slow(b, from), judge_was_slow(b, to)));
-    at = judge_later(at, judge_later(judge_had_bad_disk(b, from, p), judge_had_bad_disk(b, to, p)));
-    return b->troubles.shared || judge_replica(b, to, p)->given_up ? b->now : at;
-}
-
 /* By then the leader has heard where the follower's log ends. */
 static void check_need(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     wg_partition_id p = claim->partition;
     wg_node_id to = (wg_node_id)claim->b;
     const struct judge_mirror *mirror = judge_mirror(b, to, p);
     const struct judge_mirror_frame *last = judge_mirror_at(mirror, judge_mirror_last(mirror));
-    wg_time since =
-        judge_later(judge_were_apart(b, p, node, to), judge_life(b, node, p)->role_since);
-    if (judge_sees_raft(b) && since < b->now - JUDGE_AFTERMATH && last != NULL &&
-        last->term == judge_replica(b, node, p)->term && judge_cover(b, to, p) > claim->a) {
+    if (judge_sees_raft(b) && last != NULL && last->term == judge_replica(b, node, p)->term &&
+        judge_cover(b, to, p) > claim->a) {
         judge_violate(
-            b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-not-needed", claim->a),
+            b, RULE_SNAPSHOT_INSTALL,
+            JUDGE_WHERE(sim_reason_entry("transfer-not-needed", claim->a),
+                        judge_at_link(node, to, p), b->now - JUDGE_AFTERMATH),
             SIM_BLAME_ENGINE, p, -1,
             "broker %u started to send the snapshot of entry %llu to broker %u, which has "
             "all entries up to %llu",
@@ -69,17 +59,17 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
     if (advances) {
         return;
     }
-    wg_time disturbed = last_disturbance(b, claim->partition, node, (wg_node_id)claim->b);
     if (claim->c == 0) {
         check_need(b, node, claim);
-    } else {
-        disturbed = judge_later(
-            disturbed, judge_had_bad_link(b, claim->partition, node, (wg_node_id)claim->b));
     }
+    /* The configured network explains a repeated chunk, but not a restart. */
+    uint64_t causes = JUDGE_DELAYS_RAFT | SIM_BY(LEADER_CHANGE) | SIM_BY(INSTALL_MESSAGE);
+    causes &= claim->c == 0 ? ~SIM_BY(RAFT_NETWORK) : causes;
+    struct judge_place link = judge_at_link(node, (wg_node_id)claim->b, claim->partition);
     const struct judge_snapshot *latest = &judge_replica(b, node, claim->partition)->snapshot;
     bool same = sending->index == claim->a && sending->processed == latest->processed &&
                 sending->exported == latest->exported;
-    if (!same || disturbed >= sending->since) {
+    if (!same || b->shares_directory || judge_disturbed(b, link, causes).until >= sending->since) {
         *sending = (struct sending){claim->a, latest->processed, latest->exported, b->now, 0,
                                     sending->chunk};
     }

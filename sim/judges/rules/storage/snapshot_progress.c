@@ -39,7 +39,7 @@ static bool is_exporter_behind(const struct sim_judges *b, wg_node_id node, wg_p
 static bool has_news(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     const struct judge_replica *replica = judge_replica(b, node, p);
     return judge_services_fit(b, node, p) && !judge_life(b, node, p)->receiving &&
-           !b->setup->probe.is_stopping(b->setup->probe.ctx, node) &&
+           !judge_is_stopping(b, node) &&
            replica->processed > (replica->snapshot.valid ? replica->snapshot.processed : 0) &&
            !is_exporter_behind(b, node, p);
 }
@@ -59,22 +59,6 @@ static bool waits_for_commit(const struct sim_judges *b, wg_node_id node, wg_par
     return schedule->committed == 0 || b->now - schedule->committed < SLACK;
 }
 
-/* What has delayed or failed the snapshot that was due, and when it last did; NULL = nothing. */
-static const char *find_cause(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                              wg_time since, wg_time *ret_at) {
-    const struct judge_broker_troubles *broker = &b->troubles.brokers[node];
-    wg_time disk = judge_later(broker->disk_failed, broker->disk_refused);
-    *ret_at = judge_later(disk, judge_was_slow(b, node));
-    if (*ret_at > since) {
-        return disk > since ? "a full or failing disk delayed a snapshot"
-                            : "a slow or frozen broker delayed a snapshot";
-    }
-    *ret_at = b->now;
-    bool idle = judge_has_quirk(b, WG_QUIRK_IDLE_LEADER_NO_SNAPSHOT) &&
-                judge_replica(b, node, p)->role == WG_ROLE_LEADER;
-    return idle ? "a quirk kept an idle leader from taking a snapshot" : NULL;
-}
-
 static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     struct schedule *schedule = schedule_of(b, node, p);
     if (!has_news(b, node, p)) {
@@ -82,29 +66,26 @@ static void look_at(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
         return;
     }
     judge_weigh(b, RULE_SNAPSHOT_PROGRESS);
-    wg_time waited = b->now - schedule->since, until;
+    wg_time waited = b->now - schedule->since;
     if (waited <= b->setup->snapshot_period + SLACK || waits_for_commit(b, node, p, schedule)) {
         return;
     }
-    const char *cause = find_cause(b, node, p, schedule->since, &until);
-    *schedule = (struct schedule){.since = until};
-    if (cause != NULL) {
-        judge_excuse(b, RULE_SNAPSHOT_PROGRESS, cause);
-        return;
-    }
     const struct judge_replica *replica = judge_replica(b, node, p);
-    judge_violate(b, RULE_SNAPSHOT_PROGRESS,
-                  sim_reason_position("snapshot-not-taken", replica->processed), SIM_BLAME_ENGINE,
-                  p, -1,
-                  "broker %u has taken no snapshot for %lld s, although its disk is healthy, the "
-                  "period is %lld s, and it has processed command %lld, which no snapshot covers",
-                  node, (long long)(waited / WG_SECOND),
-                  (long long)(b->setup->snapshot_period / WG_SECOND),
-                  (long long)replica->processed);
+    bool is_reported = judge_violate(
+        b, RULE_SNAPSHOT_PROGRESS,
+        JUDGE_WHERE(sim_reason_position("snapshot-not-taken", replica->processed),
+                    judge_at_replica(node, p), schedule->since + 1,
+                    .except = replica->role == WG_ROLE_LEADER ? 0 : SIM_BY(QUIRK)),
+        SIM_BLAME_ENGINE, p, -1,
+        "broker %u has taken no snapshot for %lld s, although its disk is healthy, the "
+        "period is %lld s, and it has processed command %lld, which no snapshot covers",
+        node, (long long)(waited / WG_SECOND), (long long)(b->setup->snapshot_period / WG_SECOND),
+        (long long)replica->processed);
+    *schedule = (struct schedule){.since = is_reported ? b->now : b->causes.excused_until};
 }
 
 static void on_tick(struct sim_judges *b) {
-    for (wg_partition_id p = 1; p <= b->partition_count && !b->troubles.shared; p++) {
+    for (wg_partition_id p = 1; p <= b->partition_count && !b->shares_directory; p++) {
         for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {
             look_at(b, judge_members(b, p)->members[i], p);
         }

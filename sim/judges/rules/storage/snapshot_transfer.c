@@ -4,7 +4,7 @@
  * that request is answered. A response counts here from its delivery, so the checker allows at
  * least what the leader knows. A follower handles requests in the order of their delivery, and
  * drops a partial snapshot only for another message, a new role or a disk error.
- * Evidence: the content of messages; disk errors and corrupted files (troubles.h).
+ * Evidence: the content of messages; disk errors and corrupted files (causes.h).
  * Memory: about 1 KiB per replica. */
 #include "sim/judges/rule.h"
 
@@ -57,12 +57,6 @@ static bool responds_to(const struct raft_response *response, const struct chunk
     return response->id.number == chunk->request.number && response->id.term == chunk->request.term;
 }
 
-/* The step that made the failing call may have begun long before it sent its message. */
-static bool had_bad_disk(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
-                         wg_time since) {
-    return judge_had_bad_disk(b, node, p) >= since - WG_SECOND;
-}
-
 /* --- the leader ------------------------------------------------------------------------------- */
 
 static bool may_follow(const struct sending *before, const struct chunk *chunk) {
@@ -83,20 +77,20 @@ static void on_chunk_sent(struct sim_judges *b, const struct sim_fact *fact) {
         &transfers_of(b, fact->node, p)->to[judge_member(b, p, (wg_node_id)fact->a)];
     struct chunk chunk = chunk_of(fact->ptr, fact->node);
     judge_weigh(b, RULE_SNAPSHOT_TRANSFER);
-    bool is_in_order = may_follow(before, &chunk);
-    if (!is_in_order && chunk.number == 0 && had_bad_disk(b, fact->node, p, before->at)) {
-        judge_excuse(b, RULE_SNAPSHOT_TRANSFER, "a transfer restarted after a disk error");
-    } else if (!is_in_order) {
+    if (!may_follow(before, &chunk)) {
         judge_violate(b, RULE_SNAPSHOT_TRANSFER,
-                      sim_reason_entry(chunk.number == 0 ? "restarted-without-cause"
-                                                         : "chunk-out-of-order",
-                                       chunk.id.index),
+                      JUDGE_WHERE(sim_reason_entry(chunk.number == 0 ? "restarted-without-cause"
+                                                                     : "chunk-out-of-order",
+                                                   chunk.id.index),
+                                  judge_at_replica(fact->node, p), before->at),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u sent chunk %u of the snapshot of entry %llu to broker %llu after "
                       "chunk %u, which was %s",
                       fact->node, chunk.number, (unsigned long long)chunk.id.index,
                       (unsigned long long)fact->a, before->chunk.number,
-                      before->accepted ? "accepted" : before->rejected ? "rejected" : "unanswered");
+                      before->accepted   ? "accepted"
+                      : before->rejected ? "rejected"
+                                         : "unanswered");
     }
     *before = (struct sending){.chunk = chunk, .at = b->now};
 }
@@ -128,19 +122,13 @@ static const struct chunk *find_request(const struct transfers *own, const struc
 static void on_rejected(struct sim_judges *b, const struct sim_fact *fact,
                         const struct chunk *chunk, wg_time since) {
     wg_partition_id p = fact->partition;
-    if (had_bad_disk(b, fact->node, p, since) || had_bad_disk(b, chunk->from, p, since)) {
-        judge_excuse(b, RULE_SNAPSHOT_TRANSFER, "a chunk was rejected after a disk error");
-    } else if (judge_has_quirk(b, WG_QUIRK_LATE_CHUNK_ABORTS) ||
-               judge_has_quirk(b, WG_QUIRK_KEPT_CHUNK_ID) ||
-               judge_has_quirk(b, WG_QUIRK_INSTALL_BY_ID)) {
-        judge_excuse(b, RULE_SNAPSHOT_TRANSFER, "a quirk made a follower reject a chunk");
-    } else {
-        judge_violate(b, RULE_SNAPSHOT_TRANSFER,
-                      sim_reason_entry("chunk-rejected", chunk->id.index), SIM_BLAME_ENGINE, p, -1,
-                      "broker %u rejected chunk %u of the snapshot of entry %llu, although it had "
-                      "accepted all chunks before it and its disk was working",
-                      fact->node, chunk->number, (unsigned long long)chunk->id.index);
-    }
+    judge_violate(b, RULE_SNAPSHOT_TRANSFER,
+                  JUDGE_WHERE(sim_reason_entry("chunk-rejected", chunk->id.index),
+                              judge_at_link(fact->node, chunk->from, p), since - WG_SECOND),
+                  SIM_BLAME_ENGINE, p, -1,
+                  "broker %u rejected chunk %u of the snapshot of entry %llu, although it had "
+                  "accepted all chunks before it and its disk was working",
+                  fact->node, chunk->number, (unsigned long long)chunk->id.index);
 }
 
 __attribute__((noinline))

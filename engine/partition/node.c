@@ -187,3 +187,7 @@ struct wg_buf *wg_node_state_file(const struct wg_node *node, wg_partition_id id
     const struct wg_partition *partition = find(node, id);
     return partition == NULL ? NULL : wg_partition_state_file(partition);
 }
+
+wg_node_id wg_node_known_leader(const struct wg_node *node, wg_partition_id partition) {
+    return wg_topology_leader(&node->shared.topology, partition);
+}

@@ -110,6 +110,19 @@ static bool exports(const struct replica *r) {
     return reached;
 }
 
+static bool reaches_other_partitions(const struct replica *r) {
+    bool sends = r->c->scenario->cluster.peers;
+    for (wg_partition_id other = 1; sends && other <= r->c->partition_count; other++) {
+        if (other != r->p &&
+            wg_node_known_leader(r->broker->node, other) != sim_cluster_leader(r->c, other)) {
+            return missing(r, "leader-unknown",
+                           "broker %u does not know where to send commands for partition %u",
+                           r->broker->id, other);
+        }
+    }
+    return true;
+}
+
 static bool offers_jobs(const struct replica *r) {
     return !sim_has_abandoned_jobs(r->c, r->p, &r->progress->why);
 }
@@ -177,7 +190,7 @@ static bool compacts(const struct replica *r) {
 }
 
 static bool (*const goals[])(const struct replica *) = {
-    follows_leader, commits,          processes,        exports,
+    follows_leader, commits,          processes,        exports, reaches_other_partitions,
     offers_jobs,    finishes_backups, learns_positions, compacts};
 #define GOAL_COUNT (sizeof goals / sizeof goals[0])
 

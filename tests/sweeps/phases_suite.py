@@ -2,7 +2,7 @@
 
 import json
 
-from sweep_case import Case, main
+from sweep_case import ROOT, Case, main
 
 SECOND = 10**9
 LOAD = """verify: brief
@@ -30,6 +30,9 @@ class Timelines(Case):
 
 
 class LivenessPhase(Timelines):
+    def test_the_engine_recovers_without_the_lost_broker(self):
+        self.waggle(f"run '{ROOT}/scenarios/stable-core' --seeds 2")
+
     def test_a_scenario_must_ask_for_it(self):
         [timeline] = self.timelines(BASE)
         phases = [event["phase"] for event in timeline if "phase" in event]

@@ -27,6 +27,8 @@ WG_MUST_USE wg_status wg_node_inspect(const struct wg_node *node, wg_partition_i
  * `lowest_exported` and `last_position` say that there is none. */
 WG_MUST_USE wg_status wg_node_glance(const struct wg_node *node, wg_partition_id partition,
                                      struct wg_partition_view *ret_view);
+/* Where this broker sends commands for any partition of the cluster; WG_NODE_NONE = nowhere. */
+wg_node_id wg_node_known_leader(const struct wg_node *node, wg_partition_id partition);
 /* Stored position of exporter `exporter` in that replica's live state; WG_NOT_FOUND = no row. */
 WG_MUST_USE wg_status wg_node_exporter_position(const struct wg_node *node, wg_partition_id partition,
                                                 uint32_t exporter, wg_position *ret_position);

@@ -14,6 +14,7 @@ struct sim_export_gauge sim_gauge_export(const struct sim_judges *b, wg_partitio
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
     return (struct sim_export_gauge){.position = from_zero(ledger->slots[ledger->last_node].stored),
                                      .complete = ledger->prefix,
+                                     .delivered = ledger->reached,
                                      .sink_highest = from_zero(ledger->sink_highest),
                                      .node = ledger->last_node,
                                      .instances = ledger->instances};

@@ -8,6 +8,7 @@
 struct sim_export_gauge {
     wg_position position;     /* as stored where it was opened last: on the leader */
     wg_position complete;     /* its sink lacks nothing up to here */
+    wg_position delivered;    /* the last record that it has accepted */
     wg_position sink_highest; /* the last record that its sink has */
     wg_node_id node;          /* where it was opened last */
     uint32_t instances;       /* opened so far */

@@ -20,7 +20,6 @@
 #define BACKLOG_LIMIT (120 * WG_MINUTE)
 #define ROOM_AGAIN (2 * WG_MINUTE) /* to work off what waited for room on a disk */
 #define AFTER_PROGRESS (2 * WG_MINUTE) /* after the last poll, job or upload, for what waited */
-#define AFTER_REAL_TIME (15 * WG_SECOND) /* longer than a director waits between two tries */
 
 void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, const char *what) {
     struct sim_violation violation = {.invariant = "liveness",
@@ -362,7 +361,7 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         return false;
     }
     if (sim_proxies_grant_time(c->port)) {
-        patience->ends = c->now + AFTER_REAL_TIME;
+        patience->ends = c->now + SIM_AFTER_REAL_TIME;
     }
     return c->now >= patience->ends;
 }

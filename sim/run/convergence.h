@@ -4,6 +4,8 @@
 
 #include "sim/run/cluster/cluster.h"
 
+#define SIM_AFTER_REAL_TIME (15 * WG_SECOND) /* longer than a director waits between two tries */
+
 /* Who waits for what. */
 struct sim_wait_reason {
     const char *id; /* the reason of the violation, see struct sim_reason */

@@ -4,6 +4,7 @@
 #include "sim/run/liveness.h"
 
 #include "sim/base/text.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/convergence.h"
 #include "sim/run/faults/plan.h"
@@ -12,7 +13,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
-#define LIMIT (5 * WG_MINUTE)
+#define LIMIT (5 * WG_MINUTE) /* plus the time of two compactions */
 #define OUTSIDE_LEADER_GRACE (30 * WG_SECOND) /* in which it may step down or be replaced */
 #define COMPACTION_SLACK (15 * WG_SECOND)
 
@@ -24,7 +25,7 @@ struct progress {
     wg_index commit_index;
     wg_position *exporter_positions; /* on the leader */
 
-    wg_position stored; /* in the sinks, up to `committed` and summed over the exporters */
+    wg_position exported; /* the highest sum of positions that `exports` has seen */
     struct sim_wait_reason why;
 };
 
@@ -86,16 +87,19 @@ static bool processes(const struct replica *r) {
                    r->broker->id, r->p, (long long)r->view.last_processed);
 }
 
+static wg_position lower(wg_position a, wg_position b) { return a < b ? a : b; }
+
 /* An exporter decides for itself when it flushes. The time that it needs for a backlog depends on
- * its sink, so the limit restarts while the backlog shrinks. */
+ * its sink, so the limit restarts while deliveries or acknowledgements approach the goal. */
 static bool exports(const struct replica *r) {
     struct progress *progress = r->progress;
-    wg_position stored = 0;
+    wg_position sum = 0;
     bool reached = true;
     for (uint32_t e = 0; e < r->c->scenario->exporter_count; e++) {
-        wg_position complete = sim_gauge_export(r->c->judges, r->p, e).complete;
-        stored += complete < progress->committed ? complete : progress->committed;
-        if (complete < progress->committed && (r->leader->unconfigured >> e & 1) == 0 &&
+        struct sim_export_gauge gauge = sim_gauge_export(r->c->judges, r->p, e);
+        sum += lower(gauge.delivered, progress->committed);
+        sum += lower(gauge.position, progress->committed);
+        if (gauge.delivered < progress->committed && (r->leader->unconfigured >> e & 1) == 0 &&
             !sim_judges_had_all(r->c->judges, r->p, e)) {
             reached = missing(r, "records-missing",
                               "exporter \"%s\" has not received partition %u up to position %lld",
@@ -103,8 +107,8 @@ static bool exports(const struct replica *r) {
             progress->why.exporter = (int32_t)e;
         }
     }
-    if (!reached && stored > progress->stored) {
-        progress->stored = stored;
+    if (!reached && sum > progress->exported) {
+        progress->exported = sum;
         r->phase->deadline = r->c->now + LIMIT;
     }
     return reached;
@@ -284,6 +288,10 @@ bool sim_liveness_is_over(struct sim_liveness *phase) {
         return true;
     }
     if (c->now < phase->deadline + 2 * compaction_time(c)) {
+        return false;
+    }
+    if (sim_proxies_grant_time(c->port)) { /* a client library may back off in real time */
+        phase->deadline += SIM_AFTER_REAL_TIME;
         return false;
     }
     report(phase, &last->why);

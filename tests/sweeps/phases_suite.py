@@ -76,6 +76,13 @@ steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
         self.assertEqual(times(timeline, phase="liveness"), [])
         self.assertIn("left no stable core", str(self.runs("o")[0]["not_checked"]))
 
+    def test_a_slow_exporter_gets_the_time_for_its_backlog(self):
+        exporter = "{ id: slow, type: recorder, sink: { latency: 15ms } }"
+        load = "{ process: one-task, rate: 100/s, until: 12s, trickle: 4s }"
+        body = f"heal: coreFirst\nverify: brief\nworkload: [{load}]\nexporters: [{exporter}]"
+        begin, end = liveness_phase(self.timelines(body)[0])
+        self.assertGreater(end - begin, 500 * SECOND)
+
     def test_a_stuck_core_is_reported_with_its_cause(self):
         exporter = "{ id: bad, type: faulty, args: { mode: fails, position: 100 } }"
         self.timelines(f"{LOAD}heal: coreFirst\nexporters: [{exporter}]", code=1)

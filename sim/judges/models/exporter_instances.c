@@ -53,7 +53,8 @@ void judge_instance_return(struct sim_judges *b, const struct sim_fact *fact) {
     }
 }
 
-/* A director makes a row when it starts an exporter, and removes stale ones when it starts. */
+/* A director makes a row when it starts an exporter, and removes stale ones when it starts. The
+ * row of an exporter that is not configured has no instance. */
 void judge_instance_start(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     wg_position processed = judge_replica(b, node, claim->partition)->processed;
     for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
@@ -61,7 +62,7 @@ void judge_instance_start(struct sim_judges *b, wg_node_id node, const struct wg
         if (claim->kind == WG_CLAIM_DIRECTOR) {
             one->gone = claim->a == 0 ? WG_TIME_NEVER : b->now;
             one->processed_when_gone = processed;
-        } else if (claim->a == e) {
+        } else if (claim->a == e && !judge_enabled_on(b, node, claim->partition, e)->absent) {
             one->configured = judge_later(b->now, 1); /* without costs, the first call is at 0 */
             one->processed_when_configured = processed;
         }

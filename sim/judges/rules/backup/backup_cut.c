@@ -36,7 +36,7 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
     struct cuts *own = judge_state(b, RULE_BACKUP_CUT, 0);
     const struct judge_record *record = entry->records;
-    if (entry->origin.partition != 0) {
+    if (entry->origin.partition != 0 && record->value_type != WG_VT_CHECKPOINT) {
         own->messages.elem = sizeof(struct message);
         *(struct message *)judge_deque_push(&own->messages) =
             (struct message){entry->origin.partition, p, entry->origin.processed, record->position};

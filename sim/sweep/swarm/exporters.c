@@ -6,6 +6,8 @@
 
 #include <stdio.h>
 
+#define MANY_PARTITIONS 10
+
 static const struct swarm_option bulk[] = {
     {"size", 100, "1|2|10|50|100|1000"},
     {"delay", 100, "50ms|1s|1s|5s|20s"},
@@ -92,7 +94,10 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
     struct swarm_writer *w = &d->w;
     swarm_open_exporter(d, type, service);
     if (service == NULL && strcmp(type, "ndjson") != 0) {
-        swarm_mapping(w, "sink", sink);
+        /* With many partitions, the workers' polls alone would overload a slow sink. */
+        if (d->partitions < MANY_PARTITIONS) {
+            swarm_mapping(w, "sink", sink);
+        }
     }
     swarm_open_mapping(w, "args");
     if (strcmp(type, "faulty") == 0) {

@@ -434,7 +434,11 @@ static wg_time travel(struct sim_store *store, struct sim_errand *errand, uint64
         return note_trouble(store, errand, slow,
                             now + needed + latency); /* on its own connection */
     }
-    line->busy_until = (line->busy_until > now ? line->busy_until : now) + needed;
+    wg_time start = line->busy_until > now ? line->busy_until : now;
+    wg_time healed = store->faults.slow_until > start ? store->faults.slow_until : start;
+    wg_time usual = (wg_time)(bytes * (uint64_t)WG_SECOND / store->options.bytes_per_second);
+    bool outlasts_fault = store->faults.slow_until != 0 && start + needed - usual > healed;
+    line->busy_until = outlasts_fault ? healed + usual : start + needed;
     line->slowed_until = slow ? line->busy_until : line->slowed_until;
     return note_trouble(store, errand, slow || line->slowed_until > now,
                         line->busy_until + latency);

@@ -9,6 +9,7 @@
 struct sim_store_faults {
     wg_time latency;           /* on top of the usual one */
     uint64_t bytes_per_second; /* at most; 0 = as usual */
+    wg_time slow_until;        /* when that limit ends; 0 = unknown */
     uint32_t busy, lost_answers, broken_uploads, damaged_writes, damaged_reads;
     bool away, denied, no_bucket;
 };

@@ -14,6 +14,9 @@ static void more(uint32_t *chance, const struct sim_active_fault *fault, uint32_
 static void add_slow(struct sim_conditions *sum, const struct sim_active_fault *fault) {
     uint64_t pace = fault->action.params[1];
     sum->store.latency += (wg_time)fault->action.params[0];
+    if (fault->action.end > sum->store.slow_until) {
+        sum->store.slow_until = fault->action.end;
+    }
     if (sum->store.bytes_per_second == 0 || pace < sum->store.bytes_per_second) {
         sum->store.bytes_per_second = pace;
     }

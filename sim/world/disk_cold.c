@@ -236,6 +236,12 @@ void disk_seal(struct wg_disk *disk) {
     for (uint32_t i = 0; i < disk->cached.count; i++) {
         seal_file(disk, disk->cached.items[i].inode);
     }
+    /* A removed file keeps its content until its directory is synced. */
+    for (uint32_t i = 0; i < disk->change_count; i++) {
+        if (disk->changes[i].kind == DISK_NAME_REMOVE) {
+            seal_file(disk, disk->changes[i].inode);
+        }
+    }
     disk->seal_due = disk->counters.written_bytes + disk->seal_period;
 }
 

@@ -3,6 +3,8 @@
  * set, and never recurses. */
 #include "waggle/codec/msgpack.h"
 
+#include "codec/short_forms.h"
+
 #include <float.h>
 
 enum {
@@ -17,7 +19,6 @@ enum {
     FLOAT_32 = 0xca,
     FLOAT_64 = 0xcb,
     UINT_8 = 0xcc,
-    UINT_64 = 0xcf,
     INT_8 = 0xd0,
     FIXEXT_1 = 0xd4,
     STR_8 = 0xd9,
@@ -35,7 +36,8 @@ static void store_be(uint8_t *p, uint64_t v, unsigned width) {
 }
 
 /* A format byte and a number of `width` bytes behind it. */
-static void write_tagged(struct wg_writer *w, unsigned tag, uint64_t number, unsigned width) {
+static inline void write_tagged(struct wg_writer *w, unsigned tag, uint64_t number,
+                                unsigned width) {
     if (!w->failed && (size_t)(w->end - w->at) >= 9) { /* room for the widest: one store */
         w->at[0] = (uint8_t)tag;
         store_be(w->at + 1, number << ((64 - 8 * width) & 63), 8);
@@ -133,7 +135,7 @@ static uint64_t load_be(const uint8_t *p, unsigned width) {
 }
 
 /* Of 1, 2, 4 or 8 bytes. */
-static uint64_t read_be(struct wg_reader *r, unsigned width) {
+static inline uint64_t read_be(struct wg_reader *r, unsigned width) {
     if (!r->failed && wg_reader_left(r) >= 8) {
         uint64_t v = __builtin_bswap64(wg_load_le(r->at, 8)) >> (64 - 8 * width);
         r->at += width;
@@ -272,16 +274,12 @@ bool wg_mp_read(struct wg_reader *r, struct wg_mp_token *ret_token) {
 static inline uint64_t pass_short(struct wg_reader *r, uint64_t most) {
     const uint8_t *at = r->at;
     uint64_t count = 0;
-    for (; count < most && r->end - at >= NIL - STR_FIX; count++) {
-        if (*at >= STR_FIX && *at < NIL) {
-            at += *at - STR_FIX + 1;
-        } else if (*at < MAP_FIX || *at >= NEGATIVE_FIX) {
-            at++;
-        } else if (*at == UINT_64 && at[1] <= INT8_MAX) {
-            at += 9;
-        } else {
+    for (; count < most; count++) {
+        size_t bytes = short_value_bytes(at, (size_t)(r->end - at));
+        if (bytes == 0) {
             break;
         }
+        at += bytes;
     }
     r->at = at;
     return count;

@@ -1,7 +1,7 @@
 /* Merges the tables of 8.6 with those of later versions, and writes values by the result. */
 #include "waggle/codec/value_layout.h"
 
-#include "waggle/codec/msgpack.h"
+#include "codec/short_forms.h"
 
 enum {
     PROPERTY_ROOM = 96,    /* for a name, and a number, a default or the head of a text */
@@ -36,8 +36,11 @@ static void add_rows(struct wg_layout *layout, uint32_t protocol, const struct w
 }
 
 void wg_layout_of_value(uint32_t protocol, uint8_t value_type, struct wg_layout *ret_layout) {
-    ret_layout->count = 0;
-    add_rows(ret_layout, protocol, &wg_value_schemas[value_type]);
+    const struct wg_schema first = wg_value_schemas[value_type];
+    ret_layout->count = first.count;
+    for (uint32_t i = 0; i < first.count; i++) {
+        ret_layout->properties[i] = &first.properties[i];
+    }
     add_rows(ret_layout, protocol, &wg_later_schemas[value_type]);
 }
 
@@ -65,11 +68,14 @@ bool wg_draft_take_pairs(struct wg_draft *draft, struct wg_bytes pairs) {
     for (uint32_t place = 0; wg_reader_left(&in) > 0; place++) {
         struct wg_mp_token name;
         struct wg_bytes encoded;
-        if (!wg_mp_read(&in, &name) || name.kind != WG_MP_STR || !wg_mp_skip_inner(&in, &encoded)) {
-            return false;
-        }
-        if (place >= layout->count || !has_name(layout->properties[place], name.bytes)) {
+        if (place >= layout->count || !short_take_name(layout->properties[place], &in)) {
+            if (!wg_mp_read(&in, &name) || name.kind != WG_MP_STR) {
+                return false;
+            }
             place = wg_layout_find(layout, name.bytes);
+        }
+        if (!short_skip(&in, &encoded)) {
+            return false;
         }
         if (place < layout->count) {
             draft->entries[place] = (struct wg_draft_entry){WG_DRAFT_ENCODED, 0, encoded};
@@ -149,7 +155,7 @@ static void write_default_map(uint32_t protocol, const struct wg_property *p,
     wg_mp_write_map(out, layout.count);
     for (uint32_t i = 0; i < layout.count; i++) {
         const struct wg_property *inner = layout.properties[i];
-        wg_mp_write_str(out, wg_bytes_of(inner->name, inner->name_len));
+        short_write_name(inner, out);
         write_default(protocol, inner, out);
     }
 }
@@ -192,7 +198,7 @@ void wg_draft_write_pairs(const struct wg_draft *draft, struct wg_writer *out) {
     for (uint32_t i = 0; i < draft->layout.count; i++) {
         const struct wg_property *p = draft->layout.properties[i];
         const struct wg_draft_entry *entry = &draft->entries[i];
-        wg_mp_write_str(out, wg_bytes_of(p->name, p->name_len));
+        short_write_name(p, out);
         if (entry->form == WG_DRAFT_ENCODED) {
             wg_write_bytes(out, entry->bytes.ptr, entry->bytes.len);
         } else if (entry->form == WG_DRAFT_TEXT) {

@@ -269,6 +269,7 @@ static const struct wg_property message_properties[] = {
     KEY(message, deadline, "deadline"),
     TENANT(message),
 };
+USUAL_FORM(message)
 
 static const struct wg_property message_subscription_properties[] = {
     NEED(message_subscription, process_instance_key, "processInstanceKey", WG_P_INT64),
@@ -281,6 +282,7 @@ static const struct wg_property message_subscription_properties[] = {
     TEXT(message_subscription, variables, "variables", WG_P_DOC, ""),
     TENANT(message_subscription),
 };
+USUAL_FORM(message_subscription)
 
 static const struct wg_property process_message_subscription_properties[] = {
     NEED(process_message_subscription, subscription_partition_id, "subscriptionPartitionId",
@@ -296,6 +298,7 @@ static const struct wg_property process_message_subscription_properties[] = {
     TEXT(process_message_subscription, element_id, "elementId", WG_P_STR, ""),
     TENANT(process_message_subscription),
 };
+USUAL_FORM(process_message_subscription)
 
 static const struct wg_property job_batch_properties[] = {
     NEED(job_batch, type, "type", WG_P_STR),
@@ -319,6 +322,7 @@ static const struct wg_property timer_properties[] = {
     NEED(timer, process_definition_key, "processDefinitionKey", WG_P_INT64),
     TENANT(timer),
 };
+USUAL_FORM(timer)
 
 static const struct wg_property message_start_event_subscription_properties[] = {
     KEY(message_start_event_subscription, process_definition_key, "processDefinitionKey"),
@@ -604,11 +608,11 @@ const struct wg_schema wg_value_schemas[256] = {
     [WG_VT_DEPLOYMENT] = STRUCT(deployment),
     [WG_VT_PROCESS_INSTANCE] = FREQUENT(process_instance),
     [WG_VT_INCIDENT] = STRUCT(incident),
-    [WG_VT_MESSAGE] = STRUCT(message),
-    [WG_VT_MESSAGE_SUBSCRIPTION] = STRUCT(message_subscription),
-    [WG_VT_PROCESS_MESSAGE_SUBSCRIPTION] = STRUCT(process_message_subscription),
+    [WG_VT_MESSAGE] = FREQUENT(message),
+    [WG_VT_MESSAGE_SUBSCRIPTION] = FREQUENT(message_subscription),
+    [WG_VT_PROCESS_MESSAGE_SUBSCRIPTION] = FREQUENT(process_message_subscription),
     [WG_VT_JOB_BATCH] = FREQUENT(job_batch),
-    [WG_VT_TIMER] = STRUCT(timer),
+    [WG_VT_TIMER] = FREQUENT(timer),
     [WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION] = STRUCT(message_start_event_subscription),
     [WG_VT_VARIABLE] = FREQUENT(variable),
     [WG_VT_VARIABLE_DOCUMENT] = STRUCT(variable_document),

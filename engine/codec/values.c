@@ -11,8 +11,7 @@
  * when it is written back. */
 #include "waggle/codec/values.h"
 
-#include "waggle/codec/msgpack.h"
-#include "waggle/codec/value_tables.h"
+#include "codec/short_forms.h"
 
 static struct wg_bytes *bytes_at(void *value, uint32_t offset) {
     return (struct wg_bytes *)(void *)((uint8_t *)value + offset);
@@ -51,6 +50,17 @@ wg_status wg_value_init(uint8_t value_type, void *ret_value) {
     return WG_OK;
 }
 
+/* Passes up to `most` properties that later versions add, in their order; returns how many. */
+static int64_t pass_later(uint8_t value_type, struct wg_reader *r, int64_t most) {
+    const struct wg_schema *later = &wg_later_schemas[value_type];
+    struct wg_bytes raw;
+    int64_t count = 0;
+    for (uint32_t i = 0; i < later->count && count < most && r->at < r->end && !r->failed; i++) {
+        count += short_take_name(&later->properties[i], r) && short_skip(r, &raw);
+    }
+    return count;
+}
+
 /* --- encode ---------------------------------------------------------------------------------- */
 
 /* Inline MessagePack; nothing set is the given empty container. */
@@ -59,20 +69,6 @@ static void write_inline(struct wg_writer *out, struct wg_bytes raw, uint8_t emp
         wg_write_bytes(out, raw.ptr, raw.len);
     } else {
         wg_write_bytes(out, &empty, 1);
-    }
-}
-
-static inline void write_name(const struct wg_property *p, struct wg_writer *out) {
-    bool roomy = (size_t)(out->end - out->at) > WG_PROPERTY_NAME_ROOM;
-    uint8_t *at = wg_write_room(out, 1u + p->name_len);
-    if (at == NULL) {
-        return;
-    }
-    at[0] = (uint8_t)(0xa0u | p->name_len);
-    if (roomy) {
-        memcpy(at + 1, p->name, WG_PROPERTY_NAME_ROOM); /* a constant size is much faster */
-    } else {
-        memcpy(at + 1, p->name, p->name_len);
     }
 }
 
@@ -150,17 +146,20 @@ wg_status wg_value_encode(uint8_t value_type, const void *value, struct wg_write
         return WG_UNSUPPORTED;
     }
     struct wg_bytes unknown = *bytes_of(value, schema->unknown_offset);
-    uint32_t more = unknown.len == 0 ? 0 : unknown_properties(schema, unknown, NULL);
+    struct wg_reader rest = wg_reader_on(unknown);
+    uint32_t more = unknown.len == 0 ? 0 : (uint32_t)pass_later(value_type, &rest, INT64_MAX);
+    bool is_all_later = !rest.failed && rest.at == rest.end;
+    more = is_all_later ? more : unknown_properties(schema, unknown, NULL);
     wg_mp_write_map(out, schema->count + more);
-    if (more == 0 && write_usual(schema, value, out)) {
-        return WG_OK;
+    for (uint32_t i = write_usual(schema, value, out) ? schema->count : 0; i < schema->count; i++) {
+        short_write_name(&schema->properties[i], out);
+        write_property(&schema->properties[i], value, out);
     }
-    for (uint32_t i = 0; i < schema->count; i++) {
-        const struct wg_property *p = &schema->properties[i];
-        write_name(p, out);
-        write_property(p, value, out);
+    if (is_all_later) {
+        wg_write_bytes(out, unknown.ptr, unknown.len);
+    } else {
+        unknown_properties(schema, unknown, out);
     }
-    unknown_properties(schema, unknown, out);
     return out->failed ? WG_FULL : WG_OK;
 }
 
@@ -272,10 +271,13 @@ static bool check_map(const struct wg_schema *schema, struct wg_reader *r) {
         return false;
     }
     for (int64_t i = 0; i < map.number; i++) {
-        if (!wg_mp_read(r, &name) || name.kind != WG_MP_STR) {
-            return false;
+        uint32_t row = (uint32_t)i;
+        if (row >= schema->count || !short_take_name(&schema->properties[row], r)) {
+            if (!wg_mp_read(r, &name) || name.kind != WG_MP_STR) {
+                return false;
+            }
+            row = wg_schema_find(schema, name.bytes);
         }
-        uint32_t row = wg_schema_find(schema, name.bytes);
         if (row == schema->count ? !wg_mp_skip(r, &raw)
                                  : !check_property(&schema->properties[row], r)) {
             return false;
@@ -405,36 +407,6 @@ const uint8_t *wg_property_read(const struct wg_property *p, const uint8_t *at, 
     return may_be_too_deep ? NULL : r.at;
 }
 
-/* Compares word by word; WG_PROPERTY_NAME_ROOM bytes can be read at `at`. */
-static inline bool same_words(const struct wg_property *p, const uint8_t *at) {
-    const uint8_t *name = (const uint8_t *)p->name;
-    _Static_assert(WG_PROPERTY_NAME_ROOM <= 32, "four words, which may overlap, cover a name");
-    size_t len = p->name_len;
-    uint64_t differs = wg_load_le(at, 8) ^ wg_load_le(name, 8);
-    if (len <= 8) {
-        return differs << (64 - 8 * len) == 0;
-    }
-    differs |= wg_load_le(at + len - 8, 8) ^ wg_load_le(name + len - 8, 8);
-    if (len > 16) {
-        differs |= wg_load_le(at + 8, 8) ^ wg_load_le(name + 8, 8);
-        differs |= wg_load_le(at + len - 16, 8) ^ wg_load_le(name + len - 16, 8);
-    }
-    return differs == 0;
-}
-
-/* Whether the next name is `p`'s; then the reader stands behind it. */
-static inline bool take_expected(const struct wg_property *p, struct wg_reader *r) {
-    size_t need = 1u + p->name_len;
-    size_t left = wg_reader_left(r);
-    if (left < need || r->at[0] != (0xa0u | p->name_len)) {
-        return false;
-    }
-    bool same = left > WG_PROPERTY_NAME_ROOM ? same_words(p, r->at + 1)
-                                 : memcmp(r->at + 1, p->name, p->name_len) == 0;
-    r->at += same ? need : 0;
-    return same;
-}
-
 /* Reads a name that was not the expected one; the row's number, or count after having skipped an
  * unknown property. */
 static bool take_other(const struct wg_schema *schema, struct wg_reader *r,
@@ -465,7 +437,7 @@ static bool read_properties(const struct wg_schema *schema, struct wg_reader *r,
     uint32_t seen = 0;
     for (int64_t i = 0; i < count; i++) {
         uint32_t row = next;
-        if (next == schema->count || !take_expected(&schema->properties[next], r)) {
+        if (next == schema->count || !short_take_name(&schema->properties[next], r)) {
             if (!take_other(schema, r, unknown, &row)) {
                 return false;
             }
@@ -497,6 +469,25 @@ static wg_status __attribute__((noinline)) read_any_form(const struct wg_schema 
     return read_properties(schema, &r, map.number, value) ? WG_OK : WG_CORRUPT;
 }
 
+/* The usual form, followed by properties of later versions. */
+static bool __attribute__((noinline)) read_later_form(uint8_t value_type, struct wg_bytes bytes,
+                                                      void *value) {
+    const struct wg_schema *schema = &wg_value_schemas[value_type];
+    struct wg_mp_token map;
+    struct wg_reader r = wg_reader_on(bytes);
+    if (schema->read_usual == NULL || !wg_mp_read(&r, &map) || map.kind != WG_MP_MAP ||
+        map.number <= schema->count) {
+        return false;
+    }
+    int64_t more = map.number - schema->count;
+    const uint8_t *later = r.at = schema->read_usual(r.at, r.end, value, false);
+    if (later == NULL || pass_later(value_type, &r, more) != more) {
+        return false;
+    }
+    *bytes_at(value, schema->unknown_offset) = wg_bytes_of(later, (size_t)(r.at - later));
+    return true;
+}
+
 wg_status wg_value_decode(uint8_t value_type, struct wg_bytes bytes, void *ret_value) {
     const struct wg_schema *schema = &wg_value_schemas[value_type];
     if (schema->count == 0) {
@@ -506,7 +497,8 @@ wg_status wg_value_decode(uint8_t value_type, struct wg_bytes bytes, void *ret_v
         return WG_TRUNCATED;
     }
     memset(ret_value, 0, schema->struct_bytes);
-    if (read_usual(schema, bytes.ptr, bytes.ptr + bytes.len, ret_value, false) != NULL) {
+    if (read_usual(schema, bytes.ptr, bytes.ptr + bytes.len, ret_value, false) != NULL ||
+        read_later_form(value_type, bytes, ret_value)) {
         return WG_OK;
     }
     return read_any_form(schema, bytes, ret_value);

@@ -7,13 +7,14 @@
 #include <string.h>
 
 static void put(struct wg_json_out *out, const char *chars, size_t count) {
-    for (size_t i = 0; i < count; i++, out->len++) {
-        if (out->len + 1 < out->room) {
-            out->text[out->len] = chars[i];
-        }
-    }
-    if (out->room > 0) {
-        out->text[out->len < out->room ? out->len : out->room - 1] = '\0';
+    size_t at = out->len;
+    out->len += count;
+    if (out->len < out->room) {
+        memcpy(out->text + at, chars, count);
+        out->text[at + count] = '\0';
+    } else if (at < out->room) {
+        memcpy(out->text + at, chars, out->room - 1 - at);
+        out->text[out->room - 1] = '\0';
     }
 }
 

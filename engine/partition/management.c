@@ -83,6 +83,9 @@ static size_t find_id(const char *row, const char *path, const char **ret_id) {
 /* The path is the row's, apart from its query. */
 static bool is_path(const char *row, const char *path) {
     const char *id;
+    if (path[0] != '/' || path[1] != row[1]) {
+        return false;
+    }
     if (strchr(row, '*') != NULL) {
         return find_id(row, path, &id) > 0;
     }

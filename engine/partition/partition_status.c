@@ -54,6 +54,7 @@ static void put_snapshot(struct wg_json_out *out, const struct wg_partition_stat
     put_position(out, status->snapshot_processed);
 }
 
+__attribute__((flatten))
 void wg_partition_status_json(const struct wg_partition_status *status, struct wg_json_out *out) {
     static const char *const roles[] = {"INACTIVE", "PASSIVE",   "PROMOTABLE",
                                         "FOLLOWER", "CANDIDATE", "LEADER"};

@@ -9,7 +9,8 @@ void sim_judges_response(struct sim_judges *judges, wg_time at, struct sim_respo
     if (judges->finished) {
         return;
     }
-    json_t *json = json_loads(response.body, JSON_REJECT_DUPLICATES, NULL);
+    bool is_polled = response.subject == SIM_OF_PARTITIONS || response.subject == SIM_OF_EXPORTERS;
+    json_t *json = is_polled ? NULL : json_loads(response.body, JSON_REJECT_DUPLICATES, NULL);
     judges->now = at;
     response.json = json;
     judge_tell_response(judges, &response);

@@ -38,7 +38,8 @@ struct sim_response {
     /* SIM_OF_EXPORTER_CHANGE: the enum wg_admin_kind, and the coordinator's wg_status. */
     uint32_t change, outcome;
     int32_t exporter;
-    const struct json_t *json; /* set by sim_judges_response; NULL = the body is not JSON */
+    /* Set by sim_judges_response, except for the two statuses that are polled. NULL = not JSON. */
+    const struct json_t *json;
 };
 
 /* Not a fact: asking for a status must not change the run's hash. */

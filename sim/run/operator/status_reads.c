@@ -8,6 +8,7 @@
 
 /* The time between two reads is at least this part of the time since the run began. */
 #define SPACING 120
+#define USUAL_BODY_BYTES 4096
 
 static bool is_at_rest(struct sim_broker *broker, wg_partition_id p) {
     for (uint32_t kind = 0; kind < WG_ACTOR_COUNT; kind++) {
@@ -37,16 +38,20 @@ static bool settings_are_at_rest(const struct sim_cluster *c) {
 static void read_from(struct sim_cluster *c, const char *path, struct sim_response response) {
     const struct wg_node *node = c->brokers[response.broker]->node;
     struct wg_management_call call;
-    struct wg_json_out out = {NULL, 0, 0};
+    char usual[USUAL_BODY_BYTES], *large = NULL;
+    struct wg_json_out out = {usual, sizeof usual, 0};
     wg_management_parse("GET", path, &call);
-    wg_management_answer(&call, WG_OUTCOME_DONE, false, node, &out);
-    char *body = sim_must_zeros(out.len + 1);
-    out = (struct wg_json_out){body, out.len + 1, 0};
     response.status = wg_management_answer(&call, WG_OUTCOME_DONE, false, node, &out);
+    if (out.len >= out.room) {
+        large = sim_must_alloc(out.len + 1);
+        out = (struct wg_json_out){large, out.len + 1, 0};
+        wg_management_answer(&call, WG_OUTCOME_DONE, false, node, &out);
+    }
+    out.text[out.len] = '\0';
     response.asked = c->now;
-    response.body = body;
+    response.body = out.text;
     sim_judges_response(c->judges, c->now, response);
-    free(body);
+    free(large);
 }
 
 static void read_partitions(struct sim_cluster *c, struct sim_broker *broker) {

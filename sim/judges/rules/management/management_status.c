@@ -1,13 +1,12 @@
 /* Checker management-status: compares GET /partitions and GET /exporters with what the checkers
  * know from the events of the run, which other checkers verify.
  *
- * Memory: 16 bytes per replica. */
-#include "sim/base/memory.h"
+ * Memory: 56 bytes per replica. */
+#include "sim/base/text.h"
 #include "sim/judges/response.h"
 #include "sim/judges/rule.h"
 
 #include <jansson.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #define SETTLES_WITHIN (30 * WG_SECOND)
@@ -20,6 +19,21 @@ struct replica {
     bool loaded;      /* its director has decided which exporters have a position */
     uint64_t has_row; /* a bit per exporter */
 };
+
+/* Only the first copy uses the other members. */
+struct state {
+    struct replica replica;
+    struct text expected;
+    char *list_body; /* of the last GET /exporters, which seldom changes */
+    json_t *list;
+};
+
+static void release(void *state) {
+    struct state *own = state;
+    text_free(&own->expected);
+    free(own->list_body);
+    json_decref(own->list);
+}
 
 static struct replica *replica_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     return judge_state(b, RULE_MANAGEMENT_STATUS, judge_replica_number(b, node, p));
@@ -65,27 +79,56 @@ static bool has_quirk(const struct sim_judges *b, enum wg_quirk quirk) {
 
 /* --- partitions ------------------------------------------------------------------------------- */
 
+/* The body is read in place, in its fixed order. A tree would cost a third of a small run. */
+enum field { ROLE, PROCESSED, SNAPSHOT, IN_SNAPSHOT, STREAM, EXPORTING, EXPORTED, FIELDS };
+static const char *const names[FIELDS] = {
+    "role",          "processedPosition", "snapshotId", "processedPositionInSnapshot",
+    "streamProcessorPhase", "exporterPhase", "exportedPosition"};
+
 struct status {
     struct sim_judges *b;
     wg_node_id node;
     wg_partition_id partition;
-    const json_t *fields;
+    text_view fields[FIELDS];
+    struct text *expected;
 };
 
-/* Takes over `expected`. */
-static void expect(const struct status *s, const char *field, json_t *expected) {
-    const json_t *value = json_object_get(s->fields, field);
-    if (!json_equal(value, expected)) {
-        char *is = value == NULL ? NULL : json_dumps(value, JSON_ENCODE_ANY);
-        char *should = sim_must(json_dumps(expected, JSON_ENCODE_ANY));
+static bool take(text_view *rest, text_view text) {
+    bool is_next = rest->len >= text.len && memcmp(rest->ptr, text.ptr, text.len) == 0;
+    *rest = is_next ? text_between(rest->ptr + text.len, rest->ptr + rest->len) : *rest;
+    return is_next;
+}
+
+static text_view number(const struct status *s, int64_t value) {
+    s->expected->len = 0;
+    text_int(s->expected, value);
+    return text_all(s->expected);
+}
+
+/* Takes the partition's member from the start of `body`; false if that is something else. */
+__attribute__((flatten)) static bool read_status(text_view *body, struct status *s) {
+    text_view rest = *body;
+    bool found = take(&rest, text_of("\"")) && take(&rest, number(s, s->partition)) &&
+                 take(&rest, text_of("\":{"));
+#pragma GCC unroll 7
+    for (uint32_t i = 0; i < FIELDS; i++) {
+        found = found && take(&rest, text_of("\"")) && take(&rest, text_of(names[i])) &&
+                take(&rest, text_of("\":"));
+        s->fields[i] = found ? text_cut(&rest, i + 1 < FIELDS ? ',' : '}') : TEXT_NONE;
+    }
+    found = found && (text_is(rest, "}") || (s->partition < s->b->partition_count &&
+                                             take(&rest, text_of(",")) && rest.len > 1));
+    *body = found ? rest : *body;
+    return found;
+}
+
+static void expect(const struct status *s, enum field field, text_view expected) {
+    if (!text_equal(s->fields[field], expected)) {
         judge_violate(s->b, RULE_MANAGEMENT_STATUS, sim_reason("wrong-partition-status"),
                       SIM_BLAME_ENGINE, s->partition, -1,
-                      "broker %u reports `%s` as %.100s, but it is %s", s->node, field,
-                      is == NULL ? "nothing" : is, should);
-        free(is);
-        free(should);
+                      "broker %u reports `%s` as %.*s, but it is %.*s", s->node, names[field],
+                      TEXT_ARG(s->fields[field]), TEXT_ARG(expected));
     }
-    json_decref(expected);
 }
 
 static void check_snapshot(const struct status *s, const struct judge_replica *replica) {
@@ -93,39 +136,40 @@ static void check_snapshot(const struct status *s, const struct judge_replica *r
     if (replica->unclaimed.valid || judge_is_damaged_snapshot(replica, NULL)) {
         return; /* what became of that one is for the snapshot checkers */
     }
-    expect(s, "snapshotId",
-           !snapshot->valid
-               ? json_null()
-               : json_sprintf("%llu-%llu-%lld-%lld", (unsigned long long)snapshot->index,
-                              (unsigned long long)snapshot->term, (long long)snapshot->processed,
-                              (long long)snapshot->exported));
-    expect(s, "processedPositionInSnapshot",
-           snapshot->valid ? json_integer(snapshot->processed) : json_null());
+    const int64_t parts[] = {(int64_t)snapshot->index, (int64_t)snapshot->term, snapshot->processed,
+                             snapshot->exported};
+    s->expected->len = 0;
+    for (size_t i = 0; i < 4 && snapshot->valid; i++) {
+        text_add(s->expected, i == 0 ? "\"" : "-");
+        text_int(s->expected, parts[i]);
+    }
+    text_add(s->expected, snapshot->valid ? "\"" : "null");
+    expect(s, SNAPSHOT, text_all(s->expected));
+    expect(s, IN_SNAPSHOT, snapshot->valid ? number(s, snapshot->processed) : text_of("null"));
 }
 
 static void check_processing(const struct status *s, const struct judge_replica *replica) {
     const struct replica *own = replica_of(s->b, s->node, s->partition);
     bool disk_counts = own->processes || has_quirk(s->b, WG_QUIRK_FULL_DISK_STOPS_REPLAY);
     bool paused = (own->paused & WG_PAUSED_BY_ADMIN) != 0 || (own->paused != 0 && disk_counts);
-    const char *phase = json_string_value(json_object_get(s->fields, "streamProcessorPhase"));
-    if (phase != NULL && strcmp(phase, "FAILED") == 0) {
+    if (text_is(s->fields[STREAM], "\"FAILED\"")) {
         return; /* the replica is about to give up, which needs a cause of its own */
     }
-    expect(s, "streamProcessorPhase",
-           json_string(paused ? "PAUSED" : own->processes ? "PROCESSING" : "REPLAY"));
+    expect(s, STREAM,
+           text_of(paused ? "\"PAUSED\"" : own->processes ? "\"PROCESSING\"" : "\"REPLAY\""));
     if (replica->processed != WG_POSITION_NONE) {
-        expect(s, "processedPosition", json_integer(replica->processed));
+        expect(s, PROCESSED, number(s, replica->processed));
     }
 }
 
 static void check_exporting(const struct status *s) {
-    static const char *const phases[] = {"EXPORTING", "PAUSED", "SOFT_PAUSED"};
+    static const char *const phases[] = {"\"EXPORTING\"", "\"PAUSED\"", "\"SOFT_PAUSED\""};
     const struct replica *own = replica_of(s->b, s->node, s->partition);
     uint32_t phase = judge_exporting_phase(s->b, s->node, s->partition);
     wg_position lowest = WG_POSITION_MAX;
     if (phase != JUDGE_ANY_PHASE && !has_quirk(s->b, WG_QUIRK_PAUSE_FILE_NOT_CUT) &&
         !has_quirk(s->b, WG_QUIRK_PAUSE_UNSAVED_IS_OK)) {
-        expect(s, "exporterPhase", json_string(phases[phase]));
+        expect(s, EXPORTING, text_of(phases[phase]));
     }
     for (uint32_t e = 0; e < s->b->exporter_count; e++) {
         wg_position stored = judge_ledger(s->b, s->partition, e)->slots[s->node].stored;
@@ -134,27 +178,24 @@ static void check_exporting(const struct status *s) {
     /* These quirks bring back the position of a disabled exporter. */
     if (own->loaded && !has_quirk(s->b, WG_QUIRK_ZOMBIE_ROW) &&
         !has_quirk(s->b, WG_QUIRK_BROADCAST_REVIVES)) {
-        expect(s, "exportedPosition", json_integer(lowest == WG_POSITION_MAX ? -1 : lowest));
+        expect(s, EXPORTED, number(s, lowest == WG_POSITION_MAX ? -1 : lowest));
     }
 }
 
-static void check_partition(struct sim_judges *b, const struct sim_response *response,
-                            wg_partition_id p) {
-    static const char *const roles[] = {"INACTIVE", "PASSIVE",   "PROMOTABLE",
-                                        "FOLLOWER", "CANDIDATE", "LEADER"};
-    const struct judge_replica *replica = judge_replica(b, response->broker, p);
-    char key[16];
-    snprintf(key, sizeof key, "%u", p);
-    struct status s = {b, response->broker, p, json_object_get(response->json, key)};
-    if (s.fields == NULL && replica->director == 0) {
+static void check_partition(struct status *s, bool is_shown) {
+    static const char *const roles[] = {"\"INACTIVE\"", "\"PASSIVE\"",   "\"PROMOTABLE\"",
+                                        "\"FOLLOWER\"", "\"CANDIDATE\"", "\"LEADER\""};
+    const struct judge_replica *replica = judge_replica(s->b, s->node, s->partition);
+    if (replica->given_up || (!is_shown && replica->director == 0)) {
         return;
     }
-    judge_weigh(b, RULE_MANAGEMENT_STATUS);
-    expect(&s, "role", json_string(roles[replica->role]));
-    if (s.fields != NULL) {
-        check_snapshot(&s, replica);
-        check_processing(&s, replica);
-        check_exporting(&s);
+    judge_weigh(s->b, RULE_MANAGEMENT_STATUS);
+    s->fields[ROLE] = is_shown ? s->fields[ROLE] : text_of("nothing");
+    expect(s, ROLE, text_of(roles[replica->role]));
+    if (is_shown) {
+        check_snapshot(s, replica);
+        check_processing(s, replica);
+        check_exporting(s);
     }
 }
 
@@ -250,15 +291,25 @@ static void check_exporter(struct sim_judges *b, uint32_t exporter, const char *
 }
 
 static void on_response(struct sim_judges *b, const struct sim_response *response) {
+    struct state *own = judge_state(b, RULE_MANAGEMENT_STATUS, 0);
     if (response->subject == SIM_OF_PARTITIONS) {
-        for (wg_partition_id p = 1; p <= b->partition_count; p++) {
-            if (response->at_rest[p - 1] && !judge_replica(b, response->broker, p)->given_up) {
-                check_partition(b, response, p);
+        struct status s = {.b = b, .node = response->broker, .expected = &own->expected};
+        text_view body = text_of(response->body);
+        bool is_object = take(&body, text_of("{"));
+        for (s.partition = 1; s.partition <= b->partition_count; s.partition++) {
+            bool is_shown = is_object && read_status(&body, &s);
+            if (response->at_rest[s.partition - 1]) {
+                check_partition(&s, is_shown);
             }
         }
     } else if (response->subject == SIM_OF_EXPORTERS) {
+        if (own->list_body == NULL || strcmp(own->list_body, response->body) != 0) {
+            release(own);
+            own->list_body = sim_must_copy(response->body);
+            own->list = json_loads(response->body, JSON_REJECT_DUPLICATES, NULL);
+        }
         for (uint32_t e = 0; e < b->exporter_count; e++) {
-            check_exporter(b, e, status_of(b, response->json, e));
+            check_exporter(b, e, status_of(b, own->list, e));
         }
     }
 }
@@ -274,7 +325,8 @@ const struct judge_rule judge_management_status_rule = {
              "often in long runs. A replica that is in the middle of a step is compared the next "
              "time.",
     .copies = JUDGE_PER_REPLICA,
-    .bytes = sizeof(struct replica),
+    .bytes = sizeof(struct state),
+    .release = release,
     .on = {.fact[SIM_FACT_BROKER_START] = on_start,
            .claim[WG_CLAIM_PROCESSING] = on_claim,
            .claim[WG_CLAIM_REPLAY_DONE] = on_claim,

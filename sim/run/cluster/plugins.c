@@ -28,13 +28,18 @@ struct sim_callee {
     bool keeps_records; /* for the storage checks */
 };
 
-/* Somebody else's code, or ours that is bad on purpose. */
+/* Somebody else's code, or ours that may leak or fork on purpose. It costs a system call each
+ * time. */
 static bool is_watched(const struct sim_cluster *c, uint32_t exporter) {
     const char *type = c->plugins.exporters[exporter].type;
     if (c->plugins.exporters[exporter].isolated) {
         return false; /* its process is not this one */
     }
-    return type == NULL || strcmp(type, "faulty") == 0;
+    const char *args = c->plugins.exporters[exporter].args_json;
+    bool may_harm =
+        sim_upgrade_count(c->scenario) > 0 ||
+        (args != NULL && (strstr(args, "leaks") != NULL || strstr(args, "forks") != NULL));
+    return type == NULL || (strcmp(type, "faulty") == 0 && may_harm);
 }
 
 static void set_text(char *out, size_t size, const char *text) {

@@ -10,7 +10,7 @@ static bool is_digit(char c) {
 }
 
 /* The first quote, backslash or control character, or `end`. */
-static const char *plain_end(const char *at, const char *end) {
+static inline const char *plain_end(const char *at, const char *end) {
 #ifdef __SSE2__
     for (; end - at >= 16; at += 16) {
         __m128i chars = _mm_loadu_si128((const void *)at);
@@ -56,17 +56,23 @@ static const char *escape_end(const char *at, const char *end) {
     return at + 6;
 }
 
-const char *scan_string(const char *at, const char *end) {
-    if (at == end || *at != '"') {
-        return NULL;
-    }
-    for (at++; at != NULL; at = escape_end(at, end)) {
+/* From the first character of a string that is not plain. */
+__attribute__((noinline)) static const char *escaped_string_end(const char *at, const char *end) {
+    while ((at = escape_end(at, end)) != NULL) {
         at = plain_end(at, end);
         if (at < end && *at == '"') {
             return at + 1;
         }
     }
     return NULL;
+}
+
+const char *scan_string(const char *at, const char *end) {
+    if (at == end || *at != '"') {
+        return NULL;
+    }
+    at = plain_end(at + 1, end);
+    return at < end && *at == '"' ? at + 1 : escaped_string_end(at, end);
 }
 
 /* Of one digit or more. */
@@ -136,6 +142,7 @@ static inline const char *value_end(const char *at, const char *end, uint32_t de
     }
 }
 
+__attribute__((flatten, noinline))
 static const char *container_end(const char *at, const char *end, uint32_t depth) {
     char closing = *at == '{' ? '}' : ']';
     at = scan_space(at + 1, end);
@@ -180,7 +187,7 @@ struct scan scan_items(text_view array) {
     return (struct scan){.at = first, .end = array.ptr + array.len, .closing = ']'};
 }
 
-bool scan_next(struct scan *scan) {
+__attribute__((flatten)) bool scan_next(struct scan *scan) {
     const char *end = scan->end;
     const char *at = scan->at == NULL ? end : scan_space(scan->at, end);
     bool first = scan->value.ptr == NULL;
@@ -199,7 +206,7 @@ bool scan_next(struct scan *scan) {
     return scan->at != NULL;
 }
 
-text_view scan_find(text_view object, text_view name) {
+__attribute__((flatten, noinline)) text_view scan_find(text_view object, text_view name) {
     for (struct scan member = scan_members(object); scan_next(&member);) {
         if (text_equal(member.name, name)) {
             return member.value;

@@ -4,7 +4,12 @@
 #define TEXTS UINT64_C(0xCBF29CE484222325)
 
 static uint64_t hash_text(uint64_t hash, struct wg_bytes text) {
-    for (uint32_t i = 0; i < text.len; i++) {
+    uint32_t i = 0;
+    for (; i + 8 <= text.len; i += 8) {
+        hash = (hash ^ judge_number(text.ptr + i, 8)) * UINT64_C(0x9E3779B97F4A7C15);
+        hash ^= hash >> 32;
+    }
+    for (; i < text.len; i++) {
         hash = (hash ^ text.ptr[i]) * UINT64_C(0x100000001B3);
     }
     return (hash ^ text.len) * UINT64_C(0xFF51AFD7ED558CCD) | 1;

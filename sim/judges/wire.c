@@ -333,9 +333,6 @@ bool judge_batch_read(struct wg_bytes batch, void (*each)(void *ctx, const struc
 
 static uint64_t read_be(struct judge_cursor *cursor, uint32_t bytes) {
     struct wg_bytes taken = judge_take(cursor, bytes);
-    if (taken.len == 8) {
-        return __builtin_bswap64(judge_number(taken.ptr, 8));
-    }
     uint64_t number = 0;
     for (uint32_t i = 0; i < taken.len; i++) {
         number = number << 8 | taken.ptr[i];
@@ -394,6 +391,9 @@ static inline struct mp_head read_head(struct judge_cursor *cursor) {
     if (byte < 0xc0) {
         return (struct mp_head){MP_STR, 0, byte & 0x1fu};
     }
+    if (byte == 0xcf) { /* every key */
+        return (struct mp_head){MP_INT, (int64_t)__builtin_bswap64(judge_read(cursor, 8)), 0};
+    }
     return read_wide_head(cursor, byte);
 }
 
@@ -414,25 +414,32 @@ static void skip_rest(struct judge_cursor *cursor, struct mp_head head) {
     }
 }
 
-/* Passes over up to `most` properties whose names have another length and whose values are small
- * numbers, keys or short texts, as nearly all are; returns how many there were. */
+/* The size of the property at `at` if its name is short and its value is simple, as nearly all are;
+ * otherwise 0. */
+static inline uint64_t simple_property(const uint8_t *at, uint64_t left) {
+    static const uint8_t sizes[256] = {
+        [0x90] = 1, [0xc2] = 1, [0xc3] = 1, [0xcc] = 2, [0xcd] = 3, [0xce] = 5, [0xcf] = 9};
+    uint64_t name = left == 0 ? 32 : at[0] - UINT64_C(0xa0);
+    if (name > 31 || name + 3 > left) {
+        return 0;
+    }
+    uint64_t head = at[1 + name];
+    uint64_t value = head - 0xa0 < 32               ? head - 0xa0 + 1
+                     : head <= 0x80 || head >= 0xe0 ? 1
+                     : head == 0xc4                 ? 2u + at[2 + name]
+                                                    : sizes[head];
+    return value != 0 && name + value < left ? 1 + name + value : 0;
+}
+
+/* Passes over up to `most` simple properties whose names have another length; returns how many. */
 static inline uint64_t pass_others(struct judge_cursor *cursor, size_t name_len, uint64_t most) {
-    const uint8_t *bytes = cursor->ptr;
     uint64_t at = cursor->at, count = 0;
-    for (; count < most && at + 64 <= cursor->len; count++) {
-        uint64_t len = bytes[at] - UINT64_C(0xa0);
-        if (len > 31 || len == name_len) {
+    for (; count < most; count++) {
+        uint64_t size = simple_property(cursor->ptr + at, cursor->len - at);
+        if (size == 0 || cursor->ptr[at] == 0xa0 + name_len) {
             break;
         }
-        uint8_t head = bytes[at + 1 + len];
-        if (head >= 0xa0 && head < 0xc0) {
-            len += head - 0xa0u;
-        } else if (head == 0xcf) {
-            len += 8;
-        } else if (head > 0x80 && head < 0xe0) {
-            break;
-        }
-        at += len + 2;
+        at += size;
     }
     cursor->at = at;
     return count;
@@ -507,6 +514,15 @@ void judge_map_entries(struct wg_bytes map,
     struct judge_cursor cursor = {map.ptr, map.len, 0, false};
     struct mp_head head = read_head(&cursor);
     for (uint64_t i = 0; head.what == MP_MAP && i < head.length && !cursor.bad; i++) {
+        const uint8_t *at = map.ptr + cursor.at;
+        uint32_t size = (uint32_t)simple_property(at, cursor.len - cursor.at);
+        if (size > 0) {
+            uint32_t len = *at - 0xa0u;
+            each(ctx, (struct wg_bytes){at + 1, len},
+                 (struct wg_bytes){at + 1 + len, size - 1 - len});
+            cursor.at += size;
+            continue;
+        }
         struct wg_bytes name = judge_take(&cursor, read_head(&cursor).length);
         uint64_t start = cursor.at;
         skip_rest(&cursor, read_head(&cursor));

@@ -5,8 +5,6 @@
 
 #define MESSAGE_COMPARED 200u /* bytes */
 
-_Static_assert(JUDGE_FIELD_COUNT <= 64, "a bit for each");
-
 static const struct {
     const char *name;
     uint8_t len, field;
@@ -18,9 +16,24 @@ static const struct {
 #undef FIELD_NAME
 };
 
+_Static_assert(sizeof names / sizeof names[0] <= 64, "a bit for each");
+
+/* A bit for each of `names` with a similar length and first letter. */
+static uint64_t *similar_to(struct wg_bytes name) {
+    static uint64_t sets[256];
+    return &sets[(name.len * 27 + name.ptr[0]) % 256];
+}
+
+__attribute__((constructor)) static void index_names(void) {
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        *similar_to((struct wg_bytes){(const void *)names[i].name, names[i].len}) |= 1ULL << i;
+    }
+}
+
 static void add_field(void *ctx, struct wg_bytes name, struct wg_bytes value) {
     struct judge_fields *fields = ctx;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (uint64_t rest = name.len == 0 ? 0 : *similar_to(name); rest != 0; rest &= rest - 1) {
+        int i = __builtin_ctzll(rest);
         if (names[i].len == name.len && memcmp(names[i].name, name.ptr, name.len) == 0) {
             fields->present |= UINT64_C(1) << names[i].field;
             fields->raw[names[i].field] = value;
@@ -29,6 +42,7 @@ static void add_field(void *ctx, struct wg_bytes name, struct wg_bytes value) {
     }
 }
 
+__attribute__((flatten))
 void judge_fields_read(struct wg_bytes value, struct judge_fields *ret_fields) {
     ret_fields->present = 0;
     judge_map_entries(value, add_field, ret_fields);

@@ -296,7 +296,7 @@ void judge_stored_fact(struct sim_judges *b, const struct sim_fact *fact) {
         drop(b, &manifest.backup);
         return;
     }
-    uint8_t *bytes = sim_must_zeros(MOST_BYTES);
+    uint8_t *bytes = sim_must_alloc(MOST_BYTES);
     struct wg_bytes text = {bytes, (uint32_t)b->setup->store.read(b->setup->store.ctx, fact->ptr, 0,
                                                                   bytes, MOST_BYTES)};
     if (read_manifest(text, &manifest)) {

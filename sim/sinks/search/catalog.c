@@ -4,23 +4,32 @@
 
 enum { LONGEST_NAME = 255, MOST_INDICES = 1000, MOST_SHARDS = 1024 };
 
-static bool fits_pattern(text_view pattern, text_view name) {
-    size_t p = 0, n = 0, behind_star = 0, star_took = 0;
-    while (n < name.len || p < pattern.len) {
-        if (p < pattern.len && pattern.ptr[p] == '*') {
-            behind_star = ++p;
-            star_took = n;
-        } else if (p < pattern.len && n < name.len && pattern.ptr[p] == name.ptr[n]) {
-            p++;
-            n++;
-        } else if (behind_star != 0 && star_took < name.len) {
-            p = behind_star;
-            n = ++star_took;
-        } else {
-            return false;
+/* Moves `name` past the first occurrence of `part`; false if there is none. */
+static bool pass_part(text_view *name, text_view part) {
+    for (size_t at = 0; at + part.len <= name->len; at++) {
+        if (name->ptr[at] == part.ptr[0] && memcmp(name->ptr + at, part.ptr, part.len) == 0) {
+            *name = text_between(name->ptr + at + part.len, name->ptr + name->len);
+            return true;
         }
     }
-    return true;
+    return false;
+}
+
+static bool fits_pattern(text_view pattern, text_view name) {
+    text_view rest = pattern, part = text_cut(&rest, '*');
+    if (part.len == pattern.len) {
+        return text_equal(pattern, name);
+    }
+    bool fits = part.len <= name.len && text_equal(part, (text_view){name.ptr, part.len});
+    while (fits && (part.len == 0 || pass_part(&name, part))) {
+        part = text_cut(&rest, '*');
+        if (rest.ptr == NULL) {
+            return part.len == 0 ||
+                   (part.len <= name.len &&
+                    text_equal(part, (text_view){name.ptr + name.len - part.len, part.len}));
+        }
+    }
+    return false;
 }
 
 /* Whether the last pattern that fits the name, or one of the other names, includes it. */

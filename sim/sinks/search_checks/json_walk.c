@@ -20,7 +20,7 @@ static text_view after(text_view text, size_t len) {
 
 /* Each of these returns the length of the value at the start of the text, or 0. */
 
-static size_t string_length(text_view text) {
+static inline size_t string_length(text_view text) {
     for (size_t from = 1; from < text.len;) {
         const char *quote = memchr(text.ptr + from, '"', text.len - from);
         if (quote == NULL) {
@@ -65,17 +65,17 @@ static size_t value_length(text_view text) {
     if (len > 0 || text.len == 0) {
         return len;
     }
-    enum character_class first = class_at(text, 0);
-    return first == QUOTE ? string_length(text) : first == OPENS ? container_length(text) : 0;
+    return class_at(text, 0) == OPENS ? container_length(text) : 0;
 }
 
-static text_view take_value(text_view *text) {
-    while (text->len > 0 && class_at(*text, 0) == SEPARATES) {
-        *text = after(*text, 1);
+static inline __attribute__((always_inline)) text_view take_value(text_view *text) {
+    text_view rest = *text;
+    while (rest.len > 0 && class_at(rest, 0) == SEPARATES) {
+        rest = after(rest, 1);
     }
-    text_view value = {text->ptr, value_length(*text)};
-    *text = value.len == 0 ? TEXT_NONE : after(*text, value.len);
-    return value.len == 0 ? TEXT_NONE : value;
+    size_t len = walk_begins(rest, '"') ? string_length(rest) : value_length(rest);
+    *text = len == 0 ? TEXT_NONE : after(rest, len);
+    return len == 0 ? TEXT_NONE : (text_view){rest.ptr, len};
 }
 
 struct walk walk_members(text_view object) {
@@ -94,7 +94,7 @@ bool walk_next(struct walk *walk) {
     return walk->value.len > 0;
 }
 
-text_view walk_find(text_view object, text_view name) {
+__attribute__((flatten, noinline)) text_view walk_find(text_view object, text_view name) {
     struct walk member = walk_members(object);
     while (walk_next(&member) && !text_equal(member.name, name)) {
     }

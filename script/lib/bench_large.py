@@ -22,11 +22,13 @@ TARGETS = {
     "backup-window": (None, 1024),
     "large-payloads": (300, 1024),
     "outage-twelve-hours": (600, 1024),
+    "web-applications": (None, 1024),
 }
-# What turns a scenario into one of a tenth of its duration.
-TENTHS = {
-    "large-payloads": {"until: 1h": "until: 6m"},
-    "outage-twelve-hours": {"until: 14h": "until: 84m", "for: 12h": "for: 72m"},
+# What makes a scenario shorter, and the most memory that the whole may take, in percent of that.
+SHORTER = {
+    "large-payloads": ({"until: 1h": "until: 6m"}, 120),
+    "outage-twelve-hours": ({"until: 14h": "until: 84m", "for: 12h": "for: 72m"}, 120),
+    "web-applications": ({"until: 90m": "until: 15m"}, 115),
 }
 
 
@@ -60,18 +62,18 @@ def cost_of(waggle: str, name: str, changes: dict[str, str]) -> Cost:
 
 
 def measure(waggle: str, row: Callable[..., None], is_quick: bool) -> None:
-    """With `is_quick`, the two longest scenarios run for a tenth of their duration only."""
+    """With `is_quick`, the longest scenarios run only in their shorter form."""
     for name, (seconds, memory) in TARGETS.items():
-        tenth = cost_of(waggle, name, TENTHS[name]) if name in TENTHS else None
-        if tenth is not None:
-            row(f"{name}, a tenth: time", tenth.seconds, "CPU seconds")
-            row(f"{name}, a tenth: memory", tenth.memory, "MiB")
+        short = cost_of(waggle, name, SHORTER[name][0]) if name in SHORTER else None
+        if short is not None:
+            row(f"{name}, shorter: time", short.seconds, "CPU seconds")
+            row(f"{name}, shorter: memory", short.memory, "MiB")
             if is_quick:
                 continue
         cost = cost_of(waggle, name, {})
         row(f"{name} ({cost.records:,} records): time", cost.seconds, "CPU seconds", seconds, True)
         row(f"{name}: memory", cost.memory, "MiB", memory, True)
         row(f"{name}: scratch space", cost.scratch, "MiB")
-        if tenth is not None:
-            ratio = 100 * cost.memory / tenth.memory
-            row(f"{name}: memory relative to a tenth of the duration", ratio, "%", 120, True)
+        if short is not None:
+            ratio = 100 * cost.memory / short.memory
+            row(f"{name}: memory relative to the shorter run", ratio, "%", SHORTER[name][1], True)

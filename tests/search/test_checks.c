@@ -1,8 +1,11 @@
-/* The search checkers' own JSON reader and calendar, against jansson and the C library. */
+/* The search checkers' own JSON reader and calendar, and index patterns, against jansson and the C
+ * library. */
+#include "sim/sinks/search/engine.h"
 #include "sim/sinks/search_checks/calendar.h"
 #include "sim/sinks/search_checks/json_walk.h"
 #include "waggle/base/hash.h"
 
+#include <fnmatch.h>
 #include <jansson.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -121,9 +124,31 @@ static void other_forms_and_invalid_texts(void **unused) {
     }
 }
 
+/* Spells `number` with the characters of `alphabet`; each word has one number. */
+static text_view word_of(size_t number, const char *alphabet, char *word) {
+    size_t len = 0;
+    for (; number > 0; number = (number - 1) / strlen(alphabet)) {
+        word[len++] = alphabet[(number - 1) % strlen(alphabet)];
+    }
+    word[len] = '\0';
+    return text_of(word);
+}
+
+static void patterns_match_as_in_a_shell(void **state) {
+    (void)state;
+    char pattern[16], name[16];
+    for (size_t p = 1; p < 1100; p++) {
+        for (size_t n = 0; n < 64; n++) {
+            bool fits = search_name_fits(word_of(p, "ab*", pattern), word_of(n, "ab", name));
+            assert_int_equal(fits, fnmatch(pattern, name, 0) == 0);
+        }
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(values_are_found_in_any_layout),
+        cmocka_unit_test(patterns_match_as_in_a_shell),
         cmocka_unit_test(paths_and_numbers),
         cmocka_unit_test(times_are_written_and_read),
         cmocka_unit_test(other_forms_and_invalid_texts),

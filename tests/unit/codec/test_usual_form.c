@@ -50,8 +50,8 @@ static void draw_array(struct wg_writer *out, const struct wg_property *p, uint6
     }
 }
 
-static void draw_map(struct wg_writer *out, const struct wg_schema *schema, uint64_t *random) {
-    wg_mp_write_map(out, schema->count);
+static void draw_properties(struct wg_writer *out, const struct wg_schema *schema,
+                            uint64_t *random) {
     for (uint32_t i = 0; i < schema->count; i++) {
         const struct wg_property *p = &schema->properties[i];
         wg_mp_write_str(out, wg_bytes_of(p->name, p->name_len));
@@ -61,6 +61,11 @@ static void draw_map(struct wg_writer *out, const struct wg_schema *schema, uint
             draw_one(out, p->kind, random);
         }
     }
+}
+
+static void draw_map(struct wg_writer *out, const struct wg_schema *schema, uint64_t *random) {
+    wg_mp_write_map(out, schema->count);
+    draw_properties(out, schema, random);
 }
 
 static void assert_written_alike(uint8_t type, const void *usual, const void *general) {
@@ -125,7 +130,49 @@ static void test_whole_cut_and_harmed_values(void **state) {
     }
 }
 
+/* An unknown property after the last one makes the reader and the writer take the general way. */
+static void compare_later(uint8_t type, uint64_t random) {
+    static uint8_t bytes[ROOM], written[ROOM];
+    const struct wg_schema *schema = &wg_value_schemas[type], *later = &wg_later_schemas[type];
+    uint32_t more = 1 + test_below(&random, later->count);
+    struct wg_writer out = wg_writer_on(bytes, ROOM);
+    wg_write_bytes(&out, (uint8_t[]){0xde, 0, (uint8_t)(schema->count + more)}, 3);
+    draw_properties(&out, schema, &random);
+    for (const struct wg_property *p = later->properties; p < later->properties + more; p++) {
+        assert_int_equal(wg_schema_find(schema, wg_bytes_str(p->name)), schema->count);
+        wg_mp_write_str(&out, wg_bytes_str(p->name));
+        draw_one(&out, p->kind, &random);
+    }
+    union wg_any_typed_value usual, general;
+    struct wg_bytes map = wg_writer_bytes(&out);
+    assert_int_not_equal(wg_value_decode(type, wg_bytes_of(bytes, map.len - 1), &usual), WG_OK);
+    wg_status status = wg_value_decode(type, map, &usual);
+    bytes[2]++;
+    wg_write_bytes(&out, "\xa1?\x01", 3);
+    assert_int_equal(wg_value_decode(type, wg_writer_bytes(&out), &general), status);
+    if (status != WG_OK) {
+        return;
+    }
+    struct wg_writer first = wg_writer_on(written, ROOM / 2);
+    struct wg_writer second = wg_writer_on(written + ROOM / 2, ROOM / 2);
+    assert_int_equal(wg_value_encode(type, &usual, &first), WG_OK);
+    assert_int_equal(wg_value_encode(type, &general, &second), WG_OK);
+    size_t len = wg_writer_bytes(&first).len - (schema->count + more < 16 ? 1 : 3);
+    assert_memory_equal(first.at - len, second.at - 3 - len, len);
+}
+
+static void test_values_of_later_versions(void **state) {
+    (void)state;
+    for (uint32_t type = 0; type <= UINT8_MAX; type++) {
+        bool has_both = wg_value_schemas[type].read_usual != NULL && wg_later_schemas[type].count;
+        for (uint64_t seed = 1; has_both && seed <= 500; seed++) {
+            compare_later((uint8_t)type, seed);
+        }
+    }
+}
+
 int main(void) {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_whole_cut_and_harmed_values)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_whole_cut_and_harmed_values),
+                                       cmocka_unit_test(test_values_of_later_versions)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -167,6 +167,36 @@ static void test_shortcuts_change_neither_bytes_nor_facts_nor_costs(void **state
     sim_scratch_reset(SIM_SPILL_AUTO);
 }
 
+static void test_a_removed_file_leaves_memory_before_its_directory_is_synced(void **state) {
+    (void)state;
+    struct history h = {.random = 1};
+    disk_fixture_open(&h.f, 1, 1U << 20);
+    struct sim_pool *cold_pool = sim_pool_new();
+    struct wg_cold *cold = sim_cold_new(cold_pool, 1, 0);
+    cold->period = 100;
+    sim_disk_use_cold(h.f.disk, cold, 1);
+    start(&h);
+    struct wg_buf *buf = wg_buf_copy(&h.f.env, "frame", 5);
+    assert_int_equal(h.f.ops->write(h.f.disk, h.file, 0, buf, 0, 5), WG_OK);
+    sync_now(&h.f, h.file);
+    h.f.ops->close(h.f.disk, h.file);
+    assert_int_equal(h.f.ops->remove(h.f.disk, PATH), WG_OK);
+    assert_true(buf->refs > 1);
+    wg_file other = open_file(&h.f, "other");
+    for (uint64_t at = 0; at < 400; at += 40) {
+        write_fill(&h.f, other, at, 40, 1);
+        sync_now(&h.f, other);
+    }
+    assert_int_equal(buf->refs, 1);
+    char bytes[FILE_BYTES + 1];
+    durable_text(&h.f, PATH, bytes);
+    assert_memory_equal(bytes, "frame", 5);
+    wg_buf_unref(buf);
+    disk_fixture_close(&h.f);
+    sim_cold_free(cold);
+    sim_pool_free(cold_pool);
+}
+
 static void test_an_identity_belongs_to_one_buffer(void **state) {
     (void)state;
     struct history h = {.random = 1};
@@ -195,6 +225,7 @@ static void test_an_identity_belongs_to_one_buffer(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_shortcuts_change_neither_bytes_nor_facts_nor_costs),
+        cmocka_unit_test(test_a_removed_file_leaves_memory_before_its_directory_is_synced),
         cmocka_unit_test(test_an_identity_belongs_to_one_buffer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

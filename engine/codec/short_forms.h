@@ -9,16 +9,19 @@
 /* The size of the valid value at `at`, if it is short and has no elements; otherwise 0. */
 static inline size_t short_value_bytes(const uint8_t *at, size_t left) {
     static const uint8_t fixed[256] = {
-        [0x90] = 1, [0xc0] = 1, [0xc2] = 1, [0xc3] = 1, [0xcc] = 2, [0xcd] = 3, [0xce] = 5};
+        [0 ... 0x80] = 1, [0x90] = 1, [0xe0 ... 0xff] = 1,
+        [0xa0] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
+        17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32,
+        [0xc0] = 1, [0xc2] = 1, [0xc3] = 1, [0xcc] = 2, [0xcd] = 3, [0xce] = 5};
     if (left < 2) {
         return 0;
     }
-    size_t head = *at;
-    size_t bytes = head - 0xa0 < 32                    ? head - 0xa0 + 1
-                   : head <= 0x80 || head >= 0xe0      ? 1
-                   : head == 0xcf && at[1] <= INT8_MAX ? 9
-                   : head == 0xc4 || head == 0xd9      ? 2u + at[1]
-                                                       : fixed[head];
+    size_t head = *at, bytes = fixed[head];
+    if (bytes == 0) {
+        bytes = head == 0xcf && at[1] <= INT8_MAX ? 9
+                : head == 0xc4 || head == 0xd9    ? 2u + at[1]
+                                                  : 0;
+    }
     return bytes <= left ? bytes : 0;
 }
 

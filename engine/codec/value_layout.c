@@ -200,7 +200,10 @@ void wg_draft_write_pairs(const struct wg_draft *draft, struct wg_writer *out) {
         const struct wg_draft_entry *entry = &draft->entries[i];
         short_write_name(p, out);
         if (entry->form == WG_DRAFT_ENCODED) {
-            wg_write_bytes(out, entry->bytes.ptr, entry->bytes.len);
+            uint8_t *at = wg_write_room(out, entry->bytes.len);
+            if (at != NULL) {
+                wg_copy_short(at, entry->bytes);
+            }
         } else if (entry->form == WG_DRAFT_TEXT) {
             wg_mp_write_str(out, entry->bytes);
         } else if (entry->form == WG_DRAFT_NUMBER) {

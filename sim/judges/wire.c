@@ -418,24 +418,23 @@ static void skip_rest(struct judge_cursor *cursor, struct mp_head head) {
  * otherwise 0. */
 static inline uint64_t simple_property(const uint8_t *at, uint64_t left) {
     static const uint8_t sizes[256] = {
-        [0x90] = 1, [0xc2] = 1, [0xc3] = 1, [0xcc] = 2, [0xcd] = 3, [0xce] = 5, [0xcf] = 9};
+        [0 ... 0x80] = 1, [0x90] = 1, [0xe0 ... 0xff] = 1,
+        [0xa0] = 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
+        17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32,
+        [0xc2] = 1, [0xc3] = 1, [0xcc] = 2, [0xcd] = 3, [0xce] = 5, [0xcf] = 9};
     uint64_t name = left == 0 ? 32 : at[0] - UINT64_C(0xa0);
-    if (name > 31 || name + 3 > left) {
+    if (name > 31 || name + 1 >= left) {
         return 0;
     }
-    uint64_t head = at[1 + name];
-    uint64_t value = head - 0xa0 < 32               ? head - 0xa0 + 1
-                     : head <= 0x80 || head >= 0xe0 ? 1
-                     : head == 0xc4                 ? 2u + at[2 + name]
-                                                    : sizes[head];
+    uint64_t value = sizes[at[1 + name]];
     return value != 0 && name + value < left ? 1 + name + value : 0;
 }
 
 /* Passes over up to `most` simple properties whose names have another length; returns how many. */
 static inline uint64_t pass_others(struct judge_cursor *cursor, size_t name_len, uint64_t most) {
     uint64_t at = cursor->at, count = 0;
-    for (; count < most; count++) {
-        uint64_t size = simple_property(cursor->ptr + at, cursor->len - at);
+    for (; count < most && at + 64 <= cursor->len; count++) {
+        uint64_t size = simple_property(cursor->ptr + at, 64); /* enough for any */
         if (size == 0 || cursor->ptr[at] == 0xa0 + name_len) {
             break;
         }
@@ -532,7 +531,7 @@ void judge_map_entries(struct wg_bytes map,
     }
 }
 
-bool judge_int(struct wg_bytes value, int64_t *ret_number) {
+__attribute__((flatten)) bool judge_int(struct wg_bytes value, int64_t *ret_number) {
     struct judge_cursor cursor = {value.ptr, value.len, 0, false};
     struct mp_head head = read_head(&cursor);
     if (cursor.bad || head.what != MP_INT) {

@@ -59,7 +59,7 @@ static wg_time wait_of(const struct wg_model_builder *model) {
 }
 
 static bool take_form(struct sim_process *process, const struct wg_model_builder *builder) {
-    uint8_t *form = sim_must_zeros(WG_MODEL_BYTES_MAX);
+    uint8_t *form = sim_must_alloc(WG_MODEL_BYTES_MAX);
     struct wg_writer out = wg_writer_on(form, WG_MODEL_BYTES_MAX);
     if (wg_model_finish(builder, &out) != WG_OK) {
         free(form);

@@ -17,7 +17,7 @@
 static struct wg_bytes behind(struct wg_bytes text, const char *word) {
     uint32_t len = (uint32_t)strlen(word);
     for (uint32_t at = 0; at + len <= text.len; at++) {
-        if (memcmp(text.ptr + at, word, len) == 0) {
+        if (text.ptr[at] == (uint8_t)word[0] && memcmp(text.ptr + at, word, len) == 0) {
             return (struct wg_bytes){text.ptr + at + len, text.len - at - len};
         }
     }
@@ -184,15 +184,15 @@ bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup 
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {
     for (uint32_t i = 0; i < b->backups.count; i++) {
         const struct judge_backup *backup = judge_deque_at(&b->backups, i);
+        if (backup->state != WG_BACKUP_IN_PROGRESS) {
+            continue;
+        }
         bool damaged = false;
         char name[JUDGE_FOLDER_TEXT + 16];
         snprintf(name, sizeof name, "manifests/%u/%lld/%u/manifest.json", backup->partition,
                  (long long)backup->id, backup->node);
-        if (backup->state == WG_BACKUP_IN_PROGRESS) {
-            b->setup->store.look(b->setup->store.ctx, name, note_damage, &damaged);
-        }
-        if (backup->state == WG_BACKUP_IN_PROGRESS && !damaged &&
-            !judge_backup_is_slow(b, backup)) {
+        b->setup->store.look(b->setup->store.ctx, name, note_damage, &damaged);
+        if (!damaged && !judge_backup_is_slow(b, backup)) {
             return backup;
         }
     }

@@ -37,7 +37,7 @@ static uint32_t make_resource(struct workload_process *p, const struct sim_proce
 static void make_resources(struct sim_workload *w) {
     for (uint32_t i = 0; i < w->process_count; i++) {
         struct workload_process *p = &w->processes[i];
-        uint8_t *room = workload_is_general(p) ? sim_must_zeros(WG_MODEL_BYTES_MAX) : NULL;
+        uint8_t *room = workload_is_general(p) ? sim_must_alloc(WG_MODEL_BYTES_MAX) : NULL;
         if (p->source != NULL) {
             struct wg_bytes form = room != NULL ? workload_guide_form(w, i, room) : p->form;
             p->resource_len = make_resource(p, p->source, form);

@@ -79,6 +79,18 @@ static bool is_in_long_call(const struct sim_judges *b, wg_node_id node) {
     return false;
 }
 
+/* A leader that keeps the services of an earlier term is not, unless an exporter holds them. */
+static bool is_changing_role(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    if (judge_services_fit(b, node, p)) {
+        return false;
+    }
+    if (!judge_has_probe(b)) {
+        return judge_life(b, node, p)->services_since != 0;
+    }
+    return judge_leader(b, p) != node ||
+           b->setup->probe.waits_for_exporter(b->setup->probe.ctx, node, p);
+}
+
 /* The bit of a cause, if it is among `causes` and the condition holds. */
 #define WHILE(name, condition) ((causes & SIM_BY(name)) != 0 && (condition) ? SIM_BY(name) : 0)
 
@@ -98,10 +110,8 @@ static uint64_t continuing_on_replica(const struct sim_judges *b, wg_node_id nod
     const struct judge_replica_life *life = judge_life(b, node, p);
     return WHILE(FAILED, replica->given_up) | WHILE(CORRUPTED, life->corrupted_count > 0) |
            WHILE(INACTIVE, judge_has_probe(b) && replica->role == WG_ROLE_INACTIVE) |
-           WHILE(ROLE_CHANGE, (judge_has_probe(b) || life->services_since != 0) &&
-                                  !judge_services_fit(b, node, p)) |
-           WHILE(INSTALL, life->receiving) | WHILE(PAUSE, life->is_paused) |
-           WHILE(THROTTLED, judge_is_throttled(b, node, p)) |
+           WHILE(ROLE_CHANGE, is_changing_role(b, node, p)) | WHILE(INSTALL, life->receiving) |
+           WHILE(PAUSE, life->is_paused) | WHILE(THROTTLED, judge_is_throttled(b, node, p)) |
            WHILE(BACKLOG, judge_pace_is_stuck(b, p));
 }
 

@@ -93,6 +93,7 @@ static void __attribute__((noinline)) check_created(struct sim_judges *b, wg_par
         wrong = timer;
     }
     if (is_computed || wrong == NULL) {
+        judge_weigh(b, RULE_TIMER_DATES);
         judge_excuse(b, RULE_TIMER_DATES, "the timer depends on an expression or a calendar");
     } else {
         report(b, p, wrong, created, expected);

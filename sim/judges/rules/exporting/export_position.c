@@ -259,6 +259,7 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
         row->snapshot_highest = received ? highest_anywhere(b, claim->partition, e)
                                          : highest_in(row, claim);
         row->in_doubt = (received && judge_enabled_changed(b, claim->partition, e)) || row->deleted;
+        row->in_doubt |= !received && row->position == WG_POSITION_NONE; /* added after the copy */
         /* Its rows may have been read before the exporter was enabled anew. */
         bool later = b->now < row->version_since + b->setup->snapshot_period;
         row->snapshot_version = received || later || !row->live ? 0 : row->version;

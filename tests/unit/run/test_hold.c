@@ -13,7 +13,8 @@ static void resume(struct run_world *w, wg_node_id node) {
 }
 
 static bool would_wait(struct run_world *w, enum sim_item_kind kind, uint32_t target) {
-    struct sim_item item = {.kind = (uint32_t)kind, .target = target};
+    struct wg_request request = {.partition = 1};
+    struct sim_item item = {.kind = (uint32_t)kind, .target = target, .ptr = &request};
     uint32_t before = w->c->held.count;
     bool waits = sim_hold_item(w->c, &item);
     assert_int_equal(w->c->held.count, before + waits);

@@ -25,12 +25,12 @@ static wg_index second_segment(const struct judge_mirror *mirror) {
     return ((const struct judge_mirror_segment *)judge_deque_at(&mirror->segments, 1))->first;
 }
 
-/* During a change of the configuration, the leader sends no position for such an exporter. */
+/* Until a change has reached all brokers, the leader sends no position for such an exporter. */
 static bool has_exporter_of_its_own(const struct sim_judges *b, wg_node_id node,
                                     wg_partition_id p) {
     wg_node_id leader = judge_leader(b, p);
     for (uint32_t e = 0; e < b->exporter_count && leader != WG_NODE_NONE; e++) {
-        if (judge_enabled_runs(b, node, p, e) && judge_enabled_on(b, leader, p, e)->absent) {
+        if (judge_enabled_runs(b, node, p, e) && !judge_enabled_runs(b, leader, p, e)) {
             return true;
         }
     }

@@ -23,6 +23,7 @@ struct progress {
     wg_time since;
     wg_position committed;
     wg_index commit_index;
+    uint64_t jobs_completed;         /* in all partitions */
     wg_position *exporter_positions; /* on the leader */
 
     wg_position exported; /* the highest sum of positions that `exports` has seen */
@@ -127,8 +128,10 @@ static bool reaches_other_partitions(const struct replica *r) {
     return true;
 }
 
+/* Workers may be slower than the load, so that some jobs always wait. */
 static bool offers_jobs(const struct replica *r) {
-    return !sim_has_abandoned_jobs(r->c, r->p, &r->progress->why);
+    return sim_workload_counters(r->c->workload).jobs_completed > r->progress->jobs_completed ||
+           !sim_has_abandoned_jobs(r->c, r->p, &r->progress->why);
 }
 
 static bool finishes_backups(const struct replica *r) {
@@ -218,6 +221,7 @@ static void begin_next_goal(const struct replica *r) {
     struct progress *progress = r->progress;
     progress->goal++;
     progress->since = r->c->now;
+    progress->jobs_completed = sim_workload_counters(r->c->workload).jobs_completed;
     progress->committed = sim_judges_last_position(r->c->judges, r->p);
     progress->commit_index = sim_judges_last_index(r->c->judges, r->p);
     for (uint32_t e = 0; e < r->c->scenario->exporter_count; e++) {

@@ -96,6 +96,7 @@ static void end_broadcast(struct sim_judges *b, wg_partition_id p,
         if (must == STARTS || (must != 0 && is_waiting(own, holder, broadcast->record->position))) {
             missed = holder < missed ? holder : missed;
         } else {
+            judge_weigh(b, RULE_SIGNAL_DELIVERY);
             judge_excuse(b, RULE_SIGNAL_DELIVERY, "the element was beginning or ending");
         }
     }

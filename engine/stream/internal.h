@@ -42,6 +42,7 @@ struct wg_processor {
     bool waits_for_retry; /* a write was refused; nothing is processed until a commit or the timer */
     bool is_setting_up;   /* see setup.c */
     bool setup_is_due;    /* its first commands wait for disk space */
+    wg_position setup_end; /* the last record that it waits for; checkpoints do not count */
     struct wg_log_reader reader;
     struct wg_log_writer *writer; /* NULL until replay is over on a leader */
     struct wg_write_limiter *write_limiter; /* the same, and NULL without a write limit */

@@ -73,6 +73,9 @@ wg_status wg_stream_write(struct wg_processor *p, struct wg_record *records, uin
     if (p->write_limiter != NULL && status == WG_OK) {
         wg_write_limiter_charge(p->write_limiter, count);
     }
+    if (p->is_setting_up && status == WG_OK && records[0].value_type != WG_VT_CHECKPOINT) {
+        p->setup_end = *ret_highest;
+    }
     return status;
 }
 

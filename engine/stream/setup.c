@@ -17,17 +17,16 @@ void wg_setup_write(struct wg_processor *p) {
     if (!p->setup_is_due || (p->paused & WG_PAUSED_BY_DISK) != 0) {
         return;
     }
-    wg_position highest;
     p->setup_is_due = false;
     wg_results_reset(&p->results);
     wg_processing_setup(p->env, p->state, p->partition, &p->results);
     /* Not subject to the write limit, which may start at 0. A new writer has room for it. */
-    p->is_setting_up =
-        wg_log_writer_write(p->writer, p->results.records, p->results.count, &highest) == WG_OK;
+    p->is_setting_up = wg_log_writer_write(p->writer, p->results.records, p->results.count,
+                                           &p->setup_end) == WG_OK;
 }
 
 void wg_setup_idle(struct wg_processor *p, wg_position committed) {
-    if (!p->waits_for_retry && committed + 1 >= wg_log_writer_next_position(p->writer)) {
+    if (!p->waits_for_retry && committed >= p->setup_end) {
         p->is_setting_up = false;
     }
 }

@@ -129,15 +129,21 @@ void judge_replica_claim(struct sim_judges *b, wg_node_id node, const struct wg_
 
 wg_node_id judge_leader(const struct sim_judges *b, wg_partition_id p) {
     const struct wg_partition_options *members = judge_members(b, p);
+    wg_node_id leader = WG_NODE_NONE;
+    wg_term term = 0; /* a frozen leader keeps its role after it has been replaced */
     for (uint32_t i = 0; i < members->member_count; i++) {
         wg_node_id node = members->members[i];
-        if (node < b->setup->brokers && b->brokers[node].up &&
-            judge_replica(b, node, p)->director == 1 &&
-            judge_replica(b, node, p)->role == WG_ROLE_LEADER) {
-            return node;
+        if (node >= b->setup->brokers || !b->brokers[node].up) {
+            continue;
+        }
+        const struct judge_replica *replica = judge_replica(b, node, p);
+        if (replica->director == 1 && replica->role == WG_ROLE_LEADER &&
+            (leader == WG_NODE_NONE || replica->term > term)) {
+            leader = node;
+            term = replica->term;
         }
     }
-    return WG_NODE_NONE;
+    return leader;
 }
 
 wg_node_id judge_raft_leader(const struct sim_judges *b, wg_partition_id p) {

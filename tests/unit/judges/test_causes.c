@@ -40,6 +40,18 @@ static void a_partition_needs_only_its_leader_and_a_majority(void **state) {
     world_free(w);
 }
 
+static void a_frozen_leader_does_not_hide_its_successor(void **state) {
+    (void)state;
+    struct world *w = settled();
+    world_director(w, 0, 1);
+    world_fact(w, SIM_FACT_BROKER_PAUSED, 0, 1, 0, 0, 0);
+    assert_int_equal(judge_leader(w->judges, 1), 0);
+    world_claim(w, 1, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
+    world_director(w, 1, 2);
+    assert_int_equal(judge_leader(w->judges, 1), 1);
+    world_free(w);
+}
+
 static void a_lost_message_disturbs_only_its_link(void **state) {
     (void)state;
     struct world *w = settled();
@@ -108,6 +120,7 @@ static void a_later_reservation_does_not_hide_an_earlier_one(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_partition_needs_only_its_leader_and_a_majority),
+        cmocka_unit_test(a_frozen_leader_does_not_hide_its_successor),
         cmocka_unit_test(a_lost_message_disturbs_only_its_link),
         cmocka_unit_test(a_failed_call_disturbs_only_the_replica_that_made_it),
         cmocka_unit_test(a_long_call_ends_with_its_process),

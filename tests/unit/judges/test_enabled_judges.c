@@ -137,6 +137,22 @@ static void judge_export_at_least_once_waits_until_all_brokers_have_enabled(void
     world_free(w);
 }
 
+static void export_position_dates_a_snapshot_by_its_processed_position(void **state) {
+    (void)state;
+    for (int is_newer = 0; is_newer < 2; is_newer++) {
+        struct world *w = disabled();
+        enable(w, 3, OTHER + 1);
+        wg_position enabled_at = w->next_position - 1;
+        world_commands(w, 1, 3);
+        w->now += 10 * WG_MINUTE;
+        world_snapshot(w, 0, 2, enabled_at + is_newer, 3);
+        world_reinstall(w, 0);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)-1, 300, 1);
+        assert_int_equal(world_count(w, "export-position"), is_newer);
+        world_free(w);
+    }
+}
+
 static void judge_export_position_lets_an_enabled_exporter_begin_anew(void **state) {
     (void)state;
     for (int anew = 0; anew < 2; anew++) {
@@ -666,6 +682,7 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_lets_a_follower_copy_a_later_position),
         cmocka_unit_test(judge_export_position_lets_a_deleted_exporter_return),
         cmocka_unit_test(judge_export_at_least_once_waits_until_all_brokers_have_enabled),
+        cmocka_unit_test(export_position_dates_a_snapshot_by_its_processed_position),
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),
         cmocka_unit_test(judge_export_position_knows_that_a_killed_snapshot_may_lack_an_absent_exporter),
         cmocka_unit_test(judge_configuration_fidelity_fires_when_a_disabled_exporter_gets_records),

@@ -33,7 +33,7 @@ struct row {
     bool live;
     bool deleted; /* by this process, for an exporter that it lacks; no start has followed */
     uint64_t version;   /* of the metadata that it was started under last */
-    wg_time version_since;
+    wg_position version_since; /* the last committed position when that version started */
     wg_time started;    /* last */
     uint32_t source;    /* by the replica's setting: its number + 1, 0 = none */
     uint64_t snapshot_version;
@@ -157,7 +157,9 @@ static void begin(struct sim_judges *b, wg_node_id node, const struct wg_claim *
         row->started = b->now;
         bool copy = claim->d > row->version && (wg_position)claim->b > ledger->stored_highest;
         ledger->stored_highest = copy ? (wg_position)claim->b : ledger->stored_highest;
-        row->version_since = claim->d != row->version ? b->now : row->version_since;
+        if (claim->d != row->version) {
+            row->version_since = judge_canon(b, claim->partition)->last_position;
+        }
         row->version = claim->d;
         row->deleted = row->starts = false;
         row->acked = WG_POSITION_NONE;
@@ -261,7 +263,7 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
         row->in_doubt = (received && judge_enabled_changed(b, claim->partition, e)) || row->deleted;
         row->in_doubt |= !received && row->position == WG_POSITION_NONE; /* added after the copy */
         /* Its rows may have been read before the exporter was enabled anew. */
-        bool later = b->now < row->version_since + b->setup->snapshot_period;
+        bool later = (wg_position)claim->c <= row->version_since;
         row->snapshot_version = received || later || !row->live ? 0 : row->version;
     }
 }

@@ -627,6 +627,17 @@ static void judge_retention_counts_from_when_a_replica_has_the_entries(void **st
     world_free(w);
 }
 
+static void check_that_only_a_stalled_call_delays_retention(void) {
+    for (int stalls = 0; stalls < 2; stalls++) {
+        struct world *w = with_a_long_log();
+        go_on(w, 40);
+        sim_judges_exporter_works(w->judges, 0, w->now + (stalls ? 31 : 3) * WG_SECOND);
+        go_on(w, 60);
+        assert_int_equal(world_count(w, "retention"), stalls ? 0 : 3);
+        world_free(w);
+    }
+}
+
 static void retention_waits_for_the_bound_and_for_a_disturbed_replica(void **state) {
     (void)state;
     struct world *w = with_a_long_log();
@@ -636,6 +647,7 @@ static void retention_waits_for_the_bound_and_for_a_disturbed_replica(void **sta
     go_on(w, 40);
     assert_int_equal(world_count(w, "retention"), 2); /* only broker 1 has missed the message */
     world_free(w);
+    check_that_only_a_stalled_call_delays_retention();
 }
 
 /* Snapshots wait for what is written by then: a command was processed, and its follow-ups come seconds later. */

@@ -117,7 +117,7 @@ const struct judge_rule judge_retention_rule = {
         "Every replica, if nothing has disturbed it, the leader or a majority for that long, and "
         "commits keep up "
         "with the load. Disabled exporters do not delay compaction. These do: a backup in "
-        "progress, a full disk, an exporter call that lasts 2 s or more, an exporter that was "
+        "progress, a full disk, an exporter call that lasts 30 s or more, an exporter that was "
         "removed from the configuration (from version 8.8), and records that a continuous backup "
         "does not contain yet.",
     .copies = JUDGE_PER_PARTITION,

@@ -75,9 +75,18 @@ bool sim_hold_item(struct sim_cluster *c, const struct sim_item *item) {
     return true;
 }
 
+/* Such a command delays nothing any more, because its retries go to the new leader. */
+static bool is_for_former_leader(const struct sim_cluster *c, const struct sim_item *item) {
+    const struct wg_message *message = item->kind == SIM_ITEM_MESSAGE ? item->ptr : NULL;
+    return message != NULL && message->kind == WG_MSG_COMMAND &&
+           sim_cluster_leader(c, message->partition) != message->to;
+}
+
 void sim_hold_mark(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->held.count; i++) {
-        sim_transport_mark(c, &c->held.items[i]);
+        if (!is_for_former_leader(c, &c->held.items[i])) {
+            sim_transport_mark(c, &c->held.items[i]);
+        }
     }
 }
 

@@ -16,7 +16,7 @@ __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_
     for (uint32_t i = 0; i < judges->not_checked.count; i++) {
         struct sim_not_checked *entry = judge_deque_at(&judges->not_checked, i);
         if (entry->exporter == new.exporter &&
-            entry->excused == new.excused &&is_same(entry->check, new.check) &&
+            entry->excused == new.excused && is_same(entry->check, new.check) &&
             is_same(entry->reason, new.reason)) {
             entry->count += new.count;
             return;

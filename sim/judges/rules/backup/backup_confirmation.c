@@ -74,15 +74,15 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
 static void on_tick(struct sim_judges *b) {
     for (wg_partition_id p = 1; p <= b->partition_count && b->setup->continuous_backups; p++) {
         struct confirmations *own = confirmations_of(b, p);
-        if (own->awaited == 0 ||
-            b->now - own->since < CONFIRMED_WITHIN + 10 * b->setup->store.latency) {
+        wg_time limit = CONFIRMED_WITHIN + 10 * b->setup->store.latency;
+        if (own->awaited == 0 || b->now - own->since < limit) {
             continue;
         }
         /* The leader tries once, when the store has reported that the backup is complete. */
         judge_weigh(b, RULE_BACKUP_CONFIRMATION);
         judge_violate(b, RULE_BACKUP_CONFIRMATION,
                       JUDGE_WHERE(sim_reason("not-confirmed"), judge_at_partition(p, WG_NODE_NONE),
-                                  own->begun),
+                                  judge_later(own->begun, own->since - limit)),
                       SIM_BLAME_ENGINE, p, -1,
                       "backup %lld was completed %lld s ago, but the log does not confirm it",
                       (long long)own->awaited, (long long)((b->now - own->since) / WG_SECOND));

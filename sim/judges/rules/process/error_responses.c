@@ -12,6 +12,7 @@
 #include "sim/judges/rules/process/client_model.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define SETTLED (15 * WG_SECOND)
 #define IDLE (5 * WG_SECOND)
@@ -87,11 +88,15 @@ static void violate(const struct rejected *r, const char *reason, const char *er
                     const char *although) {
     char kind[JUDGE_KIND_TEXT];
     uint32_t type = (uint32_t)r->own->last.value_type << 8 | r->own->last.intent;
-    judge_violate(
-        r->b, RULE_ERROR_RESPONSES,
-        JUDGE_WHERE(sim_reason(reason), judge_at_majority(r->node, r->p, 0), r->b->now - SETTLED),
-        SIM_BLAME_ENGINE, r->p, -1, "broker %u rejected %s with %s, although %s", r->node,
-        judge_kind_name(r->b, WG_COMMAND << 16 | type, kind), error, although);
+    /* A pause and a full disk each have their own error. */
+    uint64_t except =
+        (strcmp(reason, "disk-not-full") == 0 ? SIM_BY(PAUSE) : 0) |
+        (strcmp(reason, "internal-error") == 0 ? SIM_BY(PAUSE) | SIM_BY(WATERMARK) : 0);
+    judge_violate(r->b, RULE_ERROR_RESPONSES,
+                  JUDGE_WHERE(sim_reason(reason), judge_at_majority(r->node, r->p, 0),
+                              r->b->now - SETTLED, .except = except),
+                  SIM_BLAME_ENGINE, r->p, -1, "broker %u rejected %s with %s, although %s", r->node,
+                  judge_kind_name(r->b, WG_COMMAND << 16 | type, kind), error, although);
 }
 
 static void check_requests(const struct rejected *r) {

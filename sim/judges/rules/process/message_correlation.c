@@ -765,7 +765,8 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
     struct judge_context context = context_of(b, p, item->home);
     if (item->offered < 0 && item->stray_since != 0) { /* its closing is sent only once */
         context = (struct judge_context){.place = context.place,
-                                         .since = item->stray_since - leaders_known(b)};
+                                         .since = item->stray_since - leaders_known(b),
+                                         .except = SIM_BY(RAFT_NETWORK)};
     }
     if (item->offered >= 0) {
         context.except &= ~SIM_BY(LOG_FULL);

@@ -480,11 +480,6 @@ const char *sim_judge_id(uint32_t judge) {
     return judge_rules[judge]->id;
 }
 
-uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge) {
-    assert(judge < RULE_COUNT);
-    return judges->judged[judge];
-}
-
 uint32_t sim_judges_violation_count(const struct sim_judges *judges) {
     return judges->violation_count;
 }

@@ -46,3 +46,26 @@ uint64_t sim_judges_evaluations(const struct sim_judges *judges, const char *che
     enum judge_rule_number rule = judge_rule_named(check);
     return rule == RULE_COUNT ? 0 : judges->judged[rule];
 }
+
+static bool names_cause(const char *reason) {
+    for (enum sim_cause cause = 0; cause < SIM_CAUSE_COUNT; cause++) {
+        if (is_same(reason, judge_cause_text(cause))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Tracing a deviation to a recorded cause is a check. Any other exemption has skipped one. */
+uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge) {
+    assert(judge < RULE_COUNT);
+    uint64_t skipped = 0;
+    for (uint32_t i = 0; i < judges->not_checked.count; i++) {
+        const struct sim_not_checked *entry = judge_deque_at(&judges->not_checked, i);
+        if (entry->excused && is_same(entry->check, judge_rules[judge]->id) &&
+            !names_cause(entry->reason)) {
+            skipped += entry->count;
+        }
+    }
+    return judges->judged[judge] > skipped ? judges->judged[judge] - skipped : 0;
+}

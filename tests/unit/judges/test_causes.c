@@ -2,7 +2,7 @@
 #include "excused.h"
 #include "judge_world.h"
 
-#include "sim/judges/models/models.h"
+#include "sim/judges/rule.h"
 
 /* Two partitions. Broker 0 has led the first one for a minute. */
 static struct world *settled(void) {
@@ -99,6 +99,9 @@ static void a_failure_needs_the_mark_and_is_counted_with_its_denominator(void **
     world_expect_only(w, "giving-up");
     assert_int_equal(count_excused(w->judges, "giving-up"), 1);
     assert_int_equal(sim_judges_evaluations(w->judges, "giving-up"), 2);
+    assert_int_equal(sim_judges_judged(w->judges, RULE_GIVING_UP), 2);
+    sim_judges_excused(w->judges, "giving-up", "it could not be evaluated", 1);
+    assert_int_equal(sim_judges_judged(w->judges, RULE_GIVING_UP), 1);
     assert_string_equal(sim_judges_not_checked_at(w->judges, 0)->reason, "a disk call failed");
     world_free(w);
 }

@@ -8,8 +8,9 @@ static const wg_time pause = 60 * WG_SECOND;
 
 struct leftovers {
     struct backup_work work;
-    int64_t latest; /* younger ones are taken by this leader */
+    int64_t latest; /* newer backups belong to this leader or to a successor */
     uint32_t next;  /* of those found */
+    bool is_periodic;
 };
 
 void backup_look_later(struct wg_backups *backups) {
@@ -42,8 +43,12 @@ static struct wg_backup_task *leftovers_next(struct backup_work *work,
                      (uint64_t)manifest->checkpoint_id, WG_BACKUP_FAILED,
                      (uint64_t)manifest->checkpoint_position, 0);
             return wg_backup_give_up(backups->env, &backups->layout, manifest,
-                                     l->latest == INT64_MAX ? LEFT : BACKUP_LEADER_CHANGED);
+                                     l->is_periodic ? LEFT : BACKUP_LEADER_CHANGED);
         }
+    }
+    const char *why;
+    if (l->is_periodic && done == work->kept && wg_backup_task_status(done, &why) == WG_OK) {
+        backups->was_clean = true;
     }
     /* A former leader that was frozen may begin a backup at any later time. */
     backup_look_later(backups);
@@ -53,15 +58,20 @@ static struct wg_backup_task *leftovers_next(struct backup_work *work,
 static const struct backup_work_ops leftovers_ops = {leftovers_next, NULL, NULL,
                                                      sizeof(struct leftovers)};
 
-static void look(struct wg_backups *backups, int64_t latest) {
+static void look(struct wg_backups *backups, int64_t latest, bool is_periodic) {
     struct leftovers *l = (struct leftovers *)backup_work_new(backups, &leftovers_ops);
     l->latest = latest;
+    l->is_periodic = is_periodic;
     backup_work_begin(&l->work);
 }
 
 void wg_backups_recover(struct wg_backups *backups, int64_t latest) {
     backups->begun = latest > backups->begun ? latest : backups->begun;
-    look(backups, latest);
+    look(backups, latest, false);
 }
 
-void backup_look_now(struct wg_backups *backups) { look(backups, INT64_MAX); }
+/* After a restore, the store may hold abandoned backups that are newer than the log. Once they have
+ * been failed, a newer backup can only be a successor's. */
+void backup_look_now(struct wg_backups *backups) {
+    look(backups, backups->was_clean ? backups->begun : INT64_MAX, true);
+}

@@ -45,6 +45,7 @@ struct wg_backups {
     const char *dir;
     struct wg_snapshots *snapshots;
     uint32_t *calls;
+    bool was_clean;            /* a periodic search has succeeded and found no abandoned backup */
     struct backup_work *works; /* the oldest first */
     int64_t begun;             /* the highest id whose backup has begun, here or before */
     struct backup_hold holds[BACKUP_HOLDS];

@@ -490,6 +490,25 @@ static void what_the_former_leader_begins_late_is_found(void **unused) {
     broker_free(&b);
 }
 
+static void newer_backup_is_failed_only_until_a_search_is_clean(void **unused) {
+    (void)unused;
+    struct broker b = broker_new(0);
+    make_in_progress(&b, 2, 4); /* from before a restore */
+    lead(&b);
+    wg_backups_recover(b.backups, 3);
+    settle(&b);
+    mem_store_arm(b.world.store, MEM_STORE_DENIED, 0, 1);
+    look_again(&b);
+    assert_int_equal(backup(&b, 4).backup, WG_BACKUP_IN_PROGRESS);
+    look_again(&b);
+    assert_int_equal(backup(&b, 4).backup, WG_BACKUP_FAILED);
+    look_again(&b);
+    make_in_progress(&b, 2, 5); /* by a successor */
+    look_again(&b);
+    assert_int_equal(backup(&b, 5).backup, WG_BACKUP_IN_PROGRESS);
+    broker_free(&b);
+}
+
 /* Both leaders start backup 3, and this one is still uploading at the next search. */
 static void former_leaders_copy_of_a_running_backup_is_failed(void **unused) {
     (void)unused;
@@ -767,6 +786,7 @@ int main(void) {
         cmocka_unit_test(backup_that_is_completed_after_all_stays_so),
         cmocka_unit_test(what_is_left_is_looked_for_again),
         cmocka_unit_test(what_the_former_leader_begins_late_is_found),
+        cmocka_unit_test(newer_backup_is_failed_only_until_a_search_is_clean),
         cmocka_unit_test(former_leaders_copy_of_a_running_backup_is_failed),
         cmocka_unit_test(backup_that_could_not_be_failed_is_failed_later),
         cmocka_unit_test(save_that_is_refused_leaves_the_other),

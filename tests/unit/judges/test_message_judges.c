@@ -204,6 +204,21 @@ static void offer_that_is_not_discarded_excuses_nothing(void **unused) {
     }
 }
 
+static void repeated_offer_is_not_discarded_with_a_later_batch(void **unused) {
+    (void)unused;
+    for (wg_term committed_in = 1; committed_in <= 2; committed_in++) {
+        struct rig *r = rig_new();
+        open_both(r);
+        subscription(r, WG_MESSAGE_SUBSCRIPTION_CORRELATING, 11, 1, wg_key_encode(MESSAGES, 50));
+        r->entry.term = committed_in;
+        commit(r, MESSAGES);
+        start_term(r, 2, 19);
+        assert_int_equal(violations_after_taking(r, 1, 1), 0);
+        assert_int_equal(violations_after_taking(r, 2, 2), committed_in == 1);
+        rig_free(r);
+    }
+}
+
 static void refused_message_may_go_to_another(void **unused) {
     (void)unused;
     struct rig *r = rig_new();
@@ -746,6 +761,7 @@ int main(void) {
         cmocka_unit_test(judge_message_correlation_fires_when_a_message_goes_to_two),
         cmocka_unit_test(discarded_offer_excuses_only_its_own_instance),
         cmocka_unit_test(offer_that_is_not_discarded_excuses_nothing),
+        cmocka_unit_test(repeated_offer_is_not_discarded_with_a_later_batch),
         cmocka_unit_test(refused_message_may_go_to_another),
         cmocka_unit_test(message_and_waiter_have_to_meet),
         cmocka_unit_test(expired_message_is_no_more),

@@ -41,7 +41,8 @@
  * command is committed, so the batch comes; hence only what is 90 s old.
  * Evidence: committed records (facts DISK_WRITE, claim COMMIT), causes.h.
  * Memory: 120 bytes per message until it expires, 100 per open subscription on either side, on the
- * instance's for 90 s longer; paged, 64 for each message that an instance has ever taken. */
+ * instance's for 90 s longer; paged, 64 for each message that an instance has ever taken and 16
+ * for each offer. */
 #include "sim/base/paged_pairs.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
@@ -89,6 +90,7 @@ struct correlation {
     int64_t expired_deadline;   /* the latest one of those; earlier looks had other clocks */
     wg_time expired_at;         /* when it ended the last one */
     struct judge_deque terms;   /* struct term_start, of the committed log */
+    struct sim_paged_pairs committed_offers; /* see offer_pair */
 };
 
 struct taker {
@@ -125,6 +127,7 @@ static void release(void *state) {
     judge_map_free(&own->correlation.by_waiter);
     judge_map_free(&own->correlation.offered);
     judge_deque_free(&own->correlation.terms);
+    sim_pairs_free(&own->correlation.committed_offers);
     judge_deque_free(&own->home.offers);
     sim_paged_free(&own->home.takers);
     sim_pairs_free(&own->home.takers_by_message);
@@ -313,13 +316,33 @@ static void on_new_entry(struct sim_judges *b, wg_partition_id p, const struct j
     }
 }
 
-/* Whether a later leader has discarded results that the sender had written. */
-static bool is_discarded(const struct sim_judges *b, const struct wg_command_origin *origin) {
+/* Offers of one message to one waiter are adjacent, in the order of their terms. */
+static struct sim_pair offer_pair(const struct judge_detail *detail, uint64_t waiter,
+                                  wg_term term) {
+    uint64_t hash = both(taking(detail), waiter) & ~(uint64_t)UINT32_MAX;
+    return (struct sim_pair){(uint64_t)detail->message, hash | (uint32_t)term};
+}
+
+/* Whether the offer was committed in or before the term of its sender. */
+static bool is_committed(const struct correlation *c, const struct judge_detail *detail,
+                         const struct taker *taker) {
+    struct sim_pair first = offer_pair(detail, taker->waiter, 0), found;
+    struct sim_pair_cursor cursor = sim_pairs_seek(&c->committed_offers, first);
+    return sim_pairs_next(&c->committed_offers, &cursor, &found) && found.key == first.key &&
+           found.value - first.value <= taker->origin.term;
+}
+
+/* Whether a later leader has discarded the offer. The origin alone does not tell, because a
+ * repeated offer is older than the sender's last write. */
+static bool is_discarded(const struct sim_judges *b, const struct judge_detail *detail,
+                         const struct taker *taker) {
+    const struct wg_command_origin *origin = &taker->origin;
     wg_partition_id p = origin->partition;
     for (uint32_t i = 0; p != 0 && i < correlation_of(b, p)->terms.count; i++) {
         const struct term_start *start = judge_deque_at(&correlation_of(b, p)->terms, i);
         if (start->term > origin->term) {
-            return start->after < origin->written;
+            return start->after < origin->written &&
+                   !is_committed(correlation_of(b, p), detail, taker);
         }
     }
     return false;
@@ -337,7 +360,7 @@ static bool find_taker(const struct sim_judges *b, const struct judge_detail *de
            pair.key == (uint64_t)detail->message) {
         const struct taker *taker = sim_paged_at(&all->takers, pair.value);
         if (taker->taking == taking(detail) &&
-            (!found || taker->waiter == detail->waiter || !is_discarded(b, &taker->origin))) {
+            (!found || taker->waiter == detail->waiter || !is_discarded(b, detail, taker))) {
             *ret_taker = *taker;
             found = true;
         }
@@ -564,14 +587,14 @@ static struct wg_command_origin take_origin(struct taken *home, wg_position comm
 /* Rule 2. */
 static void check_first_taker(struct sim_judges *b, wg_partition_id p,
                               const struct judge_record *record, const struct judge_detail *detail,
-                              const struct wg_command_origin *origin) {
+                              const struct taker *taker) {
     struct taker known;
     if (!find_taker(b, detail, &known)) {
         return;
     }
     if (known.waiter == detail->waiter) {
         violate(b, p, record, "taken-twice", "correlates a message to the same instance twice");
-    } else if (is_discarded(b, &known.origin) || is_discarded(b, origin)) {
+    } else if (is_discarded(b, detail, &known) || is_discarded(b, detail, taker)) {
         judge_excuse(b, RULE_MESSAGE_CORRELATION,
                      "a deposed leader sent the message to another instance without committing it");
     } else {
@@ -585,7 +608,7 @@ static void take(struct sim_judges *b, wg_partition_id p, const struct judge_rec
     struct taken *all = home_of(b, 1);
     struct taker taker = {taking(detail), detail->waiter,
                           take_origin(home_of(b, p), record->source)};
-    check_first_taker(b, p, record, detail, &taker.origin);
+    check_first_taker(b, p, record, detail, &taker);
     sim_pairs_insert(&all->takers_by_message,
                      (struct sim_pair){(uint64_t)detail->message, all->takers.count});
     all->takers.elem = sizeof(struct taker);
@@ -690,6 +713,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
             continue;
         }
         const struct judge_detail *detail = judge_entry_detail(entry, record);
+        if (is_offer(record)) {
+            sim_pairs_insert(&own->correlation.committed_offers,
+                             offer_pair(detail, detail->waiter, entry->term));
+        }
         if (record->value_type == WG_VT_MESSAGE) {
             message_event(b, p, record, detail);
         } else if (record->value_type == WG_VT_MESSAGE_SUBSCRIPTION) {

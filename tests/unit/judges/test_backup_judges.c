@@ -3,6 +3,7 @@
 #include "sim/judges/rule.h"
 #include "unit/judges/judge_world.h"
 
+#include "waggle/command_message.h"
 #include "waggle/store.h"
 
 #include <stdio.h>
@@ -441,6 +442,25 @@ static void judge_backup_cut_fires_when_a_message_crosses_it(void **unused) {
     }
 }
 
+static void origin_is_found_by_term_and_position_or_reported_missing(void **unused) {
+    (void)unused;
+    for (uint32_t i = 0; i < 4; i++) {
+        struct world *w = with_store();
+        struct wg_command_message message = {.head.partition = 1, .origin = {2, 1, 150, 151}};
+        struct world_record command = {.record_type = WG_COMMAND,
+                                       .value_type = WG_VT_MESSAGE_SUBSCRIPTION};
+        sim_judges_command_written(w->judges, &message.head, 2 - i / 2, w->next_position + i % 2);
+        world_entry(w, 2, &command, 1);
+        checkpoint(w, 1, 100, WG_CHECKPOINT_CREATED, 3, 100);
+        checkpoint(w, 2, 100, WG_CHECKPOINT_CREATED, 3, 100);
+        judge_backup_cut_rule.on.finish(w->judges);
+        assert_int_equal(world_count(w, "backup-cut"), i == 0);
+        const struct sim_not_checked *note = sim_judges_not_checked_at(w->judges, 0);
+        assert_string_equal(note == NULL ? "" : note->check, i == 0 ? "" : "backup-cut");
+        world_free(w);
+    }
+}
+
 /* --- backup-kept ------------------------------------------------------------------------------ */
 
 static void name_manifest(char name[64], wg_partition_id p, int64_t id) {
@@ -497,6 +517,7 @@ int main(void) {
         cmocka_unit_test(judge_checkpoint_ids_fires_when_one_comes_again),
         cmocka_unit_test(delete_that_overtakes_its_create_keeps_the_cut),
         cmocka_unit_test(judge_backup_cut_fires_when_a_message_crosses_it),
+        cmocka_unit_test(origin_is_found_by_term_and_position_or_reported_missing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

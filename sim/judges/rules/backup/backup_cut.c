@@ -30,6 +30,14 @@ static void release(void *state) {
     judge_deque_free(&own->cuts);
 }
 
+/* Commands that only a message can have brought. Distributed ones look like those of clients. */
+static bool needs_origin(const struct judge_record *record) {
+    return record->record_type == WG_COMMAND && record->source <= 0 &&
+           (record->value_type == WG_VT_MESSAGE_SUBSCRIPTION ||
+            record->value_type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION ||
+            record->value_type == WG_VT_COMMAND_DISTRIBUTION);
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     if (b->setup->store.look == NULL || entry->count == 0) {
         return;
@@ -45,6 +53,9 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
         own->cuts.elem = sizeof(struct cut);
         *(struct cut *)judge_deque_push(&own->cuts) =
             (struct cut){p, judge_entry_detail(entry, record)->checkpoint, record->source};
+    } else if (needs_origin(record)) {
+        sim_judges_not_checked(b, judge_backup_cut_rule.id, -1,
+                               "the sender of a command between partitions is unknown", 1);
     }
 }
 

@@ -16,6 +16,9 @@
 #define LIMIT (5 * WG_MINUTE) /* plus the time of two compactions */
 #define OUTSIDE_LEADER_GRACE (30 * WG_SECOND) /* in which it may step down or be replaced */
 #define COMPACTION_SLACK (15 * WG_SECOND)
+/* Longer than the checkers' limits for timers, and for commands between partitions. */
+#define OBSERVATION (20 * WG_SECOND)
+#define OBSERVATION_WITH_PEERS (100 * WG_SECOND)
 
 struct progress {
     uint32_t goal; /* index of the first one that is not reached */
@@ -23,7 +26,7 @@ struct progress {
     wg_time since;
     wg_position committed;
     wg_index commit_index;
-    uint64_t jobs_completed;         /* in all partitions */
+    uint64_t jobs_completed;
     wg_position *exporter_positions; /* on the leader */
 
     wg_position exported; /* the highest sum of positions that `exports` has seen */
@@ -35,6 +38,7 @@ struct sim_liveness {
     struct sim_core core;
     wg_time began, deadline;
     wg_time faults_end; /* as planned; a wiped broker must not return earlier */
+    wg_time connected;  /* when the last partition learned the leaders of the others */
     struct progress *partitions;
 };
 
@@ -130,7 +134,7 @@ static bool reaches_other_partitions(const struct replica *r) {
 
 /* Workers may be slower than the load, so that some jobs always wait. */
 static bool offers_jobs(const struct replica *r) {
-    return sim_workload_counters(r->c->workload).jobs_completed > r->progress->jobs_completed ||
+    return sim_gauge_jobs_completed(r->c->judges, r->p) > r->progress->jobs_completed ||
            !sim_has_abandoned_jobs(r->c, r->p, &r->progress->why);
 }
 
@@ -219,9 +223,12 @@ static bool reaches_goal(struct replica *r) {
 
 static void begin_next_goal(const struct replica *r) {
     struct progress *progress = r->progress;
+    if (goals[progress->goal] == reaches_other_partitions) {
+        r->phase->connected = r->c->now;
+    }
     progress->goal++;
     progress->since = r->c->now;
-    progress->jobs_completed = sim_workload_counters(r->c->workload).jobs_completed;
+    progress->jobs_completed = sim_gauge_jobs_completed(r->c->judges, r->p);
     progress->committed = sim_judges_last_position(r->c->judges, r->p);
     progress->commit_index = sim_judges_last_index(r->c->judges, r->p);
     for (uint32_t e = 0; e < r->c->scenario->exporter_count; e++) {
@@ -270,6 +277,14 @@ static void report(struct sim_liveness *phase, struct sim_wait_reason *why) {
     text_free(&what);
 }
 
+/* Timers, correlations and distributions have no goals. Their checkers' time limits must be able to
+ * expire before the remaining faults end. */
+static bool is_observing(const struct sim_liveness *phase) {
+    const struct sim_cluster *c = phase->c;
+    wg_time period = c->scenario->cluster.peers ? OBSERVATION_WITH_PEERS : OBSERVATION;
+    return c->active_count > 0 && c->now < phase->connected + period;
+}
+
 bool sim_liveness_is_over(struct sim_liveness *phase) {
     struct sim_cluster *c = phase->c;
     struct progress *last = NULL; /* the partition that has reached the fewest goals */
@@ -285,6 +300,9 @@ bool sim_liveness_is_over(struct sim_liveness *phase) {
         }
     }
     if (c->active_count > 0 && c->now < phase->faults_end) {
+        return false;
+    }
+    if (last == NULL && is_observing(phase)) {
         return false;
     }
     if (last == NULL) {

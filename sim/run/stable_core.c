@@ -130,9 +130,16 @@ static struct sim_node_set in_contact_with(const struct sim_cluster *c, wg_node_
     return nodes;
 }
 
+/* Such a replica must leave Raft by itself. */
+static bool has_failed(const struct sim_broker *broker, wg_partition_id p) {
+    struct wg_partition_view view;
+    return wg_node_glance(broker->node, p, &view) == WG_OK && view.failed;
+}
+
 bool sim_core_heal_leader(struct sim_cluster *c, struct sim_core *core, wg_partition_id p) {
     wg_node_id leader = sim_cluster_leader(c, p);
-    if (leader == WG_NODE_NONE || sim_nodes_has(&core->healed, leader)) {
+    if (leader == WG_NODE_NONE || sim_nodes_has(&core->healed, leader) ||
+        has_failed(c->brokers[leader], p)) {
         return false;
     }
     struct sim_node_set contacts = in_contact_with(c, leader);

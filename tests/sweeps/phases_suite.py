@@ -69,6 +69,13 @@ steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
                 seen.add(names[times(timeline, kind="fault.end")[0]])
             self.assertEqual(seen, expected)
 
+    def test_remaining_faults_outlast_the_time_limits_of_checkers(self):
+        body = CORE + "faults: [{ at: 19s, for: 2s, fault: cluster.powerLoss }]\n"
+        for process, seconds in (("{ task: work }", 20), ("{ message: paid, key: order }", 100)):
+            [timeline] = self.timelines(f"{body}processes: [{{ id: p, steps: [{process}] }}]")
+            begin, end = liveness_phase(timeline)
+            self.assertGreater(end - begin, seconds * SECOND)
+
     def test_without_an_intact_majority_it_is_not_checked(self):
         body = "duration: 2s\nheal: coreFirst\nverify: brief\nbudget: exceed\n"
         body += "faults: [{ at: 1s, fault: disk.bitRot, file: snapshot, target: all }]"

@@ -1,6 +1,7 @@
 /* Judges of committed records and of the process model. */
 #include "judge_world.h"
 
+#include "sim/judges/gauges.h"
 #include "sim/judges/rule.h"
 
 #define CLIENT 7u /* the stream id that judge_world.c writes */
@@ -810,12 +811,24 @@ static void a_job_that_recurs_is_available_again(void **state) {
     world_free(w);
 }
 
+static void only_completed_jobs_count_as_progress(void **unused) {
+    (void)unused;
+    struct world *w = world_new();
+    wg_position source = commit_one(w, command(WG_VT_JOB, WG_JOB_COMPLETE));
+    commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_CANCELED, key(2), source), key(1)));
+    assert_int_equal(sim_gauge_jobs_completed(w->judges, 1), 0);
+    commit_one(w, of_instance(event(WG_VT_JOB, WG_JOB_COMPLETED, key(3), source), key(1)));
+    assert_int_equal(sim_gauge_jobs_completed(w->judges, 1), 1);
+    world_free(w);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_positions_fires_when_a_position_is_left_out),
         cmocka_unit_test(judge_positions_fires_when_a_batch_disagrees_with_its_entry),
         cmocka_unit_test(a_job_is_abandoned_when_polls_pass_it_by),
         cmocka_unit_test(a_job_that_recurs_is_available_again),
+        cmocka_unit_test(only_completed_jobs_count_as_progress),
         cmocka_unit_test(judge_positions_fires_when_a_record_has_another_position),
         cmocka_unit_test(judge_positions_fires_when_the_source_is_no_command),
         cmocka_unit_test(judge_positions_fires_when_the_source_lies_ahead),

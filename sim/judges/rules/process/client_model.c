@@ -26,6 +26,7 @@
  * Memory: about 80 bytes per request under way and 40 per open instance and job. */
 #include "sim/judges/rules/process/client_model.h"
 
+#include "sim/judges/gauges.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/rule.h"
 
@@ -65,7 +66,7 @@ struct client_model {
     struct judge_map banned;    /* instances */
     struct judge_map available; /* jobs that wait for a worker -> since when */
     wg_time polled_at;          /* when a worker's poll was last committed */
-    uint64_t creations, created;
+    uint64_t creations, created, jobs_completed;
     uint64_t stuck;             /* open instances that wait for nothing */
     wg_position last_followed; /* highest command with a committed outcome */
     wg_position last_follow_up; /* highest command that the engine left for a later batch */
@@ -526,6 +527,7 @@ static void follow_jobs(const struct sim_judges *b, struct client_model *model,
         judge_map_put(&model->available, (uint64_t)record->key, (uint64_t)b->now);
     } else {
         judge_map_remove(&model->available, (uint64_t)record->key);
+        model->jobs_completed += record->intent == WG_JOB_COMPLETED;
     }
 }
 
@@ -573,6 +575,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
             follow_jobs(b, model, entry, &entry->records[i]);
         }
     }
+}
+
+uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p) {
+    return model_of(b, p)->jobs_completed;
 }
 
 uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition) {

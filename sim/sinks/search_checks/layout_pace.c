@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define FAILURE_IGNORED sim_reason("failure-ignored") /* of a schema or an incident update */
 #define MARGIN WG_SECOND
 #define LATENCIES 50 /* for two responses, with any likely jitter */
 #define LONGEST_CHECKED_TIMEOUT (10 * WG_MINUTE) /* the host shortens very long ones */
@@ -125,7 +126,7 @@ static void on_return(struct search_layout *layout, struct instance *instance,
         instance->taken = (wg_position)fact->d;
     }
     if (is_ok && instance->failed_setup[0] != '\0') {
-        layout_report_on(layout, (uint32_t)fact->b, fact->partition, sim_reason("failure-ignored"),
+        layout_report_on(layout, (uint32_t)fact->b, fact->partition, FAILURE_IGNORED,
                          "went on although its request for %s had failed", instance->failed_setup);
     }
     if (instance->must_split) {
@@ -291,7 +292,7 @@ static void check_queue_read(const struct sending *s) {
                (long long)size, (long long)s->plan->incident_batch);
     }
     if (s->instance->has_failed_marks && after > s->instance->queue_read_after) {
-        REPORT(s, sim_reason("failure-ignored"),
+        REPORT(s, FAILURE_IGNORED,
                "read the queue after position %lld, although the incident updates after %lld had "
                "failed",
                (long long)after, (long long)s->instance->queue_read_after);

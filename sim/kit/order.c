@@ -22,7 +22,8 @@ static const char *const first[] = {
     "answer-lost", "service-splits", "service-read-only", "service-restarts", "response-truncated",
     "items-fail", "items-unreadable", "index-missing", "version-conflict", "template-rejected",
     "templates-lost", "index-deleted", "late-refresh", "db-rewind", "accept-intent",
-    "accept-record", "replay", "reopen", "strict-configuration", "context",
+    "accept-record", "replay", "reopen", "strict-configuration", "context", "redirect-to-login",
+    "gateway-errors",
     /* Several runs each. */
     "each-lost-response", "each-reset", "each-acknowledgement", "each-restart", "each-outage",
     "each-short-write", "each-power-loss", "each-request-pair", "each-db-shutdown",

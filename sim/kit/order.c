@@ -18,6 +18,7 @@ static const char *const first[] = {
     "huge-record", "burst", "gaps", "pause", "soft-pause", "clock-jumps", "open-fails",
     "sink-down-for-long", "power-loss", "disable-and-enable", "metadata-round-trip",
     "neighbour-open-fails", "frozen-leader", "concurrency", "leaks", "late-outages",
+    "many-partitions", "late-overwrite", "memory-growth",
     /* These apply only to some exporters. */
     "answer-lost", "service-splits", "service-read-only", "service-restarts", "response-truncated",
     "items-fail", "items-unreadable", "index-missing", "version-conflict", "template-rejected",

@@ -53,7 +53,8 @@ def with_hook(keys):
 def remembering(defect):
     """The correct one has a cache that is as large as the suite's --max-backlog allows."""
     keeps = 2000 if defect == "none" else 10**9
-    return with_hook(program(HERE.parent / "blocking_program.py", sink={}, attempts=1, keeps=keeps))
+    path = HERE.parent / "blocking_program.py"
+    return with_hook(program(path, sink={}, attempts=10**9, keeps=keeps))
 
 
 def redis(path, defect, **commands):

@@ -3,11 +3,13 @@
 #include <waggle/exporter.h>
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { BATCH = 20, STALE_MS = 3000, EVENT = 0, INCIDENT = 6 };
 #define SECOND INT64_C(1000000000)
@@ -44,18 +46,26 @@ static int32_t open_it(void *instance) {
     return self->host->schedule(self->ctx, 1, SECOND);
 }
 
+static bool sync_path(const char *path) {
+    int fd = path == NULL ? -1 : open(path, O_RDONLY);
+    bool is_synced = fd >= 0 && fsync(fd) == 0;
+    return fd >= 0 && close(fd) == 0 && is_synced;
+}
+
 static bool write_file(const struct segments *self) {
-    char path[4200];
+    char path[4200], part[4208];
     int64_t name = has(self, "named-after-stored-position") ? self->host->last_position(self->ctx)
                                                             : self->positions[0];
     int64_t end = has(self, "named-after") ? 0 : self->positions[self->count - 1];
     snprintf(path, sizeof path, "%s/%d-%" PRId64 "-%" PRId64 ".txt", getenv("WAGGLE_RUN_FOLDER"),
              self->host->partition_id(self->ctx), name, end);
-    FILE *out = fopen(path, "w");
+    snprintf(part, sizeof part, "%s.part", path);
+    FILE *out = fopen(part, "w");
     for (int i = 0; out != NULL && i < self->count; i++) {
         fprintf(out, "%d %" PRId64 "\n", self->host->partition_id(self->ctx), self->positions[i]);
     }
-    return out != NULL && fclose(out) == 0;
+    return out != NULL && fclose(out) == 0 && sync_path(part) && rename(part, path) == 0 &&
+           sync_path(getenv("WAGGLE_RUN_FOLDER"));
 }
 
 static bool flush(struct segments *self) {

@@ -147,7 +147,7 @@ static void put_flood(const struct kit_target *target, const char *cluster, FILE
 }
 
 uint64_t kit_more_growth_records(const struct kit_case *test, const struct kit_target *target) {
-    uint64_t enough = SIM_GROWTH_KEPT_FACTOR * backlog_limit(target) * 5 / 4;
+    uint64_t enough = SIM_GROWTH_KEPT_FACTOR * backlog_limit(target) * 3 / 2;
     uint64_t next = GROWTH_STEP * test->growth_records;
     next = 2 * next > enough ? enough : next;
     bool is_feasible = kit_instances_for(target, next) <= FLOOD_INSTANCES_MAX;

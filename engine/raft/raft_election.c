@@ -54,6 +54,13 @@ static void open_round(struct wg_raft *raft, enum wg_message_kind kind) {
     send_round(raft);
 }
 
+/* The leader may have failed before it confirmed the entries that this replica already had. If its
+ * log is the longest of the remaining majority, no other replica can win. */
+static bool may_have_caught_up(const struct wg_raft *raft) {
+    return !raft_has_quirk(raft, WG_QUIRK_UNREADY_NEVER_CAMPAIGNS) &&
+           raft_last_with_snapshot(raft).index >= raft->first_commit;
+}
+
 void raft_on_election_timeout(struct wg_raft *raft) {
     WG_ASSERT(raft->env, raft->role == WG_ROLE_FOLLOWER);
     wg_time wait = raft->env->now + raft->options.election_timeout;
@@ -70,7 +77,7 @@ void raft_on_election_timeout(struct wg_raft *raft) {
     }
     raft_timer_set(raft, RAFT_TIMER_POLL, wait);
     /* 1.2: a replica that is still catching up never campaigns. */
-    bool may_poll = raft->first_commit == 0 || raft->ready;
+    bool may_poll = raft->first_commit == 0 || raft->ready || may_have_caught_up(raft);
     if (may_poll && raft_mend_log(raft)) {
         raft->leader = WG_NODE_NONE;
         open_round(raft, WG_MSG_POLL_REQUEST);

@@ -118,7 +118,10 @@
       "a new leader marks only the latest of a former leader's unfinished backups as failed")      \
     X(BACKUP_FAILS_OTHER, "refused-backup-fails-other",                                            \
       "a backup that finds its id already in use marks the existing backup as failed, even if it " \
-      "is complete")
+      "is complete")                                                                               \
+    X(UNREADY_NEVER_CAMPAIGNS, "unready-replica-never-campaigns",                                  \
+      "a restarted follower campaigns only after a leader has confirmed its entries, even if no "  \
+      "other replica can win")
 
 enum wg_quirk {
 #define WG_QUIRK_ENUM(name, text, what) WG_QUIRK_##name,

@@ -191,6 +191,27 @@ static void raft_does_not_campaign_when_it_is_still_catching_up(void **state) {
     cluster_free(c);
 }
 
+static bool campaigns_with_unconfirmed_entries(uint64_t quirks) {
+    struct cluster *c = cluster_new(3);
+    c->hold = true;
+    c->options.quirks = quirks;
+    node_start(c, 0);
+    wg_term ones[] = {1, 1, 1};
+    drop_response(ask_append(c, 1, 0, 1, 0, 0, 0, ones, 3));
+    drop_response(ask_append(c, 1, 0, 1, 1, 1, 3, NULL, 0)); /* commit 3, confirms 1 */
+    cluster_run(c, 20000);
+    bool campaigns = c->sent[WG_MSG_POLL_REQUEST] > 0;
+    cluster_free(c);
+    return campaigns;
+}
+
+static void raft_campaigns_when_its_log_reaches_the_commit_index(void **state) {
+    (void)state;
+    assert_true(campaigns_with_unconfirmed_entries(0));
+    assert_false(
+        campaigns_with_unconfirmed_entries(wg_quirk_bit(WG_QUIRK_UNREADY_NEVER_CAMPAIGNS)));
+}
+
 static void raft_leads_at_once_when_it_is_the_only_member(void **state) {
     (void)state;
     struct cluster *c = cluster_new(1);
@@ -374,6 +395,7 @@ int main(void) {
         cmocka_unit_test(raft_does_not_lead_when_votes_are_of_a_term_it_has_left),
         cmocka_unit_test(raft_follows_when_a_candidate_hears_a_leader_of_its_term),
         cmocka_unit_test(raft_does_not_campaign_when_it_is_still_catching_up),
+        cmocka_unit_test(raft_campaigns_when_its_log_reaches_the_commit_index),
         cmocka_unit_test(raft_leads_at_once_when_it_is_the_only_member),
         cmocka_unit_test(raft_votes_once_when_two_ask_in_one_term),
         cmocka_unit_test(raft_refuses_a_granted_vote_when_it_is_asked_again),

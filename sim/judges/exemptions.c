@@ -56,7 +56,8 @@ static const struct exemption exemptions[] = {
     {RULE_RETENTION,
      .causes = (JUDGE_DELAYS_PROCESSING & ~SIM_BY(DISK_SHORT)) | SIM_BY(SETTINGS_MESSAGE) |
                (DELAYS_POSITIONS & ~SIM_BY(LONG_CALL)) | SIM_BY(STALLED_CALL)},
-    {RULE_SNAPSHOT_INSTALL, .causes = JUDGE_DELAYS_RAFT | SIM_BY(LEADER_CHANGE)},
+    {RULE_SNAPSHOT_INSTALL,
+     .causes = JUDGE_DELAYS_RAFT | SIM_BY(LEADER_CHANGE) | SIM_BY(INSTALL_MESSAGE)},
     {RULE_SNAPSHOT_PROGRESS, .causes = JUDGE_DISK_CALLS | JUDGE_SLOWNESS,
      .quirks = QUIRK(IDLE_LEADER_NO_SNAPSHOT)},
     {RULE_SNAPSHOT_TRANSFER, {"restarted-without-cause"}, .causes = JUDGE_BAD_DISK},
@@ -78,6 +79,7 @@ static const struct exemption exemptions[] = {
 
     {RULE_EXPORT_POSITION, {"live-position-discarded"}, .quirks = QUIRK(BROADCAST_REVIVES)},
     {RULE_EXPORT_POSITION, {"beyond-acknowledged"}, .quirks = QUIRK(RESUME_MAKES_ZERO)},
+    {RULE_EXPORTER_CONTROLLER, .causes = JUDGE_SLOWNESS},
     {RULE_EXPORTER_ISOLATION, .quirks = QUIRK(LAST_ACK_WINS) | QUIRK(ACKS_REVERSED) |
                                         QUIRK(METADATA_FORGOTTEN) | QUIRK(ZOMBIE_ROW) |
                                         QUIRK(OPEN_TRIED_AGAIN)},

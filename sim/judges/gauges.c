@@ -120,6 +120,10 @@ static uint64_t bytes_from(const struct judge_mirror *mirror, wg_index from) {
     return bytes;
 }
 
+wg_time sim_gauge_services_since(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    return judge_life(b, node, p)->services_since;
+}
+
 uint64_t sim_gauge_log_used(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     return bytes_from(judge_mirror(b, node, p), 0);
 }

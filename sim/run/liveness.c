@@ -192,8 +192,10 @@ static wg_time compaction_time(const struct sim_cluster *c) {
 }
 
 static bool compacts(const struct replica *r) {
+    wg_time installed = sim_gauge_services_since(r->c->judges, r->broker->id, r->p);
+    wg_time since = installed > r->progress->since ? installed : r->progress->since;
     return skips_periodic_work(r) ||
-           (r->c->now > r->progress->since + compaction_time(r->c) &&
+           (r->c->now > since + compaction_time(r->c) &&
             sim_judges_cuttable(r->c->judges, r->broker->id, r->p) == 0) ||
            missing(r, "log-not-compacted",
                    "broker %u keeps segments of partition %u that nobody needs", r->broker->id,

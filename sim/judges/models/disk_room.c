@@ -115,7 +115,7 @@ static wg_index due_on(struct sim_judges *b, wg_node_id node, wg_partition_id p)
         const struct judge_snapshot *snapshot = &judge_replica(b, node, p)->snapshot;
         own = snapshot->valid ? snapshot->index : 0;
         sim_judges_excused(b, "liveness",
-                           "a replica with a full disk had missed the confirmation of a backup", 1);
+                           "a replica had not learned of the latest backup in time to compact", 1);
     }
     wg_index due = judge_finished_due_index(b, p);
     wg_index kept = judge_kept_from(b, node, p, judge_finished_bound_ago(b));

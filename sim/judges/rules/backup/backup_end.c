@@ -27,7 +27,7 @@ static void on_finish(struct sim_judges *b) {
         judge_weigh(b, RULE_BACKUP_END);
         judge_violate(b, RULE_BACKUP_END,
                       JUDGE_WHERE(sim_reason("backup-never-ends"),
-                                  judge_at_replica(backup->node, backup->partition), since + 1),
+                                  judge_at_replica(WG_NODE_NONE, backup->partition), since + 1),
                       SIM_BLAME_ENGINE, backup->partition, -1,
                       "backup %lld by broker %u is still in progress after %lld s without a "
                       "disruption",

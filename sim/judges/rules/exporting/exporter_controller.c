@@ -206,7 +206,7 @@ static struct timer *overdue_timer(const struct sim_judges *b, wg_node_id node, 
     for (uint32_t i = 0; i < timers->count; i++) {
         struct timer *timer = judge_deque_at(timers, i);
         if (!timer->serves_requests && timer->due < judge_own_time(b, node) - OVERDUE &&
-            judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until < timer->set_at) {
+            timer->set_at != 0) {
             return timer;
         }
     }
@@ -221,7 +221,6 @@ static bool retry_is_overdue(const struct sim_judges *b, wg_node_id node, wg_par
     const struct judge_slot *slot = slot_of(b, node, p, retry->exporter);
     uint32_t phase = judge_exporting_phase(b, node, p);
     return slot->called <= retry->failed_at && slot->max_ack < retry->position &&
-           judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS).until < retry->failed_at &&
            (phase == WG_EXPORTING || phase == WG_EXPORTING_SOFT_PAUSED);
 }
 
@@ -238,16 +237,19 @@ static void report_late(struct sim_judges *b, wg_node_id node, wg_partition_id p
                         struct timer *timer) {
     struct director *director = director_of(b, node, p);
     struct retry *retry = &director->retry;
+    struct judge_place place = judge_at_replica(node, p);
     if (timer != NULL) {
-        judge_violate(b, RULE_EXPORTER_CONTROLLER, sim_reason("timer-late"), SIM_BLAME_ENGINE, p,
-                      (int32_t)timer->exporter,
+        judge_violate(b, RULE_EXPORTER_CONTROLLER,
+                      JUDGE_WHERE(sim_reason("timer-late"), place, timer->set_at), SIM_BLAME_ENGINE,
+                      p, (int32_t)timer->exporter,
                       "broker %u has not fired timer %u of exporter %s, which was due %lld ms ago",
                       node, timer->number, judge_exporter_id(b, timer->exporter),
                       (long long)((judge_own_time(b, node) - timer->due) / WG_MS));
         timer->set_at = 0;
         return;
     }
-    judge_violate(b, RULE_EXPORTER_CONTROLLER, sim_reason_position("retry-late", retry->position),
+    struct sim_reason reason = sim_reason_position("retry-late", retry->position);
+    judge_violate(b, RULE_EXPORTER_CONTROLLER, JUDGE_WHERE(reason, place, retry->failed_at),
                   SIM_BLAME_ENGINE, p, (int32_t)retry->exporter,
                   "broker %u has not retried record %lld with exporter %s, %lld s after attempt %u "
                   "failed",

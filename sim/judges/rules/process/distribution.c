@@ -214,6 +214,10 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
                        (part->acknowledged &&
                         judge_map_get(&own->received, at(part->key, part->partition), &known));
     if (part->is_settled || b->now < part->since + SLACK) {
+        if (is_finishing && !part->is_settled) {
+            sim_judges_not_checked(b, judge_distribution_rule.id, -1,
+                                   "a distribution had only just begun when the run ended", 1);
+        }
         return;
     }
     /* At the end of the run the load is light, unless the distributions alone can fill the log. */

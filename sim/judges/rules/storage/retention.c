@@ -50,6 +50,19 @@ static bool has_new_exporter_behind(const struct sim_judges *b, wg_node_id node,
     return false;
 }
 
+static const char *find_obstacle(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                 const struct judge_finished_sample *sample) {
+    if (b->finished_logs[p - 1].busy_since > sample->at) {
+        return "the partition had committed nothing for a while";
+    }
+    if (has_exporter_of_its_own(b, node, p)) {
+        return "a follower had an exporter that the leader lacked";
+    }
+    return has_new_exporter_behind(b, node, p, sample)
+               ? "a new exporter had not reached the latest snapshot"
+               : NULL;
+}
+
 static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r, uint32_t member,
                     const struct judge_finished_sample *sample) {
     judge_weigh(b, RULE_RETENTION);
@@ -63,11 +76,9 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
         r->complained &= ~bit;
         return;
     }
-    bool has_own = has_exporter_of_its_own(b, node, p);
-    if (has_own || has_new_exporter_behind(b, node, p, sample)) {
-        judge_excuse(b, RULE_RETENTION,
-                     has_own ? "a follower had an exporter that the leader lacked"
-                             : "a new exporter had not reached the latest snapshot");
+    const char *obstacle = find_obstacle(b, node, p, sample);
+    if (obstacle != NULL) {
+        judge_excuse(b, RULE_RETENTION, obstacle);
     } else if ((r->complained & bit) == 0) {
         bool is_reported = judge_violate(
             b, RULE_RETENTION,
@@ -84,7 +95,7 @@ static void look_at(struct sim_judges *b, wg_partition_id p, struct retention *r
 
 static void look(struct sim_judges *b, wg_partition_id p, struct retention *r) {
     const struct judge_finished_sample *sample = judge_finished_due(b, p);
-    if (sample == NULL || sample->index == 0 || b->finished_logs[p - 1].busy_since > sample->at) {
+    if (sample == NULL || sample->index == 0) {
         return;
     }
     for (uint32_t i = 0; i < judge_members(b, p)->member_count; i++) {

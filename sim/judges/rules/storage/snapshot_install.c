@@ -17,6 +17,7 @@ struct sending {
     wg_time since; /* first beginning counted */
     uint32_t count;
     uint32_t chunk; /* the last one sent */
+    bool repeats_chunk;
 };
 
 struct sendings {
@@ -47,6 +48,21 @@ static void check_need(struct sim_judges *b, wg_node_id node, const struct wg_cl
     }
 }
 
+/* The configured network explains a repeated chunk, but not a restart. */
+static bool report_restarts(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim,
+                            const struct sending *sending) {
+    return judge_violate(
+        b, RULE_SNAPSHOT_INSTALL,
+        JUDGE_WHERE(sim_reason_entry("transfer-restarted", claim->a),
+                    judge_at_link(node, (wg_node_id)claim->b, claim->partition), sending->since,
+                    .except = sending->repeats_chunk ? 0 : SIM_BY(RAFT_NETWORK)),
+        SIM_BLAME_ENGINE, claim->partition, -1,
+        "broker %u started %u times within %lld s to send the snapshot of entry %llu or a chunk of "
+        "it to broker %llu, although no message between them was lost",
+        node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
+        (unsigned long long)claim->a, (unsigned long long)claim->b);
+}
+
 static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     uint32_t to = judge_member(b, claim->partition, (wg_node_id)claim->b);
     if (to == JUDGE_NO_MEMBER) {
@@ -62,24 +78,16 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
     if (claim->c == 0) {
         check_need(b, node, claim);
     }
-    /* The configured network explains a repeated chunk, but not a restart. */
-    uint64_t causes = JUDGE_DELAYS_RAFT | SIM_BY(LEADER_CHANGE) | SIM_BY(INSTALL_MESSAGE);
-    causes &= claim->c == 0 ? ~SIM_BY(RAFT_NETWORK) : causes;
-    struct judge_place link = judge_at_link(node, (wg_node_id)claim->b, claim->partition);
     const struct judge_snapshot *latest = &judge_replica(b, node, claim->partition)->snapshot;
     bool same = sending->index == claim->a && sending->processed == latest->processed &&
                 sending->exported == latest->exported;
-    if (!same || b->shares_directory || judge_disturbed(b, link, causes).until >= sending->since) {
-        *sending = (struct sending){claim->a, latest->processed, latest->exported, b->now, 0,
-                                    sending->chunk};
+    if (!same || b->shares_directory) {
+        *sending = (struct sending){
+            claim->a, latest->processed, latest->exported, b->now, 0, sending->chunk, false};
     }
-    if (++sending->count == MOST_BEGINNINGS) {
-        judge_violate(b, RULE_SNAPSHOT_INSTALL, sim_reason_entry("transfer-restarted", claim->a),
-                      SIM_BLAME_ENGINE, claim->partition, -1,
-                      "broker %u started %u times within %lld s to send the snapshot of entry %llu "
-                      "or a chunk of it to broker %llu, although no message between them was lost",
-                      node, sending->count, (long long)((b->now - sending->since) / WG_SECOND),
-                      (unsigned long long)claim->a, (unsigned long long)claim->b);
+    sending->repeats_chunk |= claim->c != 0;
+    if (++sending->count == MOST_BEGINNINGS && !report_restarts(b, node, claim, sending)) {
+        sending->index = 0; /* count again */
     }
 }
 

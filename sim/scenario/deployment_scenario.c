@@ -3,7 +3,9 @@
 #include "sim/scenario/deployment_scenario.h"
 
 #include "sim/base/memory.h"
+#include "sim/os/files.h"
 #include "sim/scenario/broker_exporters.h"
+#include "sim/scenario/caveats.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
@@ -47,6 +49,48 @@ void sim_deployment_print_notes(const struct sim_deployment *deployment, const c
     }
 }
 
+static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
+    enum {
+        SAME = SIM_EFFECT_NONE,
+        UP = SIM_EFFECT_HIGHER,
+        DOWN = SIM_EFFECT_LOWER,
+        ANY = SIM_EFFECT_UNKNOWN
+    };
+    /* Disk use, longest outage, catch-up time, duplicates, size of the sink. */
+    static const uint32_t effects[SIM_IMPACTS][SIM_CAVEAT_FIGURES] = {
+        [SIM_IMPACT_ANY] = {ANY, ANY, ANY, ANY, ANY},
+        [SIM_IMPACT_DISK_USE] = {ANY, ANY, SAME, SAME, SAME},
+        [SIM_IMPACT_MORE_DISK_USE] = {UP, DOWN, SAME, SAME, SAME},
+        [SIM_IMPACT_LESS_DISK_USE] = {DOWN, UP, SAME, SAME, SAME},
+        [SIM_IMPACT_VOLUME] = {SAME, ANY, SAME, SAME, SAME},
+        [SIM_IMPACT_LARGER_VOLUME] = {SAME, UP, SAME, SAME, SAME},
+        [SIM_IMPACT_SMALLER_VOLUME] = {SAME, DOWN, SAME, SAME, SAME},
+        [SIM_IMPACT_OLDER_POSITIONS] = {UP, DOWN, SAME, UP, SAME},
+        [SIM_IMPACT_NEWER_POSITIONS] = {DOWN, UP, SAME, DOWN, SAME},
+        [SIM_IMPACT_SPEED] = {SAME, SAME, ANY, SAME, SAME},
+        [SIM_IMPACT_SLOWER] = {SAME, SAME, UP, SAME, SAME},
+        [SIM_IMPACT_EXPORTING] = {SAME, SAME, ANY, ANY, ANY},
+        [SIM_IMPACT_SINK] = {SAME, SAME, SAME, SAME, ANY}};
+    static const char *const labels[] = {"not read", "assumed", "ignored"};
+    fputs("\n# `waggle capacity` shows these with its figures. Delete those that you resolve.\n"
+          "caveats:\n",
+          out);
+    for (enum sim_note_kind kind = 0; kind < SIM_NOTE_KINDS; kind++) {
+        for (size_t i = 0; i < json_array_size(deployment->notes[kind]); i++) {
+            const char *note = json_string_value(json_array_get(deployment->notes[kind], i));
+            enum sim_impact impact = sim_deployment_impact(deployment, kind, note);
+            if (kind == SIM_NOTE_ASSUMED || impact != SIM_IMPACT_NONE) {
+                char *text = cli_text("%s: %s", labels[kind], note);
+                for (char *at = text; (at = strstr(at, "${")) != NULL; at++) {
+                    *at = '?'; /* the scenario's reader would expand it */
+                }
+                sim_write_caveat(text, effects[impact], out);
+                free(text);
+            }
+        }
+    }
+}
+
 /* --- the version ------------------------------------------------------------------------------ */
 
 static bool has(const struct sim_deployment *deployment, const char *key) {
@@ -59,7 +103,9 @@ static uint32_t likely_minor(struct sim_deployment *deployment) {
     bool is_rdbms = storage != NULL && strcmp(storage, "rdbms") == 0;
     free(storage);
     if (is_rdbms || deployment->likely_minor == 9 ||
-        has(deployment, "camunda.data.primary-storage.backup")) {
+        has(deployment, "camunda.data.primary-storage.backup") ||
+        has(deployment, "camunda.data.backup.continuous") ||
+        has(deployment, "zeebe.broker.data.backup.continuous")) {
         return 9;
     }
     bool is_unified = deployment->likely_minor == 8 || has(deployment, "camunda.cluster") ||
@@ -250,7 +296,7 @@ static char *with_notes(const struct sim_deployment *deployment, const char *bod
 static char *write_scenario(struct sim_deployment *deployment,
                             const struct sim_scenario_wishes *wishes, uint32_t version,
                             const struct sim_broker_exporters *exporters, char **ret_summary) {
-    json_t *cluster = sim_deployment_cluster(deployment);
+    json_t *cluster = sim_deployment_cluster(deployment, version);
     if (cluster == NULL) {
         return NULL;
     }
@@ -265,6 +311,7 @@ static char *write_scenario(struct sim_deployment *deployment,
     put_mapping(cluster, 2, false, out);
     put_workload(deployment, wishes, out);
     put_exporters(deployment, exporters, ids, out);
+    put_caveats(deployment, out);
     fclose(out);
     char *text = with_notes(deployment, body);
     *ret_summary = summary_of(cluster, version, ids);

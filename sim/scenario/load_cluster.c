@@ -130,11 +130,13 @@ static const struct sim_field backup_rows[] = {
     {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
      "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
      "as version, or else as behaviour", NULL, 0},
-    {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(DAY), false, NULL,
+    {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(366 * DAY), false,
+     NULL,
      "Interval at which the operator takes a backup with the next free ID, retrying while a "
      "partition has no leader. If unset, only `steps` take backups.",
      NULL, NULL, 0},
-    {"keep", sim_read_duration, CLUSTER(store.keep), NS(WG_SECOND), NS(30 * DAY), false, NULL,
+    {"keep", sim_read_duration, CLUSTER(store.keep), NS(WG_SECOND), NS(366 * DAY), false,
+     NULL,
      "When a newer backup completes, backups older than this are deleted, except the newest "
      "restorable one. If unset, all are kept.",
      NULL, NULL, 0},

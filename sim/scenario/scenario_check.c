@@ -38,14 +38,18 @@ static void check_replication(struct sim_loader *loader, const struct sim_yaml_n
     }
 }
 
+static uint64_t replicas_per_broker(const struct sim_cluster_options *cluster) {
+    return ((uint64_t)cluster->partitions * cluster->replication_factor + cluster->brokers - 1) /
+           cluster->brokers;
+}
+
 /* Each replica keeps a live segment and the next one preallocated; twice that leaves room for
- * what is not compacted yet. */
+ * what is not compacted yet. A disk that accepts no command at all gets a warning instead. */
 static void check_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
-    uint64_t replicas = ((uint64_t)cluster->partitions * cluster->replication_factor +
-                         cluster->brokers - 1) / cluster->brokers;
+    uint64_t replicas = replicas_per_broker(cluster);
     uint64_t least = replicas * 4 * cluster->segment_bytes;
-    if (cluster->disk_bytes < least) {
+    if (cluster->disk_bytes < least && cluster->min_free_processing < cluster->disk_bytes) {
         size_t length = sim_path_push_key(loader, "cluster.disk.size");
         struct sim_diagnostic *entry =
             sim_load_error(loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
@@ -60,12 +64,19 @@ static void check_disk(struct sim_loader *loader, const struct sim_yaml_node *ro
 static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     size_t length = sim_path_push_key(loader, "cluster.disk.freeSpace");
-    if (cluster->min_free_processing >= cluster->disk_bytes) {
-        sim_load_error(
+    uint64_t empty_logs = replicas_per_broker(cluster) * 2 * cluster->segment_bytes;
+    if (loader->diagnostics->errors == 0 &&
+        cluster->min_free_processing + empty_logs >= cluster->disk_bytes) {
+        struct sim_diagnostic *entry = sim_load_error(
             loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
-            "`processing` must be less than the disk size, or every command would be rejected");
-    } else if (cluster->min_free_processing > 0 &&
-               cluster->min_free_replication > cluster->min_free_processing) {
+            "these brokers reject every command from the start: %" PRIu64 "MiB must stay free and "
+            "the empty logs take %" PRIu64 "MiB, but the disk has only %" PRIu64 "MiB",
+            cluster->min_free_processing / MIB, empty_logs / MIB, cluster->disk_bytes / MIB);
+        sim_diagnostic_help(entry, "raise disk.size; `waggle capacity` estimates the size needed");
+        sim_diagnostics_only_warn(loader->diagnostics, entry);
+    }
+    if (cluster->min_free_processing > 0 &&
+        cluster->min_free_replication > cluster->min_free_processing) {
         sim_load_error(loader, place(root, "cluster", "disk"), SIM_WG_CONFLICT,
                        "`replication` must not be more than `processing`");
     }

@@ -7,6 +7,7 @@
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/caveats.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/scenario_load.h"
@@ -505,7 +506,7 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
 /* The keys that sim_scenario_dump_into writes itself, in an order that suits readers. */
 #define SECTIONS                                                                                   \
     "apiVersion name question cluster processes workload services exporters exportersFrom "        \
-    "records faults nemesis expect tolerate budget origin steps"
+    "records faults nemesis expect tolerate caveats budget origin steps"
 
 static bool top_key(struct sim_writer *writer, const struct sim_field *field, const void *source) {
     const struct sim_scenario *scenario = source;
@@ -561,6 +562,10 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
     fputs(scenario->tolerate_count == 0 ? "" : "tolerate:\n", out);
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
         put_tolerate(&copy, &scenario->tolerates[i], out);
+    }
+    fputs(scenario->caveat_count == 0 ? "" : "caveats:\n", out);
+    for (uint32_t i = 0; i < scenario->caveat_count; i++) {
+        sim_write_caveat(scenario->caveats[i].text, scenario->caveats[i].effects, out);
     }
     put_settings(&copy, out);
     sim_copy_write_origin(&copy, out);

@@ -4,6 +4,7 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/caveats.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
@@ -143,6 +144,10 @@ static const struct sim_field top_fields[] = {
      NULL, NULL, 0},
     {"seeds", sim_read_mapping, 0, 0, 0, false, NULL, "How many seeds each profile runs.", NULL,
      &seed_keys, 0},
+    {"caveats", sim_read_caveats, 0, 0, 0, false, NULL,
+     "Known differences from the real deployment. `waggle init --from` writes them, and `waggle "
+     "capacity` shows them with its figures. They do not affect a run.",
+     NULL, &sim_caveat_keys, SIM_SHAPE_LIST},
     {"origin", sim_read_mapping, 0, 0, 0, false, NULL,
      "Written by Waggle into the copies that it keeps, so that they work in another checkout "
      "(docs/reference/sweeps.md).",
@@ -190,6 +195,10 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->tolerates[i].reason_id);
     }
     free(scenario->tolerates);
+    for (uint32_t i = 0; i < scenario->caveat_count; i++) {
+        free(scenario->caveats[i].text);
+    }
+    free(scenario->caveats);
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         free(scenario->steps[i].request);
         free(scenario->steps[i].body);

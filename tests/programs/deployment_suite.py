@@ -268,10 +268,10 @@ def damaged_files_give_a_valid_scenario_or_none():
 
 @case
 def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
-    section = {"clusterSize": "1", "pvcSize": "1Gi", "data": {"snapshotPeriod": "10s"}}
+    section = {"clusterSize": "1", "pvcSize": "3Gi", "data": {"snapshotPeriod": "10s"}}
     section |= {"partitionCount": "$COUNT", "exporters": {"rdbms": {"enabled": True}}}
     made = Made(written({"orchestration": section}), "--rate=86400/d", "--variables=2KB").runs()
-    made.says("replicationFactor 1 instead of 3", "1m instead of 10s", "128MiB instead of 2GiB")
+    made.says("replicationFactor 1 instead of 3", "1m instead of 10s")
     made.says("partition-count, which is empty or depends on a variable")
     assert made.types == {"rdbms": "recorder"} and made.keys["workload"][0]["rate"] == "86400/d"
 

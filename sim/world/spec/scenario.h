@@ -4,6 +4,7 @@
 #define SIM_SCENARIO_SCENARIO_H
 
 #include "sim/world/kernel/node_set.h"
+#include "sim/world/spec/caveat.h"
 #include "sim/world/spec/process.h"
 #include "waggle/node.h"
 
@@ -352,6 +353,8 @@ struct sim_scenario {
     uint32_t expect_count;
     struct sim_tolerate_options *tolerates;
     uint32_t tolerate_count;
+    uint32_t caveat_count;
+    struct sim_caveat *caveats;
     struct sim_step_options *steps;
     uint32_t step_count;
     struct sim_stand_in *stand_ins; /* `records:` */

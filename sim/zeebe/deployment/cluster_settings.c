@@ -4,22 +4,28 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/world/spec/scenario.h"
+#include "sim/zeebe/deployment/cron.h"
 #include "sim/zeebe/deployment/unused_settings.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #define MIB (UINT64_C(1) << 20)
 #define GIB (UINT64_C(1) << 30)
 #define SECOND UINT64_C(1000000000)
 #define MINUTE (60 * SECOND)
+#define YEAR (MINUTE * 60 * 24 * 366)
 #define UNSET UINT64_MAX
 #define OLD "zeebe.broker."
 #define DISK "camunda.data.primary-storage.disk."
 #define OLD_WRITE OLD "flow-control.write."
 #define NEW_WRITE "camunda.processing.flow-control.write."
+#define BACKUP(key)                                                                                \
+    "camunda.data.primary-storage.backup." key, "camunda.data.backup." key, OLD "data.backup." key
 
-enum kind { COUNT, SIZE, DURATION, FLAG };
+/* A SCHEDULE is the longest time between two backups, and a STORE is 1; both are 0 for `none`. */
+enum kind { COUNT, SIZE, DURATION, FLAG, SCHEDULE, STORE };
 enum row_id {
     BROKERS,
     PARTITIONS,
@@ -38,6 +44,11 @@ enum row_id {
     RESOLUTION,
     DISTRIBUTION,
     REQUEST_LIMITED,
+    BATCH,
+    BACKUP_STORE,
+    CONTINUOUS,
+    BACKUP_EVERY,
+    BACKUP_KEEP,
     ROW_COUNT
 };
 
@@ -154,7 +165,18 @@ static const struct row {
                          1,
                          UNSET,
                          {"camunda.processing.flow-control.request.enabled",
-                          OLD "flow-control.request.enabled", OLD "backpressure.enabled"}}};
+                          OLD "flow-control.request.enabled", OLD "backpressure.enabled"}},
+    [BATCH] = {"maxCommandsInBatch",
+               COUNT,
+               1,
+               10000,
+               UNSET,
+               {"camunda.processing.max-commands-in-batch",
+                OLD "processing.max-commands-in-batch"}},
+    [BACKUP_STORE] = {"backup.store", STORE, 0, 1, UNSET, {BACKUP("store")}},
+    [CONTINUOUS] = {"backup.continuous", FLAG, 0, 1, UNSET, {BACKUP("continuous")}},
+    [BACKUP_EVERY] = {"backup.every", SCHEDULE, SECOND, YEAR, UNSET, {BACKUP("schedule")}},
+    [BACKUP_KEEP] = {"backup.keep", DURATION, SECOND, YEAR, UNSET, {BACKUP("retention.window")}}};
 static const struct row disk_row = {"disk.size", SIZE, MIB, 1024 * GIB, 32 * GIB, {NULL}};
 
 struct cluster {
@@ -166,8 +188,10 @@ struct cluster {
 /* --- single values ---------------------------------------------------------------------------- */
 
 static const char *format(enum kind kind, uint64_t value, char out[static SIM_QUANTITY_BYTES]) {
-    if (kind == SIZE || kind == DURATION) {
+    if (kind == SIZE || kind == DURATION || kind == SCHEDULE) {
         sim_quantity_format(kind == SIZE ? &sim_sizes : &sim_durations, value, out);
+    } else if (kind == STORE) {
+        snprintf(out, SIM_QUANTITY_BYTES, "%s", value != 0 ? "simulated" : "none");
     } else if (kind == FLAG) {
         snprintf(out, SIM_QUANTITY_BYTES, "%s", value != 0 ? "true" : "false");
     } else {
@@ -182,6 +206,13 @@ static int64_t parse(enum kind kind, const char *text) {
     if (kind == FLAG) {
         return sim_deployment_flag(text);
     }
+    if (kind == STORE || (kind == SCHEDULE && strcasecmp(text, "none") == 0)) {
+        return strcasecmp(text, "none") != 0;
+    }
+    if (kind == SCHEDULE) {
+        int64_t gap = sim_cron_longest_gap(text);
+        return gap > 0 ? gap * (int64_t)SECOND : sim_quantity_value(&sim_durations, text);
+    }
     if (cli_parse_u64(text, kind == DURATION ? INT64_MAX / 1000000 : INT64_MAX, &number)) {
         return (int64_t)(kind == DURATION ? number * 1000000 : number);
     }
@@ -189,13 +220,42 @@ static int64_t parse(enum kind kind, const char *text) {
                          : sim_quantity_value(kind == SIZE ? &sim_sizes : &sim_durations, text);
 }
 
+/* What follows if the real value is larger, or smaller, than the scenario's. */
+static enum sim_impact impact_of(const struct row *row, bool is_larger) {
+    if (row == &disk_row) {
+        return is_larger ? SIM_IMPACT_LARGER_VOLUME : SIM_IMPACT_SMALLER_VOLUME;
+    }
+    switch (row - rows) {
+    case SNAPSHOTS:
+    case DISTRIBUTION:
+        return is_larger ? SIM_IMPACT_OLDER_POSITIONS : SIM_IMPACT_NEWER_POSITIONS;
+    case SEGMENT:
+    case PROCESSING:
+    case REPLICATION:
+    case BACKUP_EVERY:
+        return is_larger ? SIM_IMPACT_MORE_DISK_USE : SIM_IMPACT_LESS_DISK_USE;
+    case BROKERS:
+        return is_larger ? SIM_IMPACT_LESS_DISK_USE : SIM_IMPACT_MORE_DISK_USE;
+    case BACKUP_KEEP:
+        return SIM_IMPACT_NONE;
+    default:
+        return SIM_IMPACT_ANY;
+    }
+}
+
+static void assume(struct cluster *cluster, enum sim_impact impact, const char *text) {
+    const char *note = sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED, "%s", text);
+    sim_deployment_set_impact(cluster->deployment, note, impact);
+}
+
 static void adjust(struct cluster *cluster, const struct row *row, uint64_t *value, uint64_t wanted,
                    const char *reason) {
     char from[SIM_QUANTITY_BYTES], to[SIM_QUANTITY_BYTES];
     if (*value != wanted) {
-        sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED, "%s %s instead of %s, %s",
-                            row->name, format(row->kind, wanted, to),
-                            format(row->kind, *value, from), reason);
+        const char *note = sim_deployment_note(
+            cluster->deployment, SIM_NOTE_ASSUMED, "%s %s instead of %s, %s", row->name,
+            format(row->kind, wanted, to), format(row->kind, *value, from), reason);
+        sim_deployment_set_impact(cluster->deployment, note, impact_of(row, *value > wanted));
         *value = wanted;
     }
 }
@@ -265,8 +325,12 @@ static bool read_watermark(struct cluster *cluster, enum row_id id, const char *
 }
 
 static bool read_row(struct cluster *cluster, enum row_id id) {
-    static const char *const expected[] = {"a whole number", "a size such as 128MB",
-                                           "a duration such as 5m", "true or false"};
+    static const char *const expected[] = {"a whole number",
+                                           "a size such as 128MB",
+                                           "a duration such as 5m",
+                                           "true or false",
+                                           "a duration such as PT12H, a cron expression or none",
+                                           "a store"};
     const struct row *row = &rows[id];
     const char *winner = NULL;
     for (size_t i = 0; row->keys[i] != NULL; i++) {
@@ -279,12 +343,16 @@ static bool read_row(struct cluster *cluster, enum row_id id) {
             continue;
         }
         int64_t value = parse(row->kind, text);
+        if (row->kind == SCHEDULE && sim_cron_longest_gap(text) > 0) {
+            assume(cluster, SIM_IMPACT_NONE,
+                   "backup.every is the longest gap of the cron schedule");
+        }
         free(text);
         if (value < 0) {
             return reject(cluster, row->keys[i], expected[row->kind]);
         }
         winner = row->keys[i];
-        cluster->values[id] = (uint64_t)value;
+        cluster->values[id] = row->kind == SCHEDULE && value == 0 ? UNSET : (uint64_t)value;
         if (is_chart_default(sim_spring_find(cluster->deployment->config, winner))) {
             remember(cluster->chart_defaults, row, cluster->values[id]);
         }
@@ -307,14 +375,16 @@ static bool read_disk(struct cluster *cluster) {
     const char *text = deployment->volume_size;
     cluster->disk = disk_row.standard;
     if (text == NULL || strchr(text, '$') != NULL) {
-        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                            "disk.size 32GiB, the Helm chart's default, as the files give no size");
+        assume(cluster, SIM_IMPACT_VOLUME,
+               "disk.size 32GiB, the Helm chart's default, as the files give no size");
         return true;
     }
     int64_t bytes = parse(SIZE, text);
     char *unit;
     double number = strtod(text, &unit);
-    if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
+    if (bytes < 0 && *unit == '\0' && number >= 1 && number < 1e18) { /* 1e11 */
+        bytes = (int64_t)number;
+    } else if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
         char one[16];
         snprintf(one, sizeof one, "1%.8s", unit);
         bytes = (int64_t)(number * (double)sim_quantity_value(&sim_sizes, one));
@@ -338,38 +408,62 @@ static void limit(struct cluster *cluster, enum row_id id, uint64_t most, const 
     }
 }
 
-/* The rules of sim/scenario/scenario_check.c. */
-static void make_consistent(struct cluster *cluster) {
-    static const char small_disk[] = "which is too large for the disk";
+static void fit_segments(struct cluster *cluster) {
     uint64_t *values = cluster->values, segment = values[SEGMENT], disk = cluster->disk;
-    limit(cluster, REPLICAS, values[BROKERS], "which is more than the number of brokers");
     uint64_t segments =
         4 * ((values[PARTITIONS] * values[REPLICAS] + values[BROKERS] - 1) / values[BROKERS]);
     while (segments * segment > disk && segment >= 2 * MIB) {
         segment /= 2;
     }
-    limit(cluster, SEGMENT, segment, small_disk);
+    limit(cluster, SEGMENT, segment, "which is too large for the disk");
     if (segments * segment > disk) {
         adjust(cluster, &disk_row, &cluster->disk, segments * segment,
                "which is too small for the partitions");
     }
+}
+
+/* The rules of sim/scenario/scenario_check.c. */
+static void make_consistent(struct cluster *cluster) {
+    uint64_t *values = cluster->values;
+    limit(cluster, REPLICAS, values[BROKERS], "which is more than the number of brokers");
     if (values[MONITORING] == 0) {
         values[PROCESSING] = values[REPLICATION] = 0;
     }
     values[MONITORING] = UNSET;
-    if (values[PROCESSING] + segments * segment / 2 > cluster->disk) {
-        limit(cluster, PROCESSING, cluster->disk / 8, small_disk);
+    if (values[PROCESSING] < cluster->disk) {
+        fit_segments(cluster);
     }
     if (values[PROCESSING] > 0 && values[REPLICATION] > values[PROCESSING]) {
         limit(cluster, REPLICATION, values[PROCESSING] / 2, "which is more than for processing");
-    }
-    if (values[REPLICATION] + segments * segment / 2 > cluster->disk) {
-        limit(cluster, REPLICATION, cluster->disk / 16, small_disk);
     }
     uint64_t write_limit = values[WRITE_LIMIT] == UNSET ? 1000 : values[WRITE_LIMIT];
     if (values[THROTTLED] == 1) {
         values[MINIMUM_LIMIT] = values[MINIMUM_LIMIT] == UNSET ? 100 : values[MINIMUM_LIMIT];
         limit(cluster, MINIMUM_LIMIT, write_limit, "which is more than the limit");
+    }
+}
+
+static void settle_backups(struct cluster *cluster, uint32_t version) {
+    uint64_t *values = cluster->values;
+    bool is_continuous = values[CONTINUOUS] == 1, is_scheduled = values[BACKUP_EVERY] != UNSET;
+    if ((is_continuous || is_scheduled) && !wg_zeebe_traits[version].continuous_backups) {
+        assume(cluster, SIM_IMPACT_MORE_DISK_USE,
+               "no continuous or scheduled backups, as they need version 8.9");
+        is_continuous = is_scheduled = false;
+    }
+    if ((is_continuous || is_scheduled) && values[BACKUP_STORE] != 1) {
+        assume(cluster, is_continuous ? SIM_IMPACT_DISK_USE : SIM_IMPACT_NONE,
+               "a backup store, although the files name none");
+        values[BACKUP_STORE] = 1;
+    }
+    if (is_continuous && !is_scheduled) {
+        assume(cluster, SIM_IMPACT_LESS_DISK_USE,
+               "the log is never compacted, as continuous backups have no schedule; if you "
+               "request backups yourself, set cluster.backup.every");
+    }
+    values[CONTINUOUS] = is_continuous ? 1 : UNSET;
+    if (!is_scheduled) {
+        values[BACKUP_EVERY] = values[BACKUP_KEEP] = UNSET;
     }
 }
 
@@ -385,7 +479,7 @@ static void put(json_t *tree, const struct row *row, uint64_t value) {
     json_object_setn_new(tree, key.ptr, key.len, json_string(format(row->kind, value, text)));
 }
 
-json_t *sim_deployment_cluster(struct sim_deployment *deployment) {
+json_t *sim_deployment_cluster(struct sim_deployment *deployment, uint32_t version) {
     struct cluster cluster = {
         .deployment = deployment, .defaults = json_object(), .chart_defaults = json_object()};
     bool good = read_disk(&cluster);
@@ -399,6 +493,7 @@ json_t *sim_deployment_cluster(struct sim_deployment *deployment) {
         sim_deployment_note_names(deployment, SIM_NOTE_ASSUMED, "a broker's defaults",
                                   cluster.defaults);
         make_consistent(&cluster);
+        settle_backups(&cluster, version);
         sim_note_unused_settings(deployment);
     }
     for (enum row_id id = 0; good && id < ROW_COUNT; id++) {

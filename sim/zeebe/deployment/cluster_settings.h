@@ -6,8 +6,8 @@
 
 /* A new object like the `cluster` of a scenario that passes its checks; all values are strings.
  * Adds notes on what it assumed and on the settings that it did not use. NULL: a value is invalid,
- * and `why` names it. */
-json_t *sim_deployment_cluster(struct sim_deployment *deployment);
+ * and `why` names it. `version` is an enum wg_zeebe_version. */
+json_t *sim_deployment_cluster(struct sim_deployment *deployment, uint32_t version);
 
 /* What the files set for `brokers`, `partitions` or `replicationFactor`; 0 if they do not. */
 uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key);

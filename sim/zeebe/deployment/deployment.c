@@ -45,9 +45,9 @@ static enum sim_deployment_form form_of_document(json_t *root) {
     if (json_is_object(sim_tree_at(root, "services"))) {
         return SIM_COMPOSE;
     }
-    bool is_chart = has_any(root, of_chart) ||
-                    (zeebe != NULL && !sim_tree_has_property(root, "camunda") &&
-                     !sim_tree_has_property(zeebe, "gateway"));
+    bool is_chart =
+        has_any(root, of_chart) || (zeebe != NULL && !sim_tree_has_property(root, "camunda") &&
+                                    !sim_tree_has_property(zeebe, "gateway"));
     return is_chart ? SIM_HELM_VALUES : SIM_APPLICATION;
 }
 
@@ -204,6 +204,7 @@ bool sim_deployment_read(struct sim_deployment *deployment,
                                           .mounts = json_object(),
                                           .variables = json_object(),
                                           .used = json_object(),
+                                          .impacts = json_object(),
                                           .files = json_array(),
                                           .notes = {json_array(), json_array(), json_array()}};
     struct reading reading = {
@@ -230,6 +231,7 @@ void sim_deployment_done(struct sim_deployment *deployment) {
     json_decref(deployment->mounts);
     json_decref(deployment->variables);
     json_decref(deployment->used);
+    json_decref(deployment->impacts);
     json_decref(deployment->files);
     for (size_t i = 0; i < SIM_NOTE_KINDS; i++) {
         json_decref(deployment->notes[i]);

@@ -28,6 +28,25 @@ enum sim_note_kind {
     SIM_NOTE_KINDS
 };
 
+/* How the real deployment may differ from the scenario because of what a note describes. */
+enum sim_impact {
+    SIM_IMPACT_NONE,
+    SIM_IMPACT_ANY,
+    SIM_IMPACT_DISK_USE,
+    SIM_IMPACT_MORE_DISK_USE,
+    SIM_IMPACT_LESS_DISK_USE,
+    SIM_IMPACT_VOLUME,
+    SIM_IMPACT_LARGER_VOLUME,
+    SIM_IMPACT_SMALLER_VOLUME,
+    SIM_IMPACT_OLDER_POSITIONS, /* from which exporting resumes and the log is compacted */
+    SIM_IMPACT_NEWER_POSITIONS,
+    SIM_IMPACT_SPEED,
+    SIM_IMPACT_SLOWER,
+    SIM_IMPACT_EXPORTING,
+    SIM_IMPACT_SINK,
+    SIM_IMPACTS
+};
+
 struct sim_deployment {
     enum sim_deployment_form form;
     struct sim_spring_config *config;
@@ -40,6 +59,7 @@ struct sim_deployment {
     json_t *used;                  /* its keys are the properties that were looked at */
     json_t *files;                 /* list of the real files that were read */
     json_t *notes[SIM_NOTE_KINDS]; /* lists of strings */
+    json_t *impacts;               /* note -> enum sim_impact, where one was set */
     char why[SIM_SPRING_MESSAGE_BYTES]; /* after a failure */
 };
 
@@ -62,12 +82,18 @@ bool sim_deployment_read(struct sim_deployment *deployment,
                          const struct sim_deployment_input *input);
 void sim_deployment_done(struct sim_deployment *deployment);
 
-/* Adds a note, unless it is there already. It becomes one line of printable ASCII. */
-void sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
-                         const char *format, ...) __attribute__((format(printf, 3, 4)));
-/* One note with `what` and the keys of the object `names`; none if that is empty. */
-void sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
-                               const char *what, json_t *names);
+/* Adds a note, unless it is there already. It becomes one line of printable ASCII, which is
+ * returned and belongs to the deployment. */
+const char *sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
+                                const char *format, ...) __attribute__((format(printf, 3, 4)));
+/* One note with `what` and the keys of the object `names`; NULL if that is empty. */
+const char *sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
+                                      const char *what, json_t *names);
+/* `note` may be NULL. By default, what was not read has any impact, and other notes have none. */
+void sim_deployment_set_impact(struct sim_deployment *deployment, const char *note,
+                               enum sim_impact impact);
+enum sim_impact sim_deployment_impact(const struct sim_deployment *deployment,
+                                      enum sim_note_kind kind, const char *note);
 /* Sets `why`, and returns false. */
 bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

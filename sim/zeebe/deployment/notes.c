@@ -7,8 +7,8 @@
 
 enum { NOTES_MAX = 200, NAMES_MAX = 40 };
 
-void sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
-                         const char *format, ...) {
+const char *sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind kind,
+                                const char *format, ...) {
     json_t *notes = deployment->notes[kind];
     struct text text = {0};
     va_list values;
@@ -19,19 +19,20 @@ void sim_deployment_note(struct sim_deployment *deployment, enum sim_note_kind k
         *at = (char)((unsigned char)*at < ' ' || (unsigned char)*at > '~' ? '?' : *at);
     }
     json_t *note = json_string(json_array_size(notes) < NOTES_MAX ? text.ptr : "and more");
-    bool is_new = true;
-    for (size_t i = 0; i < json_array_size(notes); i++) {
-        is_new = is_new && !json_equal(note, json_array_get(notes, i));
+    size_t index = 0;
+    while (index < json_array_size(notes) && !json_equal(note, json_array_get(notes, index))) {
+        index++;
     }
-    if (is_new) {
+    if (index == json_array_size(notes)) {
         json_array_append(notes, note);
     }
     json_decref(note);
     text_free(&text);
+    return json_string_value(json_array_get(notes, index));
 }
 
-void sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
-                               const char *what, json_t *names) {
+const char *sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
+                                      const char *what, json_t *names) {
     struct text list = {0};
     size_t count = 0;
     const char *name;
@@ -44,10 +45,27 @@ void sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_
     if (count > NAMES_MAX) {
         text_format(&list, " and %zu more", count - NAMES_MAX);
     }
-    if (count > 0) {
-        sim_deployment_note(deployment, kind, "%s: %s", what, text_terminate(&list));
-    }
+    const char *note =
+        count == 0 ? NULL
+                   : sim_deployment_note(deployment, kind, "%s: %s", what, text_terminate(&list));
     text_free(&list);
+    return note;
+}
+
+void sim_deployment_set_impact(struct sim_deployment *deployment, const char *note,
+                               enum sim_impact impact) {
+    if (note != NULL) {
+        json_object_set_new(deployment->impacts, note, json_integer(impact));
+    }
+}
+
+enum sim_impact sim_deployment_impact(const struct sim_deployment *deployment,
+                                      enum sim_note_kind kind, const char *note) {
+    const json_t *impact = json_object_get(deployment->impacts, note);
+    if (impact != NULL) {
+        return (enum sim_impact)json_integer_value(impact);
+    }
+    return kind == SIM_NOTE_UNREAD ? SIM_IMPACT_ANY : SIM_IMPACT_NONE;
 }
 
 bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...) {

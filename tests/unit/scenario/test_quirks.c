@@ -103,7 +103,8 @@ static void watermarks_follow_the_disk_unless_given(void **state) {
     expect_watermarks("cluster: { disk: { freeSpace: { processing: 5MiB } } }\n", 5 * MIB, 4 * MIB);
     expect_watermarks("cluster: { disk: { freeSpace: { processing: 0B, replication: 0B } } }\n", 0,
                       0);
-    assert_null(parse("cluster: { disk: { freeSpace: { processing: 64MiB } } }\n"));
+    expect_watermarks("cluster: { disk: { freeSpace: { processing: 64MiB } } }\n", 64 * MIB,
+                      4 * MIB);
     assert_null(parse("cluster: { disk: { freeSpace: { replication: 9MiB } } }\n"));
 }
 

@@ -19,6 +19,11 @@ static inline int64_t wg_int_field(const json_t *object, const char *key) {
     return wg_int_of(json_object_get(object, key));
 }
 
+static inline uint64_t wg_count_field(const json_t *object, const char *key) {
+    int64_t count = wg_int_field(object, key);
+    return count > 0 ? (uint64_t)count : 0;
+}
+
 static inline const char *wg_text_field(const json_t *object, const char *key) {
     const char *text = json_string_value(json_object_get(object, key));
     return text == NULL ? "" : text;

@@ -97,6 +97,7 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
         return;
     }
     wg_usage_summary_add(&summary->usage, run);
+    wg_growth_summary_add(&summary->growth, run->usage);
     const struct wg_result_answer *refusal = refused_restore(run);
     summary->refused_runs += refusal != NULL;
     summary->refusal = summary->refusal == NULL ? refusal : summary->refusal;
@@ -126,6 +127,7 @@ struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count
 
 void wg_summary_done(struct wg_summary *summary) {
     free(summary->exporters);
+    free(summary->growth.sinks);
     *summary = (struct wg_summary){0};
 }
 
@@ -336,6 +338,7 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
         }
     }
     wg_usage_lines(&summary->usage, put, out);
+    wg_growth_lines(&summary->growth, put, out);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */
@@ -373,7 +376,10 @@ json_t *wg_summary_json(const struct wg_summary *summary) {
                   "runs_with_refused_restore", (json_int_t)summary->refused_runs);
     wg_figures_to_json(&summary->figures, object);
     if (summary->usage.largest != NULL) {
-        json_object_set_new(object, "usage", wg_usage_summary_json(&summary->usage));
+        json_t *usage = wg_usage_summary_json(&summary->usage);
+        json_object_set_new(usage, "sinks",
+                            wg_sinks_to_json(summary->growth.sinks, summary->growth.count));
+        json_object_set_new(object, "usage", usage);
     }
     return object;
 }

@@ -4,6 +4,7 @@
 #define WG_REPORTS_SUMMARY_H
 
 #include "reports/figures.h"
+#include "reports/growth_summary.h"
 #include "reports/latency.h"
 #include "reports/phrase.h"
 #include "reports/text.h"
@@ -45,6 +46,7 @@ struct wg_summary {
     const struct wg_result_answer *refusal; /* of a restore: the first, or NULL */
     uint32_t refused_runs;
     struct wg_usage_summary usage;
+    struct wg_growth_summary growth;
     struct wg_instance_sum instances;
 };
 

@@ -29,6 +29,10 @@ void wg_usage_free(struct wg_usage *usage) {
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         free(usage->backlogs[i].exporter);
     }
+    for (uint32_t i = 0; i < usage->sink_count; i++) {
+        free(usage->sinks[i].exporter);
+    }
+    free(usage->sinks);
     free(usage->backlogs);
     free(usage->brokers);
     free(usage);
@@ -85,6 +89,14 @@ json_t *wg_backlog_to_json(const struct wg_backlog *backlog) {
         backlog->export_rate > 0 ? json_integer((json_int_t)backlog->export_rate) : NULL));
 }
 
+json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count) {
+    json_t *array = sim_must(json_array());
+    for (uint32_t i = 0; i < count; i++) {
+        json_array_append_new(array, wg_growth_to_json(&sinks[i]));
+    }
+    return array;
+}
+
 json_t *wg_usage_to_json(const struct wg_usage *usage) {
     json_t *brokers = sim_must(json_array()), *backlogs = sim_must(json_array());
     for (uint32_t i = 0; i < usage->broker_count; i++) {
@@ -93,20 +105,16 @@ json_t *wg_usage_to_json(const struct wg_usage *usage) {
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         json_array_append_new(backlogs, wg_backlog_to_json(&usage->backlogs[i]));
     }
-    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b}", "disk_bytes",
+    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:o}", "disk_bytes",
                               (json_int_t)usage->disk_bytes, "reserve_bytes",
                               (json_int_t)usage->reserve_bytes, "brokers", brokers, "full",
                               wg_full_time_to_json(&usage->full), "requests",
                               wg_request_usage_to_json(&usage->requests), "backlogs", backlogs,
-                              "optimistic_costs", usage->optimistic_costs));
+                              "optimistic_costs", usage->optimistic_costs, "sinks",
+                              wg_sinks_to_json(usage->sinks, usage->sink_count)));
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
-
-static uint64_t count_of(const json_t *object, const char *key) {
-    int64_t count = wg_int_field(object, key);
-    return count > 0 ? (uint64_t)count : 0;
-}
 
 static bool flag_of(const json_t *object, const char *key) {
     return json_is_true(json_object_get(object, key));
@@ -114,12 +122,12 @@ static bool flag_of(const json_t *object, const char *key) {
 
 static struct wg_bytes_used bytes_of(const json_t *broker, const char *key) {
     const json_t *bytes = json_object_get(broker, key);
-    return (struct wg_bytes_used){count_of(bytes, "peak"), count_of(bytes, "final")};
+    return (struct wg_bytes_used){wg_count_field(bytes, "peak"), wg_count_field(bytes, "final")};
 }
 
 static struct wg_full_time full_time_of(const json_t *object) {
     const json_t *full = json_object_get(object, "full");
-    return (struct wg_full_time){.periods = count_of(full, "periods"),
+    return (struct wg_full_time){.periods = wg_count_field(full, "periods"),
                                  .from_ns = wg_int_field(full, "from_ns"),
                                  .until_ns = wg_int_field(full, "until_ns"),
                                  .total_ns = wg_int_field(full, "total_ns"),
@@ -137,12 +145,12 @@ static struct wg_broker_usage broker_of(const json_t *object) {
 
 static struct wg_request_usage requests_of(const json_t *object) {
     struct wg_request_usage requests = {
-        .sent = count_of(object, "sent"),
-        .timed_out = count_of(object, "timed_out"),
-        .rejected_creations = count_of(object, "rejected_creations")};
+        .sent = wg_count_field(object, "sent"),
+        .timed_out = wg_count_field(object, "timed_out"),
+        .rejected_creations = wg_count_field(object, "rejected_creations")};
     const json_t *reasons = json_object_get(object, "reasons");
     for (uint32_t kind = 0; kind < WG_REJECTION_KINDS; kind++) {
-        requests.rejected[kind] = count_of(reasons, rejection_names[kind]);
+        requests.rejected[kind] = wg_count_field(reasons, rejection_names[kind]);
     }
     return requests;
 }
@@ -154,8 +162,8 @@ static struct wg_backlog backlog_of(const json_t *object) {
                                .until_ns = wg_int_field(object, "until_ns"),
                                .after_outage = flag_of(object, "after_outage"),
                                .caught_up = flag_of(object, "caught_up"),
-                               .records = count_of(object, "records"),
-                               .export_rate = count_of(object, "export_rate")};
+                               .records = wg_count_field(object, "records"),
+                               .export_rate = wg_count_field(object, "export_rate")};
 }
 
 struct wg_usage *wg_usage_from_json(const json_t *object) {
@@ -165,8 +173,8 @@ struct wg_usage *wg_usage_from_json(const json_t *object) {
     const json_t *brokers = json_object_get(object, "brokers");
     const json_t *backlogs = json_object_get(object, "backlogs");
     struct wg_usage *usage = sim_must_alloc(sizeof *usage);
-    *usage = (struct wg_usage){.disk_bytes = count_of(object, "disk_bytes"),
-                               .reserve_bytes = count_of(object, "reserve_bytes"),
+    *usage = (struct wg_usage){.disk_bytes = wg_count_field(object, "disk_bytes"),
+                               .reserve_bytes = wg_count_field(object, "reserve_bytes"),
                                .optimistic_costs = flag_of(object, "optimistic_costs"),
                                .broker_count = (uint32_t)json_array_size(brokers),
                                .full = full_time_of(object),
@@ -179,6 +187,12 @@ struct wg_usage *wg_usage_from_json(const json_t *object) {
     }
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         usage->backlogs[i] = backlog_of(json_array_get(backlogs, i));
+    }
+    const json_t *sinks = json_object_get(object, "sinks");
+    usage->sink_count = (uint32_t)json_array_size(sinks);
+    usage->sinks = sim_must_zeros((usage->sink_count + 1) * sizeof *usage->sinks);
+    for (uint32_t i = 0; i < usage->sink_count; i++) {
+        usage->sinks[i] = wg_growth_from_json(json_array_get(sinks, i));
     }
     return usage;
 }

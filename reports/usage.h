@@ -3,6 +3,8 @@
 #ifndef WG_REPORTS_USAGE_H
 #define WG_REPORTS_USAGE_H
 
+#include "reports/growth.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -67,6 +69,8 @@ struct wg_usage {
     struct wg_request_usage requests;
     struct wg_backlog *backlogs; /* of the exporters that had one */
     uint32_t backlog_count;
+    struct wg_growth *sinks; /* by exporter; none in older results */
+    uint32_t sink_count;
 };
 
 /* "disk_full" */
@@ -79,6 +83,7 @@ struct json_t *wg_full_time_to_json(const struct wg_full_time *full);
 struct json_t *wg_broker_usage_to_json(const struct wg_broker_usage *broker, uint32_t id);
 struct json_t *wg_request_usage_to_json(const struct wg_request_usage *requests);
 struct json_t *wg_backlog_to_json(const struct wg_backlog *backlog);
+struct json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count);
 /* NULL unless it is an object. */
 struct wg_usage *wg_usage_from_json(const struct json_t *object);
 /* NULL is allowed. */

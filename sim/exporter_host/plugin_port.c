@@ -124,6 +124,11 @@ void sim_plugin_port_set_sink_slow(struct sim_plugin_port *port, uint32_t export
     sim_sink_set_slow(port->sinks[exporter], extra);
 }
 
+void sim_plugin_port_set_meter(struct sim_plugin_port *port, uint32_t exporter,
+                               struct sim_meter *meter) {
+    sim_sink_set_meter(port->sinks[exporter], meter);
+}
+
 wg_position sim_plugin_port_stored(const struct sim_plugin_port *port, uint32_t exporter,
                                    wg_partition_id partition) {
     return sim_sink_stored(port->sinks[exporter], partition);

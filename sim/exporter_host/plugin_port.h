@@ -118,6 +118,10 @@ struct sim_plugin_port;
 struct sim_plugin_port *sim_plugin_port_new(const struct sim_plugin_port_options *options);
 /* Ends every broker first. NULL is allowed. */
 void sim_plugin_port_free(struct sim_plugin_port *port);
+/* For the exporter's default sink. */
+struct sim_meter;
+void sim_plugin_port_set_meter(struct sim_plugin_port *port, uint32_t exporter,
+                               struct sim_meter *meter);
 
 /* Which exporters processes that start from now on do not have in their configuration: bit per exporter.
  * They are not loaded. */

@@ -152,5 +152,6 @@ struct sim_cluster *sim_assemble_cluster(const struct sim_run_options *run) {
     struct sim_cluster *c = sim_cluster_new(run, &hooks);
     c->actors.has_delay_points = run->scenario->nemesis.delay_points != 0;
     c->operator = sim_operator_new(c);
+    sim_usage_attach(c->usage);
     return c;
 }

@@ -9,6 +9,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/sinks/services/meter.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -24,6 +25,7 @@ struct sim_sink {
     wg_position *stored; /* by partition - 1 */
     uint32_t partitions; /* that it has heard of */
     struct text files;
+    struct sim_meter *meter; /* may be NULL */
 };
 
 struct sim_sink *sim_sink_new(const struct sim_sink_options *options) {
@@ -38,6 +40,8 @@ void sim_sink_free(struct sim_sink *sink) {
     text_free(&sink->files);
     free(sink);
 }
+
+void sim_sink_set_meter(struct sim_sink *sink, struct sim_meter *meter) { sink->meter = meter; }
 
 wg_position sim_sink_stored(const struct sim_sink *sink, wg_partition_id partition) {
     return partition <= sink->partitions ? sink->stored[partition - 1] : WG_POSITION_NONE;
@@ -117,7 +121,7 @@ bool sim_sink_put(struct sim_sink_session *session, wg_time now, wg_position pos
         session->pending = grown;
     }
     struct sim_sink_put *put = &session->pending[session->count++];
-    *put = (struct sim_sink_put){position, wg_digest_bytes(bytes, len, 0)};
+    *put = (struct sim_sink_put){position, wg_digest_bytes(bytes, len, 0), (int64_t)len};
     tell(session, SIM_FACT_SINK_PUT, now, put);
     return true;
 }
@@ -138,10 +142,13 @@ bool sim_sink_flush(struct sim_sink_session *session, wg_time now, wg_time *spen
     }
     for (uint32_t i = 0; i < session->count; i++) {
         tell(session, SIM_FACT_SINK_DURABLE, now, &session->pending[i]);
+        sim_meter_add(sink->meter, session->partition, session->pending[i].position, 1,
+                      session->pending[i].bytes);
         if (session->pending[i].position > sim_sink_stored(sink, session->partition)) {
             sim_sink_note_stored(sink, session->partition, session->pending[i].position);
         }
     }
+    sim_meter_set_retention(sink->meter, WG_STEADY_UNBOUNDED, 0);
     session->count = 0;
     return true;
 }

@@ -14,10 +14,13 @@ struct sim_sink_options {
     void *ctx;
 };
 
+struct sim_meter;
 struct sim_sink;
 
 struct sim_sink *sim_sink_new(const struct sim_sink_options *options);
 void sim_sink_free(struct sim_sink *sink);
+/* The meter hears of every document that becomes durable. */
+void sim_sink_set_meter(struct sim_sink *sink, struct sim_meter *meter);
 /* Faults. While down, put and flush fail; slow adds to every flush, 0 ends it. */
 void sim_sink_set_down(struct sim_sink *sink, bool down);
 bool sim_sink_is_down(const struct sim_sink *sink);
@@ -38,6 +41,7 @@ bool sim_sink_delete_all(struct sim_sink *sink);
 struct sim_sink_put {
     wg_position position;
     uint64_t hash; /* of the content */
+    int64_t bytes;
 };
 
 /* What the faults achieved. */

@@ -23,7 +23,8 @@ typedef void sim_item_handler(struct sim_cluster *c, const struct sim_item *item
 #define SIM_LOG_SIZES_FACTS (1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_BROKER_END)
 /* Those that `usage_fact` gets. */
 #define SIM_USAGE_FACTS                                                                            \
-    (1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_FAULT_END | 1ULL << SIM_FACT_ADMIN)
+    (1ULL << SIM_FACT_DISK_RENAMED | 1ULL << SIM_FACT_FAULT_END | 1ULL << SIM_FACT_ADMIN |         \
+     1ULL << SIM_FACT_RESTORED)
 /* Those that `box_fact` and `box_claim` get. */
 #define SIM_BOXED_FACTS                                                                            \
     (1ULL << SIM_FACT_PHASE | 1ULL << SIM_FACT_BROKER_START | 1ULL << SIM_FACT_BROKER_END |        \

@@ -3,6 +3,7 @@
 
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/story/backlogs.h"
+#include "sim/run/story/sink_growth.h"
 #include "sim/run/story/timeline.h"
 
 #include <stdlib.h>
@@ -31,6 +32,7 @@ struct sim_usage {
     struct streak streaks[WG_REJECTED_NOT_LEADER];
     uint64_t just_rejected;
     struct sim_backlogs *backlogs;
+    struct sim_sink_growth *growth;
 };
 
 struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
@@ -39,11 +41,15 @@ struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
     usage->brokers = sim_must_zeros(c->broker_count * sizeof *usage->brokers);
     usage->reserve = sim_disk_reserve(&c->scenario->cluster);
     usage->backlogs = sim_backlogs_new(c);
+    usage->growth = sim_sink_growth_new(c);
     return usage;
 }
 
+void sim_usage_attach(struct sim_usage *usage) { sim_sink_growth_attach(usage->growth); }
+
 void sim_usage_free(struct sim_usage *usage) {
     sim_backlogs_free(usage->backlogs);
+    sim_sink_growth_free(usage->growth);
     free(usage->brokers);
     free(usage);
 }
@@ -125,6 +131,8 @@ void sim_usage_snapshot(struct sim_usage *usage, wg_node_id node) {
 void sim_usage_fact(struct sim_usage *usage, const struct sim_fact *fact) {
     if (fact->kind == SIM_FACT_DISK_RENAMED) { /* the log still counts that segment */
         measure_replicas(usage->c->brokers[fact->node], &usage->brokers[fact->node].usage);
+    } else if (fact->kind == SIM_FACT_RESTORED) {
+        sim_sink_growth_restored(usage->growth);
     } else {
         sim_backlogs_fact(usage->backlogs, fact);
     }
@@ -187,6 +195,7 @@ void sim_usage_tick(struct sim_usage *usage) {
         follow_rejections(usage, false);
     }
     sim_backlogs_tick(usage->backlogs);
+    sim_sink_growth_tick(usage->growth);
 }
 
 static struct wg_full_time since_start(struct wg_full_time full, wg_time t0) {
@@ -216,5 +225,6 @@ struct wg_usage *sim_usage_finish(struct sim_usage *usage) {
     follow_rejections(usage, true);
     result->requests = requests_of(c);
     sim_backlogs_fill(usage->backlogs, result);
+    sim_sink_growth_fill(usage->growth, result);
     return result;
 }

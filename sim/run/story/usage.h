@@ -11,6 +11,8 @@ struct sim_usage;
 
 struct sim_usage *sim_usage_new(const struct sim_cluster *c);
 void sim_usage_free(struct sim_usage *usage);
+/* Once the cluster is assembled. */
+void sim_usage_attach(struct sim_usage *usage);
 /* The kinds in SIM_USAGE_FACTS (hooks.h). */
 void sim_usage_fact(struct sim_usage *usage, const struct sim_fact *fact);
 /* That broker has taken or received a snapshot. */

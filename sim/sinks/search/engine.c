@@ -56,15 +56,19 @@ void search_engine_done(struct search_engine *engine) {
     text_free(&engine->scratch);
 }
 
-static bool is_of_age(const struct search_engine *engine, const struct search_index *index) {
+int64_t search_retention_ms(const struct search_engine *engine, const struct search_index *index) {
     if (index->policy.len == 0) {
-        return false;
+        return -1;
     }
     const struct search_entry *policy = search_entry_named(
         engine, engine->options->is_opensearch ? SEARCH_ISM_POLICY : SEARCH_ILM_POLICY,
         text_all(&index->policy));
-    return policy != NULL && policy->age_ms >= 0 &&
-           (engine->now - index->created_at) / WG_MS >= policy->age_ms;
+    return policy == NULL ? -1 : policy->age_ms;
+}
+
+static bool is_of_age(const struct search_engine *engine, const struct search_index *index) {
+    int64_t age_ms = search_retention_ms(engine, index);
+    return age_ms >= 0 && (engine->now - index->created_at) / WG_MS >= age_ms;
 }
 
 static wg_time last_tick(wg_time now, wg_time every) {

@@ -75,6 +75,9 @@ struct search_engine {
     void (*changes)(void *ctx, const struct search_call *call, const struct search_write *write,
                     const struct search_version *before, text_view source);
     void *ctx;
+    /* Like `changes`, for growth.h; may be NULL. */
+    void (*measures)(const struct search_call *call, const struct search_write *write,
+                     const struct search_version *before, text_view source);
     const struct search_watcher *watcher; /* may be NULL */
     void *watcher_ctx;
     /* Is called before retention or a restore removes records; may be NULL. */
@@ -103,6 +106,8 @@ void search_engine_init(struct search_engine *engine, struct sim_service *servic
 void search_engine_done(struct search_engine *engine);
 /* Catches up with the time that has passed: refreshes, and deletes what has come of age. */
 void search_engine_advance(struct search_engine *engine);
+/* The age at which its policy deletes the index; -1 = never. */
+int64_t search_retention_ms(const struct search_engine *engine, const struct search_index *index);
 bool search_engine_strike(struct search_engine *engine, enum sim_blow blow);
 /* A dump has the indices with their documents; templates, policies and mappings stay. */
 void search_engine_dump(struct search_engine *engine);
@@ -202,6 +207,7 @@ struct search_write {
     /* What has come of it. */
     struct search_index *target;
     int64_t written_version, written_seq_no;
+    wg_position position; /* that the document names, or 0 */
     const char *result;
     uint32_t status;
     bool is_outdated; /* refused because the index has this document or a newer one */

@@ -47,6 +47,7 @@ struct search_index {
     wg_time created_at;
     wg_partition_id copied_by; /* whose reindex created it, or 0; set by search-layout */
     bool has_checked_mapping;  /* search-layout knows which exporter made its mapping */
+    uint32_t last_exporter;    /* that stored a document in it: index + 1, 0 = none */
     bool rolled_over, has_records;
     bool is_in_copy; /* of a deleted one: `service.restore` would bring it back */
     bool is_in_dump;

@@ -1,5 +1,6 @@
 /* The service `search`: requests go to the search engine (engine.h), and everything that happens
  * around it to its checkers (hooks.h). */
+#include "sim/sinks/search/growth.h"
 #include "sim/sinks/search/hooks.h"
 
 #include <stdlib.h>
@@ -13,6 +14,7 @@ struct search {
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
     struct search *search = sim_must_zeros(sizeof *search);
     search_engine_init(&search->engine, service, options);
+    search->engine.measures = search_growth_write;
     search->hooks = sim_service_search_hooks(service);
     search->checks = search->hooks->create(&search->engine);
     return search;
@@ -38,7 +40,11 @@ static bool strike(void *self, enum sim_blow blow) {
     if (blow == SIM_BLOW_RESTORE || blow == SIM_BLOW_TEMPLATE_LOSS) {
         search->hooks->damaged(search->checks);
     }
-    return search_engine_strike(&search->engine, blow);
+    bool had_effect = search_engine_strike(&search->engine, blow);
+    if (search->engine.has_lost) {
+        search_growth_recount(&search->engine);
+    }
+    return had_effect;
 }
 
 static void filters(void *self, uint32_t exporter, const struct sim_exporter_options *build,
@@ -80,6 +86,7 @@ static void load_dump(void *self) {
     struct search *search = self;
     search->hooks->damaged(search->checks);
     search_engine_load_dump(&search->engine);
+    search_growth_recount(&search->engine);
 }
 
 static void restored(void *self, bool from_dump) {
@@ -134,6 +141,7 @@ static void finish(void *self) {
     struct search *search = self;
     search_engine_advance(&search->engine);
     tell_figures(&search->engine);
+    search_growth_finish(&search->engine);
     search->hooks->finish(search->checks);
 }
 

@@ -190,6 +190,8 @@ static bool admit(struct search_call *call, struct search_write *write, text_vie
         search_identify(call, marks, source, version);
     }
     write->is_record = version->record.position != 0;
+    write->position = write->is_record ? version->record.position
+                                       : scan_int_or(marks[SEARCH_MARK_POSITION], 0);
     return true;
 }
 
@@ -210,6 +212,9 @@ static void store(struct search_call *call, struct search_write *write, uint32_t
     }
     if (engine->changes != NULL) {
         engine->changes(engine->ctx, call, write, newest, source);
+    }
+    if (engine->measures != NULL) {
+        engine->measures(call, write, newest, source);
     }
     search_show_document(engine, write->target, newest, version, source);
     version->older = newest->serial;

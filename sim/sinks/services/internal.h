@@ -63,6 +63,7 @@ struct sim_services {
     struct sim_services_ports ports;
     struct sim_service *list; /* those of the scenario, then the one for real addresses */
     struct sim_writer *writers;
+    struct sim_meter *const *meters; /* by exporter, or NULL */
     const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
     bool is_healed;
     bool is_purging; /* what is deleted now is no loss, so the checkers are not told */

@@ -3,6 +3,7 @@
 #include "sim/sinks/services/record_list.h"
 
 #include "sim/base/references.h"
+#include "sim/sinks/services/meter.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -88,6 +89,8 @@ bool sim_list_receive(struct sim_record_list *list, const struct sim_service_req
                       struct sim_service_answer *answer) {
     judge_deque_pop_back(&list->documents, list->documents.count);
     if (strcmp(request->method, "POST") == 0 || strcmp(request->method, "PUT") == 0) {
+        list->sent = (struct sim_held_record){request->exporter, request->partition,
+                                              sim_request_position(request), 0};
         bool is_read = sim_documents_read(request, &list->documents, answer);
         answer->documents = is_read ? list->documents.count : 0;
         return is_read && can_store(list, answer);
@@ -101,11 +104,18 @@ bool sim_list_receive(struct sim_record_list *list, const struct sim_service_req
     return false;
 }
 
-void sim_list_append(struct sim_record_list *list, const struct sim_held_record *record,
-                     enum sim_holding how) {
+static void add_entry(struct sim_record_list *list, const struct sim_held_record *record) {
     struct sim_list_entry *entry = judge_deque_push(&list->entries);
     *entry = (struct sim_list_entry){*record, sim_service_now(list->service)};
-    sim_service_holds(list->service, record, how);
+    sim_service_holds(list->service, record, SIM_HOLD_ADDED);
+}
+
+void sim_list_append(struct sim_record_list *list, const struct sim_document *document) {
+    struct sim_meter *meter = sim_service_meter(list->service, list->sent.exporter);
+    wg_position position = document->record.position;
+    sim_meter_add(meter, list->sent.partition, position > 0 ? position : list->sent.position, 1,
+                  (int64_t)document->bytes);
+    add_entry(list, &document->record);
 }
 
 static bool write_reference(void *ctx, const char *name, FILE *out) {
@@ -147,7 +157,7 @@ void sim_list_confirm(struct sim_record_list *list, uint32_t stored, uint32_t of
 void sim_list_store(struct sim_record_list *list, struct sim_service_answer *answer) {
     sim_list_confirm(list, list->documents.count, list->entries.count, answer);
     for (uint32_t i = 0; i < list->documents.count; i++) {
-        sim_list_append(list, &sim_list_document(list, i)->record, SIM_HOLD_ADDED);
+        sim_list_append(list, sim_list_document(list, i));
     }
 }
 
@@ -200,7 +210,7 @@ void sim_list_load_dump(struct sim_record_list *list) {
     for (uint32_t i = 0; i < list->dumped.count; i++) {
         const struct sim_list_entry *entry = judge_deque_at(&list->dumped, i);
         if (i >= same) {
-            sim_list_append(list, &entry->record, SIM_HOLD_ADDED);
+            add_entry(list, &entry->record);
         }
         sim_list_entry(list, i)->at = -1; /* synced */
     }

@@ -17,6 +17,7 @@ struct sim_record_list {
     struct judge_deque entries;   /* struct sim_list_entry; the index is its offset */
     struct judge_deque documents; /* struct sim_document, of the request being served */
     struct judge_deque dumped;    /* the entries at the last dump */
+    struct sim_held_record sent;  /* stands in for those of them that name no record */
     uint32_t copied;              /* entries that the last copy has */
 };
 
@@ -27,8 +28,7 @@ void sim_list_done(struct sim_record_list *list);
 /* true: the request brings `documents` to be stored. Any other one has been answered. */
 bool sim_list_receive(struct sim_record_list *list, const struct sim_service_request *request,
                       struct sim_service_answer *answer);
-void sim_list_append(struct sim_record_list *list, const struct sim_held_record *record,
-                     enum sim_holding how);
+void sim_list_append(struct sim_record_list *list, const struct sim_document *document);
 /* The response to a successful write: that of the scenario, or the two numbers. */
 void sim_list_confirm(struct sim_record_list *list, uint32_t stored, uint32_t offset,
                       struct sim_service_answer *answer);

@@ -2,6 +2,7 @@
  * refused, none is inserted. */
 #include "sim/base/memory.h"
 #include "sim/judges/lookup.h"
+#include "sim/sinks/services/meter.h"
 #include "sim/sinks/services/record_list.h"
 
 #include <stdlib.h>
@@ -88,6 +89,8 @@ static void serve(void *self, const struct sim_service_request *request,
     if (!sim_list_receive(list, request, answer) || !accepts(table, ignores, answer)) {
         return;
     }
+    sim_meter_set_retention(sim_service_meter(list->service, request->exporter),
+                            WG_STEADY_UNBOUNDED, 0);
     uint32_t before = list->entries.count;
     for (uint32_t i = 0; i < list->documents.count; i++) {
         const struct sim_held_record *record = &sim_list_document(list, i)->record;
@@ -97,7 +100,7 @@ static void serve(void *self, const struct sim_service_request *request,
             sim_service_holds(list->service, record, SIM_HOLD_DROPPED);
         } else {
             judge_map_put(&table->rows, key, list->entries.count);
-            sim_list_append(list, record, SIM_HOLD_ADDED);
+            sim_list_append(list, sim_list_document(list, i));
         }
     }
     sim_list_confirm(list, list->entries.count - before, before, answer);

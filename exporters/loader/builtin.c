@@ -5,6 +5,7 @@
 #include "exporters/elasticsearch/elasticsearch.h"
 #include "exporters/faulty/faulty.h"
 #include "exporters/ndjson/ndjson.h"
+#include "exporters/rdbms/rdbms.h"
 #include "exporters/recorder/recorder.h"
 #include "exporters/webhook/webhook.h"
 
@@ -19,6 +20,7 @@ const struct wg_builtin_exporter *wg_builtin_exporter(uint32_t index) {
         {"elasticsearch", wg_elasticsearch_exporter},
         {"camunda", wg_camunda_exporter},
         {"sampler", wg_sampler_exporter},
+        {"rdbms", wg_rdbms_exporter},
     };
     return index < sizeof table / sizeof table[0] ? &table[index] : NULL;
 }

@@ -357,7 +357,7 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
     if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {
         patience->ends = c->now + AFTER_PROGRESS;
     }
-    if (c->now < patience->ends) {
+    if (c->now < patience->ends + sim_services_ack_delay(c->services)) {
         return false;
     }
     if (sim_proxies_grant_time(c->port)) {

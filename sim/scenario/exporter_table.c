@@ -129,6 +129,49 @@ static const struct sim_field webhook_rows[] = {
 };
 static SIM_TABLE(webhook_args, webhook_rows);
 
+static const struct sim_field history_rows[] = {
+    ARG("defaultHistoryTTL", SIM_SHAPE_ARG_DURATION, 0, NULL,
+        "How long the rows of an instance are kept after it has ended.", "30d", NULL),
+    ARG("historyCleanupBatchSize", SIM_SHAPE_ARG_COUNT, 1, NULL,
+        "The most rows that one cleanup deletes in a partition.", "1000", NULL),
+    ARG("minHistoryCleanupInterval", SIM_SHAPE_ARG_DURATION, 0, NULL,
+        "The interval is halved after a full batch, down to this limit.", "1m", NULL),
+    ARG("maxHistoryCleanupInterval", SIM_SHAPE_ARG_DURATION, 0, NULL,
+        "The interval is doubled after an empty batch, up to this limit or the minimum, whichever "
+        "is longer.",
+        "60m", NULL),
+};
+static SIM_TABLE(history_keys, history_rows);
+
+static const char *const replication_names[] = {"LOG_SEQ", "TIME_LAG", "DELAY"};
+static const struct sim_words replications = {replication_names, SIM_COUNT_OF(replication_names)};
+static const struct sim_field replication_rows[] = {
+    ARG("enabled", SIM_SHAPE_BY_READER, 0, &switches,
+        "Whether acknowledgements wait for the replicas of the database.", "false", NULL),
+    ARG("type", SIM_SHAPE_BY_READER, 0, &replications,
+        "`DELAY` waits for a fixed time; the others poll the replicas.", "LOG_SEQ", NULL),
+    ARG("pollingInterval", SIM_SHAPE_ARG_DURATION, 0, NULL, "How often the replicas are polled.",
+        "15s", NULL),
+    ARG("delay", SIM_SHAPE_ARG_DURATION, 0, NULL,
+        "Required for `DELAY`: the time from a commit to its acknowledgement.", NULL, NULL),
+};
+static SIM_TABLE(replication_keys, replication_rows);
+
+static const struct sim_field rdbms_rows[] = {
+    ARG("flushInterval", SIM_SHAPE_ARG_DURATION, 0, NULL,
+        "The longest time that a write waits in the queue; 0s commits each one at once.", "500ms",
+        NULL),
+    ARG("queueSize", SIM_SHAPE_ARG_COUNT, 0, NULL, "Commit when the queue has this many writes.",
+        "1000", NULL),
+    ARG("maxQueueSize", SIM_SHAPE_ARG_COUNT, 0, NULL, "Another name for `queueSize`.", NULL, NULL),
+    ARG("queueMemoryLimit", SIM_SHAPE_ARG_COUNT, 0, NULL,
+        "Commit when the queue has this many megabytes; 0 means no limit.", "20", NULL),
+    ARG("history", SIM_SHAPE_BY_READER, 0, NULL, "History cleanup.", NULL, &history_keys),
+    ARG("asyncReplication", SIM_SHAPE_BY_READER, 0, NULL,
+        "For a database with asynchronous replicas.", NULL, &replication_keys),
+};
+static SIM_TABLE(rdbms_args, rdbms_rows);
+
 const struct sim_exporter_type sim_exporter_types[] = {
     {"recorder", "Stores every record in the simulated document sink.", &recorder_args},
     {"ndjson",
@@ -144,6 +187,8 @@ const struct sim_exporter_type sim_exporter_types[] = {
      &sim_camunda_args},
     {"sampler", "A recorder that stores only some records, using the filters of newer versions.",
      &sampler_args},
+    {"rdbms", "Writes entities and its position to a relational database, and cleans up history.",
+     &rdbms_args},
 };
 const uint32_t sim_exporter_type_count = SIM_COUNT_OF(sim_exporter_types);
 

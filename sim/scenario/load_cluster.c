@@ -460,12 +460,6 @@ static void read_type(struct sim_loader *loader, const struct sim_yaml_node *nod
         *(char **)((char *)target + field->offset) = sim_must_copy(text);
         return;
     }
-    if (strcmp(text, "rdbms") == 0) {
-        sim_diagnostic_help(sim_load_error(loader, node, SIM_WG_NOT_SIMULATED,
-                                           "Camunda's RDBMS exporter is not simulated"),
-                            "`type: recorder` can stand in for its effect on the log");
-        return;
-    }
     const char *names[SIM_EXPORTER_TYPES_MAX];
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         names[i] = sim_exporter_types[i].name;

@@ -21,7 +21,7 @@
     static const char *const name##_names[] = {__VA_ARGS__};                                       \
     static const struct sim_words name = {name##_names, SIM_COUNT_OF(name##_names)}
 
-WORDS(kinds, "search", "table", "topic", "ring", "receiver"); /* enum sim_service_kind */
+WORDS(kinds, "search", "table", "topic", "ring", "receiver", "database"); /* sim_service_kind */
 WORDS(duplicates, "allowed", "forbidden");
 WORDS(flavors, "elasticsearch", "opensearch");
 WORDS(row_keys, "position", "key");
@@ -60,7 +60,8 @@ static const struct sim_field service_rows[] = {
     {"syncEvery", sim_read_duration, SERVICE(sync_every), 0, DAY, false, NULL,
      "How often acknowledged writes become durable; 0s means before the response is sent.", "0s"},
     {"duplicates", sim_read_word, SERVICE(forbids_duplicates), 0, 0, false, &duplicates,
-     "Whether the service may store a record twice; by default all types except search may."},
+     "Whether the service may store a record twice; by default all types except search and "
+     "database may."},
     {"token", sim_read_text, SERVICE(token), 0, 0, false, NULL,
      "Requests without it in their Authorization header are rejected with 401."},
     {"records", sim_read_text, SERVICE(records_path), 0, 0, false, NULL,
@@ -96,6 +97,8 @@ static const struct sim_field service_rows[] = {
     {"canary", sim_read_text, SERVICE(canary), 0, 0, false, NULL,
      "receiver: the process whose incidents are heartbeats; by default every alert is a "
      "heartbeat."},
+    {"replicationLag", sim_read_duration, SERVICE(replication_lag), 0, DAY, false, NULL,
+     "database: how long a commit takes to reach the replicas.", "0s"},
 };
 SIM_TABLE(sim_service_keys, service_rows);
 
@@ -107,7 +110,13 @@ static const struct {
                 {"onConflict", SIM_SERVICE_TABLE},   {"maxMessageSize", SIM_SERVICE_TOPIC},
                 {"capacity", SIM_SERVICE_RING},      {"readBatch", SIM_SERVICE_RING},
                 {"readEvery", SIM_SERVICE_RING},     {"silence", SIM_SERVICE_RECEIVER},
-                {"canary", SIM_SERVICE_RECEIVER},    {"diskSize", SIM_SERVICE_SEARCH}};
+                {"canary", SIM_SERVICE_RECEIVER},    {"diskSize", SIM_SERVICE_SEARCH},
+                {"replicationLag", SIM_SERVICE_DATABASE}};
+
+/* Unlike the others, these do not store any document that is posted to them. */
+static bool has_own_protocol(uint32_t kind) {
+    return kind == SIM_SERVICE_SEARCH || kind == SIM_SERVICE_DATABASE;
+}
 
 bool sim_service_has_key(uint32_t kind, const char *key) {
     for (size_t i = 0; i < SIM_COUNT_OF(own_keys); i++) {
@@ -116,7 +125,10 @@ bool sim_service_has_key(uint32_t kind, const char *key) {
         }
     }
     if (strcmp(key, "records") == 0 || strcmp(key, "response") == 0) {
-        return kind != SIM_SERVICE_SEARCH;
+        return !has_own_protocol(kind);
+    }
+    if (kind == SIM_SERVICE_DATABASE) {
+        return strcmp(key, "syncEvery") != 0 && strcmp(key, "token") != 0;
     }
     return kind != SIM_SERVICE_RECEIVER || strcmp(key, "syncEvery") != 0;
 }
@@ -163,7 +175,7 @@ static SIM_READER(read_one_service) {
         service->expanded_token = sim_env_expand(service->token, SIM_ENV_PLAIN);
     }
     if (sim_find_key(node, "duplicates") == NULL) {
-        service->forbids_duplicates = service->kind == SIM_SERVICE_SEARCH;
+        service->forbids_duplicates = has_own_protocol(service->kind);
     }
     for (size_t i = 0; i < SIM_COUNT_OF(service_rows); i++) {
         const struct sim_yaml_node *value = sim_find_key(node, service_rows[i].key);
@@ -334,6 +346,9 @@ static uint32_t kind_for(const char *type) {
     if (type != NULL && (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0)) {
         return SIM_SERVICE_SEARCH;
     }
+    if (type != NULL && strcmp(type, "rdbms") == 0) {
+        return SIM_SERVICE_DATABASE;
+    }
     return type != NULL && strcmp(type, "webhook") == 0 ? SIM_SERVICE_RECEIVER : UINT32_MAX;
 }
 
@@ -358,7 +373,7 @@ uint32_t sim_provide_service(struct sim_loader *loader, const struct sim_yaml_no
     scenario->services[count] = standard;
     scenario->services[count].id = sim_must_copy(id);
     scenario->services[count].kind = kind;
-    scenario->services[count].forbids_duplicates = kind == SIM_SERVICE_SEARCH;
+    scenario->services[count].forbids_duplicates = has_own_protocol(kind);
     return ++scenario->service_count;
 }
 
@@ -366,11 +381,11 @@ uint32_t sim_provide_service(struct sim_loader *loader, const struct sim_yaml_no
 static void check_fit(struct sim_loader *loader, const struct sim_yaml_node *sink,
                       const struct sim_exporter_options *exporter) {
     uint32_t wanted = kind_for(exporter->type);
-    bool fits = wanted != UINT32_MAX;
+    bool fits = wanted != UINT32_MAX && wanted != SIM_SERVICE_DATABASE;
     if (exporter->service != 0) {
-        bool is_search =
-            loader->scenario->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH;
-        fits = is_search == (wanted == SIM_SERVICE_SEARCH) && strcmp(exporter->type, "ndjson") != 0;
+        uint32_t kind = loader->scenario->services[exporter->service - 1].kind;
+        fits = (kind == wanted || (!has_own_protocol(kind) && !has_own_protocol(wanted))) &&
+               strcmp(exporter->type, "ndjson") != 0;
     }
     if (!fits) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "an exporter of type `%s` cannot write to %s",
@@ -397,6 +412,10 @@ void sim_load_sink(struct sim_loader *loader, const struct sim_yaml_node *node,
                sim_find_key(sink, "latency") != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "set the `latency` of a service under `services`");
+    } else if (exporter->service != 0 && kind_for(exporter->type) != SIM_SERVICE_DATABASE &&
+               loader->scenario->services[exporter->service - 1].kind == SIM_SERVICE_DATABASE) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT,
+                       "only the `rdbms` exporter can write to a service of type `database`");
     } else if (exporter->type != NULL && strcmp(exporter->type, "stdio") != 0) {
         check_fit(loader, sink, exporter);
     }

@@ -146,8 +146,9 @@ static bool has_type(const struct sim_exporter_options *exporter, const char *ty
     return exporter->type != NULL && strcmp(exporter->type, type) == 0;
 }
 
-static bool is_search_exporter(const struct sim_exporter_options *exporter) {
-    return has_type(exporter, "elasticsearch") || has_type(exporter, "camunda");
+static bool has_camunda_args(const struct sim_exporter_options *exporter) {
+    return has_type(exporter, "elasticsearch") || has_type(exporter, "camunda") ||
+           has_type(exporter, "rdbms");
 }
 
 uint32_t sim_first_version(const struct sim_loader *loader) {
@@ -183,7 +184,7 @@ static void adapt_build(struct sim_loader *loader, const struct sim_yaml_node *s
     const struct sim_scenario *scenario = loader->scenario;
     uint32_t index = sim_upgrade_step(scenario, upgrade);
     const struct sim_step_options *step = &scenario->steps[index];
-    if (step->build == NULL || !is_search_exporter(step->build)) {
+    if (step->build == NULL || !has_camunda_args(step->build)) {
         return;
     }
     const struct sim_yaml_node *node =
@@ -205,7 +206,7 @@ void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node
     struct sim_scenario *scenario = loader->scenario;
     const struct sim_yaml_node *list = sim_find_key(root, "exporters");
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        if (is_search_exporter(&scenario->exporters[i])) {
+        if (has_camunda_args(&scenario->exporters[i])) {
             bool is_listed = list != NULL && i < list->item_count; /* else from `exportersFrom` */
             size_t length = sim_path_push_key(loader, "exporters");
             sim_path_push_index(loader, i);

@@ -135,7 +135,6 @@ class Search(unittest.TestCase):
             ("elasticsearch", {"includeEnabledRecords": True}, {}, 0, "later `cluster.version`"),
             ("camunda", {"createSchema": True, "create-schema": True}, {}, 2, "another spelling"),
             ("elasticsearch", {"bulk.size": 1}, newest, 2, "use nested mappings"),
-            ("rdbms", {}, newest, 2, "RDBMS exporter is not simulated"),
         ):
             with tempfile.TemporaryDirectory() as folder:
                 Path(folder, "case.yaml").write_text(scenario(kind, args, **keys))

@@ -35,6 +35,7 @@ LAYERS = {
     "exporters/elasticsearch": EXPORTER,
     "exporters/camunda": EXPORTER,
     "exporters/webhook": EXPORTER,
+    "exporters/rdbms": [*EXPORTER, "engine/base", "engine/codec"],
     "exporters/sqlite": [API],
     "exporters/template": [API],
     "exporters/stdio": EXPORTER,

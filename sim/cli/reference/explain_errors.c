@@ -51,8 +51,8 @@ static const struct cli_error_example examples[] = {
      "spring.config.import: exporters.yaml"},
     {SIM_WG_IGNORED, "exporters: [{ id: a, type: camunda, args: { connect: { security: .. } } }]",
      "exporters: [{ id: a, type: camunda }]"},
-    {SIM_WG_NOT_SIMULATED, "exporters: [{ id: a, type: rdbms }]",
-     "exporters: [{ id: a, type: recorder }]"},
+    {SIM_WG_NOT_SIMULATED, "steps: [{ at: 1m, do: scaleBrokers }]",
+     "cluster: { brokers: 5 }   # in a second scenario"},
     {SIM_WG_LATE,
      "workload: [{ process: one-task, rate: 20/s, until: 1m }]\n"
      "faults: [{ at: 500h, fault: broker.kill, target: random }]",

@@ -12,7 +12,8 @@
 
 /* Whom a fault can hit. */
 #define SEARCH (1u << SIM_SERVICE_SEARCH)
-#define STORES (SEARCH | 1u << SIM_SERVICE_TABLE | 1u << SIM_SERVICE_TOPIC | 1u << SIM_SERVICE_RING)
+#define LISTS (1u << SIM_SERVICE_TABLE | 1u << SIM_SERVICE_TOPIC | 1u << SIM_SERVICE_RING)
+#define STORES (SEARCH | LISTS | 1u << SIM_SERVICE_DATABASE)
 #define SIMULATED (STORES | 1u << SIM_SERVICE_RECEIVER)
 #define ANY (SIMULATED | SIM_FAULT_FITS_URL)
 
@@ -290,8 +291,8 @@ const struct sim_fault_row sim_faults_of_service[] = {
                                    30 * WG_SECOND)},
      .service = {SEARCH, SIM_TROUBLE_LATE_REFRESH}, .felt = felt_late_refresh},
     {OF_REQUESTS(65, "service.restart"),
-     .effect =
-         "The service crashes, loses its unsynced writes (`syncEvery`), and refuses connections.",
+     .effect = "The service crashes, loses its unsynced writes (`syncEvery`), and refuses "
+               "connections. A database fails over, and loses the writes of its `replicationLag`.",
      .healing = "The service restarts.", .service = {SIMULATED, SIM_TROUBLE_REFUSED},
      .begin = restart},
     {OF_SERVICES(66, "service.restore"),

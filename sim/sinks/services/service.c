@@ -21,7 +21,8 @@ static const struct sim_service_type *const types[] = {
     [SIM_SERVICE_TABLE] = &sim_table_service,
     [SIM_SERVICE_TOPIC] = &sim_topic_service,
     [SIM_SERVICE_RING] = &sim_ring_service,
-    [SIM_SERVICE_RECEIVER] = &sim_receiver_service};
+    [SIM_SERVICE_RECEIVER] = &sim_receiver_service,
+    [SIM_SERVICE_DATABASE] = &sim_database_service};
 
 struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
     const struct sim_scenario *scenario = ports->scenario;

@@ -163,7 +163,7 @@ struct sim_service_type {
 };
 
 extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
-    sim_ring_service, sim_receiver_service;
+    sim_ring_service, sim_receiver_service, sim_database_service;
 
 /* --- what a service may ask of the world ------------------------------------------------------ */
 

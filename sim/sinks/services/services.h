@@ -134,6 +134,16 @@ struct sim_dumped_positions sim_services_dumped(const struct sim_services *servi
 /* Goes back to the last dump. RESTORED must follow, which resets requests that are under way. */
 void sim_services_load_dump(struct sim_services *services);
 
+/* --- relational databases; `services` may be NULL if the scenario has none -------------------- */
+
+/* Whether the exporter stores its position in a database. */
+bool sim_services_has_position(const struct sim_services *services, uint32_t exporter);
+/* That position, now or in the last dump; -1 = none. */
+wg_position sim_services_position(const struct sim_services *services, uint32_t exporter,
+                                  wg_partition_id partition, bool of_dump);
+/* The longest time for which an exporter is configured to wait for replicas. */
+wg_time sim_services_ack_delay(const struct sim_services *services);
+
 /* --- faults; `service` is an index, and the one behind the last stands for real addresses ----- */
 
 struct sim_troubles {

@@ -146,7 +146,8 @@ enum sim_service_kind {
     SIM_SERVICE_TABLE,
     SIM_SERVICE_TOPIC,
     SIM_SERVICE_RING,
-    SIM_SERVICE_RECEIVER
+    SIM_SERVICE_RECEIVER,
+    SIM_SERVICE_DATABASE
 };
 enum sim_row_key { SIM_ROW_KEY_POSITION, SIM_ROW_KEY_RECORD_KEY };
 
@@ -174,6 +175,7 @@ struct sim_service_options {
     wg_time read_every;          /* ... that often */
     wg_time silence;             /* receiver: reports when nothing came for so long; 0 = never */
     char *canary;                /* receiver: only incidents of this process count for that */
+    wg_time replication_lag;     /* database */
     char *records_path;          /* member names with dots between them, or NULL */
     uint32_t response_status;    /* of a successful write; 0 = the service's own */
     char *response_body, *response_type; /* likewise, or NULL */
@@ -320,6 +322,7 @@ struct sim_step_options {
     uint32_t target_kind, target; /* brokers: enum sim_target_kind; NONE = all */
     int32_t exporter, source;     /* of enabling and disabling: indexes, -1 = none */
     int64_t backup;               /* of those about one backup: its id */
+    wg_time from, to;             /* of a restore from a range, counted like `at`; 0 = not given */
     uint32_t from_dump;           /* of a restore: not 0 = the sinks go back to their dump */
     uint32_t version;             /* of an upgrade: enum wg_zeebe_version; 0 = it stays */
     struct sim_exporter_options *build; /* of an upgrade: `exporter` from then on, or NULL */

@@ -240,7 +240,8 @@ static void lists_built_in_types(void **state) {
     assert_string_equal(wg_loader_builtin_type(4), "elasticsearch");
     assert_string_equal(wg_loader_builtin_type(5), "camunda");
     assert_string_equal(wg_loader_builtin_type(6), "sampler");
-    assert_null(wg_loader_builtin_type(7));
+    assert_string_equal(wg_loader_builtin_type(7), "rdbms");
+    assert_null(wg_loader_builtin_type(8));
 }
 
 int main(void) {

@@ -27,7 +27,7 @@ static void check_scenario(const char *text) {
 
 static void check_env_file(const struct sim_deployment_input *input, const char *text) {
     struct sim_container container = {.input = input};
-    struct sim_compose_scope scope = {&container, json_object(), json_object()};
+    struct sim_compose_scope scope = {&container, json_object(), json_object(), NULL};
     const char *name;
     json_t *value;
     sim_compose_read_env(&scope, text, scope.defaults);

@@ -190,6 +190,9 @@ static int write_from(struct arguments *arguments, const char *path) {
     } else if (!is_valid(path, text)) {
         fputs("waggle: the scenario would be invalid; nothing was written\n", stderr);
     } else if ((status = write_file(path, text)) == CLI_OK) {
+        if (sim_deployment_is_partial(&deployment)) {
+            puts("warning: the deployment was read only in part; see \"Not read\" below");
+        }
         printf("created %s: %s\n", path, summary);
         sim_deployment_print_notes(&deployment, "", stdout);
         printf("next: waggle capacity %s\n", path);

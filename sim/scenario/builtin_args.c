@@ -8,7 +8,7 @@
 #include "sim/base/units.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/search_versions.h"
-#include "sim/zeebe/deployment/deployment.h"
+#include "sim/zeebe/deployment/setting_impact.h"
 #include "sim/zeebe/spring/spring_names.h"
 
 #include <stdlib.h>
@@ -132,7 +132,9 @@ static void convert_section(struct conversion *conversion, const struct sim_tabl
         bool is_empty = json_is_string(value) && json_string_length(value) == 0;
         if (!is_empty && !is_one_of(key, of_connection) &&
             (field == NULL || !convert(conversion, field, value, args, inner))) {
-            json_object_set_new_nocheck(conversion->dropped, inner, json_true());
+            json_object_set_new_nocheck(
+                conversion->dropped, inner,
+                json_integer(sim_setting_impact(inner, SIM_IMPACT_EXPORTING)));
         }
     }
 }

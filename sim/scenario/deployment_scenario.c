@@ -10,6 +10,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
 #include "sim/zeebe/deployment/cluster_settings.h"
+#include "sim/zeebe/deployment/setting_impact.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -59,6 +60,7 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
     /* Disk use, longest outage, catch-up time, duplicates, size of the sink. */
     static const uint32_t effects[SIM_IMPACTS][SIM_CAVEAT_FIGURES] = {
         [SIM_IMPACT_ANY] = {ANY, ANY, ANY, ANY, ANY},
+        [SIM_IMPACT_MORE_LOAD] = {UP, DOWN, UP, UP, UP},
         [SIM_IMPACT_DISK_USE] = {ANY, ANY, SAME, SAME, SAME},
         [SIM_IMPACT_MORE_DISK_USE] = {UP, DOWN, SAME, SAME, SAME},
         [SIM_IMPACT_LESS_DISK_USE] = {DOWN, UP, SAME, SAME, SAME},
@@ -111,7 +113,7 @@ static uint32_t likely_minor(struct sim_deployment *deployment) {
     bool is_unified = deployment->likely_minor == 8 || has(deployment, "camunda.cluster") ||
                       has(deployment, "camunda.data") ||
                       has(deployment, "zeebe.broker.exporters.camundaexporter");
-    return is_unified ? 8 : OLDEST_MINOR;
+    return is_unified ? 8 : deployment->likely_minor == 7 ? 7 : OLDEST_MINOR;
 }
 
 static uint32_t version_of(struct sim_deployment *deployment) {
@@ -119,13 +121,16 @@ static uint32_t version_of(struct sim_deployment *deployment) {
     uint32_t version = minor < OLDEST_MINOR ? 0 : minor - OLDEST_MINOR;
     version = version > WG_ZEEBE_NEWEST ? WG_ZEEBE_NEWEST : version;
     if (deployment->minor == 0) {
-        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                            "version %s, as the files name none; --zeebe-version sets it",
-                            wg_zeebe_version_names[version]);
+        const char *note =
+            sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                                "version %s, as the files name none; --zeebe-version sets it",
+                                wg_zeebe_version_names[version]);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_EXPORTING);
     } else if (minor != version + OLDEST_MINOR) {
-        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                            "version %s instead of 8.%u, which cannot be simulated",
-                            wg_zeebe_version_names[version], minor);
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_ASSUMED, "version %s instead of 8.%u, which cannot be simulated",
+            wg_zeebe_version_names[version], minor);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_EXPORTING);
     }
     return version;
 }
@@ -211,10 +216,11 @@ static void put_exporter(struct sim_deployment *deployment,
             exporter->type != NULL ? exporter->type : "recorder");
     if (exporter->type == NULL) {
         bool is_rdbms = strcmp(exporter->class_name, SIM_RDBMS_CLASS) == 0;
-        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                            "a recorder stands in for the exporter %s%s", id,
-                            is_rdbms ? ", as Camunda's RDBMS exporter is not simulated"
-                                     : ", without its arguments; `exportersFrom` runs its JAR");
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_ASSUMED, "a recorder stands in for the exporter %s%s", id,
+            is_rdbms ? ", as Camunda's RDBMS exporter is not simulated"
+                     : ", without its arguments; `exportersFrom` runs its JAR");
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
         return;
     }
     fputs("    sink: { service: ", out);
@@ -222,7 +228,7 @@ static void put_exporter(struct sim_deployment *deployment,
     fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
     put_mapping(exporter->args, 6, true, out);
     snprintf(what, sizeof what, "arguments of %s that are not simulated", id);
-    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, what, exporter->dropped);
+    sim_note_ignored_by_impact(deployment, what, exporter->dropped);
 }
 
 static void put_exporters(struct sim_deployment *deployment,
@@ -237,8 +243,10 @@ static void put_exporters(struct sim_deployment *deployment,
         if (exporter->class_name != NULL) {
             put_exporter(deployment, exporter, ids, out);
         } else {
-            sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                                "the exporter %.80s, which has no className", exporter->id);
+            const char *note =
+                sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                                    "the exporter %.80s, which has no className", exporter->id);
+            sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
         }
     }
     if (exporters->implies_rdbms) {
@@ -257,10 +265,13 @@ static void put_workload(struct sim_deployment *deployment,
     const char *variables = wishes->variables != NULL ? wishes->variables : VARIABLES;
     fprintf(out, "\nworkload:\n  - { process: one-task, rate: %s, variables: %s, until: 2m }\n",
             rate, variables);
-    sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
-                        wishes->rate != NULL ? "" : "; " RATE " of them (--rate)",
-                        wishes->variables != NULL ? ""
-                                                  : "; " VARIABLES " of variables (--variables)");
+    const char *note = sim_deployment_note(
+        deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
+        wishes->rate != NULL ? "" : "; " RATE " of them (--rate)",
+        wishes->variables != NULL ? "" : "; " VARIABLES " of variables (--variables)");
+    sim_deployment_set_impact(
+        deployment, note,
+        wishes->rate != NULL && wishes->variables != NULL ? SIM_IMPACT_MORE_LOAD : SIM_IMPACT_ANY);
 }
 
 static char *summary_of(json_t *cluster, uint32_t version, json_t *ids) {
@@ -280,6 +291,16 @@ static char *summary_of(json_t *cluster, uint32_t version, json_t *ids) {
     }
     fclose(out);
     return text;
+}
+
+bool sim_deployment_is_partial(const struct sim_deployment *deployment) {
+    for (size_t i = 0; i < json_array_size(deployment->notes[SIM_NOTE_UNREAD]); i++) {
+        const char *note = json_string_value(json_array_get(deployment->notes[SIM_NOTE_UNREAD], i));
+        if (sim_deployment_impact(deployment, SIM_NOTE_UNREAD, note) != SIM_IMPACT_NONE) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static char *with_notes(const struct sim_deployment *deployment, const char *body) {

@@ -16,6 +16,8 @@ struct sim_scenario_wishes {
  * `why`. `ret_summary` gets one line about the cluster and its exporters, to be freed. */
 char *sim_deployment_scenario(struct sim_deployment *deployment,
                               const struct sim_scenario_wishes *wishes, char **ret_summary);
+/* Whether something that could change a figure was not read. */
+bool sim_deployment_is_partial(const struct sim_deployment *deployment);
 /* The notes under their headings, in lines that begin with `prefix`. */
 void sim_deployment_print_notes(const struct sim_deployment *deployment, const char *prefix,
                                 FILE *out);

@@ -83,7 +83,7 @@ def values_of_an_old_chart_get_its_defaults_and_its_exporter():
     assert made.cluster["disk"] == {"size": "48GiB", "freeSpace": free}
     retention = {"enabled": True, "minimumAge": "7d"}
     assert made.args == {"elasticsearch": {"index": {"prefix": "shop"}, "retention": retention}}
-    made.says("the chart's defaults: replicationFactor 3", "zeebe.resources, operate")
+    made.says("the chart's defaults: replicationFactor 3", "values: zeebe.resources", "operate")
     assert "replicationFactor 3" in made.path.read_text()
 
 
@@ -135,7 +135,7 @@ zeebe.broker.cluster.partitionsCount: 8
     extra = {"a.yaml": "camunda.data.snapshot-period: 2m", "log4j2.xml": "<a/>"}
     section = {"clusterSize": "5", "configuration": text, "extraConfiguration": extra}
     made = Made(written({"orchestration": section})).says("template actions", "reads a.yaml")
-    assert (made.shape, made.types, made.cluster["snapshotPeriod"]) == ([5, 8, 3], {}, "2m")
+    assert (made.shape, made.types, made.cluster["snapshotPeriod"]) == ([5, 8, 1], {}, "2m")
 
 
 @case
@@ -213,7 +213,7 @@ def forms_of(settings, rng):
     text = yaml.safe_dump(settings)
     yield settings
     yield {"zeebe": {"env": env}}
-    yield {"zeebe": {"configuration": text}}
+    yield {"zeebe": {"configuration": text, "env": []}}
     yield {"kind": "HelmRelease", "spec": {"values": {"zeebe": {"env": env}}}}
     yield {"kind": "ConfigMap", "data": {"application.yaml": text}}
     yield {"kind": "List", "items": [{"kind": "ConfigMap", "data": variables}]}
@@ -272,7 +272,7 @@ def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
     section |= {"partitionCount": "$COUNT", "exporters": {"rdbms": {"enabled": True}}}
     made = Made(written({"orchestration": section}), "--rate=86400/d", "--variables=2KB").runs()
     made.says("replicationFactor 1 instead of 3", "1m instead of 10s")
-    made.says("partition-count, which is empty or depends on a variable")
+    made.says("orchestration.partitionCount, which is empty or depends on a variable")
     assert made.types == {"rdbms": "recorder"} and made.keys["workload"][0]["rate"] == "86400/d"
 
 
@@ -287,8 +287,8 @@ def mistakes_are_named_and_nothing_is_written():
     refused(written("services: { db: { image: postgres } }"), told="no service")
     refused(written("kind: Service"), told="neither a StatefulSet")
     refused(written("zeebe: { enabled: false }"), told="deploy no brokers")
-    refused(written("zeebe: { clusterSize: sesame }"), told="clusterSize in the Helm values")
-    refused(written("zeebe: { pvcSize: sesame }"), told="pvcSize: expected a size")
+    refused(written("zeebe: { clusterSize: [1] }"), told="line 1: zeebe.clusterSize: expected")
+    refused(written("zeebe: { pvcSize: big }"), told="pvcSize: expected a size")
     refused(values, FILES / "compose.yaml", told="cannot be combined")
     refused(values, "--rate=99999999/s", told="workload[0].rate")
     refused("--rate=5/s", told="need --from")

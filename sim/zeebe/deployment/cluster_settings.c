@@ -272,13 +272,19 @@ static void remember(json_t *names, const struct row *row, uint64_t value) {
 }
 
 static bool is_chart_default(struct sim_spring_property property) {
-    return strcmp(property.source->label, SIM_CHART_DEFAULTS) == 0;
+    return strncmp(property.source->label, SIM_CHART_DEFAULTS, strlen(SIM_CHART_DEFAULTS)) == 0;
 }
 
 static bool reject(struct cluster *cluster, const char *key, const char *expected) {
     struct sim_spring_property property = sim_spring_find(cluster->deployment->config, key);
-    return sim_deployment_fail(cluster->deployment, "%.150s in %.150s: expected %s", property.name,
-                               property.source->label, expected);
+    char *number = json_is_string(property.value)
+                       ? NULL
+                       : json_dumps(property.value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(15));
+    sim_deployment_reject(cluster->deployment, sim_deployment_name(cluster->deployment, property),
+                          number != NULL ? number : json_string_value(property.value),
+                          property.source->label, expected);
+    free(number);
+    return false;
 }
 
 /* The value of `key`, to be freed, unless it is not set or `winner` overrides it. */
@@ -290,16 +296,13 @@ static char *take(struct cluster *cluster, const char *key, const char *winner) 
         return NULL;
     }
     if (winner != NULL) {
-        bool is_generated = strcmp(property.source->label, SIM_CHART_VALUES) == 0;
-        sim_deployment_note(deployment, SIM_NOTE_IGNORED, "%.200s%s, because %s overrides it",
-                            property.name, is_generated ? " from " SIM_CHART_VALUES : "", winner);
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED, "%.200s, because %s overrides it",
+                            sim_deployment_name(deployment, property), winner);
         return NULL;
     }
     char *text = sim_deployment_value(deployment, key);
     if (text == NULL) {
-        sim_deployment_note(deployment, SIM_NOTE_UNREAD,
-                            "%.200s, which is empty or depends on a variable that is not set",
-                            property.name);
+        sim_deployment_note_unresolved(deployment, property);
     }
     return text;
 }
@@ -361,6 +364,12 @@ static bool read_row(struct cluster *cluster, enum row_id id) {
         cluster->values[id] = cluster->deployment->replicas;
         sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED,
                             "as many brokers as the StatefulSet has replicas");
+    } else if (winner == NULL && id <= REPLICAS && cluster->deployment->form == SIM_HELM_VALUES) {
+        cluster->values[id] = row->standard;
+        const char *note = sim_deployment_note(
+            cluster->deployment, SIM_NOTE_ASSUMED,
+            "%s 1, a broker's default, as its configuration has no readable value", row->name);
+        sim_deployment_set_impact(cluster->deployment, note, SIM_IMPACT_ANY);
     } else if (winner == NULL && (cluster->values[id] = row->standard) != UNSET) {
         remember(cluster->defaults, row, row->standard);
     }
@@ -374,7 +383,16 @@ static bool read_disk(struct cluster *cluster) {
     struct sim_deployment *deployment = cluster->deployment;
     const char *text = deployment->volume_size;
     cluster->disk = disk_row.standard;
-    if (text == NULL || strchr(text, '$') != NULL) {
+    const char *name = json_string_value(json_object_get(deployment->value_names, "storage"));
+    name = name != NULL ? name : "volumeClaimTemplates.spec.resources.requests.storage";
+    if (text != NULL && strchr(text, '$') != NULL) {
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_UNREAD,
+            "%s, which depends on a variable; disk.size is 32GiB instead", name);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_VOLUME);
+        return true;
+    }
+    if (text == NULL) {
         assume(cluster, SIM_IMPACT_VOLUME,
                "disk.size 32GiB, the Helm chart's default, as the files give no size");
         return true;
@@ -390,10 +408,7 @@ static bool read_disk(struct cluster *cluster) {
         bytes = (int64_t)(number * (double)sim_quantity_value(&sim_sizes, one));
     }
     if (bytes <= 0) {
-        return sim_deployment_fail(deployment, "%s: expected a size such as 32Gi",
-                                   deployment->form == SIM_HELM_VALUES
-                                       ? "pvcSize"
-                                       : "the storage of volumeClaimTemplates");
+        return sim_deployment_reject(deployment, name, text, "the files", "a size such as 32Gi");
     }
     cluster->disk = (uint64_t)bytes;
     clamp(cluster, &disk_row, &cluster->disk);

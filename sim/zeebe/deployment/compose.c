@@ -6,6 +6,7 @@
 #include "sim/zeebe/deployment/compose_variables.h"
 #include "sim/zeebe/spring/spring_yaml.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
@@ -33,14 +34,25 @@ static json_t *environment_map(json_t *environment) {
     return map;
 }
 
+/* Removes what `later` marks with !override or !reset. */
+static void drop_replaced(json_t *earlier, json_t *later) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(json_object_get(later, SIM_YAML_REPLACED), key, value) {
+        json_object_del(earlier, key);
+    }
+}
+
 /* Variables are merged by name and mounts are added; anything else is replaced. */
 static void merge_service(json_t *service, json_t *later) {
     const char *key;
     json_t *value;
+    drop_replaced(service, later);
     json_object_foreach(later, key, value) {
         json_t *earlier = json_object_get(service, key), *merged = NULL;
         if (strcmp(key, "environment") == 0) {
             merged = environment_map(earlier);
+            drop_replaced(merged, value);
             json_object_update_new(merged, environment_map(value));
         } else if (strcmp(key, "volumes") == 0 || strcmp(key, "configs") == 0 ||
                    strcmp(key, "env_file") == 0) {
@@ -56,12 +68,17 @@ static void merge_documents(struct compose *compose, json_t *documents) {
     const char *name;
     size_t index;
     json_array_foreach(documents, index, root) {
+        if (sim_tree_at(root, SIM_YAML_REPLACED ".services") != NULL) {
+            json_object_clear(compose->services);
+        }
+        drop_replaced(compose->services, sim_tree_at(root, "services"));
         json_object_foreach(sim_tree_at(root, "services"), name, service) {
             if (json_object_get(compose->services, name) == NULL) {
                 json_object_set_new(compose->services, name, json_object());
             }
             merge_service(json_object_get(compose->services, name), service);
         }
+        json_object_del(compose->services, SIM_YAML_REPLACED);
         json_object_update(compose->configs, sim_tree_at(root, "configs"));
         if (sim_tree_at(root, "include") != NULL) {
             sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD,
@@ -84,6 +101,24 @@ static json_t *extended(struct compose *compose, json_t *service, int depth) {
 
 /* --- finding the broker ----------------------------------------------------------------------- */
 
+/* Whether it has no profiles, or COMPOSE_PROFILES names one of them. */
+static bool starts(struct compose *compose, json_t *service) {
+    const char *active = sim_compose_variable(&compose->scope, "COMPOSE_PROFILES");
+    json_t *profiles = sim_tree_at(service, "profiles"), *profile;
+    size_t index;
+    json_array_foreach(profiles, index, profile) {
+        text_view rest = text_of(active == NULL ? "" : active);
+        do {
+            text_view name = text_cut(&rest, ',');
+            if (text_is(name, "*") ||
+                (json_is_string(profile) && text_is(name, json_string_value(profile)))) {
+                return true;
+            }
+        } while (rest.len > 0);
+    }
+    return json_array_size(profiles) == 0;
+}
+
 /* Gateways and one-off helpers run the same image. 0: it is no broker. */
 static int rank_service(struct compose *compose, const char *name, json_t *service) {
     json_t *environment = sim_tree_at(service, "environment"), *value;
@@ -99,7 +134,8 @@ static int rank_service(struct compose *compose, const char *name, json_t *servi
         (!has_image && !has_variables && (!is_named || sim_tree_at(service, "build") == NULL))) {
         return 0;
     }
-    return 1 + 8 * has_image + 4 * (strstr(name, "gateway") == NULL) + 2 * has_variables +
+    return 1 + 16 * has_image + 8 * (strstr(name, "gateway") == NULL) +
+           4 * starts(compose, service) + 2 * has_variables +
            (sim_tree_at(service, "entrypoint") == NULL);
 }
 
@@ -118,6 +154,11 @@ static json_t *find_broker(struct compose *compose) {
             broker = json_incref(whole);
         }
         json_decref(whole);
+    }
+    if (broker != NULL && !starts(compose, broker)) {
+        sim_deployment_note(
+            compose->container->deployment, SIM_NOTE_ASSUMED,
+            "the service %.100s runs, although COMPOSE_PROFILES has none of its profiles", chosen);
     }
     if (broker != NULL) {
         char *what = cli_text("services other than %.100s", chosen);
@@ -152,6 +193,7 @@ static json_t *read_host_file(struct compose *compose, const char *name, bool is
     json_t *content = text == NULL ? NULL : json_stringn_nocheck(text, len);
     if (content != NULL) {
         sim_input_add(path);
+        json_object_set_nocheck(deployment->texts, path, content);
         json_array_append_new(deployment->files, json_string_nocheck(path));
     } else if (is_required) {
         sim_deployment_note(deployment, SIM_NOTE_UNREAD,
@@ -164,6 +206,15 @@ static json_t *read_host_file(struct compose *compose, const char *name, bool is
 
 static const char *last_part(const char *path) {
     return strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1;
+}
+
+static bool is_properties_file(const char *path) {
+    return fnmatch("application*.properties", last_part(path), 0) == 0;
+}
+
+static void note_properties_file(struct compose *compose, const char *path) {
+    sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD,
+                        "%.150s: only YAML files are read", path);
 }
 
 static void mount_folder(struct compose *compose, const char *source) {
@@ -180,6 +231,8 @@ static void mount_folder(struct compose *compose, const char *source) {
         if (sim_is_yaml_name(path)) {
             json_object_set_new_nocheck(compose->container->files, listing.names[i],
                                         read_host_file(compose, path, true));
+        } else if (is_properties_file(path)) {
+            note_properties_file(compose, path);
         }
         free(path);
     }
@@ -200,6 +253,8 @@ static void mount(struct compose *compose, const char *source, char *target) {
                                     read_host_file(compose, source, true));
     } else if (strcmp(last_part(target), "config") == 0) {
         mount_folder(compose, source);
+    } else if (is_properties_file(target)) {
+        note_properties_file(compose, source);
     }
 }
 
@@ -298,7 +353,7 @@ static void add_broker(struct compose *compose, json_t *broker) {
 
 bool sim_read_compose(struct sim_container *container, json_t *documents, const char *first_path) {
     struct compose compose = {.container = container,
-                              .scope = {container, json_object(), json_object()},
+                              .scope = {container, json_object(), json_object(), NULL},
                               .first_path = first_path,
                               .services = json_object(),
                               .configs = json_object()};

@@ -10,7 +10,8 @@ enum { NESTING_MAX = 16, NAME_BYTES = 256, RESULT_BYTES_MAX = 4 << 20 };
 
 const char *sim_compose_variable(const struct sim_compose_scope *scope, const char *name) {
     const char *value = sim_outer_variable(scope->container, name);
-    return value != NULL ? value : json_string_value(json_object_get(scope->defaults, name));
+    value = value != NULL ? value : json_string_value(json_object_get(scope->defaults, name));
+    return value != NULL ? value : json_string_value(json_object_get(scope->earlier, name));
 }
 
 static size_t name_length(text_view text) {
@@ -106,37 +107,56 @@ static text_view trimmed(text_view text) {
     return text;
 }
 
+/* Reads from the opening quote, across lines, and moves `at` past the closing one. */
+static void take_quoted(const char **at, struct text *out) {
+    const char *text = *at;
+    char quote = *text++;
+    for (; *text != '\0' && *text != quote; text++) {
+        text += text[0] == '\\' && (text[1] == quote || (quote == '"' && text[1] == '\\'));
+        text_put(out, (text_view){text, 1});
+    }
+    *at = text + (*text == quote);
+}
+
 /* Single quotes prevent interpolation. Without quotes, a space and # begin a comment. */
-static json_t *value_of(const struct sim_compose_scope *scope, text_view value) {
-    char quote = (char)(value.len > 1 && strchr("\"'", value.ptr[0]) != NULL ? value.ptr[0] : 0);
-    const char *end = quote != 0 ? memchr(value.ptr + 1, quote, value.len - 1)
-                                 : memmem(value.ptr, value.len, " #", 2);
-    if (end != NULL) {
-        value =
-            quote != 0 ? text_between(value.ptr + 1, end) : trimmed(text_between(value.ptr, end));
+static json_t *take_value(const struct sim_compose_scope *scope, const char **at) {
+    struct text value = {0};
+    *at += strspn(*at, " \t");
+    char first = **at;
+    if (first == '"' || first == '\'') {
+        take_quoted(at, &value);
+    } else {
+        size_t len = strcspn(*at, "\n");
+        const char *comment = memmem(*at, len, " #", 2);
+        text_put(&value, trimmed(text_between(*at, comment != NULL ? comment : *at + len)));
     }
-    if (quote == '\'') {
-        return json_stringn_nocheck(value.ptr, value.len);
-    }
-    char *text = interpolated(scope, value);
-    json_t *result = json_string_nocheck(text);
+    char *text = first == '\'' ? NULL : interpolated(scope, text_all(&value));
+    json_t *result = json_string_nocheck(text != NULL ? text : text_terminate(&value));
     free(text);
+    text_free(&value);
     return result;
 }
 
+/* A line is NAME=VALUE, NAME: VALUE, or a name whose value comes from outside. */
 void sim_compose_read_env(const struct sim_compose_scope *scope, const char *text,
                           json_t *variables) {
+    struct sim_compose_scope inner = *scope;
+    inner.earlier = variables;
     text += strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-    for (text_view rest = text_of(text); rest.len > 0;) {
-        text_view line = trimmed(text_cut(&rest, '\n'));
-        if (line.len > 7 && memcmp(line.ptr, "export ", 7) == 0) {
-            line = (text_view){line.ptr + 7, line.len - 7};
-        }
-        const char *equals = line.len == 0 ? NULL : memchr(line.ptr, '=', line.len);
-        if (equals != NULL && equals != line.ptr && line.ptr[0] != '#') {
-            text_view name = trimmed(text_between(line.ptr, equals));
-            text_view value = trimmed(text_between(equals + 1, line.ptr + line.len));
-            json_object_setn_new_nocheck(variables, name.ptr, name.len, value_of(scope, value));
+    for (; *text != '\0'; text += strcspn(text, "\n")) {
+        char name[NAME_BYTES];
+        text += strspn(text, " \t\r\n");
+        text += strncmp(text, "export ", 7) == 0 ? 7 : 0;
+        size_t len = strcspn(text, "=:\n");
+        text_view written = trimmed((text_view){text, len});
+        snprintf(name, sizeof name, "%.*s", TEXT_ARG(written));
+        if (name[0] != '\0' && name[0] != '#') {
+            bool has_value = text[len] == '=' || text[len] == ':';
+            text += len + has_value;
+            json_object_set_new_nocheck(
+                variables, name,
+                has_value ? take_value(&inner, &text)
+                          : json_string_nocheck(sim_compose_variable(scope, name)));
         }
     }
 }

@@ -7,7 +7,8 @@
 struct sim_compose_scope {
     const struct sim_container *container; /* the variables of this process come first */
     json_t *defaults;                      /* those of .env */
-    json_t *unset; /* gets the names that were used without a value or a default */
+    json_t *unset;   /* gets the names that were used without a value or a default */
+    json_t *earlier; /* while a file is read, its variables so far; they come last */
 };
 
 /* Replaces $NAME, ${NAME}, and the forms with `-`, `+` and `?`, each with or without a colon. `$$`

@@ -2,6 +2,7 @@
 #include "sim/zeebe/deployment/container.h"
 
 #include "sim/base/text.h"
+#include "sim/zeebe/deployment/setting_impact.h"
 #include "sim/zeebe/spring/spring_names.h"
 
 #include <ctype.h>
@@ -99,8 +100,11 @@ static const char *value_from(struct sim_container *container, const char *name,
     const char *value = key == NULL ? NULL : json_string_value(json_object_get(data, key));
     value = value != NULL ? value : sim_outer_variable(container, name);
     if (value == NULL && sim_is_broker_variable(name)) {
-        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
-                            "the variable %.200s, which comes from `valueFrom`", name);
+        const char *note =
+            sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                                "the variable %.200s, which comes from `valueFrom`", name);
+        sim_deployment_set_impact(container->deployment, note,
+                                  sim_setting_impact(name, SIM_IMPACT_ANY));
     }
     return value;
 }
@@ -180,19 +184,22 @@ static bool is_stray(struct sim_container *container, const char *name, const ch
 void sim_container_load_files(struct sim_container *container) {
     json_t *files = container->files, *text;
     const char *name;
-    if (json_object_get(files, "application.yaml") == NULL) {
+    const char *first = json_object_get(files, "application.yaml") == NULL &&
+                                json_object_get(files, "application.yml") != NULL
+                            ? "application.yml"
+                            : "application.yaml";
+    if (json_object_get(files, first) == NULL) {
         /* Spring looks for the files of profiles beside it, even if it is empty. */
-        text = json_object_get(files, "application.yml");
-        json_object_set_new(files, "application.yaml", text ? json_incref(text) : json_array());
-        json_object_del(files, "application.yml");
+        json_object_set_new(files, first, json_array());
     }
-    json_array_append_new(container->loaded, json_string("application.yaml"));
+    json_array_append_new(container->loaded, json_string(first));
     json_object_foreach(files, name, text) {
-        if (strcmp(name, "application.yaml") != 0 &&
-            is_stray(container, name, json_string_value(text))) {
+        if (strcmp(name, first) != 0 && is_stray(container, name, json_string_value(text))) {
             json_array_append_new(container->loaded, json_string_nocheck(name));
-            sim_deployment_note(container->deployment, SIM_NOTE_ASSUMED,
-                                "the broker reads %.100s, although nothing imports it", name);
+            const char *note =
+                sim_deployment_note(container->deployment, SIM_NOTE_ASSUMED,
+                                    "the broker reads %.100s, although nothing imports it", name);
+            sim_deployment_set_impact(container->deployment, note, SIM_IMPACT_ANY);
         }
     }
 }

@@ -7,9 +7,10 @@
 struct sim_container {
     struct sim_deployment *deployment;
     const struct sim_deployment_input *input;
-    json_t *files;     /* name -> text or documents, as for sim_spring_assemble */
-    json_t *loaded;    /* list of the names that a broker reads, lowest precedence first */
-    json_t *variables; /* name -> string */
+    json_t *files;        /* name -> text or documents, as for sim_spring_assemble */
+    json_t *loaded;       /* list of the names that a broker reads, lowest precedence first */
+    json_t *variables;    /* name -> string */
+    uint32_t chart_minor; /* the 8.x that the chart of a release belongs to; 0 if unknown */
 };
 
 /* Each takes the list of all documents of its form, in the order of the files. False: `why`. */

@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/zeebe/deployment/container.h"
+#include "sim/zeebe/deployment/helm_sources.h"
 #include "sim/zeebe/spring/spring_names.h"
 #include "sim/zeebe/spring/spring_yaml.h"
 
@@ -25,32 +26,7 @@ struct reading {
 
 /* --- forms ------------------------------------------------------------------------------------ */
 
-static bool has_any(json_t *root, const char *const *keys) {
-    while (*keys != NULL && json_object_get(root, *keys) == NULL) {
-        keys++;
-    }
-    return *keys != NULL;
-}
-
-static enum sim_deployment_form form_of_document(json_t *root) {
-    static const char *const of_chart[] = {
-        "global",        "orchestration",    "core",       "zeebeGateway",
-        "zeebe-gateway", "operate",          "tasklist",   "optimize",
-        "identity",      "identityKeycloak", "connectors", "elasticsearch",
-        "console",       "camunda-platform", "webModeler", NULL};
-    json_t *zeebe = sim_tree_at(root, "zeebe");
-    if (sim_tree_text(root, "kind") != NULL) {
-        return sim_tree_is(root, "kind", "HelmRelease") ? SIM_HELM_VALUES : SIM_MANIFESTS;
-    }
-    if (json_is_object(sim_tree_at(root, "services"))) {
-        return SIM_COMPOSE;
-    }
-    bool is_chart =
-        has_any(root, of_chart) || (zeebe != NULL && !sim_tree_has_property(root, "camunda") &&
-                                    !sim_tree_has_property(zeebe, "gateway"));
-    return is_chart ? SIM_HELM_VALUES : SIM_APPLICATION;
-}
-
+/* Of a file without Helm values. */
 static enum sim_deployment_form form_of(json_t *documents) {
     enum sim_deployment_form form = SIM_APPLICATION;
     for (size_t i = 0; i < json_array_size(documents); i++) {
@@ -58,13 +34,27 @@ static enum sim_deployment_form form_of(json_t *documents) {
         if (sim_has_broker_settings(root) || sim_tree_has_property(root, "spring")) {
             return SIM_APPLICATION; /* its other keys and documents may resemble anything */
         }
-    }
-    /* A HelmRelease may stand among other objects. */
-    for (size_t i = 0; i < json_array_size(documents) && form != SIM_HELM_VALUES; i++) {
-        enum sim_deployment_form own = form_of_document(json_array_get(documents, i));
-        form = own == SIM_APPLICATION ? form : own;
+        if (sim_tree_text(root, "kind") != NULL) {
+            form = SIM_MANIFESTS;
+        } else if (json_is_object(sim_tree_at(root, "services"))) {
+            form = SIM_COMPOSE;
+        }
     }
     return form;
+}
+
+/* Whether it has keys, but none that a broker reads. */
+static bool is_unrelated(json_t *documents) {
+    size_t keys = 0;
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        json_t *root = json_array_get(documents, i);
+        if (sim_tree_has_property(root, "zeebe") || sim_tree_has_property(root, "camunda") ||
+            sim_tree_has_property(root, "spring")) {
+            return false;
+        }
+        keys += json_object_size(root) + json_array_size(root);
+    }
+    return keys > 0;
 }
 
 /* --- files ------------------------------------------------------------------------------------ */
@@ -91,6 +81,15 @@ static bool add_text(struct reading *reading, const char *path, const char *text
     struct sim_deployment *deployment = reading->container.deployment;
     char problem[SIM_SPRING_MESSAGE_BYTES];
     json_t *documents = sim_lenient_yaml_documents(text, len, problem, sizeof problem);
+    json_object_set_new_nocheck(deployment->texts, path, json_stringn_nocheck(text, len));
+    json_t *values = sim_find_helm_values(&reading->container, shortened(path), documents);
+    if (values == NULL || json_array_size(values) > 0) {
+        bool is_added = values != NULL && add_documents(reading, path, values, SIM_HELM_VALUES);
+        json_decref(values);
+        json_decref(documents);
+        return is_added;
+    }
+    json_decref(values);
     enum sim_deployment_form form = form_of(documents);
     if (documents != NULL && form == SIM_APPLICATION) {
         json_decref(documents);
@@ -102,6 +101,10 @@ static bool add_text(struct reading *reading, const char *path, const char *text
                                    is_template && memmem(text, len, "{{", 2) != NULL
                                        ? "; if this is a template, render it first"
                                        : "");
+    }
+    if (form == SIM_APPLICATION && reading->container.input->count > 1 && is_unrelated(documents)) {
+        sim_deployment_note(deployment, SIM_NOTE_UNREAD,
+                            "%s, in which no broker settings were recognised", shortened(path));
     }
     bool good = form == SIM_APPLICATION
                     ? json_object_set_nocheck(reading->applications, path, documents) == 0
@@ -204,11 +207,13 @@ bool sim_deployment_read(struct sim_deployment *deployment,
                                           .mounts = json_object(),
                                           .variables = json_object(),
                                           .used = json_object(),
+                                          .texts = json_object(),
+                                          .value_names = json_object(),
                                           .impacts = json_object(),
                                           .files = json_array(),
                                           .notes = {json_array(), json_array(), json_array()}};
     struct reading reading = {
-        .container = {deployment, input, json_object(), json_array(), json_object()},
+        .container = {deployment, input, json_object(), json_array(), json_object(), 0},
         .documents = json_array(),
         .applications = json_object()};
     bool good = true;
@@ -231,6 +236,8 @@ void sim_deployment_done(struct sim_deployment *deployment) {
     json_decref(deployment->mounts);
     json_decref(deployment->variables);
     json_decref(deployment->used);
+    json_decref(deployment->texts);
+    json_decref(deployment->value_names);
     json_decref(deployment->impacts);
     json_decref(deployment->files);
     for (size_t i = 0; i < SIM_NOTE_KINDS; i++) {

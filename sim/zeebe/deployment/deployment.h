@@ -32,6 +32,7 @@ enum sim_note_kind {
 enum sim_impact {
     SIM_IMPACT_NONE,
     SIM_IMPACT_ANY,
+    SIM_IMPACT_MORE_LOAD,
     SIM_IMPACT_DISK_USE,
     SIM_IMPACT_MORE_DISK_USE,
     SIM_IMPACT_LESS_DISK_USE,
@@ -51,13 +52,15 @@ struct sim_deployment {
     enum sim_deployment_form form;
     struct sim_spring_config *config;
     uint32_t minor;                /* of version 8.x, by the image; 0 if the files do not say */
-    uint32_t likely_minor;         /* by the chart's keys or the image's name; 0 before 8.8 */
+    uint32_t likely_minor;         /* by the chart's keys or the image's name; may be 0 */
     char *volume_size;             /* as written; may be NULL */
     uint32_t replicas;             /* of the StatefulSet; 0 if unknown */
     json_t *mounts;                /* path in the container -> path on this machine */
     json_t *variables;             /* of the container and of .env: name -> string */
     json_t *used;                  /* its keys are the properties that were looked at */
     json_t *files;                 /* list of the real files that were read */
+    json_t *texts;                 /* path -> content, of these files */
+    json_t *value_names;           /* property, or "storage" -> the Helm value that sets it */
     json_t *notes[SIM_NOTE_KINDS]; /* lists of strings */
     json_t *impacts;               /* note -> enum sim_impact, where one was set */
     char why[SIM_SPRING_MESSAGE_BYTES]; /* after a failure */
@@ -89,6 +92,9 @@ const char *sim_deployment_note(struct sim_deployment *deployment, enum sim_note
 /* One note with `what` and the keys of the object `names`; NULL if that is empty. */
 const char *sim_deployment_note_names(struct sim_deployment *deployment, enum sim_note_kind kind,
                                       const char *what, json_t *names);
+/* The note for a property that is set, but has no known value. */
+const char *sim_deployment_note_unresolved(struct sim_deployment *deployment,
+                                           struct sim_spring_property property);
 /* `note` may be NULL. By default, what was not read has any impact, and other notes have none. */
 void sim_deployment_set_impact(struct sim_deployment *deployment, const char *note,
                                enum sim_impact impact);
@@ -97,9 +103,16 @@ enum sim_impact sim_deployment_impact(const struct sim_deployment *deployment,
 /* Sets `why`, and returns false. */
 bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* The same for a setting with an invalid value, both as they were written. The message has the
+ * line and the value if the files show them, and otherwise `source`. */
+bool sim_deployment_reject(struct sim_deployment *deployment, const char *name, const char *value,
+                           const char *source, const char *expected);
+/* The name under which the user wrote a property. */
+const char *sim_deployment_name(const struct sim_deployment *deployment,
+                                struct sim_spring_property property);
 
 /* The value of a Spring property without placeholders, to be freed. NULL if it is not set, is
- * empty, or depends on a variable that is not known. */
+ * empty, or depends on a variable that is not known; the last gets a note if it matters. */
 char *sim_deployment_value(struct sim_deployment *deployment, const char *key);
 /* Spring's spellings of a boolean: 1 or 0, and -1 for anything else, also NULL. */
 int sim_deployment_flag(const char *text);

@@ -3,6 +3,7 @@
 #include "sim/base/text.h"
 #include "sim/zeebe/deployment/container.h"
 #include "sim/zeebe/deployment/helm_templates.h"
+#include "sim/zeebe/deployment/setting_impact.h"
 
 #include <stdlib.h>
 
@@ -16,6 +17,7 @@ struct chart {
     const char *section_name;
     json_t *section;          /* the broker's values */
     bool is_unified;          /* from 8.8 */
+    bool has_data;            /* from 8.7: the section has `data` */
     bool is_replaced;         /* `configuration` replaces the chart's application.yaml */
     json_t *defaults, *given; /* Spring property -> value */
 };
@@ -38,18 +40,12 @@ enum { SIZE_ROWS = 3 };
 
 /* --- values ----------------------------------------------------------------------------------- */
 
-/* A Flux HelmRelease and an umbrella chart have the values further down. */
 static json_t *merged_values(json_t *documents) {
     json_t *values = json_object(), *root;
     size_t index;
     json_array_foreach(documents, index, root) {
-        json_t *own = sim_tree_at(root, "kind") != NULL ? sim_tree_at(root, "spec.values") : root;
-        json_object_update_recursive(values, own);
+        json_object_update_recursive(values, root);
     }
-    json_t *inner = json_incref(sim_tree_at(values, "camunda-platform"));
-    json_object_del(values, "camunda-platform");
-    json_object_update_recursive(values, inner);
-    json_decref(inner);
     return values;
 }
 
@@ -77,8 +73,9 @@ static void find_section(struct chart *chart) {
     static const char *const of_old_charts[] = {"zeebe", "zeebeGateway", "zeebe-gateway", "operate",
                                                 "tasklist"};
     struct sim_deployment *deployment = chart->container->deployment;
-    bool is_old = deployment->minor != 0 && deployment->minor < 8 &&
-                  sim_tree_at(chart->values, "zeebe") != NULL;
+    uint32_t chart_minor = chart->container->chart_minor;
+    uint32_t minor = chart_minor != 0 ? chart_minor : deployment->minor;
+    bool is_old = minor != 0 && minor < 8 && sim_tree_at(chart->values, "zeebe") != NULL;
     for (size_t i = is_old ? 2 : 0; i < COUNT_OF(names) && chart->section == NULL; i++) {
         chart->section_name = names[i];
         chart->section = sim_tree_at(chart->values, names[i]);
@@ -86,39 +83,88 @@ static void find_section(struct chart *chart) {
     }
     sim_container_take_version(chart->container, sim_tree_text(chart->section, "image.tag"));
     sim_container_take_version(chart->container, sim_tree_text(chart->values, "global.image.tag"));
+    deployment->minor = deployment->minor != 0 ? deployment->minor : chart_minor;
+    minor = chart_minor != 0 ? chart_minor : deployment->minor;
     if (chart->section == NULL) {
         for (size_t i = 0; i < COUNT_OF(of_old_charts); i++) {
             is_old = is_old || json_object_get(chart->values, of_old_charts[i]) != NULL;
         }
-        chart->is_unified = deployment->minor != 0 ? deployment->minor >= 8 : !is_old;
+        chart->is_unified = minor != 0 ? minor >= 8 : !is_old;
         chart->section_name = chart->is_unified ? "orchestration" : "zeebe";
     }
+    chart->has_data = chart->is_unified || minor >= 7 ||
+                      (minor == 0 && sim_tree_at(chart->section, "data") != NULL);
 }
 
 /* --- the cluster ------------------------------------------------------------------------------ */
 
+static void name_value(struct chart *chart, const char *key, const char *path) {
+    json_object_set_new(chart->container->deployment->value_names, key,
+                        json_sprintf("%s.%s", chart->section_name, path));
+}
+
+static bool check_type(struct chart *chart, const char *path, json_type type,
+                       const char *expected) {
+    char name[100];
+    json_t *value = sim_tree_at(chart->section, path);
+    snprintf(name, sizeof name, "%s%s%s", chart->section_name, path[0] == '\0' ? "" : ".", path);
+    return value == NULL || json_typeof(value) == type ||
+           (json_is_object(value) && json_object_size(value) == 0) ||
+           sim_deployment_reject(chart->container->deployment, name, "", SIM_CHART_VALUES,
+                                 expected);
+}
+
+static bool check_section(struct chart *chart) {
+    bool good = check_type(chart, "", JSON_OBJECT, "a mapping") &&
+                check_type(chart, "pvcSize", JSON_STRING, "a size such as 32Gi") &&
+                check_type(chart, "configuration", JSON_STRING, "text; write `configuration: |`");
+    for (size_t i = 0; good && i < COUNT_OF(cluster_rows); i++) {
+        good = check_type(chart, cluster_rows[i].value, JSON_STRING, "a single value");
+    }
+    return good && (is_on(chart->section, "enabled", true) ||
+                    sim_deployment_fail(chart->container->deployment,
+                                        "these values deploy no brokers: %s.enabled is false",
+                                        chart->section_name));
+}
+
+static void add_backups(struct chart *chart) {
+    struct sim_deployment *deployment = chart->container->deployment;
+    if (chart->is_unified && !chart->is_replaced &&
+        is_on(chart->section, "data.backup.continuous", false)) {
+        set(chart, "camunda.data.primary-storage.", "backup",
+            sim_tree_at(chart->section, "data.backup"));
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_ASSUMED,
+            "the chart passes %s.data.backup to the brokers; check with `helm template`",
+            chart->section_name);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_LESS_DISK_USE);
+    }
+}
+
 static void add_cluster(struct chart *chart) {
     struct sim_deployment *deployment = chart->container->deployment;
-    for (size_t i = 0; i < (chart->is_replaced ? SIZE_ROWS : COUNT_OF(cluster_rows)); i++) {
+    /* Beside `configuration`, clusterSize still gives the number of pods. */
+    size_t count = chart->is_replaced ? 1 : chart->has_data ? COUNT_OF(cluster_rows) : SIZE_ROWS;
+    for (size_t i = 0; i < count; i++) {
         /* Under either name, what `configuration` sets overrides an old key. */
         const char *key = chart->is_unified && !chart->is_replaced ? cluster_rows[i].new_key
                                                                    : cluster_rows[i].old_key;
         json_object_set_new(chart->defaults, key, json_string(cluster_rows[i].standard));
         set(chart, "", key, sim_tree_at(chart->section, cluster_rows[i].value));
+        name_value(chart, key, cluster_rows[i].value);
     }
     if (chart->is_replaced) {
-        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
-                            "%s.configuration replaces the chart's application.yaml, but "
-                            "clusterSize, partitionCount and replicationFactor apply where it is "
-                            "silent",
-                            chart->section_name);
-    } else if (!chart->is_unified && deployment->minor < 7 &&
-               json_object_get(chart->section, "env") == NULL &&
-               sim_tree_at(chart->section, "data") == NULL) {
-        /* These are in the default of `env`, which a list in the values replaces as a whole. */
-        json_object_set_new(chart->defaults, cluster_rows[4].old_key, json_string("3GB"));
-        json_object_set_new(chart->defaults, cluster_rows[5].old_key, json_string("2GB"));
+        sim_deployment_note(
+            deployment, SIM_NOTE_ASSUMED,
+            "%s.configuration replaces the chart's application.yaml, so values "
+            "such as partitionCount, replicationFactor and retention have no effect",
+            chart->section_name);
     }
+    if (!chart->has_data && sim_tree_at(chart->section, "data") != NULL) {
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                            "zeebe.data, which the chart has only from 8.7");
+    }
+    name_value(chart, "storage", "pvcSize");
     const char *size = sim_tree_text(chart->section, "pvcSize");
     if (size != NULL && (sim_tree_text(chart->section, "persistenceType") == NULL ||
                          sim_tree_is(chart->section, "persistenceType", "disk"))) {
@@ -188,7 +234,11 @@ static void add_unified_exporters(struct chart *chart) {
     bool for_optimize = is_on(chart->values, "optimize.enabled", false) &&
                         (regions == NULL || strcmp(regions, "1") == 0);
     set_text(chart, STORAGE, "type", type);
-    set_text(chart, STORAGE, "autoconfigure-camunda-exporter", has_camunda ? "true" : "false");
+    if (is_search) {
+        set_text(chart, STORAGE, "autoconfigure-camunda-exporter", has_camunda ? "true" : "false");
+    } else if (strcmp(type, "rdbms") == 0) {
+        set(chart, STORAGE, "rdbms", sim_tree_at(chart->section, "data.secondaryStorage.rdbms"));
+    }
     if (strcmp(type, "none") != 0 &&
         (for_optimize || is_on(chart->section, "exporters.zeebe.enabled", false))) {
         add_record_exporter(chart);
@@ -276,8 +326,14 @@ static void add_unused(json_t *names, const char *section, json_t *mapping, cons
     json_object_foreach(mapping, key, value) {
         snprintf(word, sizeof word, " %.100s ", key);
         if (strstr(used, word) == NULL) {
+            bool affects_speed =
+                strstr(" resources cpuThreadCount ioThreadCount pvcStorageClassName ", word) !=
+                NULL;
+            enum sim_impact impact = strcmp(section, "exporters") == 0 ? SIM_IMPACT_ANY
+                                     : affects_speed                   ? SIM_IMPACT_SPEED
+                                                                       : SIM_IMPACT_NONE;
             snprintf(word, sizeof word, "%s.%.100s", section, key);
-            json_object_set_new_nocheck(names, word, json_true());
+            json_object_set_new_nocheck(names, word, json_integer(impact));
         }
     }
 }
@@ -292,20 +348,51 @@ static void note_unused(struct chart *chart) {
                "extraConfiguration enabled ");
     add_unused(names, "exporters", sim_tree_at(chart->section, "exporters"),
                " camunda zeebe rdbms ");
+    add_unused(names, "data", sim_tree_at(chart->section, "data"),
+               json_object_get(chart->given, "camunda.data.primary-storage.backup") != NULL
+                   ? " snapshotPeriod disk secondaryStorage backup "
+                   : " snapshotPeriod disk secondaryStorage ");
     add_unused(names, "global", sim_tree_at(chart->values, "global"),
                " image elasticsearch opensearch noSecondaryStorage multiregion ");
     json_object_foreach(chart->values, key, value) {
         if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
-            json_object_set_new(names, key, json_true());
+            json_object_set_new(names, key, json_integer(SIM_IMPACT_NONE));
         }
     }
-    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, "other values", names);
+    sim_note_ignored_by_impact(deployment, "other values", names);
     json_decref(names);
     if (sim_tree_at(chart->values, "global.multiregion.regions") != NULL &&
         !sim_tree_is(chart->values, "global.multiregion.regions", "1")) {
-        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                            "global.multiregion: all brokers are simulated in one network");
+        const char *note =
+            sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                                "global.multiregion: all brokers are simulated in one network");
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_SLOWER);
     }
+}
+
+static void find_misplaced(struct chart *chart, json_t *tree, const char *path, json_t *names) {
+    const char *key;
+    json_t *value;
+    json_object_foreach(tree, key, value) {
+        char inner[200];
+        snprintf(inner, sizeof inner, "%.120s%s%.60s", path, path[0] == '\0' ? "" : ".", key);
+        const char *last = strrchr(key, '.') == NULL ? key : strrchr(key, '.') + 1;
+        bool is_size = strcmp(last, "clusterSize") == 0 || strcmp(last, "partitionCount") == 0 ||
+                       strcmp(last, "pvcSize") == 0;
+        if ((is_size && tree != chart->section) || strcmp(last, "partitionsCount") == 0) {
+            json_object_set_new_nocheck(names, inner, json_true());
+        }
+        find_misplaced(chart, value, inner, names);
+    }
+}
+
+/* They suggest that the values are meant for another chart, or another version of it. */
+static void note_misplaced(struct chart *chart) {
+    json_t *names = json_object();
+    find_misplaced(chart, chart->values, "", names);
+    sim_deployment_note_names(chart->container->deployment, SIM_NOTE_UNREAD,
+                              "cluster sizes in unexpected places", names);
+    json_decref(names);
 }
 
 static void add_source(struct sim_container *container, const char *label, json_t *properties) {
@@ -313,28 +400,46 @@ static void add_source(struct sim_container *container, const char *label, json_
     json_array_append_new(container->loaded, json_string(label));
 }
 
+/* Until 8.6, these are the default of `env`, so they override all files. */
+static void add_default_variables(struct chart *chart) {
+    if (chart->has_data || json_object_get(chart->section, "env") != NULL) {
+        return;
+    }
+    add_source(chart->container, SIM_CHART_DEFAULTS " for env",
+               json_pack("{ssssss}", cluster_rows[3].old_key, "5m", cluster_rows[4].old_key, "3GB",
+                         cluster_rows[5].old_key, "2GB"));
+    if (chart->is_replaced) {
+        sim_deployment_note(chart->container->deployment, SIM_NOTE_ASSUMED,
+                            "the chart's default zeebe.env overrides the snapshot period and the "
+                            "free space in zeebe.configuration");
+    }
+}
+
 bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     struct chart chart = {.container = container, .values = merged_values(documents)};
     find_section(&chart);
-    if (!is_on(chart.section, "enabled", true)) {
+    if (!check_section(&chart)) {
         json_decref(chart.values);
-        return sim_deployment_fail(container->deployment,
-                                   "these values deploy no brokers: %s.enabled is false",
-                                   chart.section_name);
+        return false;
     }
     chart.is_replaced = sim_tree_text(chart.section, "configuration") != NULL;
     chart.defaults = json_object();
     chart.given = json_object();
     add_cluster(&chart);
+    add_backups(&chart);
     add_exporters(&chart);
     add_variables(&chart);
     add_source(container, SIM_CHART_DEFAULTS, chart.defaults);
     add_source(container, SIM_CHART_VALUES, chart.given);
     add_files(&chart);
+    add_default_variables(&chart);
     if (chart.is_unified) {
         bool is_later = sim_tree_at(chart.section, "data.secondaryStorage") != NULL;
         container->deployment->likely_minor = is_later ? 9 : 8;
+    } else if (chart.has_data) {
+        container->deployment->likely_minor = 7;
     }
+    note_misplaced(&chart);
     note_unused(&chart);
     json_decref(chart.values);
     return true;

@@ -250,9 +250,11 @@ static void add_likely_config_map(struct manifests *manifests) {
     sim_container_take_version(container, label(chosen, "app.kubernetes.io/version"));
     if (manifests->workload == NULL) {
         add_variables(manifests, chosen, NULL);
-        sim_deployment_note(container->deployment, SIM_NOTE_ASSUMED,
-                            "the brokers' StatefulSet, which is not in the files, has no variables "
-                            "that override the ConfigMap");
+        const char *note = sim_deployment_note(
+            container->deployment, SIM_NOTE_ASSUMED,
+            "the brokers' StatefulSet, which is not in the files, has no variables "
+            "that override the ConfigMap");
+        sim_deployment_set_impact(container->deployment, note, SIM_IMPACT_ANY);
     }
 }
 

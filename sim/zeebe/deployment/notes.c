@@ -1,6 +1,7 @@
 /* The notes of a deployment, and single values of its configuration (deployment.h). */
 #include "sim/base/text.h"
 #include "sim/zeebe/deployment/deployment.h"
+#include "sim/zeebe/deployment/setting_impact.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -76,10 +77,23 @@ bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, 
     return false;
 }
 
+const char *sim_deployment_note_unresolved(struct sim_deployment *deployment,
+                                           struct sim_spring_property property) {
+    return sim_deployment_note(deployment, SIM_NOTE_UNREAD,
+                               "%.200s, which is empty or depends on a variable that is not set",
+                               sim_deployment_name(deployment, property));
+}
+
 char *sim_deployment_value(struct sim_deployment *deployment, const char *key) {
-    const json_t *value = sim_spring_find(deployment->config, key).value;
+    struct sim_spring_property property = sim_spring_find(deployment->config, key);
+    const json_t *value = property.value;
     json_object_set_new(deployment->used, key, json_true());
     char *text = value == NULL ? NULL : sim_spring_resolve(deployment->config, value);
+    enum sim_impact impact = sim_setting_impact(key, SIM_IMPACT_ANY);
+    if (text != NULL && strchr(text, '$') != NULL && impact != SIM_IMPACT_NONE) {
+        sim_deployment_set_impact(deployment, sim_deployment_note_unresolved(deployment, property),
+                                  impact);
+    }
     if (text != NULL && (text[0] == '\0' || strchr(text, '$') != NULL)) {
         free(text);
         return NULL;

@@ -1,6 +1,8 @@
 /* See unused_settings.h. */
 #include "sim/zeebe/deployment/unused_settings.h"
 
+#include "sim/zeebe/deployment/setting_impact.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -28,31 +30,32 @@ static bool is_used(const struct sim_spring_source *source, const char *name, js
 
 /* Sections that could change disk use or throughput are listed key by key, others as a whole. */
 static void add_name(const struct sim_spring_source *source, const char *name, json_t *names) {
-    static const char *const detailed[] = {"zeebe.broker.cluster",
-                                           "zeebe.broker.data",
-                                           "zeebe.broker.flow-control",
-                                           "zeebe.broker.experimental",
-                                           "zeebe.broker.exporting",
-                                           "camunda.cluster",
-                                           "camunda.data",
-                                           "camunda.processing",
-                                           NULL};
+    static const char *const detailed[] = {"zeebe.broker.cluster",      "zeebe.broker.data",
+                                           "zeebe.broker.flow-control", "zeebe.broker.experimental",
+                                           "zeebe.broker.exporting",    "zeebe.broker.processing",
+                                           "camunda.cluster",           "camunda.data",
+                                           "camunda.processing",        NULL};
     const char *rest = sim_spring_below(source, name, "zeebe.broker");
     rest = rest != NULL ? rest : sim_spring_below(source, name, "camunda");
-    if (rest == NULL || *rest == '\0') {
+    rest = rest != NULL || !source->is_file ? rest : sim_spring_below(source, name, "zeebe");
+    bool is_detailed = is_below_any(source, name, detailed);
+    enum sim_impact impact =
+        sim_setting_impact(name, is_detailed ? SIM_IMPACT_ANY : SIM_IMPACT_NONE);
+    if (rest == NULL || *rest == '\0' ||
+        (impact == SIM_IMPACT_NONE && strcmp(source->label, SIM_CHART_VALUES) == 0)) {
         return;
     }
     char shown[120];
     const char *ends = source->is_environment ? "_." : ".[";
     size_t len = (size_t)(rest - name) + strcspn(rest, ends);
-    if (is_below_any(source, name, detailed)) {
+    if (is_detailed || impact != SIM_IMPACT_NONE) {
         len = strcspn(name, "[");
     }
     snprintf(shown, sizeof shown, "%.*s%s", (int)(len < 100 ? len : 100), name,
              name[len] == '\0' || name[len] == '[' ? ""
              : source->is_environment              ? "_*"
                                                    : ".*");
-    json_object_set_new_nocheck(names, shown, json_true());
+    json_object_set_new_nocheck(names, shown, json_integer(impact));
 }
 
 void sim_note_unused_settings(struct sim_deployment *deployment) {
@@ -61,12 +64,11 @@ void sim_note_unused_settings(struct sim_deployment *deployment) {
     for (size_t i = 0; i < deployment->config->count; i++) {
         const struct sim_spring_source *source = &deployment->config->sources[i];
         json_object_foreach(source->values, name, value) {
-            if (strcmp(source->label, SIM_CHART_VALUES) != 0 &&
-                !is_used(source, name, deployment->used)) {
+            if (!is_used(source, name, deployment->used)) {
                 add_name(source, name, names);
             }
         }
     }
-    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, "other settings", names);
+    sim_note_ignored_by_impact(deployment, "other settings", names);
     json_decref(names);
 }

@@ -1,5 +1,6 @@
-/* See spring_yaml.h. libyaml gives nodes; here they get their types, and aliases are written out
- * within limits. */
+/* See spring_yaml.h. libyaml's events become nodes here, because its own loader rejects an anchor
+ * that is defined again. The nodes then get their types, and aliases are written out within limits.
+ */
 #include "sim/zeebe/spring/spring_yaml.h"
 
 #include <yaml.h>
@@ -15,10 +16,15 @@
 #define DEPTH_MAX 32
 #define LENIENT_NODES_MAX 500000
 #define LENIENT_DEPTH_MAX 100
+#define STANDARD_TAG "tag:yaml.org,2002:"
+#define NO_TAG "!"
 
 struct reading {
+    const char *text;
+    size_t len;
+    yaml_parser_t parser;
     yaml_document_t document;
-    json_t *tags; /* offset of a scalar with an explicit tag -> whether the tag makes it a string */
+    json_t *anchors; /* name -> number of the latest node that has it */
     bool is_lenient;
     size_t nodes, bytes;
     const char *problem; /* the first one */
@@ -75,17 +81,19 @@ static json_t *number_of(const char *text) {
     return is_real ? json_real((double)sign * real) : NULL;
 }
 
+static bool has_tag(const yaml_node_t *node, const char *tag) {
+    return strcmp((const char *)node->tag, tag) == 0;
+}
+
 static json_t *scalar_of(const struct reading *reading, const yaml_node_t *node) {
     const char *text = (const char *)node->data.scalar.value;
-    char offset[24];
     if (reading->is_lenient) {
         bool is_null = node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
                        (text[0] == '\0' || is_one_of(text, " ~ null Null NULL "));
         return is_null ? json_null() : json_string(text);
     }
-    snprintf(offset, sizeof offset, "%zu", node->start_mark.index);
-    const json_t *tag = json_object_get(reading->tags, offset);
-    if (tag != NULL ? json_is_true(tag) : node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+    if (has_tag(node, NO_TAG) ? node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE
+                              : has_tag(node, STANDARD_TAG "str")) {
         return json_string(text);
     }
     if (is_one_of(text, " true True TRUE yes Yes YES on On ON ")) {
@@ -119,6 +127,17 @@ static void merge(json_t *object) {
     json_decref(merged);
 }
 
+static void apply_compose_tag(json_t *object, const char *name, const yaml_node_t *value) {
+    if (has_tag(value, "!override") || has_tag(value, "!reset")) {
+        json_t *mark = json_pack("{s{sb}}", SIM_YAML_REPLACED, name, true);
+        json_object_update_recursive(object, mark);
+        json_decref(mark);
+    }
+    if (has_tag(value, "!reset")) {
+        json_object_del(object, name);
+    }
+}
+
 static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint32_t depth) {
     json_t *object = json_object();
     for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
@@ -132,6 +151,10 @@ static json_t *mapping_of(struct reading *reading, const yaml_node_t *node, uint
             refuse(reading, pair->key, "a key occurs twice");
         }
         json_object_set_new(object, name, value_of(reading, pair->value, depth + 1));
+        if (reading->is_lenient) {
+            apply_compose_tag(object, name,
+                              yaml_document_get_node(&reading->document, pair->value));
+        }
         free(printed);
         json_decref(key);
     }
@@ -170,73 +193,137 @@ static json_t *value_of(struct reading *reading, int number, uint32_t depth) {
 
 /* --- documents -------------------------------------------------------------------------------- */
 
-static void begin(yaml_parser_t *parser, const char *text, size_t len) {
-    if (yaml_parser_initialize(parser) == 0) {
+static int must(int result) {
+    if (result == 0) {
         abort();
     }
-    yaml_parser_set_input_string(parser, (const unsigned char *)text, len);
+    return result;
 }
 
-/* In a loaded document `123` and `!!str 123` have the same tag; only events tell them apart. */
-static void note_tag(struct reading *reading, const yaml_event_t *event) {
-    static const char standard[] = "tag:yaml.org,2002:";
-    const char *tag = (const char *)event->data.scalar.tag;
-    char offset[24];
-    if (tag == NULL || strcmp(tag, "!") == 0) {
-        return;
-    }
-    if (strncmp(tag, standard, sizeof standard - 1) != 0) {
-        reading->problem = "unknown tag; a value that begins with `!` needs quotes";
-        return;
-    }
-    snprintf(offset, sizeof offset, "%zu", event->start_mark.index);
-    json_object_set_new(reading->tags, offset,
-                        json_boolean(strcmp(tag + sizeof standard - 1, "str") == 0));
-}
-
-/* Before anything is loaded: the time that libyaml takes grows with the square of the depth. */
-static void scan_events(struct reading *reading, const char *text, size_t len) {
-    yaml_parser_t parser;
-    yaml_event_t event;
-    int depth = 0, depth_max = reading->is_lenient ? LENIENT_DEPTH_MAX : DEPTH_MAX;
-    begin(&parser, text, len);
-    while (reading->problem == NULL && yaml_parser_parse(&parser, &event) != 0 &&
-           event.type != YAML_NO_EVENT) {
-        depth += event.type == YAML_SEQUENCE_START_EVENT || event.type == YAML_MAPPING_START_EVENT;
-        depth -= event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT;
-        reading->problem = depth > depth_max ? "too deeply nested" : NULL;
-        reading->line = event.start_mark.line;
-        if (event.type == YAML_SCALAR_EVENT && !reading->is_lenient) {
-            note_tag(reading, &event);
+static bool is_indented_with_tab(const struct reading *reading) {
+    size_t line = 0;
+    for (size_t i = 0; i < reading->len; i++) {
+        char byte = reading->text[i];
+        if (line == reading->line && byte != ' ' && byte != '-' && byte != '\0') {
+            return byte == '\t';
         }
-        yaml_event_delete(&event);
+        line += byte == '\n';
     }
-    yaml_parser_delete(&parser);
+    return false;
+}
+
+static bool next_event(struct reading *reading, yaml_event_t *event) {
+    yaml_parser_t *parser = &reading->parser;
+    if (reading->problem != NULL) {
+        return false;
+    }
+    if (yaml_parser_parse(parser, event) != 0) {
+        reading->line = event->start_mark.line;
+        return event->type != YAML_NO_EVENT;
+    }
+    reading->problem = parser->problem != NULL ? parser->problem : "not valid YAML";
+    reading->line = parser->problem_mark.line;
+    for (size_t i = 0; i < parser->problem_offset && i < reading->len; i++) {
+        reading->line += reading->text[i] == '\n'; /* of a wrong encoding it knows the byte only */
+    }
+    if (parser->error == YAML_SCANNER_ERROR && is_indented_with_tab(reading)) {
+        reading->problem = "the indentation has a tab; replace it with spaces";
+    }
+    return false;
+}
+
+static int add_scalar(struct reading *reading, const yaml_event_t *event) {
+    const char *tag = event->data.scalar.tag != NULL ? (char *)event->data.scalar.tag : NO_TAG;
+    if (!reading->is_lenient && strcmp(tag, NO_TAG) != 0 &&
+        strncmp(tag, STANDARD_TAG, strlen(STANDARD_TAG)) != 0) {
+        reading->problem = "unknown tag; a value that begins with `!` needs quotes";
+    }
+    return yaml_document_add_scalar(&reading->document, (const yaml_char_t *)tag,
+                                    event->data.scalar.value, (int)event->data.scalar.length,
+                                    event->data.scalar.style);
+}
+
+/* The number of the node that the event begins or refers to; 0 if there is none. */
+static int node_of(struct reading *reading, const yaml_event_t *event) {
+    yaml_document_t *document = &reading->document;
+    const yaml_char_t *anchor;
+    int number;
+    switch (event->type) {
+    case YAML_ALIAS_EVENT:
+        number = (int)json_integer_value(
+            json_object_get(reading->anchors, (char *)event->data.alias.anchor));
+        reading->problem = number == 0 ? "found undefined alias" : NULL;
+        return number;
+    case YAML_SCALAR_EVENT:
+        anchor = event->data.scalar.anchor;
+        number = add_scalar(reading, event);
+        break;
+    case YAML_SEQUENCE_START_EVENT:
+        anchor = event->data.sequence_start.anchor;
+        number = yaml_document_add_sequence(document, event->data.sequence_start.tag,
+                                            YAML_ANY_SEQUENCE_STYLE);
+        break;
+    case YAML_MAPPING_START_EVENT:
+        anchor = event->data.mapping_start.anchor;
+        number = yaml_document_add_mapping(document, event->data.mapping_start.tag,
+                                           YAML_ANY_MAPPING_STYLE);
+        break;
+    default:
+        return 0;
+    }
+    if (number == 0) {
+        reading->problem = "not valid UTF-8";
+        return 0;
+    }
+    yaml_document_get_node(document, number)->start_mark = event->start_mark;
+    if (anchor != NULL) {
+        json_object_set_new(reading->anchors, (const char *)anchor, json_integer(number));
+    }
+    return number;
+}
+
+/* Reads a node with its content. 0: the collection around it has ended, or there is a problem. */
+static int read_node(struct reading *reading, int depth) {
+    yaml_event_t event;
+    if (depth > (reading->is_lenient ? LENIENT_DEPTH_MAX : DEPTH_MAX)) {
+        reading->problem = "too deeply nested";
+    }
+    if (!next_event(reading, &event)) {
+        return 0;
+    }
+    yaml_event_type_t type = event.type;
+    int number = node_of(reading, &event), key, item;
+    yaml_event_delete(&event);
+    while (type == YAML_SEQUENCE_START_EVENT && (item = read_node(reading, depth + 1)) != 0) {
+        must(yaml_document_append_sequence_item(&reading->document, number, item));
+    }
+    while (type == YAML_MAPPING_START_EVENT && (key = read_node(reading, depth + 1)) != 0 &&
+           (item = read_node(reading, depth + 1)) != 0) {
+        must(yaml_document_append_mapping_pair(&reading->document, number, key, item));
+    }
+    return reading->problem == NULL ? number : 0;
 }
 
 static json_t *documents_of(const char *text, size_t len, bool is_lenient, char *why, size_t size) {
-    struct reading reading = {.tags = json_object(), .is_lenient = is_lenient};
+    struct reading reading = {
+        .text = text, .len = len, .anchors = json_object(), .is_lenient = is_lenient};
     json_t *documents = json_array();
-    yaml_parser_t parser;
-    scan_events(&reading, text, len);
-    begin(&parser, text, len);
-    for (bool more = true; more && reading.problem == NULL;) {
-        if (yaml_parser_load(&parser, &reading.document) == 0) {
-            reading.problem = parser.problem != NULL ? parser.problem : "not valid YAML";
-            reading.line = parser.problem_mark.line;
-            for (size_t i = 0; i < parser.problem_offset && i < len; i++) {
-                reading.line += text[i] == '\n'; /* of a wrong encoding it knows the byte only */
+    yaml_event_t event;
+    must(yaml_parser_initialize(&reading.parser));
+    yaml_parser_set_input_string(&reading.parser, (const unsigned char *)text, len);
+    while (next_event(&reading, &event)) {
+        if (event.type == YAML_DOCUMENT_START_EVENT) {
+            must(yaml_document_initialize(&reading.document, NULL, NULL, NULL, 1, 1));
+            if (read_node(&reading, 0) != 0) {
+                json_array_append_new(documents, value_of(&reading, 1, 0));
             }
-            break;
+            yaml_document_delete(&reading.document);
+            json_object_clear(reading.anchors);
         }
-        more = yaml_document_get_root_node(&reading.document) != NULL;
-        if (more) {
-            json_array_append_new(documents, value_of(&reading, 1, 0));
-        }
-        yaml_document_delete(&reading.document);
+        yaml_event_delete(&event);
     }
-    yaml_parser_delete(&parser);
-    json_decref(reading.tags);
+    yaml_parser_delete(&reading.parser);
+    json_decref(reading.anchors);
     if (reading.problem != NULL) {
         snprintf(why, size, "line %zu: %s", reading.line + 1, reading.problem);
         json_decref(documents);

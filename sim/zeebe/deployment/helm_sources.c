@@ -1,0 +1,361 @@
+/* See helm_sources.h. Values are recognised by their keys, so any tool may carry them. A "release"
+ * is a mapping with the keys that Argo CD, Flux, Helmfile, Kustomize and others use for them. */
+#include "sim/zeebe/deployment/helm_sources.h"
+
+#include "sim/base/text.h"
+#include "sim/zeebe/spring/spring_yaml.h"
+
+#include <stdlib.h>
+
+#define CHART "camunda-platform"
+#define SIZE_KEYS "clusterSize partitionCount replicationFactor pvcSize "
+#define POD_KEYS                                                                                   \
+    "env envFrom image.tag image.repository resources configuration extraConfiguration javaOpts "
+#define OTHER_KEYS "data exporters retention history "
+
+enum { DEPTH_MAX = 12, TEXTS_MAX = 200, INDEX_MAX = 1000 };
+enum { FIRST_CHART = 9, LAST_CHART = 30, CHART_OFFSET = 5 }; /* chart 13 installs 8.8 */
+
+struct search {
+    struct sim_container *container;
+    const char *file;
+    struct text path;   /* of the current node */
+    size_t texts;       /* that were parsed */
+    json_t *found;      /* the values in the current document, or NULL */
+    bool is_in_release; /* the search is below one */
+    bool is_release;    /* `found` belongs to one */
+    bool is_taken;      /* an earlier document has a release with another name */
+};
+
+/* --- recognising values ----------------------------------------------------------------------- */
+
+/* The first member at one of the paths, which are separated by spaces. */
+static json_t *first_of(json_t *tree, const char *paths) {
+    json_t *member = NULL;
+    for (text_view rest = text_of(paths); json_is_object(tree) && rest.len > 0 && member == NULL;) {
+        char path[64];
+        text_view word = text_cut(&rest, ' ');
+        snprintf(path, sizeof path, "%.*s", TEXT_ARG(word));
+        member = sim_tree_at(tree, path);
+    }
+    return member;
+}
+
+static bool has_broker_values(json_t *tree) {
+    return first_of(sim_tree_at(tree, "zeebe"), SIZE_KEYS POD_KEYS) != NULL ||
+           first_of(sim_tree_at(tree, "orchestration"), SIZE_KEYS POD_KEYS OTHER_KEYS) != NULL ||
+           first_of(sim_tree_at(tree, "core"), SIZE_KEYS) != NULL;
+}
+
+static bool has_global_values(json_t *tree) {
+    return first_of(sim_tree_at(tree, "global"),
+                    "image.tag elasticsearch opensearch identity ingress multiregion") != NULL;
+}
+
+/* These are weaker signs, which count only if nothing has values for the brokers. */
+static bool has_other_values(json_t *tree) {
+    static const char *const components[] = {"zeebe",         "orchestration", "zeebeGateway",
+                                             "zeebe-gateway", "operate",       "tasklist",
+                                             "optimize"};
+    for (size_t i = 0; i < sizeof components / sizeof components[0]; i++) {
+        if (first_of(sim_tree_at(tree, components[i]), POD_KEYS OTHER_KEYS "enabled replicas") !=
+            NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_application(json_t *root) {
+    return (sim_has_broker_settings(root) || sim_tree_has_property(root, "spring")) &&
+           !has_broker_values(root) && !has_global_values(root) && !has_other_values(root);
+}
+
+/* --- releases --------------------------------------------------------------------------------- */
+
+static const char *place(struct search *search) {
+    return search->path.len == 0 ? "the top level" : text_terminate(&search->path) + 1;
+}
+
+static bool mentions_brokers(const char *text) {
+    return strchr(text, ':') != NULL &&
+           (strstr(text, "zeebe") != NULL || strstr(text, "orchestration") != NULL ||
+            strstr(text, "clusterSize") != NULL);
+}
+
+/* The documents of a text as one new mapping. */
+static json_t *parse(struct search *search, const char *text, bool must_be_valid) {
+    char problem[SIM_SPRING_MESSAGE_BYTES] = "the file has too many such texts";
+    json_t *merged = json_object();
+    json_t *documents =
+        search->texts++ < TEXTS_MAX
+            ? sim_lenient_yaml_documents(text, strlen(text), problem, sizeof problem)
+            : NULL;
+    if (documents == NULL && must_be_valid) {
+        sim_deployment_fail(
+            search->container->deployment, "%s, in the text of the values at %.80s, %.120s%s",
+            search->file, place(search), problem,
+            strstr(text, "{{") != NULL ? "; if this is a template, render it first" : "");
+    }
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        json_object_update_recursive(merged, json_array_get(documents, i));
+    }
+    json_decref(documents);
+    return merged;
+}
+
+/* As `helm --set a.b[0].c=value`. Returns a new reference to `tree`, or to what replaces it. */
+static json_t *with_parameter(json_t *tree, const char *name, json_t *value, int depth) {
+    name += *name == '.';
+    if (*name == '\0' || depth > DEPTH_MAX) {
+        return json_deep_copy(value);
+    }
+    if (*name != '[') {
+        size_t len = strcspn(name, ".[");
+        tree = json_is_object(tree) ? json_incref(tree) : json_object();
+        json_object_setn_new(
+            tree, name, len,
+            with_parameter(json_object_getn(tree, name, len), name + len, value, depth + 1));
+        return tree;
+    }
+    char *end;
+    size_t index = strtoul(name + 1, &end, 10);
+    tree = json_is_array(tree) ? json_incref(tree) : json_array();
+    while (index < INDEX_MAX && json_array_size(tree) <= index) {
+        json_array_append_new(tree, json_null());
+    }
+    json_array_set_new(
+        tree, index,
+        with_parameter(json_array_get(tree, index), end + (*end == ']'), value, depth + 1));
+    return tree;
+}
+
+static void set_parameters(json_t *values, json_t *parameters) {
+    const char *name;
+    json_t *entry;
+    size_t index;
+    json_object_foreach(parameters, name, entry) {
+        json_decref(with_parameter(values, name, entry, 0));
+    }
+    json_array_foreach(parameters, index, entry) {
+        if ((name = sim_tree_text(entry, "name")) != NULL) {
+            json_decref(with_parameter(values, name, json_object_get(entry, "value"), 0));
+        }
+    }
+}
+
+/* `given` is a mapping, a text, the name of a file, or a list of these. False: it names a file. */
+static bool merge_values(struct search *search, json_t *values, json_t *given, bool is_named) {
+    const char *text = json_string_value(given);
+    bool is_complete = text == NULL || text[0] == '\0' || strpbrk(text, " \n{") != NULL;
+    for (size_t i = 0; i < json_array_size(given); i++) {
+        is_complete &= merge_values(search, values, json_array_get(given, i), is_named);
+    }
+    bool is_yaml = text != NULL && is_complete && (is_named || mentions_brokers(text));
+    json_t *own = is_yaml ? parse(search, text, true) : json_deep_copy(given);
+    json_object_update_recursive(values, own);
+    json_decref(own);
+    return is_complete;
+}
+
+static bool names_chart(json_t *release) {
+    const char *name = json_string_value(
+        first_of(release, "chart.spec.chart chart.name chartRef.name chart chart_ref remoteChart"));
+    name = name == NULL && sim_tree_at(release, "repo") != NULL ? sim_tree_text(release, "name")
+                                                                : name;
+    return name != NULL &&
+           strcmp(strrchr(name, '/') == NULL ? name : strrchr(name, '/') + 1, CHART) == 0;
+}
+
+static void take_chart_version(struct search *search, json_t *release) {
+    const char *version = json_string_value(
+        first_of(release, "targetRevision chart.spec.version chart.version chart_version version"));
+    unsigned long major =
+        version == NULL ? 0 : strtoul(version + strspn(version, "v^~= "), NULL, 10);
+    if (major >= FIRST_CHART && major <= LAST_CHART) {
+        search->container->chart_minor = (uint32_t)major - CHART_OFFSET;
+    }
+}
+
+/* --- searching -------------------------------------------------------------------------------- */
+
+static void visit(struct search *search, json_t *node, json_t *parent, int depth);
+
+/* An umbrella chart's `global` overrides that of its dependency. */
+static void take(struct search *search, json_t *values, json_t *parent) {
+    struct sim_deployment *deployment = search->container->deployment;
+    if (search->found != NULL || (search->is_taken && search->is_in_release)) {
+        sim_deployment_note(deployment, SIM_NOTE_UNREAD,
+                            "the values of a second cluster, at %.100s in %s", place(search),
+                            search->file);
+        return;
+    }
+    json_t *global = json_pack("{so*}", "global", json_deep_copy(sim_tree_at(parent, "global")));
+    search->found = json_deep_copy(values);
+    search->is_release = search->is_in_release;
+    json_object_update_recursive(search->found, global);
+    json_decref(global);
+    if (search->path.len > 0) {
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "the chart's values are those at %.100s",
+                            place(search));
+    }
+}
+
+static void visit_values(struct search *search, json_t *root, int depth) {
+    const char *key;
+    json_t *member;
+    size_t len = search->path.len;
+    visit(search, root, NULL, depth);
+    if (search->found == NULL && has_other_values(root)) {
+        take(search, root, NULL);
+    }
+    json_object_foreach(root, key, member) {
+        if (search->found == NULL && strcmp(key, "global") != 0 &&
+            (has_other_values(member) || has_global_values(member))) {
+            text_format(&search->path, ".%.100s", key);
+            take(search, member, root);
+            search->path.len = len;
+        }
+    }
+}
+
+/* False if it is none. */
+static bool visit_release(struct search *search, json_t *node, int depth) {
+    json_t *holder = json_is_object(sim_tree_at(node, "helm")) ? sim_tree_at(node, "helm") : node;
+    json_t *given =
+        first_of(holder, "valuesObject valuesContent valuesInline release_values values");
+    json_t *parameters = first_of(holder, "parameters set setValues"), *earlier = search->found;
+    json_t *named = names_chart(node) ? node : names_chart(holder) ? holder : NULL;
+    if (named == NULL && given == NULL && parameters == NULL) {
+        return false;
+    }
+    json_t *values = json_object();
+    bool is_complete =
+        merge_values(search, values, given, named != NULL) &&
+        first_of(holder, "valueFiles valuesFiles valuesFile values_files additionalValuesFiles "
+                         "valuesFrom valuesSecrets fileParameters") == NULL;
+    set_parameters(values, parameters);
+    search->is_in_release = true;
+    if (named != NULL) {
+        take(search, values, NULL);
+    } else {
+        visit_values(search, values, depth + 1);
+    }
+    search->is_in_release = false;
+    json_decref(values);
+    if (search->found != earlier) {
+        take_chart_version(search, named);
+    }
+    if (search->found != earlier && !is_complete) {
+        sim_deployment_note(
+            search->container->deployment, SIM_NOTE_UNREAD,
+            "the further values that %.100s refers to, unless an earlier --from has them",
+            place(search));
+    }
+    return named != NULL || search->found != NULL || search->is_taken;
+}
+
+static void visit_members(struct search *search, json_t *node, int depth) {
+    size_t len = search->path.len, index;
+    const char *key;
+    json_t *member;
+    json_object_foreach(node, key, member) {
+        text_format(&search->path, ".%.100s", key);
+        /* Kubernetes keeps copies of an object's earlier contents in these. */
+        if (strcmp(key, "metadata") != 0 && strcmp(key, "status") != 0 && strcmp(key, CHART) != 0) {
+            visit(search, member, node, depth + 1);
+        }
+        search->path.len = len;
+    }
+    json_array_foreach(node, index, member) {
+        text_format(&search->path, "%s[%zu]", len == 0 ? "." : "", index);
+        visit(search, member, NULL, depth + 1);
+        search->path.len = len;
+    }
+}
+
+static void visit(struct search *search, json_t *node, json_t *parent, int depth) {
+    const char *text = json_string_value(node);
+    size_t len = search->path.len;
+    if (depth > DEPTH_MAX) {
+        return;
+    }
+    if (text != NULL && strpbrk(text, "\n{") != NULL && mentions_brokers(text)) {
+        json_t *root = parse(search, text, strcasestr(place(search), "values") != NULL);
+        visit(search, is_application(root) ? NULL : root, NULL, depth + 1);
+        json_decref(root);
+    }
+    if (json_is_object(sim_tree_at(node, CHART))) {
+        text_add(&search->path, "." CHART);
+        if (search->is_in_release || !visit_release(search, sim_tree_at(node, CHART), depth)) {
+            take(search, sim_tree_at(node, CHART), node);
+        }
+        search->path.len = len;
+    }
+    if (has_broker_values(node)) {
+        take(search, node, parent);
+    } else if (search->is_in_release || !visit_release(search, node, depth)) {
+        visit_members(search, node, depth);
+    }
+}
+
+static void visit_document(struct search *search, json_t *root) {
+    if (sim_tree_text(root, "kind") != NULL) {
+        visit(search, root, NULL, 0);
+        return;
+    }
+    visit_values(search, root, 0);
+    bool is_chart =
+        first_of(root, "global orchestration core zeebeGateway zeebe-gateway operate "
+                       "tasklist optimize identity identityKeycloak connectors "
+                       "elasticsearch console webModeler") != NULL ||
+        (sim_tree_at(root, "zeebe") != NULL && !sim_tree_has_property(root, "camunda") &&
+         !sim_tree_has_property(sim_tree_at(root, "zeebe"), "gateway"));
+    if (search->found == NULL && is_chart) {
+        take(search, root, NULL);
+    }
+}
+
+/* The other keys and documents of such a file may resemble anything. */
+static bool has_other_form(json_t *documents) {
+    json_t *root;
+    size_t index;
+    json_array_foreach(documents, index, root) {
+        json_t *first = json_array_get(sim_tree_at(root, "spec.template.spec.containers"), 0);
+        bool is_compose = json_is_object(sim_tree_at(root, "services")) &&
+                          !has_broker_values(root) && !has_global_values(root);
+        if (is_application(root) || is_compose || has_other_form(sim_tree_at(root, "items")) ||
+            (sim_tree_is(root, "kind", "StatefulSet") &&
+             sim_is_broker_image(sim_tree_text(first, "image")))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+json_t *sim_find_helm_values(struct sim_container *container, const char *file, json_t *documents) {
+    struct search search = {.container = container, .file = file};
+    json_t *values = json_array(), *releases = json_array(), *release_name = NULL;
+    size_t count = has_other_form(documents) ? 0 : json_array_size(documents);
+    for (size_t i = 0; i < count; i++) {
+        json_t *root = json_array_get(documents, i);
+        json_t *name = json_pack("[O?O?]", sim_tree_at(root, "metadata.name"),
+                                 sim_tree_at(root, "metadata.namespace"));
+        search.found = NULL;
+        search.is_release = false;
+        search.is_taken = release_name != NULL && !json_equal(name, release_name);
+        visit_document(&search, root);
+        json_array_append_new(search.is_release ? releases : values, search.found);
+        release_name = search.is_release && release_name == NULL ? json_incref(name) : release_name;
+        json_decref(name);
+    }
+    json_array_extend(values, releases); /* a release overrides the ConfigMaps that it refers to */
+    json_decref(releases);
+    json_decref(release_name);
+    text_free(&search.path);
+    if (container->deployment->why[0] != '\0') {
+        json_decref(values);
+        return NULL;
+    }
+    return values;
+}

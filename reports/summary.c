@@ -1,6 +1,7 @@
 /* Adds up runs by exporter, and says the sums in lines and as JSON. */
 #include "reports/summary.h"
 
+#include "reports/incident_causes.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 
@@ -121,6 +122,9 @@ struct wg_summary wg_summary_of(const struct wg_run_result *runs, uint32_t count
     }
     if (summary.runs == 0) {
         summary.figures = unknown;
+    }
+    if (!summary.exporters_vary) {
+        summary.instances.incident_causes = wg_incident_causes_phrase(runs, count);
     }
     return summary;
 }
@@ -328,6 +332,9 @@ void wg_summary_lines(const struct wg_summary *summary, void (*put)(const char *
     }
     if (summary->instances.version != NULL) {
         put(instances_line(&summary->instances).text, out);
+    }
+    if (summary->instances.incident_causes.text[0] != '\0') {
+        put(summary->instances.incident_causes.text, out);
     }
     if (summary->largest != NULL && summary->largest->peak.known) {
         put(log_line(summary->largest).text, out);

@@ -26,6 +26,7 @@ struct wg_exporter_sum {
 struct wg_instance_sum {
     const char *version; /* of Zeebe at the start of the last run; NULL = no run had any */
     uint64_t completed, terminated, open, open_incidents;
+    struct wg_phrase incident_causes; /* empty if there are none, or the models were drawn */
 };
 
 /* Borrows from the runs. */

@@ -2,6 +2,7 @@
  * scenario's expectations. */
 #include "sim/run/result.h"
 
+#include "reports/incident_causes.h"
 #include "sim/base/pages.h"
 #include "sim/base/scratch.h"
 #include "sim/exporter_host/plugin_metrics.h"
@@ -348,6 +349,18 @@ static void fill_exposure_counters(const struct sim_cluster *c, struct wg_run_re
     }
 }
 
+static void count_incident(void *ctx, const char *cause) {
+    struct wg_run_result *r = ctx;
+    for (uint32_t i = r->counter_count; i-- > 0;) {
+        const char *counted = wg_incident_cause_of(&r->counters[i]);
+        if (counted != NULL && strcmp(counted, cause) == 0) {
+            r->counters[i].value++;
+            return;
+        }
+    }
+    add_counter(r, WG_INCIDENT_COUNTER, cause, 1);
+}
+
 static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_instance_counts n;
     if (sim_workload_instances(c->workload, &n)) {
@@ -356,6 +369,7 @@ static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_re
         add_counter(r, "bpmn.", "terminated", n.terminated);
         add_counter(r, "bpmn.", "open", n.open);
         add_counter(r, "bpmn.", "openIncidents", n.open_incidents);
+        sim_workload_open_incidents(c->workload, count_incident, r);
     }
 }
 

@@ -1,12 +1,14 @@
 /* See broker_exporters.h. */
 #include "sim/scenario/broker_exporters.h"
 
-#include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/scenario/builtin_args.h"
+#include "sim/scenario/exporter_table.h"
 #include "sim/world/spec/word_list.h"
 #include "sim/zeebe/spring/spring.h"
 #include "sim/zeebe/spring/spring_names.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -18,7 +20,8 @@ static const struct {
     const char *class_name, *type, *usual_id;
 } classes[] = {{SIM_SEARCH_CLASS, "elasticsearch", "elasticsearch"},
                {SIM_OPENSEARCH_CLASS, "elasticsearch", "opensearch"},
-               {SIM_CAMUNDA_CLASS, "camunda", CAMUNDA_ID}};
+               {SIM_CAMUNDA_CLASS, "camunda", CAMUNDA_ID},
+               {SIM_RDBMS_CLASS, "rdbms", "rdbms"}};
 
 static const char *text_at(json_t *object, const char *name) {
     const json_t *value = sim_spring_get(object, name);
@@ -91,29 +94,60 @@ static json_t *storage_args(struct sim_deployment *deployment, const char *type)
         snprintf(key, sizeof key, STORAGE "%s%s%s", is_shared ? "" : type, is_shared ? "" : ".",
                  rows[i][0]);
         char *value = sim_deployment_value(deployment, key);
+        if (value == NULL && is_shared) {
+            snprintf(key, sizeof key, "camunda.database.%s", rows[i][0]); /* its older name */
+            value = sim_deployment_value(deployment, key);
+        }
         json_object_set_new(args, rows[i][1], json_string(value));
         free(value);
     }
     return args;
 }
 
-/* A broker adds the Camunda exporter, or completes the one with its ID. */
+/* Copies the properties below `key` that `table` has: a new object. */
+static json_t *database_args(struct sim_deployment *deployment, const struct sim_table *table,
+                             const char *key) {
+    json_t *args = json_object();
+    for (size_t i = 0; i < table->count; i++) {
+        const struct sim_field *field = &table->fields[i];
+        struct text inner = {0};
+        text_format(&inner, "%s.", key);
+        for (const char *at = field->key; *at != '\0'; at++) {
+            bool ends_word = islower((unsigned char)at[0]) && isupper((unsigned char)at[1]);
+            text_format(&inner, "%c%s", tolower((unsigned char)*at), ends_word ? "-" : "");
+        }
+        const char *name = text_terminate(&inner);
+        char *value = field->table == NULL ? sim_deployment_value(deployment, name) : NULL;
+        json_object_set_new(args, field->key,
+                            field->table == NULL ? json_string(value)
+                                                 : database_args(deployment, field->table, name));
+        free(value);
+        text_free(&inner);
+    }
+    return args;
+}
+
+/* A broker adds the exporter of its secondary storage, or completes the one with that ID. */
 static void add_storage_exporter(struct sim_deployment *deployment, json_t *bound,
                                  const char *type) {
+    bool is_database = is_text(type, "rdbms");
+    const char *wanted = is_database ? "rdbms" : CAMUNDA_ID, *id;
+    const char *class_name = is_database ? SIM_RDBMS_CLASS : SIM_CAMUNDA_CLASS;
     char *automatic = sim_deployment_value(deployment, STORAGE "autoconfigure-camunda-exporter");
-    bool is_off = sim_deployment_flag(automatic) == 0;
+    bool is_off = !is_database && sim_deployment_flag(automatic) == 0;
     free(automatic);
-    if (is_off ||
-        (sim_spring_get(bound, CAMUNDA_ID) == NULL && has_class(bound, SIM_CAMUNDA_CLASS))) {
+    if (is_off || (sim_spring_get(bound, wanted) == NULL && has_class(bound, class_name))) {
         return;
     }
-    if (sim_spring_get(bound, CAMUNDA_ID) == NULL) {
-        json_object_set_new(bound, CAMUNDA_ID, json_pack("{ss}", "className", SIM_CAMUNDA_CLASS));
+    if (sim_spring_get(bound, wanted) == NULL) {
+        json_object_set_new(bound, wanted, json_pack("{ss}", "className", class_name));
     }
-    json_t *unified = json_pack("{so}", "args", storage_args(deployment, type)), *exporter;
-    const char *id;
+    json_t *args =
+        is_database ? database_args(deployment, sim_exporter_type("rdbms")->args, STORAGE "rdbms")
+                    : storage_args(deployment, type);
+    json_t *unified = json_pack("{so}", "args", args), *exporter;
     json_object_foreach(bound, id, exporter) {
-        if (is_alike(id, CAMUNDA_ID) && json_is_object(exporter)) {
+        if (is_alike(id, wanted) && json_is_object(exporter)) {
             sim_spring_bind(exporter, unified);
         }
     }
@@ -131,7 +165,8 @@ static const char *url_of(const struct sim_broker_exporter *exporter) {
 static bool can_share(const struct sim_broker_exporters *exporters,
                       const struct sim_broker_exporter *exporter, uint32_t service) {
     for (const struct sim_broker_exporter *other = exporters->items; other < exporter; other++) {
-        if (other->type == NULL || other->service != service) {
+        if (other->type == NULL || other->service != service ||
+            other->is_database != exporter->is_database) {
             continue;
         }
         if (strcmp(other->type, exporter->type) == 0 ||
@@ -149,6 +184,7 @@ static void map_to_built_in(struct sim_broker_exporters *exporters,
     json_t *connect = sim_spring_get(exporter->configured_args, "connect");
     exporter->is_opensearch = strcmp(exporter->class_name, SIM_OPENSEARCH_CLASS) == 0 ||
                               is_text(text_at(connect, "type"), "opensearch");
+    exporter->is_database = strcmp(exporter->type, "rdbms") == 0;
     exporter->dropped = json_object();
     exporter->args =
         sim_builtin_args(exporter->type, exporter->configured_args, version, exporter->dropped);
@@ -207,10 +243,13 @@ bool sim_broker_exporters_of(struct sim_broker_exporters *exporters,
         return false;
     }
     char *type = storage_type(deployment, bound);
-    if (is_text(type, "elasticsearch") || is_text(type, "opensearch")) {
+    if (is_text(type, "elasticsearch") || is_text(type, "opensearch") || is_text(type, "rdbms")) {
         add_storage_exporter(deployment, bound, type);
+    } else if (type != NULL && !is_text(type, "none")) {
+        sim_deployment_note(
+            deployment, SIM_NOTE_UNREAD,
+            "the secondary storage, whose type is not elasticsearch, opensearch, rdbms or none");
     }
-    exporters->implies_rdbms = is_text(type, "rdbms") && sim_spring_get(bound, "rdbms") == NULL;
     free(type);
     exporters->items = sim_must_zeros(json_object_size(bound) * sizeof *exporters->items);
     const char *id;

@@ -15,12 +15,12 @@ struct sim_broker_exporter {
     json_t *dropped;  /* its keys name the arguments that are not simulated */
     uint32_t service; /* from 0: exporters that write to one search engine have the same */
     bool is_opensearch;
+    bool is_database; /* databases are numbered apart from search engines */
 };
 
 struct sim_broker_exporters {
     struct sim_broker_exporter *items;
     size_t count;
-    bool implies_rdbms; /* the secondary storage adds an exporter that has no built-in equivalent */
     json_t *bound;
 };
 

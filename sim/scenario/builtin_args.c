@@ -4,6 +4,7 @@
 
 #include "exporters/camunda/camunda.h"
 #include "exporters/elasticsearch/elasticsearch.h"
+#include "exporters/rdbms/rdbms.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/exporter_table.h"
@@ -34,14 +35,15 @@ static void discard_log(struct wg_exporter_ctx *ctx, int32_t level, struct wg_ex
     (void)ctx, (void)level, (void)text;
 }
 
-/* These are the only host functions that `configure` of the two exporters calls. */
+/* These are the only host functions that `configure` of these exporters calls. */
 static bool is_accepted(const struct conversion *conversion) {
     static const struct wg_exporter_host host = {.struct_size = sizeof host,
                                                  .args_json = give_args,
                                                  .set_filter = accept_filter,
                                                  .log = discard_log};
-    wg_exporter_entry entry =
-        strcmp(conversion->type, "camunda") == 0 ? wg_camunda_exporter : wg_elasticsearch_exporter;
+    wg_exporter_entry entry = strcmp(conversion->type, "camunda") == 0 ? wg_camunda_exporter
+                              : strcmp(conversion->type, "rdbms") == 0 ? wg_rdbms_exporter
+                                                                       : wg_elasticsearch_exporter;
     const struct wg_exporter_plugin *plugin = entry(WG_EXPORTER_ABI_MAJOR, WG_EXPORTER_ABI_MINOR);
     void *json = sim_must(json_dumps(conversion->root, JSON_COMPACT));
     void *instance = plugin->create(&host, json);
@@ -84,6 +86,41 @@ static json_t *typed(const struct sim_field *field, json_t *value) {
     return ns >= 0 ? json_integer(ns / 1000000) : json_deep_copy(value);
 }
 
+/* The settings of the relational database are bound by Spring: a number without a unit is in
+ * milliseconds, and the spelling of a word does not matter. */
+static json_t *typed_by_spring(const struct sim_field *field, json_t *value) {
+    json_t *plain = typed(field, value), *bound = NULL;
+    if (field->shape == SIM_SHAPE_ARG_DURATION && json_is_integer(plain)) {
+        bound = json_sprintf("%" JSON_INTEGER_FORMAT "ms", json_integer_value(plain));
+    }
+    for (size_t i = 0; json_is_string(plain) && field->words != NULL && i < field->words->count;
+         i++) {
+        const char *word[] = {field->words->names[i], NULL};
+        bound = bound == NULL && is_one_of(json_string_value(plain), word) ? json_string(word[0])
+                                                                           : bound;
+    }
+    if (bound == NULL) {
+        return plain;
+    }
+    json_decref(plain);
+    return bound;
+}
+
+/* False, and nothing is changed, if the exporter rejects the value. */
+static bool try_value(struct conversion *conversion, const struct sim_field *field, json_t *value,
+                      json_t *args) {
+    json_t *earlier = json_incref(json_object_get(args, field->key));
+    json_t *own = strcmp(conversion->type, "rdbms") == 0 ? typed_by_spring(field, value)
+                                                         : typed(field, value);
+    bool is_valid = json_object_set_new(args, field->key, own) == 0 && is_accepted(conversion);
+    if (!is_valid) {
+        json_object_del(args, field->key);
+        json_object_set(args, field->key, earlier);
+    }
+    json_decref(earlier);
+    return is_valid;
+}
+
 static void convert_section(struct conversion *conversion, const struct sim_table *table,
                             json_t *configured, json_t *args, const char *path);
 
@@ -109,12 +146,7 @@ static bool convert(struct conversion *conversion, const struct sim_field *field
         }
         return true;
     }
-    if (json_object_set_new(args, field->key, typed(field, value)) == 0 &&
-        is_accepted(conversion)) {
-        return true;
-    }
-    json_object_del(args, field->key);
-    return false;
+    return try_value(conversion, field, value, args);
 }
 
 static void convert_section(struct conversion *conversion, const struct sim_table *table,
@@ -130,7 +162,8 @@ static void convert_section(struct conversion *conversion, const struct sim_tabl
         snprintf(inner, sizeof inner, "%.70s%s%.70s", path, path[0] == '\0' ? "" : ".",
                  field != NULL ? field->key : key);
         bool is_empty = json_is_string(value) && json_string_length(value) == 0;
-        if (!is_empty && !is_one_of(key, of_connection) &&
+        bool is_connection = is_one_of(key, of_connection) && strcmp(path, "asyncReplication") != 0;
+        if (!is_empty && !is_connection &&
             (field == NULL || !convert(conversion, field, value, args, inner))) {
             json_object_set_new_nocheck(
                 conversion->dropped, inner,
@@ -141,6 +174,11 @@ static void convert_section(struct conversion *conversion, const struct sim_tabl
 
 json_t *sim_builtin_args(const char *type, json_t *configured, uint32_t version, json_t *dropped) {
     struct conversion conversion = {type, version, json_object(), dropped};
-    convert_section(&conversion, sim_exporter_type(type)->args, configured, conversion.root, "");
+    /* Twice, because an argument may be valid only together with a later one. */
+    for (int pass = 0; pass < 2; pass++) {
+        json_object_clear(dropped);
+        convert_section(&conversion, sim_exporter_type(type)->args, configured, conversion.root,
+                        "");
+    }
     return conversion.root;
 }

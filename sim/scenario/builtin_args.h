@@ -1,4 +1,4 @@
-/* Turns the arguments of Camunda's exporters into those of `elasticsearch` and `camunda`. */
+/* Turns the arguments of Camunda's exporters into those of the built-in ones. */
 #ifndef SIM_SCENARIO_BUILTIN_ARGS_H
 #define SIM_SCENARIO_BUILTIN_ARGS_H
 

@@ -125,7 +125,7 @@ static uint32_t version_of(struct sim_deployment *deployment) {
             sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
                                 "version %s, as the files name none; --zeebe-version sets it",
                                 wg_zeebe_version_names[version]);
-        sim_deployment_set_impact(deployment, note, SIM_IMPACT_EXPORTING);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
     } else if (minor != version + OLDEST_MINOR) {
         const char *note = sim_deployment_note(
             deployment, SIM_NOTE_ASSUMED, "version %s instead of 8.%u, which cannot be simulated",
@@ -158,38 +158,50 @@ static void put_mapping(json_t *mapping, int indent, bool quotes, FILE *out) {
     }
 }
 
-static void put_service_id(uint32_t service, FILE *out) {
-    fputs("search", out);
-    if (service > 0) {
-        fprintf(out, "-%u", service + 1);
+static void put_service_id(const struct sim_broker_exporter *user, FILE *out) {
+    fputs(user->is_database ? "database" : "search", out);
+    if (user->service > 0) {
+        fprintf(out, "-%u", user->service + 1);
     }
 }
 
+static void put_service(const struct sim_broker_exporter *user, const char *prefix, FILE *out) {
+    fputs("  - { id: ", out);
+    put_service_id(user, out);
+    if (user->is_database) {
+        fputs(", type: database", out);
+    } else {
+        fprintf(out, ", type: search, flavor: %s",
+                user->is_opensearch ? "opensearch" : "elasticsearch");
+    }
+    if (prefix != NULL) {
+        fputs(", indexPrefix: ", out);
+        sim_yaml_write_text(prefix, out);
+    }
+    fputs(" }\n", out);
+}
+
 static bool put_services(const struct sim_broker_exporters *exporters, FILE *out) {
-    for (uint32_t service = 0;; service++) {
-        const struct sim_broker_exporter *user = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < exporters->count; i++) {
+        const struct sim_broker_exporter *user = &exporters->items[i];
         const char *prefix = NULL;
-        for (size_t i = 0; i < exporters->count; i++) {
-            const struct sim_broker_exporter *one = &exporters->items[i];
-            if (one->type != NULL && one->service == service) {
-                user = one;
+        bool is_first = user->type != NULL;
+        for (size_t k = 0; is_first && k < exporters->count; k++) {
+            const struct sim_broker_exporter *one = &exporters->items[k];
+            if (one->type != NULL && one->service == user->service &&
+                one->is_database == user->is_database) {
+                is_first = k >= i;
                 prefix =
                     strcmp(one->type, "camunda") == 0 ? sim_entity_index_prefix(one->args) : prefix;
             }
         }
-        if (user == NULL) {
-            return service > 0;
+        if (is_first) {
+            fputs(count++ == 0 ? "\nservices:\n" : "", out);
+            put_service(user, prefix, out);
         }
-        fputs(service == 0 ? "\nservices:\n  - { id: " : "  - { id: ", out);
-        put_service_id(service, out);
-        fprintf(out, ", type: search, flavor: %s",
-                user->is_opensearch ? "opensearch" : "elasticsearch");
-        if (prefix != NULL) {
-            fputs(", indexPrefix: ", out);
-            sim_yaml_write_text(prefix, out);
-        }
-        fputs(" }\n", out);
     }
+    return count > 0;
 }
 
 /* --- exporters -------------------------------------------------------------------------------- */
@@ -207,6 +219,17 @@ static void choose_id(const char *wanted, json_t *taken, char id[static ID_BYTES
     json_object_set_new(taken, id, json_true());
 }
 
+static void note_replication_lag(struct sim_deployment *deployment, const json_t *replication) {
+    const char *type = json_string_value(json_object_get(replication, "type"));
+    if (json_is_true(json_object_get(replication, "enabled")) &&
+        (type == NULL || strcmp(type, "DELAY") != 0)) {
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_ASSUMED,
+            "the database's replicas have no lag; set replicationLag under `services`");
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_OLDER_POSITIONS);
+    }
+}
+
 static void put_exporter(struct sim_deployment *deployment,
                          const struct sim_broker_exporter *exporter, json_t *ids, FILE *out) {
     char id[ID_BYTES], what[2 * ID_BYTES];
@@ -215,25 +238,24 @@ static void put_exporter(struct sim_deployment *deployment,
             json_object_size(ids) == 1 ? "\nexporters:\n" : "", id,
             exporter->type != NULL ? exporter->type : "recorder");
     if (exporter->type == NULL) {
-        bool is_rdbms = strcmp(exporter->class_name, SIM_RDBMS_CLASS) == 0;
-        const char *note = sim_deployment_note(
-            deployment, SIM_NOTE_ASSUMED, "a recorder stands in for the exporter %s%s", id,
-            is_rdbms ? ", as Camunda's RDBMS exporter is not simulated"
-                     : ", without its arguments; `exportersFrom` runs its JAR");
+        const char *note = sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                                               "a recorder stands in for the exporter %s, without "
+                                               "its arguments; `exportersFrom` runs its JAR",
+                                               id);
         sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
         return;
     }
     fputs("    sink: { service: ", out);
-    put_service_id(exporter->service, out);
+    put_service_id(exporter, out);
     fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
     put_mapping(exporter->args, 6, true, out);
     snprintf(what, sizeof what, "arguments of %s that are not simulated", id);
     sim_note_ignored_by_impact(deployment, what, exporter->dropped);
+    note_replication_lag(deployment, json_object_get(exporter->args, "asyncReplication"));
 }
 
 static void put_exporters(struct sim_deployment *deployment,
                           const struct sim_broker_exporters *exporters, json_t *ids, FILE *out) {
-    static const struct sim_broker_exporter rdbms = {.id = "rdbms", .class_name = SIM_RDBMS_CLASS};
     if (put_services(exporters, out)) {
         sim_deployment_note(deployment, SIM_NOTE_IGNORED,
                             "the exporters' URLs and credentials; their services are simulated");
@@ -248,9 +270,6 @@ static void put_exporters(struct sim_deployment *deployment,
                                     "the exporter %.80s, which has no className", exporter->id);
             sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
         }
-    }
-    if (exporters->implies_rdbms) {
-        put_exporter(deployment, &rdbms, ids, out);
     }
     if (json_object_size(ids) == 0) {
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "no exporters, as the files have none");
@@ -373,7 +392,7 @@ char *sim_deployment_scenario(struct sim_deployment *deployment,
     }
     uint32_t version = version_of(deployment);
     if (sim_broker_exporters_of(&exporters, deployment, version)) {
-        if (exporters.count + exporters.implies_rdbms > SIM_EXPORTERS_MAX) {
+        if (exporters.count > SIM_EXPORTERS_MAX) {
             sim_deployment_fail(deployment, "more than %d exporters", SIM_EXPORTERS_MAX);
         } else {
             text = write_scenario(deployment, wishes, version, &exporters, ret_summary);

@@ -50,11 +50,6 @@ static void warn_of_omissions(struct source *source) {
                  json_string_value(json_array_get(notes, i)));
         }
     }
-    if (source->exporters.implies_rdbms) {
-        warn(source, SIM_WG_PARTLY_READ, "",
-             "the exporter that camunda.data.secondary-storage.type enables in a broker is not "
-             "added to the run: Camunda's RDBMS exporter is not simulated");
-    }
     if (sim_spring_find_below(config, "camunda.physical-tenants").source != NULL) {
         warn(source, SIM_WG_PARTLY_READ, "",
              "camunda.physical-tenants is ignored: physical tenants are not simulated");
@@ -125,17 +120,12 @@ static bool read_exporters(struct source *source, const struct sim_diagnostics *
     warn_of_omissions(source);
     warn_of_cluster(source);
     keep_files(loader->scenario, source->deployment.files);
-    if (source->exporters.count == 0 && !source->exporters.implies_rdbms) {
+    if (source->exporters.count == 0) {
         sim_load_error(
             loader, source->node, SIM_WG_MISSING,
             "%.60s has no exporters under zeebe.broker.exporters or camunda.data.exporters",
             source->node->text);
         return false;
-    }
-    if (source->exporters.count == 0 && loader->scenario->exporter_count == 0) {
-        sim_diagnostic_help(sim_load_error(loader, source->node, SIM_WG_NOT_SIMULATED,
-                                           "its only exporter is Camunda's RDBMS exporter"),
-                            "add `{ id: rdbms, type: recorder }` to `exporters` as a stand-in");
     }
     return true;
 }
@@ -244,12 +234,6 @@ static void make_jar(struct source *source, struct sim_exporter_options *exporte
     if (from->class_name == NULL) {
         sim_load_error(loader, node, SIM_WG_MISSING, "its exporter `%s` has no className",
                        exporter->id);
-    } else if (!has_code && strcmp(from->class_name, SIM_RDBMS_CLASS) == 0) {
-        struct sim_diagnostic *entry = sim_load_error(
-            loader, node, SIM_WG_NOT_SIMULATED,
-            "its exporter `%s` is Camunda's RDBMS exporter, which is not simulated", exporter->id);
-        sim_diagnostic_help(entry, "add `{ id: %s, type: recorder }` to `exporters` as a stand-in",
-                            exporter->id);
     } else if (!has_code) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING,
@@ -306,13 +290,16 @@ static void add_built_in_args(struct source *source, struct sim_exporter_options
 static void make_built_in(struct source *source, struct sim_exporter_options *exporter,
                           const struct sim_broker_exporter *from, const json_t *program) {
     struct sim_loader *loader = source->loader;
+    uint32_t kind = from->is_database ? SIM_SERVICE_DATABASE : SIM_SERVICE_SEARCH;
     if (json_object_size(program) > 0 || exporter->place != NULL || exporter->proxy != NULL ||
+        (from->is_database && exporter->url != NULL) ||
         (exporter->service != 0 &&
-         loader->scenario->services[exporter->service - 1].kind != SIM_SERVICE_SEARCH)) {
+         loader->scenario->services[exporter->service - 1].kind != kind)) {
         sim_load_error(loader, source->node, SIM_WG_CONFLICT,
                        "its exporter `%s` becomes the built-in `%s`, to which `exporters` can only "
-                       "add `args` and a search engine as its sink",
-                       exporter->id, from->type);
+                       "add `args` and a %s as its sink",
+                       exporter->id, from->type,
+                       from->is_database ? "simulated database" : "search engine");
     }
     free(exporter->path);
     free(exporter->program_json);
@@ -321,8 +308,7 @@ static void make_built_in(struct source *source, struct sim_exporter_options *ex
     exporter->from_file = false;
     exporter->isolated = 0;
     if (exporter->service == 0 && exporter->url == NULL) {
-        exporter->service =
-            sim_provide_service(loader, source->node, SIM_SERVICE_SEARCH, from->service);
+        exporter->service = sim_provide_service(loader, source->node, kind, from->service);
     }
     add_built_in_args(source, exporter, from);
 }

@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 """`waggle init --from` and `exportersFrom` with Helm values, manifests and Compose files."""
 
+import calendar
+import datetime
+import itertools
 import json
 import random
 import resource
@@ -62,6 +65,11 @@ class Made:
     def says(self, *phrases):
         assert all(phrase in self.said for phrase in phrases), self.said
         return self
+
+    def caveat(self, phrase):
+        """The effects of the only caveat with that phrase."""
+        (found,) = (one for one in self.keys["caveats"] if phrase in one["text"])
+        return {key: value for key, value in found.items() if key != "text"}
 
     def runs(self):
         must(WAGGLE, "check", self.path)
@@ -273,7 +281,7 @@ def settings_that_cannot_be_simulated_are_adjusted_with_a_note():
     made = Made(written({"orchestration": section}), "--rate=86400/d", "--variables=2KB").runs()
     made.says("replicationFactor 1 instead of 3", "1m instead of 10s")
     made.says("orchestration.partitionCount, which is empty or depends on a variable")
-    assert made.types == {"rdbms": "recorder"} and made.keys["workload"][0]["rate"] == "86400/d"
+    assert made.types == {"rdbms": "rdbms"} and made.keys["workload"][0]["rate"] == "86400/d"
 
 
 @case
@@ -417,6 +425,231 @@ def the_operators_examples_give_their_results():
         must(WAGGLE, "restore", "--backupId=7", "--config", config / f"{name}.yaml", cwd=folder)
         found = sorted(folder.glob("*/*/partitions/*"))
         assert [f"{one.parts[-4]}/{one.name}" for one in found] == expected
+
+
+def with_variables(prefix, variables, tag="8.9.1"):
+    env = [{"name": prefix + name, "value": value} for name, value in variables.items()]
+    return written({"orchestration": {"image": {"tag": tag}, "env": env}})
+
+
+def with_backups(tag="8.9.1", **more):
+    variables = {"STORE": "S3", "CONTINUOUS": "true", **more}
+    return with_variables("CAMUNDA_DATA_PRIMARYSTORAGE_BACKUP_", variables, tag)
+
+
+@case
+def backups_keep_their_schedule():
+    made = Made(with_backups(SCHEDULE="PT12H", RETENTION_WINDOW="P7D")).runs()
+    backup = {"store": "simulated", "continuous": True}
+    assert made.cluster["backup"] == {**backup, "every": "12h", "keep": "7d"}
+    for schedule, gap in {
+        "P1DT6H": "30h",
+        "@weekly": "7d",
+        "*/25 * * * *": "25m",
+        "0 0 9-17 ? * MON-FRI": "64h",
+        "0 0 0 * * SAT-SUN": "6d",
+        "0 0 0 LW * *": "33d",
+    }.items():
+        assert Made(with_backups(SCHEDULE=schedule)).cluster["backup"]["every"] == gap, schedule
+    made = Made(with_backups(SCHEDULE="none", RETENTION_WINDOW="P7D"))
+    assert made.cluster["backup"] == backup and made.caveat("never compacted")["disk"] == "lower"
+    assert Made(with_backups("8.8.0")).caveat("need version 8.9")["disk"] == "higher"
+    for wrong in ("0 0 25 * * *", "0 0 0 30 2 *", "0 */0 * * * *", "daily"):
+        refused(with_backups(SCHEDULE=wrong), told=f"cron expression or none, but found `{wrong}`")
+
+
+@case
+def random_cron_schedules_agree_with_the_calendar():
+    rng = random.Random(4)
+    dates = [datetime.date(2001, 1, 1) + datetime.timedelta(n) for n in range(30 * 365)]
+    left = {day: calendar.monthrange(day.year, day.month)[1] - day.day for day in dates}
+    for pattern, matches in {
+        "* * *": lambda day: True,
+        "2/9 * ?": lambda day: day.day % 9 == 2,
+        "31 * *": lambda day: day.day == 31,
+        "L-2 jan-oct *": lambda day: left[day] == 2 and day.month <= 10,
+        "? * 2,7": lambda day: day.isoweekday() in (2, 7),
+        "? * FRI#5": lambda day: day.isoweekday() == 5 and day.day > 28,
+        "? */2 3L": lambda day: day.isoweekday() == 3 and left[day] < 7 and day.month % 2,
+        "1-4 * MON": lambda day: day.isoweekday() == 1 and day.day <= 4,
+    }.items():
+        hours = sorted(rng.sample(range(24), rng.randint(1, 4)))
+        times = [24 * day.toordinal() + hour for day in dates if matches(day) for hour in hours]
+        gap = max(b - a for a, b in itertools.pairwise(times))
+        made = Made(with_backups(SCHEDULE=f"0 7 {','.join(map(str, hours))} {pattern}"))
+        assert made.cluster["backup"]["every"] == (f"{gap}h" if gap % 24 else f"{gap // 24}d")
+
+
+@case
+def a_small_volume_keeps_its_free_space_and_gets_a_warning():
+    for size, rejects in (("1Gi", True), ("2700Mi", True), ("2900Mi", False), ("3e9", False)):
+        made = Made(written({"orchestration": {"pvcSize": size}}))
+        assert made.cluster["disk"]["freeSpace"] == {"processing": "2GiB", "replication": "1GiB"}
+        assert made.cluster["logSegmentSize"] == "128MiB"
+        assert ("reject every command" in execute(WAGGLE, "check", made.path).stderr) == rejects
+        if not rejects:
+            made.runs()
+
+
+@case
+def a_relational_database_keeps_its_settings():
+    history = {"defaultHistoryTTL": "P7D", "historyCleanupBatchSize": 50}
+    replication = {"enabled": True, "type": "DELAY", "delay": "PT3S"}
+    args = {"flushInterval": "250ms", "history": history, "asyncReplication": replication}
+    storage = {"type": "rdbms", "rdbms": {**args, "password": "sesame"}}
+    variables = {
+        "TYPE": "rdbms",
+        "RDBMS_FLUSHINTERVAL": "250",
+        "RDBMS_HISTORY_DEFAULT_HISTORY_TTL": "P7D",
+        "RDBMS_HISTORY_HISTORYCLEANUPBATCHSIZE": "50",
+        "RDBMS_ASYNCREPLICATION_ENABLED": "true",
+        "RDBMS_ASYNCREPLICATION_TYPE": "delay",
+        "RDBMS_ASYNCREPLICATION_DELAY": "PT3S",
+    }
+    exporter = {"className": "io.camunda.exporter.rdbms.RdbmsExporter", "args": args}
+    for path in (
+        with_variables("CAMUNDA_DATA_SECONDARYSTORAGE_", variables),
+        written({"zeebe.broker.exporters.rdbms": exporter}),
+        written({"camunda.data.secondary-storage": storage}),
+        written({"orchestration": {"data": {"secondaryStorage": storage}}}),
+    ):
+        made = Made(path)
+        assert (made.types["rdbms"], made.args["rdbms"]) == ("rdbms", args), made.said
+    run = Run(scenario(exportersFrom=str(path), **BRIEF)).passes()
+    assert yaml.safe_load(next(run.out.rglob("*.yaml")).read_text())["exporters"][0]["args"] == args
+    replication["type"] = "LOG_SEQ"
+    made = Made(written({"camunda.data.secondary-storage": storage})).runs()
+    assert made.caveat("replicationLag")["disk"] == "higher"
+
+
+def carriers_of(values):
+    text, chart = yaml.safe_dump(values), {"chart": "camunda-platform"}
+    section = values["zeebe"].items()
+    parameters = [{"name": f"c8.zeebe.{key}", "value": value} for key, value in section]
+    other = {"chart": "redis", "helm": {"values": "global: { image: { tag: 8.9.0 } }"}}
+    yield {"global": {"elasticsearch": {"enabled": True}}, "camunda": values}
+    yield {"connectors": {"enabled": True}, "shop": {"engine": values}}
+    yield {"camunda-platform": values}
+    yield {"zeebe": values}
+    yield {"zeebe": {**values["zeebe"], "broker": {"replicas": 3}}, "spring": {"a": 1}}
+    for helm in ({"values": text}, {"valuesObject": values}):
+        yield {"kind": "Application", "spec": {"sources": [other, {**chart, "helm": helm}]}}
+    yield {"kind": "Application", "spec": {"source": {"helm": {"parameters": parameters}}}}
+    yield {"kind": "HelmChart", "spec": {**chart, "valuesContent": text}}
+    yield {"kind": "ConfigMap", "data": {"values.yaml": text}}
+    yield {"kind": "Unknown", "spec": {"settings": json.dumps(values)}}
+    yield {"helmCharts": [{"name": "camunda-platform", "repo": "a", "valuesInline": values}]}
+    yield {"releases": [{**chart, "values": [{"zeebe": {"pvcSize": "9Gi"}}, values]}]}
+    yield [{"tasks": [{"kubernetes.core.helm": {"values": values}}]}]
+
+
+@case
+def values_are_found_in_whatever_carries_them():
+    values = {"zeebe": {"clusterSize": 5, "partitionCount": 2, "pvcSize": "6Gi"}}
+    plain = Made(written(values))
+    assert plain.shape == [5, 2, 3]
+    for carrier in carriers_of(values):
+        made = Made(written(carrier))
+        assert (made.cluster, made.types) == (plain.cluster, plain.types), carrier
+        assert made.said.startswith("created"), made.said
+    spec = {"chart": {"spec": {"chart": "camunda-platform", "version": "12.x"}}, "values": values}
+    shared = {"values.yaml": "zeebe: { clusterSize: 9, replicationFactor: 2 }"}
+    objects = [{"kind": "HelmRelease", "spec": spec}, {"kind": "ConfigMap", "data": shared}]
+    made = Made(written(yaml.safe_dump_all(objects)))
+    assert (made.cluster["version"], made.shape) == ("8.7", [5, 2, 2])
+    later = written({"c8": {"zeebe": {"retention": {"enabled": True}}}})
+    assert Made(written({"c8": values}), later).args["elasticsearch"]["retention"]["enabled"]
+
+
+@case
+def a_file_that_is_read_in_part_says_so_first():
+    values = {"zeebe": {"clusterSize": 5}}
+    source = {"chart": "camunda-platform", "helm": {"valueFiles": ["big.yaml"]}}
+    for phrase, *files in (
+        ("second cluster, at west", {"east": values, "west": values}),
+        ("further values", {"kind": "Application", "spec": {"source": source}}),
+        ("places: zeebe.clusterSize", {**values, "orchestration": {"pvcSize": "9Gi"}}),
+        ("zeebe.pvcSize", {"zeebe": {"pvcSize": "${SIZE}"}}),
+        ("no broker settings", values, {"zebe": {"clusterSize": 1}}),
+        ("secondary storage", {"camunda.data.secondary-storage.type": "postgres"}),
+    ):
+        made = Made(*map(written, files))
+        assert made.said.startswith("warning: the deployment was read only in part"), made.said
+        assert made.caveat(phrase)["outage"] == "unknown"
+
+
+@case
+def caveats_give_the_direction_and_stay_in_copies():
+    variables = {"SNAPSHOTPERIOD": "10s", "PRIMARYSTORAGE_RUNTIMEDIRECTORY": "/a", "NOVELTY": "1"}
+    variables |= {"SECONDARYSTORAGE_RETENTION_MINIMUMAGE": "${AGE}", "BACKUP_S3_REGION": "a"}
+    made = Made(with_variables("CAMUNDA_DATA_", variables)).says("S3_REGION")
+    less = {"disk": "lower", "outage": "higher"}
+    assert made.caveat("1m instead of 10s") == {**less, "duplicates": "lower"}
+    assert made.caveat("RUNTIMEDIRECTORY") == less
+    assert made.caveat("MINIMUMAGE") == {"sink": "unknown"}
+    assert list(made.caveat("NOVELTY").values()) == ["unknown"] * 5
+    assert made.caveat("the chart's defaults") == {} and "REGION" not in str(made.keys["caveats"])
+    run = Run(written({**made.keys, **BRIEF})).passes()
+    copy = yaml.safe_load(next(run.out.rglob("*.yaml")).read_text())
+    assert copy["caveats"] == made.keys["caveats"]
+
+
+@case
+def the_charts_of_8_6_and_8_7_differ():
+    data = {"data": {"snapshotPeriod": "20m"}}
+    configuration = {"configuration": json.dumps({"zeebe.broker": data}), "partitionCount": 6}
+    for section in (data, configuration):
+        for tag, expected in (("8.6.9", ("5m", "3GiB")), ("8.7.9", ("20m", "2GiB"))):
+            made = Made(written({"zeebe": {"image": {"tag": tag}, **section}}))
+            free = made.cluster["disk"]["freeSpace"]["processing"]
+            assert (made.cluster["snapshotPeriod"], free) == expected
+    assert made.shape == [3, 1, 1] and made.caveat("partitions 1")["disk"] == "unknown"
+
+
+@case
+def an_alias_refers_to_the_latest_anchor():
+    text = "a: &n 1\nzeebe:\n  replicationFactor: *n\n  clusterSize: &n 4\n  partitionCount: *n\n"
+    assert Made(written(text)).shape == [4, 4, 1]
+    refused(written(text + "---\nb: *n"), told="line 7: found undefined alias")
+    refused(written("zeebe: &z { env: *z }"), told="too deeply nested")
+
+
+@case
+def an_invalid_value_is_shown_with_its_line():
+    told = "input.yaml, line 2: zeebe.clusterSize: expected a whole number, but found `<N>`"
+    text = "zeebe:\n  clusterSize: <N>\n  # clusterSize: <N>\n  partitionCount: <N>"
+    refused(written(text), written("zeebe: { pvcSize: 9Gi }", "later.yaml"), told=told)
+    text = "zeebe:\n  env:\n  - name: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD\n    value: soon"
+    refused(written(text), told="line 4: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD")
+    refused(written("key: sesame\ncamunda.cluster.size: ${key}"), told="found `${key}`")
+    refused(written("zeebe:\n\tclusterSize: 1"), told="line 2: the indentation has a tab; replace")
+    broken = {"kind": "HelmChart", "spec": {"valuesContent": "zeebe:\n\tpvcSize: 1Gi"}}
+    refused(written(broken), told="values at spec, line 2")
+
+
+@case
+def compose_follows_profiles_tags_and_env_files():
+    folder, prefix = new_folder(), "ZEEBE_BROKER_CLUSTER_"
+    environment = {prefix + "CLUSTERSIZE": 5, "SPRING_CONFIG_IMPORT": "/a/application.yml"}
+    broker = {"image": "zeebe:8.7.1", "env_file": "a.env", "environment": environment}
+    broker["volumes"] = ["./b.yml:/a/application.yml"]
+    old = {"image": "zeebe:8.6.1", "profiles": ["old"]}
+    path = written({"services": {"old": old, "new": broker}}, folder=folder)
+    count = prefix + "PARTITIONSCOUNT"
+    written(f'N=8\n{count}: ${{N:-2}}\nTEXT="a \\"\n{count}=3\n"\n', "a.env", folder)
+    written("zeebe.broker.cluster: { clusterSize: 2, replicationFactor: 2 }", "b.yml", folder)
+    made = Made(path)
+    assert made.shape == [5, 8, 2] and "Not read" not in made.said
+    for change, shape in (
+        ("environment: !override [A=b]", [2, 8, 2]),
+        (f"environment: {{ {prefix}CLUSTERSIZE: !reset null }}", [2, 8, 2]),
+        ("env_file: !reset []", [5, 1, 2]),
+    ):
+        assert Made(path, written(f"services:\n  new:\n    {change}")).shape == shape, change
+    later = written({"services": {"new": {"profiles": ["new"]}}})
+    for profiles, version in (("a,old", "8.6"), ("new", "8.7")):
+        made = Made(path, later, variables={"COMPOSE_PROFILES": profiles})
+        assert made.cluster["version"] == version
 
 
 main()

@@ -99,21 +99,14 @@ def exporters_under_the_keys_of_8_8_join_the_old_ones():
     assert {one["className"]: one["args"] for one in configured}["C"] == {"a": "2"}
     checked = execute(WAGGLE, "check", path, variables=variables)
     assert checked.returncode == 0
-    for words in ("`configserver:` is not read", "secondary-storage.type enables"):
-        assert words in checked.stdout + checked.stderr, checked
+    assert "`configserver:` is not read" in checked.stdout + checked.stderr, checked
 
 
 @case
 def features_out_of_scope_are_named():
-    rdbms = "camunda.data.exporters.db.class-name: io.camunda.exporter.rdbms.RdbmsExporter\n"
-    tenants = "camunda.physical-tenants.a.cluster.partition-count: 3\n"
-    for more, code, words in (
-        (rdbms, 2, "`db` is Camunda's RDBMS exporter, which is not simulated"),
-        (tenants, 0, "physical tenants are not simulated"),
-    ):
-        path = with_broker(BROKER + more, SEARCH)
-        checked = execute(WAGGLE, "check", path, variables=stand_in_for_java())
-        assert checked.returncode == code and words in checked.stdout + checked.stderr, checked
+    path = with_broker(BROKER + "camunda.physical-tenants.a.cluster.partition-count: 3\n", SEARCH)
+    checked = execute(WAGGLE, "check", path, variables=stand_in_for_java())
+    assert checked.returncode == 0 and "physical tenants are not simulated" in checked.stderr
 
 
 main()

@@ -35,6 +35,7 @@ struct thing {
     wg_key caller;     /* of an element instance's process instance, or none */
     wg_key definition; /* of a timer that starts a process */
     wg_key incident;   /* of a job, 0 = none */
+    char *cause;       /* of an incident, or of a job's latest one: "ERROR_TYPE.elementId" */
     uint32_t process;  /* index into the workload's processes */
     uint32_t element;
     const struct sim_answer *answer; /* of the scenario, or NULL */

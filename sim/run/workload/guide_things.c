@@ -1,6 +1,7 @@
 /* What is open in instances of general processes, and in those that they call, by the committed
  * log. */
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/run/workload/guide.h"
 #include "waggle/codec/msgpack.h"
 
@@ -9,6 +10,7 @@
 
 /* An instance that takes more flows in one scope runs in circles, perhaps as fast as it can. */
 #define FLOWS_MOST 1000u
+#define CAUSE_ID_BYTES 80u
 #define SHARED_FROM 256u /* bytes of a value */
 
 struct thing *guide_find(const struct guide *g, wg_key key) {
@@ -62,6 +64,7 @@ static void drop(struct guide *g, wg_key key) {
         next = thing->variables->next;
         free_variable(g, thing->variables);
     }
+    free(thing->cause);
     free(thing);
 }
 
@@ -296,12 +299,29 @@ static bool lacks_retries(struct wg_bytes error_type) {
            memcmp(error_type.ptr + error_type.len - ending.len, ending.ptr, ending.len) == 0;
 }
 
+static void set_cause(struct thing *thing, const struct wg_value_incident *value) {
+    struct text cause = {0};
+    size_t len = value->element_id.len < CAUSE_ID_BYTES ? value->element_id.len : CAUSE_ID_BYTES;
+    if (thing == NULL) {
+        return;
+    }
+    while (len > 0 && len < value->element_id.len && (value->element_id.ptr[len] & 0xc0) == 0x80) {
+        len--; /* not within a character */
+    }
+    text_put(&cause, (text_view){(const char *)value->error_type.ptr, value->error_type.len});
+    text_add(&cause, ".");
+    text_put(&cause, (text_view){(const char *)value->element_id.ptr, len});
+    free(thing->cause);
+    thing->cause = text_terminate(&cause);
+}
+
 static void hear_incident(const struct heard *h) {
     const struct wg_value_incident *value = &h->value.incident;
     struct thing *job = guide_find(h->g, value->job_key);
     if (job != NULL && h->intent == WG_INCIDENT_CREATED) {
         job->incidents++;
         job->incident = h->key;
+        set_cause(job, value);
         if (h->w->mistaken && lacks_retries(value->error_type)) {
             workload_resolve_early(h->w, h->key, h->now);
         }
@@ -309,7 +329,7 @@ static void hear_incident(const struct heard *h) {
         job->incident = 0;
         offer(h, job->key);
     } else if (h->intent == WG_INCIDENT_CREATED) {
-        opens(h, value->element_instance_key, own);
+        set_cause(opens(h, value->element_instance_key, own), value);
     } else {
         drop(h->g, h->key);
     }
@@ -437,6 +457,16 @@ bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_co
         ret_counts->open_incidents += each->value_type == WG_VT_INCIDENT || each->incident != 0;
     }
     return true;
+}
+
+void sim_workload_open_incidents(const struct sim_workload *w,
+                                 void (*visit)(void *ctx, const char *cause), void *ctx) {
+    const struct thing *each;
+    TAILQ_FOREACH(each, &w->guide->all, in_order) {
+        if (each->value_type == WG_VT_INCIDENT || each->incident != 0) {
+            visit(ctx, each->cause);
+        }
+    }
 }
 
 void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,

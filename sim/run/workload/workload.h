@@ -68,6 +68,9 @@ void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
                             const struct wg_record *event, wg_time now);
 /* False if the workload has no general process. */
 bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_counts *ret_counts);
+/* Only if that is true. Visits each open incident; its cause is "ERROR_TYPE.elementId". */
+void sim_workload_open_incidents(const struct sim_workload *w,
+                                 void (*visit)(void *ctx, const char *cause), void *ctx);
 /* A client sends that partition one command with a key that names nothing of its kind. False if
  * there are no clients. */
 bool sim_workload_send_unknown_key(struct sim_workload *w, wg_partition_id partition, wg_time now);

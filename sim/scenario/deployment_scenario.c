@@ -50,6 +50,18 @@ void sim_deployment_print_notes(const struct sim_deployment *deployment, const c
     }
 }
 
+/* To be freed. It begins with the setting, as reports may show only the first words. */
+static char *caveat_text(enum sim_note_kind kind, const char *note) {
+    static const char *const labels[] = {"not read", "assumed", "ignored"};
+    const char *list = kind == SIM_NOTE_IGNORED ? strstr(note, ": ") : NULL;
+    char *text = list != NULL ? cli_text("%s; ignored (%.*s)", list + 2, (int)(list - note), note)
+                              : cli_text("%s; %s", note, labels[kind]);
+    for (char *at = text; (at = strstr(at, "${")) != NULL; at++) {
+        *at = '?'; /* the scenario's reader would expand it */
+    }
+    return text;
+}
+
 static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
     enum {
         SAME = SIM_EFFECT_NONE,
@@ -64,6 +76,7 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
         [SIM_IMPACT_DISK_USE] = {ANY, ANY, SAME, SAME, SAME},
         [SIM_IMPACT_MORE_DISK_USE] = {UP, DOWN, SAME, SAME, SAME},
         [SIM_IMPACT_LESS_DISK_USE] = {DOWN, UP, SAME, SAME, SAME},
+        [SIM_IMPACT_MORE_KEPT_FREE] = {UP, SAME, SAME, SAME, SAME},
         [SIM_IMPACT_VOLUME] = {SAME, ANY, SAME, SAME, SAME},
         [SIM_IMPACT_LARGER_VOLUME] = {SAME, UP, SAME, SAME, SAME},
         [SIM_IMPACT_SMALLER_VOLUME] = {SAME, DOWN, SAME, SAME, SAME},
@@ -73,7 +86,6 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
         [SIM_IMPACT_SLOWER] = {SAME, SAME, UP, SAME, SAME},
         [SIM_IMPACT_EXPORTING] = {SAME, SAME, ANY, ANY, ANY},
         [SIM_IMPACT_SINK] = {SAME, SAME, SAME, SAME, ANY}};
-    static const char *const labels[] = {"not read", "assumed", "ignored"};
     fputs("\n# `waggle capacity` shows these with its figures. Delete those that you resolve.\n"
           "caveats:\n",
           out);
@@ -82,10 +94,7 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
             const char *note = json_string_value(json_array_get(deployment->notes[kind], i));
             enum sim_impact impact = sim_deployment_impact(deployment, kind, note);
             if (kind == SIM_NOTE_ASSUMED || impact != SIM_IMPACT_NONE) {
-                char *text = cli_text("%s: %s", labels[kind], note);
-                for (char *at = text; (at = strstr(at, "${")) != NULL; at++) {
-                    *at = '?'; /* the scenario's reader would expand it */
-                }
+                char *text = caveat_text(kind, note);
                 sim_write_caveat(text, effects[impact], out);
                 free(text);
             }

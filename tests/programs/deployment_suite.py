@@ -570,6 +570,9 @@ def a_file_that_is_read_in_part_says_so_first():
         ("further values", {"kind": "Application", "spec": {"source": source}}),
         ("places: zeebe.clusterSize", {**values, "orchestration": {"pvcSize": "9Gi"}}),
         ("zeebe.pvcSize", {"zeebe": {"pvcSize": "${SIZE}"}}),
+        ("mounted at", {"zeebe": {"extraVolumeMounts": [{"mountPath": "/a/application.yml"}]}}),
+        ("_JSON", {"zeebe": {"env": [{"name": "SPRING_APPLICATION_JSON", "valueFrom": {}}]}}),
+        ("command line", {"services": {"a": {"image": "zeebe", "command": "--zeebe.broker.a=1"}}}),
         ("no broker settings", values, {"zebe": {"clusterSize": 1}}),
         ("secondary storage", {"camunda.data.secondary-storage.type": "postgres"}),
     ):
@@ -624,7 +627,7 @@ def an_invalid_value_is_shown_with_its_line():
     refused(written("key: sesame\ncamunda.cluster.size: ${key}"), told="found `${key}`")
     refused(written("zeebe:\n\tclusterSize: 1"), told="line 2: the indentation has a tab; replace")
     broken = {"kind": "HelmChart", "spec": {"valuesContent": "zeebe:\n\tpvcSize: 1Gi"}}
-    refused(written(broken), told="values at spec, line 2")
+    refused(written(broken), told="values at spec.valuesContent, line 2")
 
 
 @case
@@ -640,6 +643,8 @@ def compose_follows_profiles_tags_and_env_files():
     written("zeebe.broker.cluster: { clusterSize: 2, replicationFactor: 2 }", "b.yml", folder)
     made = Made(path)
     assert made.shape == [5, 8, 2] and "Not read" not in made.said
+    written("", "input.override.yml", folder)
+    Made(path).says("Not read: - input.override.yml")
     for change, shape in (
         ("environment: !override [A=b]", [2, 8, 2]),
         (f"environment: {{ {prefix}CLUSTERSIZE: !reset null }}", [2, 8, 2]),

@@ -324,6 +324,8 @@ static bool read_watermark(struct cluster *cluster, enum row_id id, const char *
     uint64_t free_bytes = cluster->disk * (uint64_t)((1 - share) * 1e6 + 0.5) / 1000000;
     cluster->values[id] = (free_bytes + 1023) / 1024 * 1024;
     *winner = key;
+    assume(cluster, SIM_IMPACT_MORE_KEPT_FREE,
+           "watermarks as fixed sizes, although they keep more free on a larger volume");
     return true;
 }
 

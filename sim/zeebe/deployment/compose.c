@@ -342,12 +342,29 @@ static void add_broker(struct compose *compose, json_t *broker) {
     json_array_foreach(sim_tree_at(broker, "configs"), index, entry) {
         add_config(compose, entry);
     }
+    sim_container_note_gaps(container, broker, NULL, NULL);
     sim_container_load_files(container);
     sim_deployment_note_names(container->deployment, SIM_NOTE_UNREAD,
                               "variables that are set neither here nor in .env",
                               compose->scope.unset);
     if (sim_tree_at(broker, "extends.file") != NULL) {
         sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the file under `extends`");
+    }
+}
+
+/* Compose adds it unless the files are named with -f. */
+static void note_override_file(struct compose *compose) {
+    static const char *const extensions[] = {"yaml", "yml"};
+    const struct sim_deployment_input *input = compose->container->input;
+    const char *first = compose->first_path, *dot = strrchr(last_part(first), '.');
+    for (size_t i = 0; i < 2 && dot != NULL && input->count == 1 && !input->opens_no_files; i++) {
+        char *path = cli_text("%.*s.override.%s", (int)(dot - first), first, extensions[i]);
+        struct stat status;
+        if (stat(path, &status) == 0) {
+            sim_deployment_note(compose->container->deployment, SIM_NOTE_UNREAD,
+                                "%.150s, which is beside the Compose file", last_part(path));
+        }
+        free(path);
     }
 }
 
@@ -364,6 +381,7 @@ bool sim_read_compose(struct sim_container *container, json_t *documents, const 
     bool is_found = broker != NULL;
     if (is_found) {
         add_broker(&compose, broker);
+        note_override_file(&compose);
     }
     json_decref(broker);
     json_decref(compose.scope.defaults);

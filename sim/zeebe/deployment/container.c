@@ -6,6 +6,7 @@
 #include "sim/zeebe/spring/spring_names.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 
 enum { VARIABLE_BYTES_MAX = 1 << 16 };
@@ -91,6 +92,12 @@ static json_t *with_references(json_t *variables, const char *text) {
     return result;
 }
 
+static bool can_carry_settings(const char *name) {
+    return fnmatch("*JAVA*_OPT*S", name, 0) == 0 || strcmp(name, "SPRING_APPLICATION_JSON") == 0 ||
+           sim_spring_variable_below(name, "spring.config") != NULL ||
+           sim_spring_variable_below(name, "camunda.processing") != NULL;
+}
+
 /* Secrets and the fields of a pod are not in the files, but this process may have the variable. */
 static const char *value_from(struct sim_container *container, const char *name, json_t *source,
                               json_t *config_maps) {
@@ -99,7 +106,7 @@ static const char *value_from(struct sim_container *container, const char *name,
     json_t *data = map == NULL ? NULL : sim_tree_at(json_object_get(config_maps, map), "data");
     const char *value = key == NULL ? NULL : json_string_value(json_object_get(data, key));
     value = value != NULL ? value : sim_outer_variable(container, name);
-    if (value == NULL && sim_is_broker_variable(name)) {
+    if (value == NULL && (sim_is_broker_variable(name) || can_carry_settings(name))) {
         const char *note =
             sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
                                 "the variable %.200s, which comes from `valueFrom`", name);
@@ -179,6 +186,39 @@ static bool is_stray(struct sim_container *container, const char *name, const ch
             strstr(text, "camunda:") != NULL || strstr(text, "camunda.data") != NULL ||
             strstr(text, "camunda.cluster") != NULL) &&
            !is_mentioned(container->files, name) && !is_mentioned(container->variables, name);
+}
+
+static bool mentions_settings(json_t *words) {
+    static const char *const prefixes[] = {
+        "zeebe.broker.",      "camunda.cluster.",        "camunda.data.", "spring.config.",
+        "ZEEBE_BROKER_DATA_", "ZEEBE_BROKER_EXPORTERS_", "CAMUNDA_DATA_"};
+    bool is_found = false;
+    for (size_t i = 0; json_is_string(words) && i < sizeof prefixes / sizeof prefixes[0]; i++) {
+        is_found |= strstr(json_string_value(words), prefixes[i]) != NULL;
+    }
+    for (size_t i = 0; i < json_array_size(words); i++) {
+        is_found |= mentions_settings(json_array_get(words, i));
+    }
+    return is_found;
+}
+
+void sim_container_note_gaps(struct sim_container *container, json_t *broker, json_t *mounts,
+                             json_t *known) {
+    if (mentions_settings(sim_tree_at(broker, "command")) ||
+        mentions_settings(sim_tree_at(broker, "args")) ||
+        mentions_settings(sim_tree_at(broker, "entrypoint"))) {
+        sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                            "the settings in the broker's command line");
+    }
+    for (size_t i = 0; i < json_array_size(mounts); i++) {
+        const char *path = sim_tree_text(json_array_get(mounts, i), "mountPath");
+        const char *name = path == NULL || strrchr(path, '/') == NULL ? "" : strrchr(path, '/') + 1;
+        if ((fnmatch("application*.*", name, 0) == 0 && json_object_get(known, name) == NULL) ||
+            (strcmp(name, "config") == 0 && json_object_size(known) == 0)) {
+            sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                                "the configuration that is mounted at %.150s", path);
+        }
+    }
 }
 
 void sim_container_load_files(struct sim_container *container) {

@@ -24,6 +24,11 @@ void sim_container_add_env(struct sim_container *container, json_t *env, json_t 
 /* Has the broker read its application.yaml, and then other files with broker settings that nothing
  * mentions: whoever mounted them meant them to apply. */
 void sim_container_load_files(struct sim_container *container);
+/* Notes the settings that `broker`, a container, service or section of values, has in its command
+ * line, and the configuration among its Kubernetes `mounts` that is not one of the `known` files.
+ */
+void sim_container_note_gaps(struct sim_container *container, json_t *broker, json_t *mounts,
+                             json_t *known);
 /* Takes the version from a tag such as 8.6.3, unless it is known already. `tag` may be NULL. */
 void sim_container_take_version(struct sim_container *container, const char *tag);
 /* The same for a whole image name. */

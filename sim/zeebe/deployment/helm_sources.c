@@ -181,6 +181,19 @@ static void take_chart_version(struct search *search, json_t *release) {
 
 static void visit(struct search *search, json_t *node, json_t *parent, int depth);
 
+static void note_siblings(struct sim_deployment *deployment, json_t *values, json_t *parent) {
+    json_t *names = json_object(), *member;
+    const char *key;
+    json_object_foreach(parent, key, member) {
+        if (member != values && strcmp(key, "global") != 0) {
+            json_object_set(names, key, member);
+        }
+    }
+    sim_deployment_note_names(deployment, SIM_NOTE_IGNORED, "keys beside the chart's values",
+                              names);
+    json_decref(names);
+}
+
 /* An umbrella chart's `global` overrides that of its dependency. */
 static void take(struct search *search, json_t *values, json_t *parent) {
     struct sim_deployment *deployment = search->container->deployment;
@@ -195,6 +208,7 @@ static void take(struct search *search, json_t *values, json_t *parent) {
     search->is_release = search->is_in_release;
     json_object_update_recursive(search->found, global);
     json_decref(global);
+    note_siblings(deployment, values, parent);
     if (search->path.len > 0) {
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "the chart's values are those at %.100s",
                             place(search));

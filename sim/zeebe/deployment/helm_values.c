@@ -356,7 +356,10 @@ static void note_unused(struct chart *chart) {
                " image elasticsearch opensearch noSecondaryStorage multiregion ");
     json_object_foreach(chart->values, key, value) {
         if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
-            json_object_set_new(names, key, json_integer(SIM_IMPACT_NONE));
+            json_object_set_new(names, key,
+                                json_integer(strcmp(key, "retentionPolicy") == 0
+                                                 ? SIM_IMPACT_SINK
+                                                 : SIM_IMPACT_NONE));
         }
     }
     sim_note_ignored_by_impact(deployment, "other values", names);
@@ -365,7 +368,7 @@ static void note_unused(struct chart *chart) {
         !sim_tree_is(chart->values, "global.multiregion.regions", "1")) {
         const char *note =
             sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                                "global.multiregion: all brokers are simulated in one network");
+                                "global.multiregion, as all brokers are simulated in one network");
         sim_deployment_set_impact(deployment, note, SIM_IMPACT_SLOWER);
     }
 }
@@ -439,6 +442,8 @@ bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     } else if (chart.has_data) {
         container->deployment->likely_minor = 7;
     }
+    sim_container_note_gaps(container, chart.section,
+                            sim_tree_at(chart.section, "extraVolumeMounts"), NULL);
     note_misplaced(&chart);
     note_unused(&chart);
     json_decref(chart.values);

@@ -273,6 +273,8 @@ bool sim_read_manifests(struct sim_container *container, json_t *documents) {
     if (!manifests.has_settings && (manifests.workload == NULL || lacks_one)) {
         add_likely_config_map(&manifests);
     }
+    sim_container_note_gaps(container, manifests.broker,
+                            sim_tree_at(manifests.broker, "volumeMounts"), container->files);
     sim_container_load_files(container);
     sim_deployment_note_names(container->deployment, SIM_NOTE_IGNORED, "other objects",
                               manifests.other_kinds);

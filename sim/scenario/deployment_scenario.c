@@ -52,10 +52,10 @@ void sim_deployment_print_notes(const struct sim_deployment *deployment, const c
 
 /* To be freed. It begins with the setting, as reports may show only the first words. */
 static char *caveat_text(enum sim_note_kind kind, const char *note) {
-    static const char *const labels[] = {"not read", "assumed", "ignored"};
+    static const char *const labels[] = {"; not read", "", "; ignored"};
     const char *list = kind == SIM_NOTE_IGNORED ? strstr(note, ": ") : NULL;
     char *text = list != NULL ? cli_text("%s; ignored (%.*s)", list + 2, (int)(list - note), note)
-                              : cli_text("%s; %s", note, labels[kind]);
+                              : cli_text("%s%s", note, labels[kind]);
     for (char *at = text; (at = strstr(at, "${")) != NULL; at++) {
         *at = '?'; /* the scenario's reader would expand it */
     }

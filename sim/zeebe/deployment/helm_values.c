@@ -245,6 +245,10 @@ static void add_unified_exporters(struct chart *chart) {
     }
     if (is_search && has_camunda) {
         add_camunda_exporter(chart, type);
+    } else if (sim_tree_at(chart->section, "history") != NULL) {
+        sim_deployment_note(chart->container->deployment, SIM_NOTE_IGNORED,
+                            "%s.history, which applies only to the chart's Camunda exporter",
+                            chart->section_name);
     }
 }
 

@@ -40,9 +40,10 @@ bool judge_instance_was_gone(const struct sim_judges *b, wg_node_id node, wg_par
 void judge_instance_call(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->c == WG_PLUGIN_DESTROY && judge_knows(b, fact->node, fact->partition) &&
         fact->b < b->setup->exporter_count) {
+        const struct judge_replica *replica = judge_replica(b, fact->node, fact->partition);
         *instance_of(b, fact->node, fact->partition, (uint32_t)fact->b) = (struct judge_instance){
-            .gone = b->now,
-            .processed_when_gone = judge_replica(b, fact->node, fact->partition)->processed};
+            .gone = replica->director == 0 ? WG_TIME_NEVER : b->now, /* then until its restart */
+            .processed_when_gone = replica->processed};
     }
 }
 

@@ -1,6 +1,7 @@
 /* Frames are read a piece at a time, so that a log of any size takes little memory. */
 #include "backup/log_cut.h"
 
+#include "waggle/base/paths.h"
 #include "waggle/codec/frame.h"
 
 #define PIECE_BYTES (1u << 20)
@@ -124,7 +125,7 @@ static wg_status seek(struct segment *segment, wg_position position, struct wg_l
 
 wg_status wg_log_cut(struct wg_env *env, const char *const *segments, uint32_t count,
                      wg_position position, struct wg_log_cut *ret_cut) {
-    struct wg_log_cut cut = {0, 0};
+    struct wg_log_cut cut = {0};
     wg_status status = WG_NOT_FOUND;
     uint32_t i = 0;
     for (; i < count && status == WG_NOT_FOUND; i++) {
@@ -141,6 +142,8 @@ wg_status wg_log_cut(struct wg_env *env, const char *const *segments, uint32_t c
         if (status == WG_OK) {
             status = end_here(&segment);
         }
+        cut.segment = segment.descriptor.id;
+        cut.end = segment.at;
         close_segment(&segment);
     }
     for (; i < count && status == WG_OK; i++) {
@@ -149,5 +152,105 @@ wg_status wg_log_cut(struct wg_env *env, const char *const *segments, uint32_t c
     if (status == WG_OK) {
         *ret_cut = cut;
     }
+    return status;
+}
+
+/* --- appending a later backup ----------------------------------------------------------------- */
+
+struct extension {
+    const char *folder;
+    struct segment last; /* open */
+    struct wg_log_cut *cut;
+};
+
+static struct wg_path path_of(struct wg_env *env, const char *folder, uint64_t id) {
+    struct wg_path path = wg_path_join(env, folder, "/raft-");
+    wg_path_add_number(env, &path, id);
+    wg_path_add(env, &path, ".log");
+    return path;
+}
+
+static wg_status roll_over(struct extension *x) {
+    struct wg_env *env = x->last.env;
+    struct wg_segment_descriptor descriptor = {.id = x->cut->segment + 1,
+                                               .index = x->cut->last + 1,
+                                               .max_bytes = x->last.descriptor.max_bytes};
+    struct wg_path path = path_of(env, x->folder, descriptor.id);
+    wg_file file;
+    wg_status status = env->disk_ops->sync(env->disk, x->last.file);
+    if (status == WG_OK) {
+        status = env->disk_ops->open(env->disk, path.text, true, &file);
+    }
+    if (status != WG_OK) {
+        return status;
+    }
+    close_segment(&x->last);
+    x->last = (struct segment){.env = env,
+                               .file = file,
+                               .size = descriptor.max_bytes,
+                               .head_bytes = WG_SEGMENT_DESCRIPTOR_BYTES,
+                               .descriptor = descriptor};
+    x->cut->segment = descriptor.id;
+    x->cut->end = WG_SEGMENT_DESCRIPTOR_BYTES;
+    return end_here(&x->last); /* fills it with zeros and writes the descriptor */
+}
+
+/* `frame` was just read from `source`. */
+static wg_status append(struct extension *x, const struct segment *source,
+                        const struct wg_frame *frame) {
+    struct wg_env *env = source->env;
+    const uint8_t *bytes = source->piece.ptr + (source->at - source->piece_at);
+    bool fits = x->cut->end + frame->total <= x->last.descriptor.max_bytes;
+    wg_status status = fits ? WG_OK : roll_over(x);
+    if (status == WG_OK) {
+        status = env->disk_ops->write(env->disk, x->last.file, x->cut->end, source->piece.buf,
+                                      (uint32_t)(bytes - source->piece.buf->bytes), frame->total);
+    }
+    x->cut->last = frame->index;
+    x->cut->end += frame->total;
+    return status;
+}
+
+/* NOT_FOUND: `position` is not in this segment. */
+static wg_status append_segment(struct extension *x, struct segment *source, wg_position position) {
+    struct wg_frame frame;
+    wg_status status;
+    while ((status = read_frame(source, &frame)) == WG_OK) {
+        if (frame.index > x->cut->last + 1) {
+            return WG_GAP;
+        }
+        if (frame.highest > position) {
+            return WG_INVALID;
+        }
+        status = frame.index > x->cut->last ? append(x, source, &frame) : WG_OK;
+        if (status != WG_OK || frame.highest == position) {
+            break;
+        }
+        source->at += frame.total;
+    }
+    return status;
+}
+
+wg_status wg_log_extend(struct wg_env *env, const char *folder, const char *const *segments,
+                        uint32_t count, wg_position position, struct wg_log_cut *cut) {
+    struct extension x = {.folder = folder, .cut = cut};
+    struct wg_path path = path_of(env, folder, cut->segment);
+    wg_status status = open_segment(env, path.text, &x.last);
+    if (status != WG_OK) {
+        return status;
+    }
+    status = WG_NOT_FOUND;
+    for (uint32_t i = 0; i < count && status == WG_NOT_FOUND; i++) {
+        struct segment source;
+        status = open_segment(env, segments[i], &source);
+        if (status == WG_OK) {
+            status = append_segment(&x, &source, position);
+            close_segment(&source);
+        }
+    }
+    if (status == WG_OK) {
+        status = env->disk_ops->sync(env->disk, x.last.file);
+    }
+    close_segment(&x.last);
     return status;
 }

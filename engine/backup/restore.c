@@ -1,6 +1,7 @@
 /* Partition after partition: find its backups, fetch a completed one beside the place of its files,
  * move them there, check the snapshot, cut the log behind the checkpoint. If that copy turns out to
- * be damaged, its files are removed and the next completed one is tried. */
+ * be damaged, its files are removed and the next completed one is tried. In a range, the logs of
+ * the later backups are then fetched and appended, one backup at a time. */
 #include "waggle/backup/restore.h"
 
 #include "backup/log_cut.h"
@@ -21,6 +22,9 @@ struct wg_restore {
     struct wg_backup_task *fetches;
     const struct wg_backup_manifest *chosen;
     uint32_t next_copy; /* index of the first copy that has not been tried for this partition */
+    uint64_t backup;    /* that is being read */
+    bool extends;       /* it continues `log`, which earlier backups of the range have restored */
+    struct wg_log_cut log;
     wg_status status;
     struct wg_path reason;
 };
@@ -30,6 +34,7 @@ struct wg_restore *wg_restore_new(struct wg_env *env, const struct wg_restore_op
     memset(restore, 0, sizeof *restore);
     restore->env = env;
     restore->options = *options;
+    restore->backup = options->checkpoint;
     return restore;
 }
 
@@ -50,6 +55,8 @@ wg_status wg_restore_status(const struct wg_restore *restore, const char **ret_r
     *ret_reason = restore->reason.text;
     return restore->status;
 }
+
+uint64_t wg_restore_last_backup(const struct wg_restore *restore) { return restore->backup; }
 
 static wg_partition_id partition(const struct wg_restore *restore) {
     return restore->options.partitions[restore->at];
@@ -198,7 +205,7 @@ static void choose(struct wg_restore *restore, const struct wg_backup_manifest *
     if (copy == NULL) {
         say(restore,
             restore->next_copy == 0 ? "there is no backup " : "there is no completed backup ");
-        say_number(restore, restore->options.checkpoint);
+        say_number(restore, restore->backup);
         say(restore, " of partition ");
         say_number(restore, partition(restore));
         fail(restore, WG_NOT_FOUND);
@@ -219,7 +226,7 @@ static void reject_copy(struct wg_restore *restore, wg_status status, const char
     const struct wg_restore_options *o = &restore->options;
     const struct wg_backup_manifest *next =
         status == WG_IO || status == WG_NO_SPACE ? NULL : take_copy(restore);
-    struct wg_path folder = folder_of(restore, "/");
+    struct wg_path folder = folder_of(restore, restore->extends ? FETCHED : "/");
     if (next == NULL || remove_all(restore->env, folder.text) != WG_OK) {
         fail_partition(restore, status, what);
         return;
@@ -242,7 +249,8 @@ static bool is_checksum_file(struct wg_bytes name) {
 static struct wg_path place_of(const struct wg_restore *restore, struct wg_bytes name,
                                bool snapshot) {
     struct wg_env *env = restore->env;
-    struct wg_path path = folder_of(restore, snapshot ? "/snapshots/" : "/");
+    const char *of_segments = restore->extends ? FETCHED : "/";
+    struct wg_path path = folder_of(restore, snapshot ? "/snapshots/" : of_segments);
     if (snapshot && !is_checksum_file(name)) {
         const struct wg_bytes *id = &restore->chosen->snapshot_id;
         wg_path_add_bytes(env, &path, (const char *)id->ptr, id->len);
@@ -325,7 +333,7 @@ static void sort_segments(struct wg_path *paths, uint32_t count) {
     }
 }
 
-static wg_status cut_log(struct wg_restore *restore, struct wg_log_cut *ret_cut) {
+static wg_status cut_log(struct wg_restore *restore, struct wg_log_cut *cut) {
     struct wg_env *env = restore->env;
     const struct wg_backup_files *files = &restore->chosen->segments;
     size_t path_bytes = (files->count + 1) * sizeof(struct wg_path);
@@ -339,8 +347,11 @@ static wg_status cut_log(struct wg_restore *restore, struct wg_log_cut *ret_cut)
     for (uint32_t i = 0; i < files->count; i++) {
         names[i] = paths[i].text;
     }
-    wg_status status =
-        wg_log_cut(env, names, files->count, restore->chosen->checkpoint_position, ret_cut);
+    wg_position end = restore->chosen->checkpoint_position;
+    struct wg_path folder = folder_of(restore, "");
+    wg_status status = restore->extends
+                           ? wg_log_extend(env, folder.text, names, files->count, end, cut)
+                           : wg_log_cut(env, names, files->count, end, cut);
     wg_free(env, names, name_bytes);
     wg_free(env, paths, path_bytes);
     return status;
@@ -379,6 +390,29 @@ static wg_status check_fetched(const struct wg_restore *restore, const char **re
     return o->check == NULL ? WG_OK : o->check(o->ctx, restore->chosen, folder.text, ret_reason);
 }
 
+static void go_to_next_backup(struct wg_restore *restore) {
+    drop_tasks(restore);
+    restore->extends = restore->backup != restore->options.checkpoint;
+    restore->at += !restore->extends;
+    restore->phase = FIND;
+}
+
+static void extend_log(struct wg_restore *restore) {
+    struct wg_env *env = restore->env;
+    struct wg_path folder = folder_of(restore, ""), fetched = folder_of(restore, FETCHED);
+    wg_status status = cut_log(restore, &restore->log);
+    if (status != WG_OK) {
+        reject_copy(restore, status,
+                    status == WG_GAP ? "there is a gap between two backups"
+                                     : "the log of a later backup cannot be appended");
+    } else if ((status = remove_all(env, fetched.text)) != WG_OK ||
+               (status = env->disk_ops->sync_dir(env->disk, folder.text)) != WG_OK) {
+        reject_copy(restore, status, "its files could not be stored");
+    } else {
+        go_to_next_backup(restore);
+    }
+}
+
 static void put_in_place(struct wg_restore *restore) {
     const struct wg_backup_manifest *m = restore->chosen;
     struct wg_log_cut cut;
@@ -404,9 +438,8 @@ static void put_in_place(struct wg_restore *restore) {
     } else if ((status = sync_folders(restore)) != WG_OK) {
         reject_copy(restore, status, "its files could not be stored");
     } else {
-        drop_tasks(restore);
-        restore->at++;
-        restore->phase = FIND;
+        restore->log = cut;
+        go_to_next_backup(restore);
     }
 }
 
@@ -441,6 +474,8 @@ static void task_is_done(struct wg_restore *restore, struct wg_backup_task *task
         }
     } else if (status != WG_OK) {
         reject_copy(restore, status, kept.text);
+    } else if (restore->extends) {
+        extend_log(restore);
     } else {
         put_in_place(restore);
     }
@@ -452,7 +487,11 @@ static void begin_find(struct wg_restore *restore) {
         choose(restore, take_copy(restore));
         return;
     }
-    struct wg_backup_key key = {WG_BACKUP_ANY, partition(restore), o->checkpoint};
+    if (o->next_backup != NULL) {
+        restore->backup =
+            o->next_backup(o->ctx, partition(restore), restore->extends ? restore->backup : 0);
+    }
+    struct wg_backup_key key = {WG_BACKUP_ANY, partition(restore), restore->backup};
     restore->finds = wg_backup_find(restore->env, &o->layout, key);
 }
 
@@ -465,7 +504,9 @@ static void begin_fetch(struct wg_restore *restore) {
     struct wg_path dir = folder_of(restore, FETCHED);
     dir.text[dir.len - 1] = 0;
     layout.dialect = copy_at(restore, restore->next_copy - 1).files;
-    restore->fetches = wg_backup_fetch(restore->env, &layout, restore->chosen, dir.text);
+    struct wg_backup_manifest wanted = *restore->chosen;
+    wanted.snapshot.count = restore->extends ? 0 : wanted.snapshot.count;
+    restore->fetches = wg_backup_fetch(restore->env, &layout, &wanted, dir.text);
 }
 
 enum wg_backup_step wg_restore_next(struct wg_restore *restore, wg_time now,

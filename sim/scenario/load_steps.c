@@ -49,6 +49,12 @@ static const struct sim_field rows[] = {
      "For `restoreBackup`: whether sinks keep their data or revert to the last `dumpSinks`. If "
      "they revert, only a backup that is consistent with that dump is restored.",
      "keep", NULL, 0},
+    {"from", sim_read_duration, STEP(from), 1, NS(MONTH), false, NULL,
+     "For `restoreBackup`: combine the backups since this time, which is counted like `at` "
+     "(docs/reference/rdbms.md).",
+     NULL, NULL, 0},
+    {"to", sim_read_duration, STEP(to), 1, NS(MONTH), false, NULL,
+     "For `restoreBackup`: restore up to the backup that is closest to this time.", NULL, NULL, 0},
     {"version", sim_read_word, STEP(version), 0, 0, false, &versions,
      "For `upgrade`: the next version of Camunda.", NULL, NULL, 0},
     {"build", sim_read_nothing, 0, 0, 0, false, NULL,
@@ -101,6 +107,24 @@ static void check_backups(struct sim_loader *loader, const struct sim_yaml_node 
     if (backups && narrowed) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`%s` always applies to all partitions",
                        name);
+    }
+}
+
+static void check_range(struct sim_loader *loader, const struct sim_yaml_node *node,
+                        const struct sim_step_options *step) {
+    const struct sim_yaml_node *key = sim_find_key(node, step->to != 0 ? "to" : "from");
+    if (key == NULL) {
+        return;
+    }
+    if (step->action != SIM_STEP_RESTORE_BACKUP) {
+        sim_load_error(loader, key, SIM_WG_CONFLICT, "only `restoreBackup` takes `from` and `to`");
+    } else if (step->backup != 0) {
+        sim_load_error(loader, key, SIM_WG_CONFLICT, "`backup` excludes `from` and `to`");
+    } else if (loader->scenario->cluster.store.continuous == 0) {
+        sim_load_error(loader, key, SIM_WG_CONFLICT,
+                       "`from` and `to` need `cluster.backup.continuous`");
+    } else if (step->to != 0 && step->from > step->to) {
+        sim_load_error(loader, key, SIM_WG_CONFLICT, "`to` must not be earlier than `from`");
     }
 }
 
@@ -171,6 +195,7 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
                        "`%s` always applies to all brokers and partitions", name);
     }
     check_upgrade(loader, node, step);
+    check_range(loader, node, step);
     check_request(loader, node, step);
     if (step->action == SIM_STEP_REQUEST) {
         return;

@@ -217,6 +217,11 @@ class ConfigTest(StoreTest):
             with self.subTest(arguments):
                 self.assert_rejected("several backups", "", *arguments)
 
+    def test_a_point_in_time_is_rejected_by_name(self):
+        for option in "--from", "--to":
+            words = f"{option}: restoring from several backups or to a point in time"
+            self.assert_rejected(words, "", option + "=2026-01-10T14:00:00Z")
+
     def test_the_store_is_never_written_to(self):
         (self.folder / "link").symlink_to("store/contents")
         for directory in ("store/data", "store", "link/data", "."):

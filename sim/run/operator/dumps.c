@@ -160,7 +160,10 @@ static void check_state(void *ctx, const char *name, uint64_t size, bool damaged
     free(bytes);
 }
 
-static void check_checkpoint(struct fit *fit, wg_partition_id p, wg_position checkpoint) {
+static void check_checkpoint(void *ctx, wg_partition_id p, wg_node_id node,
+                             wg_position checkpoint) {
+    struct fit *fit = ctx;
+    (void)node;
     for (uint32_t e = 0; e < fit->c->scenario->exporter_count; e++) {
         wg_position stored = mark_of(fit->c, p, e)->stored;
         if (has_sink(fit->c, e) && stored > checkpoint) {
@@ -170,21 +173,37 @@ static void check_checkpoint(struct fit *fit, wg_partition_id p, wg_position che
 }
 
 /* Any completed copy may be the one that a broker is restored from. */
-static void check_copy(void *ctx, wg_partition_id p, wg_node_id node, wg_position checkpoint) {
+static void check_snapshot(void *ctx, wg_partition_id p, wg_node_id node, wg_position checkpoint) {
     struct fit *fit = ctx;
     char folder[80];
-    check_checkpoint(fit, p, checkpoint);
+    (void)checkpoint;
     snprintf(folder, sizeof folder, "contents/%u/%" PRId64 "/%u/", p, fit->id, node);
     sim_store_look(fit->c->store, folder, check_state, fit);
 }
 
-bool sim_dump_fits(const struct sim_cluster *c, int64_t id, char *reason, size_t size) {
+bool sim_dump_fits_start(const struct sim_cluster *c, wg_partition_id p, int64_t id, char *reason,
+                         size_t size) {
+    struct fit fit = {.c = c, .id = id, .fits = true, .reason = reason, .size = size};
+    reason[0] = '\0';
+    sim_points_copies(c, p, id, check_snapshot, &fit);
+    return fit.fits;
+}
+
+bool sim_dump_fits_end(const struct sim_cluster *c, int64_t id, char *reason, size_t size) {
     struct fit fit = {.c = c, .id = id, .fits = true, .reason = reason, .size = size};
     reason[0] = '\0';
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        sim_points_copies(c, p, id, check_copy, &fit);
+        sim_points_copies(c, p, id, check_checkpoint, &fit);
     }
     return fit.fits;
+}
+
+bool sim_dump_fits(const struct sim_cluster *c, int64_t id, char *reason, size_t size) {
+    bool fits = sim_dump_fits_end(c, id, reason, size);
+    for (wg_partition_id p = 1; p <= c->partition_count && fits; p++) {
+        fits = sim_dump_fits_start(c, p, id, reason, size);
+    }
+    return fits;
 }
 
 bool sim_dump_is_taken(const struct sim_cluster *c) { return c->operator->dump->taken; }

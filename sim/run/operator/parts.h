@@ -236,8 +236,32 @@ void sim_dump_call(struct sim_cluster *c, uint32_t step);
 bool sim_dump_is_taken(const struct sim_cluster *c);
 /* Whether brokers restored from that backup and sinks from the dump go together; else why not. */
 bool sim_dump_fits(const struct sim_cluster *c, int64_t backup, char *reason, size_t size);
+/* The two halves of that: for the snapshot of one partition, and for the ends of all logs. */
+bool sim_dump_fits_start(const struct sim_cluster *c, wg_partition_id p, int64_t backup,
+                         char *reason, size_t size);
+bool sim_dump_fits_end(const struct sim_cluster *c, int64_t backup, char *reason, size_t size);
 /* The brokers were restored, and judges know it. `from_dump`: now the sinks are, too. */
 void sim_dump_restored(struct sim_cluster *c, bool from_dump);
+
+/* --- range.c: restores from several backups --------------------------------------------------- */
+struct sim_range_backup {
+    wg_partition_id partition;
+    int64_t id;
+};
+struct sim_range {
+    struct sim_range_backup *list; /* of each partition, the newest first; to be freed */
+    uint32_t count;
+    int64_t first; /* the lowest ID */
+};
+bool sim_range_applies(const struct sim_cluster *c, const struct sim_step_options *step);
+/* Fills the empty range. Returns the backup at which it ends, or 0 and the reason. */
+int64_t sim_range_plan(const struct sim_cluster *c, const struct sim_step_options *step,
+                       struct sim_range *range, char *reason, size_t size);
+/* A commit that was in flight may have moved a database past the target since then. */
+bool sim_range_still_fits(const struct sim_cluster *c, const struct sim_step_options *step,
+                          int64_t target, char *reason, size_t size);
+/* `next_backup` of struct wg_restore_options; `ctx` is the range. */
+uint64_t sim_range_next(void *ctx, wg_partition_id partition, uint64_t after);
 
 /* --- restore.c: the cluster from a backup ----------------------------------------------------- */
 struct sim_restores *sim_restores_new(const struct sim_cluster *c);

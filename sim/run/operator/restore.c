@@ -37,12 +37,14 @@ struct restorer {
     bool done;
     bool was_done; /* before it was killed: then the disk may hold all */
     wg_status status;
+    int64_t last_backup; /* that it has read */
     char reason[REASON_BYTES];
 };
 
 struct sim_restores {
     uint32_t step; /* that is under way, while c->restoring */
     int64_t backup;
+    struct sim_range range; /* that ends with it; empty if it is restored alone */
     wg_time asked_at;
     uint64_t disk_failures; /* by then */
     uint64_t last_process;
@@ -71,6 +73,7 @@ void sim_restores_free(const struct sim_cluster *c, struct sim_restores *restore
         end_process(&restores->of[node]);
         free(restores->of[node].partitions);
     }
+    free(restores->range.list);
     free(restores->of);
     free(restores);
 }
@@ -124,6 +127,8 @@ static void start(struct sim_cluster *c, wg_node_id node) {
         .partition_count = broker->partition_count,
         .cluster_partitions = c->partition_count,
         .root = "partitions",
+        .next_backup = restores->range.count > 0 ? sim_range_next : NULL,
+        .ctx = &restores->range,
         .check_checksum_file = wg_snapshot_check_checksum_file};
     r->process = ++restores->last_process;
     r->done = r->ended = false;
@@ -213,10 +218,14 @@ static void answer(struct sim_cluster *c, uint32_t step, int64_t id, wg_time ask
     char request[64] = "waggle restore";
     char body[REASON_BYTES + 64];
     long long backup = (long long)id;
-    if (id > 0) {
+    long long first = (long long)c->operator->restores->range.first;
+    if (id > 0 && !sim_range_applies(c, &c->scenario->steps[step])) {
         snprintf(request, sizeof request, "waggle restore --backupId=%lld", backup);
     }
-    if (reason == NULL) {
+    if (reason == NULL && first != 0 && first != backup) {
+        snprintf(body, sizeof body, "Successfully restored broker from backups %lld to %lld", first,
+                 backup);
+    } else if (reason == NULL) {
         snprintf(body, sizeof body, "Successfully restored broker from backup %lld", backup);
     }
     sim_api_keep(c, step, request, asked, reason == NULL ? 200 : 500,
@@ -250,14 +259,14 @@ static bool failures_left_files(const struct sim_cluster *c) {
     return found;
 }
 
-static void show_checkers(struct sim_cluster *c, const char *failure) {
+static void show_checkers(struct sim_cluster *c, int64_t backup, const char *failure) {
     const struct sim_restores *restores = c->operator->restores;
     struct sim_response response = {
         .subject = SIM_OF_RESTORE,
         .asked = restores->asked_at,
         .status = failure == NULL ? 200 : 500,
         .body = failure == NULL ? "" : failure,
-        .backup = restores->backup,
+        .backup = backup,
         .left_files = failures_left_files(c),
         .marks = (count_disk_failures(c) != restores->disk_failures ? SIM_BY(DISK_ERROR) : 0) |
                  (c->store != NULL && sim_store_troubled_until(c->store) >= restores->asked_at
@@ -268,15 +277,25 @@ static void show_checkers(struct sim_cluster *c, const char *failure) {
 
 static void finish(struct sim_cluster *c) {
     struct sim_restores *restores = c->operator->restores;
+    const struct sim_step_options *step = &c->scenario->steps[restores->step];
     const char *reason = NULL;
+    char misfit[REASON_BYTES];
+    int64_t backup = restores->backup;
     for (wg_node_id node = 0; node < c->broker_count; node++) {
         const struct restorer *r = &restores->of[node];
         if (!r->done) {
             return;
         }
-        reason = reason == NULL && r->status != WG_OK ? r->reason : reason;
+        if (reason == NULL && r->status != WG_OK) {
+            reason = r->reason;
+            backup = r->last_backup;
+        }
     }
-    show_checkers(c, reason);
+    show_checkers(c, backup, reason);
+    if (reason == NULL && restores->range.count > 0 && step->from_dump == 0 &&
+        !sim_range_still_fits(c, step, backup, misfit, sizeof misfit)) {
+        reason = misfit;
+    }
     for (wg_node_id node = 0; node < c->broker_count && reason != NULL; node++) {
         sim_disk_exchange_back(c->brokers[node]->disk);
     }
@@ -298,6 +317,7 @@ static void has_ended(struct sim_cluster *c, wg_node_id node) {
     r->status = wg_restore_status(r->restore, &reason);
     r->status = r->status == WG_EXISTS && r->was_done ? WG_OK : r->status;
     snprintf(r->reason, sizeof r->reason, "broker %u: %s", node, reason);
+    r->last_backup = (int64_t)wg_restore_last_backup(r->restore);
     r->done = true;
     end_process(r);
     sim_disk_process_ended(c->brokers[node]->disk);
@@ -363,6 +383,9 @@ static int64_t choose(const struct sim_cluster *c, const struct sim_step_options
         snprintf(reason, size, "there is no dump of the sinks from before this");
         return 0;
     }
+    if (sim_range_applies(c, step)) {
+        return sim_range_plan(c, step, &c->operator->restores->range, reason, size);
+    }
     if (step->backup == 0) {
         return find_newest(c, step->from_dump != 0, reason, size);
     }
@@ -391,6 +414,7 @@ void sim_restore_call(struct sim_cluster *c, uint32_t step) {
         answer(c, step, options->backup, c->now, "a purge is in progress");
         return;
     }
+    restores->range = (struct sim_range){.list = restores->range.list};
     int64_t backup = choose(c, options, reason, sizeof reason);
     if (backup == 0) {
         answer(c, step, options->backup, c->now, reason);

@@ -34,6 +34,9 @@ struct wg_restore_options {
     /* Optional: a copy is damaged, and the next one of its partition is tried. */
     void (*on_damaged)(void *ctx, const struct wg_backup_manifest *manifest, const char *reason);
     void *ctx;
+    /* Optional, and not with `copies`: the partition's next backup in a range that ends with
+     * `checkpoint`. `after` is 0 for the first, whose snapshot is used; the others add logs. */
+    uint64_t (*next_backup)(void *ctx, wg_partition_id partition, uint64_t after);
 };
 
 struct wg_restore;
@@ -46,6 +49,8 @@ void wg_restore_answer(struct wg_restore *restore, wg_time now,
 /* After DONE. EXISTS: the directory was not empty, and is as it was. After any other error it is
  * empty again, or holds the marker, if even that failed. *ret_reason: for people. */
 wg_status wg_restore_status(const struct wg_restore *restore, const char **ret_reason);
+/* The backup that was read last. */
+uint64_t wg_restore_last_backup(const struct wg_restore *restore);
 void wg_restore_free(struct wg_restore *restore);
 
 #endif

@@ -153,6 +153,12 @@ static void draw_store(struct swarm_draw *d) {
         swarm_put(w, "backup", "{ store: simulated }");
         return;
     }
+    if (d->needs.has_backup_range) {
+        d->is_continuous = true;
+        swarm_put(w, "backup", "{ store: simulated, continuous: true, every: %us }",
+                  swarm_between(w, 4, 9));
+        return;
+    }
     d->is_continuous = d->version >= WG_ZEEBE_8_9 && swarm_chance(w, 40);
     swarm_open_mapping(w, "backup");
     swarm_put(w, "store", "simulated");
@@ -169,7 +175,8 @@ static void draw_store(struct swarm_draw *d) {
 
 void swarm_draw_cluster(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
-    d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25) || d->needs.has_plain_store;
+    d->has_store = swarm_favour(d, SWARM_BACKUPS, 100, 25) || d->needs.has_plain_store ||
+                   d->needs.has_backup_range;
     d->distributes = swarm_favour(d, SWARM_MESSAGES, 80, 40) || d->needs.distributes;
     swarm_open_mapping(w, "cluster");
     draw_replicas(d);

@@ -6,8 +6,6 @@
 
 #include <stdio.h>
 
-#define MANY_PARTITIONS 10
-
 static const struct swarm_option bulk[] = {
     {"size", 100, "1|2|10|50|100|1000"},
     {"delay", 100, "50ms|1s|1s|5s|20s"},
@@ -95,7 +93,7 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
     swarm_open_exporter(d, type, service);
     if (service == NULL && strcmp(type, "ndjson") != 0) {
         /* With many partitions, the workers' polls alone would overload a slow sink. */
-        if (d->partitions < MANY_PARTITIONS) {
+        if (d->partitions < SWARM_MANY_PARTITIONS) {
             swarm_mapping(w, "sink", sink);
         }
     }
@@ -118,7 +116,9 @@ static void draw_recorder(struct swarm_draw *d, const char *type, const char *se
 static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const char *type,
                          uint32_t percent) {
     struct swarm_writer *w = &d->w;
-    if (!swarm_favour(d, SWARM_SERVICES, percent, percent / 12)) {
+    bool is_database = kind == SIM_SERVICE_DATABASE;
+    if (!swarm_favour(d, SWARM_SERVICES, percent, is_database ? percent / 3 : percent / 12) &&
+        !(is_database && d->needs.has_backup_range)) {
         return;
     }
     d->service_kinds |= 1U << kind;
@@ -126,7 +126,10 @@ static void draw_service(struct swarm_draw *d, enum sim_service_kind kind, const
     swarm_put(w, "id", "%s", type);
     swarm_put(w, "type", "%s", type);
     swarm_options(w, any_service);
-    if (kind != SIM_SERVICE_RECEIVER && swarm_chance(w, 10)) {
+    if (is_database && swarm_chance(w, 50)) {
+        swarm_pick(w, "replicationLag", "100ms|2s|10s");
+        d->has_database_replicas = true;
+    } else if (!is_database && kind != SIM_SERVICE_RECEIVER && swarm_chance(w, 10)) {
         swarm_pick(w, "syncEvery", "1s|5s");
         d->syncs_late = true;
     }
@@ -150,6 +153,9 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     draw_service(d, SIM_SERVICE_TABLE, "table", 20);
     draw_service(d, SIM_SERVICE_TOPIC, "topic", 20);
     draw_service(d, SIM_SERVICE_RECEIVER, "receiver", 15);
+    if (d->version >= WG_ZEEBE_8_9) {
+        draw_service(d, SIM_SERVICE_DATABASE, "database", 45);
+    }
     swarm_close(w);
     swarm_open_list(w, "exporters");
     const char *counts = d->focus == SWARM_EXPORTING ? "2|3|3" : "0|1|1|1|1|2|2|2|3";
@@ -173,6 +179,9 @@ void swarm_draw_exporters(struct swarm_draw *d) {
     }
     if (has_service(d, SIM_SERVICE_TOPIC)) {
         draw_recorder(d, "recorder", "topic");
+    }
+    if (has_service(d, SIM_SERVICE_DATABASE)) {
+        swarm_draw_rdbms_exporter(d);
     }
     if (has_service(d, SIM_SERVICE_RECEIVER)) {
         d->cannot_purge = true;

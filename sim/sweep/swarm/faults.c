@@ -198,6 +198,13 @@ static void tolerate_small_disks(struct swarm_draw *d) {
     }
 }
 
+/* An exporter that a step or fault disables does not write again what a failover has lost. */
+static bool loses_writes_in_restart(struct swarm_draw *d) {
+    const char *drawn = text_terminate(&d->w.out);
+    bool may_stop = strstr(drawn, "disable") != NULL || strstr(drawn, "deleteExporter") != NULL;
+    return d->syncs_late || (d->has_database_replicas && may_stop);
+}
+
 static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
     swarm_open_list(&d->w, "tolerate");
     tolerate_small_disks(d);
@@ -206,7 +213,7 @@ static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
             tolerate_data_loss(d, destructive[i].fault, destructive[i].invariant);
         }
     }
-    if (d->syncs_late && weights[sim_fault_find("service.restart")] > 0) {
+    if (loses_writes_in_restart(d) && weights[sim_fault_find("service.restart")] > 0) {
         tolerate_data_loss(d, "service.restart", "sink-loss");
         tolerate_data_loss(d, "service.restart", "operator-view");
     }

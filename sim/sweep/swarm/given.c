@@ -74,7 +74,8 @@ static void note_processes(struct swarm_draw *d) {
 static void note_exporters(struct swarm_draw *d) {
     for (uint32_t i = 0; i < d->given->service_count; i++) {
         d->service_kinds |= 1U << d->given->services[i].kind;
-        d->syncs_late |= d->given->services[i].sync_every > 0;
+        d->syncs_late |=
+            d->given->services[i].sync_every > 0 || d->given->services[i].replication_lag > 0;
     }
     for (uint32_t i = 0; i < d->given->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &d->given->exporters[i];

@@ -7,6 +7,7 @@
 
 #define SWARM_LIST_MAX 16 /* workloads, exporters and services of a scenario */
 #define SWARM_ID_BYTES 260
+#define SWARM_MANY_PARTITIONS 10
 
 struct swarm_process {
     char id[SWARM_ID_BYTES];
@@ -42,6 +43,7 @@ struct swarm_needs {
     uint32_t brokers, partitions; /* each broker has a replica of each partition */
     uint32_t version;             /* or a later one */
     bool has_plain_store;         /* only steps take and delete backups */
+    bool has_backup_range;        /* frequent continuous backups, and a relational database */
     bool has_many_segments;       /* they are small, and the disk is large */
     bool has_large_batches;       /* one can hold hundreds of jobs */
     bool distributes;             /* deployments */
@@ -83,6 +85,7 @@ struct swarm_draw {
     uint32_t search_exporter_count;
     text_view webapps_prefix; /* of the indices that web applications search */
     bool syncs_late; /* a service loses confirmed writes when it restarts */
+    bool has_database_replicas;
     bool has_user_code, has_proxy;
     bool cannot_purge; /* some exporter or its sink */
     bool strands_leader; /* a burst goes to the first leader just after it is cut off */
@@ -104,6 +107,7 @@ void swarm_draw_workload(struct swarm_draw *d);
 void swarm_draw_exporters(struct swarm_draw *d);
 /* The caller closes the entry. */
 void swarm_open_exporter(struct swarm_draw *d, const char *type, const char *service);
+void swarm_draw_rdbms_exporter(struct swarm_draw *d);
 void swarm_draw_search_exporters(struct swarm_draw *d);
 /* Inside an `upgrade` step: other arguments for one of those exporters. */
 void swarm_draw_search_build(struct swarm_draw *d);

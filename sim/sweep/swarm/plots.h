@@ -17,7 +17,7 @@ struct swarm_plot {
     bool has_all_steps; /* no others are drawn */
 };
 
-extern const struct swarm_plot swarm_operation_plots[];
+extern const struct swarm_plot swarm_operation_plots[], swarm_rdbms_plots[];
 extern const struct swarm_plot swarm_absence_plots[], swarm_quantity_plots[];
 
 /* Sets d->plot, to an empty one for most scenarios. */

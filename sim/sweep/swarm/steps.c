@@ -187,10 +187,12 @@ static void dump_sinks(struct step_draw *o) {
     put_step(o, "resumeExporting");
 }
 
-/* A table that keeps its contents would take the restored log's new records for duplicates. */
+/* A table that keeps its contents would take the restored log's new records for duplicates. So
+ * would a database, whose position is not checked if the step names a backup. */
 static void restore(struct step_draw *o) {
+    bool has_database = (o->d->service_kinds >> SIM_SERVICE_DATABASE & 1) != 0;
     bool needs_dump = (o->d->service_kinds >> SIM_SERVICE_TABLE & 1) != 0;
-    if (!o->has_dump && (needs_dump || swarm_chance(o->w, 30))) {
+    if (!o->has_dump && (needs_dump || swarm_chance(o->w, has_database ? 80 : 30))) {
         dump_sinks(o);
     } else if (o->last_backup == 0 || o->restores == 2 || o->d->purges) {
         take_backup(o);
@@ -198,8 +200,11 @@ static void restore(struct step_draw *o) {
         open_step(o, "restoreBackup");
         if (needs_dump || (o->has_dump && swarm_chance(o->w, 70))) {
             swarm_put(o->w, "sinks", "dump");
-        } else if (swarm_chance(o->w, 40)) {
+        } else if (!has_database && swarm_chance(o->w, 40)) {
             put_backup_id(o);
+        } else if (o->d->is_continuous && swarm_chance(o->w, 50)) {
+            const char *key = swarm_chance(o->w, 50) ? "from" : "to";
+            swarm_put(o->w, key, "%ums", 1 + swarm_below(o->w, o->at_ms + 1));
         }
         swarm_close(o->w);
         o->restores++;

@@ -69,6 +69,7 @@ nav:
       - reference/database-faults.md
       - reference/services.md
       - reference/search.md
+      - reference/rdbms.md
   - "Reference: Zeebe":
       - reference/deployments.md
       - reference/backups.md

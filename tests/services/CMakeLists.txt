@@ -23,3 +23,9 @@ if(MICROHTTPD_FOUND AND NOT WG_SANITIZE)
                    Silence.test_the_limit_can_be_raised_for_a_long_timeout)
   set_tests_properties(services_no_timeout PROPERTIES TIMEOUT 600 LABELS integration)
 endif()
+
+add_test(NAME rdbms COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/rdbms_suite.py
+                            $<TARGET_FILE:waggle>)
+set_tests_properties(rdbms PROPERTIES TIMEOUT 600 LABELS integration)
+add_test(NAME rdbms_scenarios COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rdbms --seeds 1
+                                      --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rdbms-scenarios)

@@ -1,0 +1,199 @@
+"""The rdbms exporter, history cleanup and restores from a range of backups.
+
+usage: rdbms_suite.py WAGGLE [GROUP...]"""
+
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
+WAGGLE = str(Path(sys.argv[1]).resolve())
+SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1, "logSegmentSize": "64KiB"}
+CONTINUOUS = {"backup": {"store": "simulated", "continuous": True, "every": "10s"}}
+POLLED = {"asyncReplication": {"enabled": True}}
+
+
+def load(rate="2/s", until="40s", **more):
+    return [{"process": "one-task", "rate": rate, "until": until, **more}]
+
+
+def step(seconds, action, **more):
+    return {"at": f"{seconds}s", "do": action, **more}
+
+
+def delayed(delay):
+    return {"asyncReplication": {"enabled": True, "type": "DELAY", "delay": delay}}
+
+
+def figure(run, name):
+    return run["counters"]["service.database." + name]
+
+
+def waggle(words, args=None, version="8.10", cluster=None, lag="0s", **more):
+    scenario = {
+        "apiVersion": "waggle/v1alpha1",
+        "name": "case",
+        "verify": "brief",
+        "cluster": {**SMALL, "version": version, **(cluster or {})},
+        "workload": load(),
+        "services": [{"id": "database", "type": "database", "replicationLag": lag}],
+        "exporters": [{"id": "db", "type": "rdbms", "args": args or {}}],
+        **more,
+    }
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "case.yaml").write_text(json.dumps(scenario, indent=1))
+        command = [WAGGLE, *words.split(), "case.yaml"]
+        return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+
+
+def play(*given, **more):
+    done = waggle("run --seed 1 -j 1 --shrink off --format json", *given, **more)
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout)["runs"][0]
+
+
+def passes(*given, **more):
+    run = play(*given, **more)
+    assert run["verdict"] == "passed", run.get("error") or run["violations"]
+    return run
+
+
+def violations(run):
+    return {(each["invariant"], each["blame"]) for each in run["violations"]}
+
+
+class Flushes(unittest.TestCase):
+    def test_the_queue_size_limits_a_transaction(self):
+        for key in "queueSize", "max-queue-size":
+            run = passes({key: 100, "flushInterval": "PT4M"})
+            self.assertEqual(figure(run, "commits"), figure(run, "records") // 100 + 1)
+
+    def test_the_interval_limits_a_transaction(self):
+        run = passes({"flushInterval": "2s"}, workload=load("10/s", "20s"))
+        longer = passes({"flushInterval": "2s"}, workload=load("10/s", "40s"))
+        self.assertAlmostEqual(figure(longer, "commits") - figure(run, "commits"), 10, delta=1)
+
+    def test_the_memory_limits_a_transaction(self):
+        args = {"flushInterval": "4m", "queueSize": 100000}
+        large = {"workload": load(variables="64KiB"), "cluster": {"logSegmentSize": "1MiB"}}
+        self.assertEqual(figure(passes(args, **large), "commits"), 1)
+        self.assertGreater(figure(passes({**args, "queueMemoryLimit": 1}, **large), "commits"), 4)
+
+    def test_a_commit_whose_response_is_lost_is_applied_once(self):
+        loss = {"at": "9s", "for": "5s", "fault": "service.answerLoss", "probability": "100%"}
+        for version in "8.9", "8.10":
+            run = passes(version=version, faults=[{**loss, "times": 1}])
+            self.assertEqual((figure(run, "conflicts"), figure(run, "storedTwice")), (1, 0))
+
+
+class Replicas(unittest.TestCase):
+    def fail_over(self, args, version, compacts=True):
+        faults = [{"at": "32s", "for": "1s", "fault": "service.restart"}]
+        steps = [step(30, "takeSnapshot")] if compacts else []
+        run = play(args, version, lag="20s", faults=faults, steps=steps, workload=load("8/s"))
+        return violations(run)
+
+    def test_waiting_for_replicas_prevents_a_loss(self):
+        for args, version in (POLLED, "8.9"), (POLLED, "8.10"), (delayed("21s"), "8.9"):
+            self.assertEqual(self.fail_over(args, version), set())
+
+    def test_a_short_delay_does_not(self):
+        self.assertEqual(self.fail_over(delayed("2s"), "8.10"), {("sink-loss", "sink")})
+
+    def test_a_replay_needs_the_log_and_version_8_10(self):
+        self.assertEqual(self.fail_over({}, "8.10", compacts=False), set())
+        self.assertEqual(self.fail_over({}, "8.10"), {("sink-loss", "sink")})
+        self.assertEqual(self.fail_over({}, "8.9", compacts=False), {("sink-loss", "sink")})
+
+    def test_the_run_waits_for_a_long_delay(self):
+        self.assertGreater(passes(delayed("1h"))["sim_ns"], 3600e9)
+
+
+class Cleanup(unittest.TestCase):
+    def test_empty_runs_double_the_interval_up_to_an_hour(self):
+        run = passes(workload=[], duration="185m")  # after 1, 3, 7, 15, 31, 63, 123 and 183 min
+        self.assertEqual((figure(run, "cleanups"), figure(run, "deletedRows")), (8, 0))
+
+    def test_full_runs_halve_the_interval(self):
+        history = {"defaultHistoryTTL": "5m", "historyCleanupBatchSize": 10}
+        run = passes({"history": history}, duration="11m")  # after 1, 3; then 7, 9, 10 and 11 min
+        self.assertEqual((figure(run, "cleanups"), figure(run, "deletedRows")), (6, 40))
+
+    def test_only_definitions_and_identities_remain(self):
+        args = {"history": {"defaultHistoryTTL": "1s", "maxHistoryCleanupInterval": "1m"}}
+        few, many = (passes(args, duration="3m", workload=load(rate)) for rate in ("1/s", "4/s"))
+        self.assertGreater(figure(many, "deletedRows"), 2 * figure(few, "deletedRows"))
+        self.assertAlmostEqual(figure(few, "rows"), figure(many, "rows"), delta=7)
+
+
+class Ranges(unittest.TestCase):
+    """Backup N is taken at N * 10 s."""
+
+    def restore(self, dump=25, before=(), check=passes, exporter="rdbms", **keys):
+        steps = [step(at, "takeSnapshot") for at in (12, 22, 32, 42)]
+        steps += [step(dump, "dumpSinks"), *before]
+        steps.append(step(55, "restoreBackup", **{"sinks": "dump", **keys}))
+        exporters = [{"id": "db", "type": exporter}]
+        return check(
+            {}, "8.9", CONTINUOUS, steps=steps, exporters=exporters, workload=load(until="1m")
+        )
+
+    def says(self, words, **keys):
+        self.assertIn(words, self.restore(**keys)["answers"][-1]["body"])
+
+    def test_the_range_starts_before_the_position_in_the_database(self):
+        self.says("from backups 2 to 5")
+        self.says("from backups 3 to 5", dump=35)
+
+    def test_times_choose_the_range(self):
+        self.says("from backups 2 to 3", to="34s")
+        self.says("from backups 2 to 4", to="36s")
+        self.says("from backups 1 to 4", to="40s", **{"from": "15s"})
+        self.says("from backups 1 to 5", exporter="recorder", **{"from": "15s"})
+
+    def test_rejections(self):
+        self.says("is ahead of backup 2", to="21s")
+        self.says("is ahead of backup 5", sinks="keep")
+        self.says("has no position for partition 1", dump=0)
+        self.says("no backup of partition 1 precedes", dump=5)
+        self.says("was taken after `from`", **{"from": "5s"})
+        self.says("was taken before `to`", to="54s", **{"from": "15s"})
+        self.says("have a gap: backup 3 ends", before=[step(52, "deleteBackup", backup=4)])
+
+    def test_a_backup_id_ignores_the_position_and_can_lose_records(self):
+        run = self.restore(check=play, sinks="keep", backup=2)
+        self.assertIn(("ack-soundness", "plugin"), violations(run))
+
+
+class Mistakes(unittest.TestCase):
+    def rejected(self, words, *given, **more):
+        done = waggle("check", *given, **more)
+        self.assertEqual(done.returncode, 2, words)
+        self.assertRegex(done.stderr, r"case.yaml:\d+.*" + words)
+
+    def test_exporters(self):
+        other = {"id": "e", "type": "recorder", "sink": {"service": "database"}}
+        table = [{"id": "database", "type": "table"}]
+        self.rejected("needs a delay", {"asyncReplication": {"enabled": True, "type": "DELAY"}})
+        self.rejected("give only one", {"queueSize": 1, "maxQueueSize": 2})
+        self.rejected("only the `rdbms` exporter", exporters=[other])
+        self.rejected("cannot write to", exporters=[{**other, "type": "rdbms"}], services=table)
+
+    def test_steps(self):
+        for words, wrong in (
+            ("excludes", step(9, "restoreBackup", to="5s", backup=1)),
+            ("earlier", step(9, "restoreBackup", to="5s", **{"from": "6s"})),
+            ("only `restoreBackup`", step(9, "takeBackup", to="5s")),
+        ):
+            self.rejected(words, cluster=CONTINUOUS, steps=[wrong])
+        plain = {"backup": {"store": "simulated"}}
+        self.rejected("continuous", cluster=plain, steps=[step(9, "restoreBackup", to="5s")])
+
+
+if __name__ == "__main__":
+    cases.main(sys.argv[2:])

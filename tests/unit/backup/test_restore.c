@@ -16,6 +16,8 @@
 #define SUMS "partitions/1/snapshots/2-1-2-2.checksum"
 #define SEGMENT_BYTES 4096u
 #define CHECKPOINT 5
+#define LATER_BACKUP 7 /* is restored as a range that starts with backup 3 */
+#define LATER_CHECKPOINT 15
 
 static void put(struct world *w, const char *path, const void *bytes, uint32_t len, uint32_t at) {
     wg_file file;
@@ -30,8 +32,10 @@ static void put(struct world *w, const char *path, const void *bytes, uint32_t l
 /* A segment with entries `first` to `last`, each with one record at its index. */
 static void make_segment(struct world *w, const char *path, wg_index first, wg_index last) {
     static const uint8_t zeros[SEGMENT_BYTES];
-    struct wg_segment_descriptor descriptor = {
-        .id = 1, .index = first, .max_bytes = SEGMENT_BYTES, .last_index = last};
+    struct wg_segment_descriptor descriptor = {.id = strcmp(path, LOG) == 0 ? 1 : 2,
+                                               .index = first,
+                                               .max_bytes = SEGMENT_BYTES,
+                                               .last_index = last};
     uint8_t head[WG_SEGMENT_DESCRIPTOR_BYTES];
     uint32_t at = sizeof head;
     put(w, path, zeros, sizeof zeros, 0);
@@ -81,6 +85,11 @@ static void back_up(struct world *w, wg_index log_begins, uint32_t crc_is_off_by
     back_up_at(w, log_begins, crc_is_off_by, CHECKPOINT);
 }
 
+static uint64_t next_backup(void *ctx, wg_partition_id partition, uint64_t after) {
+    (void)ctx, (void)partition;
+    return after == 0 ? 3 : LATER_BACKUP;
+}
+
 static wg_status restore(struct world *w, uint64_t checkpoint, uint32_t partitions) {
     static const wg_partition_id own[] = {1};
     struct wg_restore_options options = {.layout = w->layout,
@@ -89,6 +98,7 @@ static wg_status restore(struct world *w, uint64_t checkpoint, uint32_t partitio
                                          .partition_count = 1,
                                          .cluster_partitions = partitions,
                                          .root = "partitions"};
+    options.next_backup = checkpoint == LATER_BACKUP ? next_backup : NULL;
     struct wg_restore *r = wg_restore_new(w->env, &options);
     struct wg_store_call call;
     wg_time wake;
@@ -121,7 +131,7 @@ static uint32_t files_on(struct world *w) {
 }
 
 /* Whether all is in place, and the log ends with the checkpoint. */
-static bool is_restored(struct world *w) {
+static bool is_restored_to(struct world *w, wg_index checkpoint) {
     struct wg_disk_view view;
     wg_file file;
     wg_index last = 0;
@@ -136,12 +146,15 @@ static bool is_restored(struct world *w) {
     for (uint32_t at = WG_SEGMENT_DESCRIPTOR_BYTES;
          wg_frame_decode(wg_bytes_of(view.ptr + at, view.len - at), true, &frame) == WG_OK;
          at += frame.total) {
+        assert_true(last == 0 || frame.index == last + 1);
         last = frame.index;
     }
     bool whole = view.len == SEGMENT_BYTES;
     wg_buf_unref(view.buf);
-    return whole && last == CHECKPOINT;
+    return whole && last == checkpoint;
 }
+
+static bool is_restored(struct world *w) { return is_restored_to(w, CHECKPOINT); }
 
 static void puts_all_in_place(struct world *w) {
     back_up(w, 1, 0);
@@ -222,6 +235,31 @@ static void survives_a_power_loss_anywhere(struct world *w) {
     }
 }
 
+static void back_up_later(struct world *w, wg_node_id node, wg_index first, wg_index last) {
+    static const struct wg_backup_source segments[] = {{LOG, "raft-1.log"}};
+    struct wg_backup_manifest manifest = manifest_of(node, 1, LATER_BACKUP);
+    manifest.checkpoint_position = LATER_CHECKPOINT;
+    make_segment(w, LOG, first, last);
+    assert_int_equal(run(w, wg_backup_save(w->env, &w->layout, &manifest, NULL, 0, segments, 1)),
+                     WG_OK);
+    mem_disk_free(w->disk);
+    w->disk = mem_disk_new(w->env, (uint64_t)1 << 30);
+}
+
+/* The first copy begins too late, the second is cut short, and the third completes the log. */
+static void appends_a_later_backup(struct world *w) {
+    back_up(w, 1, 0);
+    back_up_later(w, 0, CHECKPOINT + 2, 20);
+    assert_int_equal(restore(w, LATER_BACKUP, 3), WG_GAP);
+    assert_int_equal(files_on(w), 0);
+    back_up_later(w, 1, CHECKPOINT + 1, 10);
+    assert_int_equal(restore(w, LATER_BACKUP, 3), WG_NOT_FOUND);
+    back_up_later(w, 2, 3, 20);
+    assert_int_equal(restore(w, LATER_BACKUP, 3), WG_OK);
+    mem_disk_power_loss(w->disk, MEM_DISK_TEAR, 1);
+    assert_true(is_restored_to(w, LATER_CHECKPOINT));
+}
+
 #define EACH(name)                                                                                 \
     static void test_##name(void **state) {                                                        \
         (void)state;                                                                               \
@@ -233,6 +271,7 @@ EACH(refuses_a_damaged_snapshot)
 EACH(refuses_a_log_behind_the_snapshot)
 EACH(refuses_a_log_without_the_checkpoint)
 EACH(leaves_nothing_behind_after_a_failure)
+EACH(appends_a_later_backup)
 EACH(survives_a_power_loss_anywhere)
 
 int main(void) {
@@ -243,6 +282,7 @@ int main(void) {
         cmocka_unit_test(test_refuses_a_log_behind_the_snapshot),
         cmocka_unit_test(test_refuses_a_log_without_the_checkpoint),
         cmocka_unit_test(test_leaves_nothing_behind_after_a_failure),
+        cmocka_unit_test(test_appends_a_later_backup),
         cmocka_unit_test(test_survives_a_power_loss_anywhere),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -268,6 +268,7 @@ static void judge_configuration_fidelity_knows_when_a_state_was_copied(void **st
         struct world *w = world_new();
         world_commands(w, 1, 4);
         world_claim(w, 0, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 1, 0, 0);
+        world_director(w, 0, 1);
         world_claim(w, 0, WG_CLAIM_PROCESSED, 1, 0, 0, 0);
         world_fact(w, SIM_FACT_PLUGIN_CALL, 0, 1, 0, WG_PLUGIN_DESTROY, 0);
         w->now += 60 * WG_SECOND;

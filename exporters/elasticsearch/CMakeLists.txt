@@ -1,2 +1,3 @@
-wg_library(wg_exporter_elasticsearch SOURCES elasticsearch.c options.c templates.c value_types.c
+wg_library(wg_exporter_elasticsearch
+           SOURCES elasticsearch.c options.c templates.c value_filters.c value_types.c
            DEPS wg_exporter_common)

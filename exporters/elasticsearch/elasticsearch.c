@@ -51,6 +51,7 @@ static void destroy(void *instance) {
         text_free(&self->series[i].action);
     }
     text_free(&self->metadata);
+    es_value_filters_done(&self->options.value_filters);
     search_bulk_free(&self->bulk);
     client_done(&self->client);
     free(self);
@@ -172,6 +173,15 @@ static uint32_t type_of(const struct wg_exporter_record *record) {
     return type;
 }
 
+static int32_t accept_record(void *instance, const struct wg_exporter_record *record) {
+    struct elasticsearch *self = instance;
+    const struct es_value_filters *filters = &self->options.value_filters;
+    bool is_accepted =
+        !filters->is_active ||
+        es_value_filters_accept(filters, self->client.host->record_json(self->client.ctx, record));
+    return is_accepted ? WG_EXPORTER_OK : WG_EXPORTER_FILTERED;
+}
+
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct elasticsearch *self = instance;
     const struct exporter_bulk *limits = &self->options.bulk;
@@ -237,6 +247,7 @@ const struct wg_exporter_plugin *wg_elasticsearch_exporter(uint32_t host_abi_maj
                                                      .export_record = export_record,
                                                      .on_timer = on_timer,
                                                      .close = flush_what_waits,
+                                                     .accept_record = accept_record,
                                                      .purge = purge};
     return host_abi_major == WG_EXPORTER_ABI_MAJOR && host_abi_minor >= 4 ? &plugin : NULL;
 }

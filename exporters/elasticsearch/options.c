@@ -75,6 +75,7 @@ static void read_index(struct exporter_args *args, struct es_options *options,
                       &options->replicas);
     options->creates_templates = read_switch(args, index, "createTemplate", true);
     read_filter(args, index, options, filter);
+    es_value_filters_read(&options->value_filters, args, index);
     exporter_args_leave(args, index, "index.");
     check_names(args, options);
 }
@@ -97,6 +98,7 @@ int32_t es_options_read(struct es_options *options, struct search_client *client
                                          "retention-tried-once", "shared-component-template", NULL};
     struct wg_exporter_filter filter = {.struct_size = sizeof filter};
     struct exporter_args args;
+    es_value_filters_done(&options->value_filters);
     *options = (struct es_options){
         .bulk = {.size = 1000, .delay_ns = INT64_C(5000000000), .memory_limit = 10 << 20},
         .prefix = "zeebe-record",

@@ -3,6 +3,7 @@
 #define WG_EXPORTERS_ELASTICSEARCH_PARTS_H
 
 #include "exporters/common/search_schema.h"
+#include "exporters/elasticsearch/value_filters.h"
 #include "exporters/elasticsearch/value_types.h"
 
 /* Defects of the exporter of Zeebe 8.6.0. */
@@ -18,6 +19,7 @@ struct es_options {
     char prefix[SCHEMA_NAME_BYTES], date_pattern[48];
     bool creates_templates;
     bool exports[ES_VALUE_TYPES];
+    struct es_value_filters value_filters;
     int64_t shards; /* 0 = by the value type */
     int64_t replicas;
     struct retention retention;

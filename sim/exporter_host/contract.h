@@ -43,6 +43,7 @@ struct sim_contract {
     uint32_t offered;   /* it has accept_record, or purge */
     uint32_t used;      /* or would have */
     bool rejects_args;  /* strict_args has found an unknown one */
+    bool is_bundled;    /* its accept_record is part of the broker, and needs no capability */
     bool has_filtered;  /* accept_record has rejected the last record */
 };
 

@@ -179,6 +179,11 @@ static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_nod
     ctx->waits_for = WG_POSITION_NONE;
     ctx->contract.available = sim_contract_of_version(broker->zeebe_version);
     ctx->contract.offered = wg_loader_offers(ctx->plugin);
+    const char *type = port->options.exporters[exporter].type;
+    if (type != NULL && strcmp(type, "elasticsearch") == 0 && ctx->plugin->accept_record != NULL) {
+        ctx->contract.is_bundled = true; /* it filters in 8.9, before the API has that method */
+        ctx->contract.offered &= ~WG_EXPORTER_CAN_ACCEPT_RECORD;
+    }
     sim_sink_session_init(&ctx->session, port->sinks[exporter], ctx->node,
                           (wg_partition_id)partition, ctx->instance);
     return ctx;
@@ -564,7 +569,8 @@ static int32_t call_export(struct wg_exporter_ctx *ctx) {
         .request_tool_name = {(const char *)from->request_tool_name.ptr,
                               from->request_tool_name.len}};
     enter(ctx, SIM_IN_EXPORT);
-    if ((ctx->contract.offered & ctx->contract.available & WG_EXPORTER_CAN_ACCEPT_RECORD) != 0) {
+    if (ctx->contract.is_bundled ||
+        (ctx->contract.offered & ctx->contract.available & WG_EXPORTER_CAN_ACCEPT_RECORD) != 0) {
         int32_t answer = ctx->plugin->accept_record(ctx->self, &record);
         ctx->contract.has_filtered = answer == WG_EXPORTER_FILTERED;
         if (answer != WG_EXPORTER_OK || ctx->hangs) {

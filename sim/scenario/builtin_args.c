@@ -67,6 +67,9 @@ static bool is_one_of(const char *key, const char *const *names) {
 static json_t *typed(const struct sim_field *field, json_t *value) {
     const char *text = json_string_value(value);
     uint64_t number;
+    if (field->shape == SIM_SHAPE_NAMES) {
+        return text != NULL && strstr(text, "${") != NULL ? NULL : sim_search_arg_names(value);
+    }
     if (field->shape == SIM_SHAPE_TEXT && json_is_integer(value)) {
         return json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value));
     }

@@ -8,6 +8,7 @@
     ARG(key, SIM_SHAPE_ARG_COUNT, least, NULL, about, standard, NULL)
 #define FLAG(key, about, standard) ARG(key, SIM_SHAPE_BY_READER, 0, &flags, about, standard, NULL)
 #define SWITCH(key, standard) FLAG(key, "Whether to export records of this type.", standard)
+#define FILTER(key, about) ARG(key, SIM_SHAPE_NAMES, 0, NULL, "From 8.9: " about, NULL, NULL)
 #define SECTION(key, about, table) ARG(key, SIM_SHAPE_BY_READER, 0, NULL, about, NULL, &table)
 #define QUIRKS(words)                                                                              \
     ARG("quirks", SIM_SHAPE_NAMES, 0, &words,                                                      \
@@ -58,6 +59,17 @@ static const struct sim_field record_index_rows[] = {
     FLAG("optimizeModeEnabled",
          "From 8.9: export exactly the events that Optimize reads, whatever the other keys say.",
          "false (8.10: true)"),
+    FILTER("variableNameInclusionExact", "export only variables with these names."),
+    FILTER("variableNameInclusionStartWith", "export only variables with these prefixes."),
+    FILTER("variableNameInclusionEndWith", "export only variables with these suffixes."),
+    FILTER("variableNameExclusionExact", "leave out variables with these names."),
+    FILTER("variableNameExclusionStartWith", "leave out variables with these prefixes."),
+    FILTER("variableNameExclusionEndWith", "leave out variables with these suffixes."),
+    FILTER("variableValueTypeInclusion",
+           "export only variables of these types: String, Number, Boolean, Object or Null."),
+    FILTER("variableValueTypeExclusion", "leave out variables of these types."),
+    FILTER("bpmnProcessIdInclusion", "export only the records of these processes."),
+    FILTER("bpmnProcessIdExclusion", "leave out the records of these processes."),
     SWITCH("event", "true"),
     SWITCH("command", "false"),
     SWITCH("rejection", "false"),

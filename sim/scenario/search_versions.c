@@ -72,10 +72,50 @@ static bool is_unsimulated(const struct walk *walk, const struct sim_table *tabl
     return has_version && !is_misspelt(table, key);
 }
 
+static bool is_value_filter(const char *key) {
+    return strstr(key, "Inclusion") != NULL || strstr(key, "Exclusion") != NULL;
+}
+
+static void add_separated_names(json_t *names, const char *text) {
+    while (*(text += strspn(text, ", ")) != '\0') {
+        size_t len = strcspn(text, ",");
+        while (text[len - 1] == ' ') {
+            len--;
+        }
+        json_array_append_new(names, json_stringn(text, len));
+        text += len;
+    }
+}
+
+/* YAML reads the type Null, without quotes, as no value. */
+static json_t *as_name(json_t *item) {
+    return json_is_null(item)      ? json_string("Null")
+           : json_is_integer(item) ? json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(item))
+                                   : json_incref(item);
+}
+
+json_t *sim_search_arg_names(json_t *value) {
+    json_t *names = sim_must(json_array()), *item;
+    const char *key;
+    if (json_is_string(value)) {
+        add_separated_names(names, json_string_value(value));
+    } else if (json_is_number(value) || json_is_boolean(value)) {
+        json_array_append_new(names, as_name(value));
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        json_array_append_new(names, as_name(json_array_get(value, i)));
+    }
+    json_object_foreach(value, key, item) {
+        json_array_append_new(names, as_name(key[strspn(key, "0123456789")] == 0 ? item : value));
+    }
+    return names;
+}
+
 bool sim_search_arg_exists(uint32_t version, const char *key) {
     const struct wg_zeebe_traits *traits = &wg_zeebe_traits[version];
     return (traits->exports_for_optimize || strcmp(key, "includeEnabledRecords") != 0) &&
-           (traits->optimize_mode || strcmp(key, "optimizeModeEnabled") != 0);
+           (traits->optimize_mode ||
+            (strcmp(key, "optimizeModeEnabled") != 0 && !is_value_filter(key)));
 }
 
 static void warn(struct walk *walk, const struct sim_yaml_node *key, const char *message) {
@@ -112,6 +152,8 @@ static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
         }
         if (field->table != NULL && value->kind == SIM_YAML_MAPPING) {
             adapt_section(walk, value, field->table, member);
+        } else if (is_value_filter(field->key)) {
+            json_object_set_new(args, field->key, sim_search_arg_names(member));
         }
         json_decref(member);
     }

@@ -15,5 +15,9 @@ uint32_t sim_first_version(const struct sim_loader *loader);
 bool sim_search_arg_exists(uint32_t version, const char *key);
 /* The row for `key` in any of Spring's spellings, or NULL. */
 const struct sim_field *sim_search_arg_like(const struct sim_table *table, const char *key);
+/* The value of a filter by variable or process ID as a list of strings. Spring also takes names
+ * with commas between them, and a mapping with numbers as keys. A new reference; what is no list
+ * of names is left for the exporter to reject. */
+struct json_t *sim_search_arg_names(struct json_t *value);
 
 #endif

@@ -79,6 +79,9 @@ struct layout_name {
 /* False if the index is not one of that exporter's. */
 bool layout_parse_name(const struct layout_plan *plan, text_view name, struct layout_name *ret);
 
+/* --- layout_filters.c; `index`: from sim_service_value_filters --- */
+bool layout_wants_record(struct text *buffer, text_view index, const struct wg_record *record);
+
 /* --- layout.c --- */
 /* Reports a violation by the sender of the request, once per exporter. */
 void layout_report(struct search_layout *layout, const char *reason, const char *format, ...)

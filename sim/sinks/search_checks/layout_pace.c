@@ -39,6 +39,8 @@ struct instance {
     bool has_archived; /* that request completed a move */
     uint64_t component; /* a hash of the component template that it has put last, ... */
     wg_position taken_at_component; /* ... and `taken` at that time */
+    text_view filters;              /* sim_service_value_filters */
+    bool is_excluded;               /* by them: the record of the current call */
 };
 
 struct layout_pace {
@@ -93,12 +95,17 @@ static int64_t incident_position_of(const struct sim_fact *fact) {
                        WG_POSITION_NONE);
 }
 
-static void on_call(struct instance *instance, const struct sim_fact *fact) {
+static void on_call(struct search_layout *layout, struct instance *instance,
+                    const struct sim_fact *fact) {
     if (fact->c == WG_PLUGIN_OPEN) {
         *instance = (struct instance){.number = fact->a,
                                       .taken = WG_POSITION_NONE,
                                       .acknowledged = WG_POSITION_NONE,
                                       .incident_position = incident_position_of(fact)};
+        instance->filters =
+            sim_service_value_filters(layout->engine->service, fact->node, (uint32_t)fact->b);
+    } else if (fact->c == WG_PLUGIN_EXPORT && instance->filters.len > 0) {
+        instance->is_excluded = !layout_wants_record(&layout->name, instance->filters, fact->ptr);
     }
     instance->has_sent_bulk = instance->must_split = false;
     instance->failed_setup[0] = '\0';
@@ -125,6 +132,13 @@ static void on_return(struct search_layout *layout, struct instance *instance,
     if (kind == WG_PLUGIN_EXPORT && is_ok) {
         instance->taken = (wg_position)fact->d;
     }
+    if (kind == WG_PLUGIN_EXPORT &&
+        (fact->c & 0xff) == (instance->is_excluded ? WG_PLUGIN_OK : WG_PLUGIN_FILTERED)) {
+        layout_report_on(layout, (uint32_t)fact->b, fact->partition,
+                         sim_reason_position("wrong-filter", (wg_position)fact->d),
+                         "%s record %lld, contrary to its filters by variable and process ID",
+                         is_ok ? "accepted" : "filtered out", (long long)fact->d);
+    }
     if (is_ok && instance->failed_setup[0] != '\0') {
         layout_report_on(layout, (uint32_t)fact->b, fact->partition, FAILURE_IGNORED,
                          "went on although its request for %s had failed", instance->failed_setup);
@@ -149,7 +163,7 @@ static void on_return(struct search_layout *layout, struct instance *instance,
 static void on_fact(struct search_layout *layout, struct instance *instance,
                     const struct sim_fact *fact) {
     if (fact->kind == SIM_FACT_PLUGIN_CALL) {
-        on_call(instance, fact);
+        on_call(layout, instance, fact);
     } else if (fact->a == instance->number && fact->kind == SIM_FACT_PLUGIN_ACK) {
         on_acknowledgement(layout, instance, fact);
     } else if (fact->a == instance->number) {

@@ -5,6 +5,7 @@
  * exporter, which each replica makes from its own row, and with builds whose filters differ, which
  * count different records. Two instances therefore share a numbering only where that is certain.
  * Memory: 32 bytes per restart of the counters and per restore. */
+#include "exporters/common/json_scan.h"
 #include "sim/base/memory.h"
 #include "sim/judges/models/models.h"
 #include "sim/sinks/services/internal.h"
@@ -47,10 +48,35 @@ void sim_numbering_done(struct sim_writer *writer) {
     free(writer->filter_on);
 }
 
+/* The filters by variable and process ID are the only lists in `index`. 0 = there are none. */
+static uint64_t hash_value_filters(text_view index) {
+    uint64_t hash = 0;
+    for (struct scan member = scan_members(index); scan_next(&member);) {
+        if (scan_begins(member.value, '[')) {
+            hash += wg_hash_bytes(member.value.ptr, member.value.len,
+                                  wg_hash_bytes(member.name.ptr, member.name.len, 0));
+        }
+    }
+    return hash;
+}
+
+text_view sim_service_value_filters(const struct sim_service *service, wg_node_id node,
+                                    uint32_t exporter) {
+    const struct sim_exporter_options *build = sim_services_build_on(service->all, node, exporter);
+    if (build->type == NULL || strcmp(build->type, "elasticsearch") != 0) {
+        return TEXT_NONE;
+    }
+    text_view index = scan_get(text_of(build->args_json == NULL ? "" : build->args_json), "index");
+    return hash_value_filters(index) == 0 ? TEXT_NONE : index;
+}
+
 void sim_numbering_filtered(struct sim_services *services, const struct sim_fact *fact) {
     if (fact->node < services->ports.scenario->cluster.brokers) {
-        sim_writer_of(services, (uint32_t)fact->b, fact->partition)->filter_on[fact->node] =
-            fact->ptr == NULL ? 0 : wg_hash_bytes(fact->ptr, fact->len, 0);
+        uint32_t exporter = (uint32_t)fact->b;
+        text_view index =
+            sim_service_value_filters(sim_service_of(services, exporter), fact->node, exporter);
+        sim_writer_of(services, exporter, fact->partition)->filter_on[fact->node] =
+            fact->ptr == NULL ? 0 : wg_hash_bytes(fact->ptr, fact->len, hash_value_filters(index));
     }
 }
 

@@ -194,6 +194,10 @@ wg_position sim_service_leader_position(const struct sim_service *service, uint3
  * WG_POSITION_MAX while it is. */
 wg_position sim_service_owed_after(const struct sim_service *service, uint32_t exporter,
                                    wg_partition_id partition);
+/* The argument `index` of the `elasticsearch` exporter that runs on that broker, if it has filters
+ * by variable or process ID; else empty. */
+text_view sim_service_value_filters(const struct sim_service *service, wg_node_id node,
+                                    uint32_t exporter);
 /* Whether the scenario may lose committed records on purpose. */
 bool sim_service_exceeds_budget(const struct sim_service *service);
 /* As judge_weigh; `rule` is an enum judge_rule_number. */

@@ -3,6 +3,7 @@
 #include "exporters/elasticsearch/value_types.h"
 #include "sim/sweep/swarm/parts.h"
 #include "sim/world/kernel/assert.h"
+#include "waggle/zeebe_version.h"
 
 #include <stdio.h>
 
@@ -129,13 +130,40 @@ static void draw_retention(struct swarm_writer *w, const struct swarm_search_exp
     swarm_close(w);
 }
 
-static void draw_args(struct swarm_writer *w, const struct swarm_search_exporter *exporter) {
+static const struct swarm_option variable_filters[] = {
+    {"variableNameInclusionExact", 20, "[payload]|[a, b, key]|[pay]"},
+    {"variableNameInclusionStartWith", 20, "[pay]|[choice, loop, k]|[load]"},
+    {"variableNameInclusionEndWith", 20, "[load]|[et, Counter]|[pay]"},
+    {"variableNameExclusionExact", 20, "[payload]|[a, key]|[load]"},
+    {"variableNameExclusionStartWith", 20, "[p]|[loop, b]|[load]"},
+    {"variableNameExclusionEndWith", 20, "[d]|[ey, a]|[pay]"},
+    {"variableValueTypeInclusion", 25, "[String]|[Number, Boolean]|[Object, String]"},
+    {"variableValueTypeExclusion", 25, "[String]|[Number]|[Object, \"Null\"]"},
+    {0},
+};
+
+static void draw_value_filters(struct swarm_draw *d) {
+    static const char *const keys[] = {"bpmnProcessIdInclusion", "bpmnProcessIdExclusion"};
+    swarm_options(&d->w, variable_filters);
+    for (size_t i = 0; i < 2 && d->process_count > 0; i++) {
+        if (swarm_chance(&d->w, 25)) {
+            swarm_put(&d->w, keys[i], "[%s]",
+                      d->processes[swarm_below(&d->w, d->process_count)].id);
+        }
+    }
+}
+
+static void draw_args(struct swarm_draw *d, const struct swarm_search_exporter *exporter) {
+    struct swarm_writer *w = &d->w;
     swarm_open_mapping(w, "args");
     put_kept(w, exporter->args);
     swarm_pick(w, "bulk", exporter->is_camunda ? camunda_bulks : elasticsearch_bulks);
     swarm_open_mapping(w, "index");
     put_kept(w, exporter->index);
     swarm_options(w, sizes);
+    if (!exporter->is_camunda && d->version >= WG_ZEEBE_8_9 && swarm_chance(w, 50)) {
+        draw_value_filters(d);
+    }
     swarm_close(w);
     bool is_in_history = exporter->is_camunda && swarm_chance(w, 75);
     if (exporter->is_camunda) {
@@ -160,7 +188,7 @@ static void draw_exporter(struct swarm_draw *d, bool is_camunda, text_view prefi
     d->has_camunda_exporter |= is_camunda;
     swarm_open_exporter(d, is_camunda ? "camunda" : "elasticsearch", "search");
     draw_kept(d, exporter, prefix);
-    draw_args(&d->w, exporter);
+    draw_args(d, exporter);
     swarm_close(&d->w);
 }
 
@@ -184,6 +212,6 @@ void swarm_draw_search_build(struct swarm_draw *d) {
         &d->search_exporters[swarm_below(&d->w, d->search_exporter_count)];
     swarm_put(&d->w, "exporter", "%s", d->exporters[exporter->number]);
     swarm_open_mapping(&d->w, "build");
-    draw_args(&d->w, exporter);
+    draw_args(d, exporter);
     swarm_close(&d->w);
 }

@@ -50,6 +50,15 @@ struct wg_phrase wg_growth_note(const struct wg_growth_summary *summary) {
     return (struct wg_phrase){""};
 }
 
+const struct wg_growth *wg_growth_first_behind(const struct wg_growth_summary *summary) {
+    for (uint32_t i = 0; i < summary->count; i++) {
+        if (wg_growth_falls_behind(&summary->sinks[i])) {
+            return &summary->sinks[i];
+        }
+    }
+    return NULL;
+}
+
 struct wg_phrase wg_task_pace_line(const struct wg_growth *growth) {
     return wg_phrase("%s of %s %s", wg_task_name(growth), growth->exporter,
                      wg_task_pace_phrase(growth).text);

@@ -17,6 +17,8 @@ struct wg_growth_summary {
 void wg_growth_summary_add(struct wg_growth_summary *summary, const struct wg_usage *usage);
 /* WG_SINK_BYTES_NOTE, and which run the figures are from; empty if none was measured. */
 struct wg_phrase wg_growth_note(const struct wg_growth_summary *summary);
+/* The first sink whose task cannot keep up, or NULL. */
+const struct wg_growth *wg_growth_first_behind(const struct wg_growth_summary *summary);
 /* "the archiver of webapps cannot keep up: ..." */
 struct wg_phrase wg_task_pace_line(const struct wg_growth *growth);
 /* Calls `put` with each line, which is not escaped. */

@@ -3,8 +3,10 @@
 
 #include "reports/figures.h"
 #include "reports/not_checked.h"
+#include "reports/steps.h"
+#include "reports/usage.h"
 
-#define MOST_CLAUSES 6u
+#define MOST_CLAUSES 9u
 
 struct clauses {
     struct wg_phrase all[MOST_CLAUSES];
@@ -57,8 +59,45 @@ static struct clauses caveats_of(const struct wg_run_result *runs, uint32_t coun
     return clauses;
 }
 
+static void add_limits(struct clauses *clauses, const struct wg_run_result *runs, uint32_t count) {
+    const struct wg_growth *behind = NULL;
+    int64_t full_ns = -1;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct wg_usage *usage = count > 1 && runs[i].drawn ? NULL : runs[i].usage;
+        if (usage != NULL && usage->full.periods > 0 && usage->full.total_ns > full_ns) {
+            full_ns = usage->full.total_ns;
+        }
+        for (uint32_t k = 0; usage != NULL && k < usage->sink_count; k++) {
+            behind = wg_growth_falls_behind(&usage->sinks[k]) ? &usage->sinks[k] : behind;
+        }
+    }
+    if (full_ns >= 0) {
+        add(clauses, wg_phrase("a disk was full for %s%s", count > 1 ? "up to " : "",
+                               wg_span(full_ns).text));
+    }
+    if (behind != NULL) {
+        add(clauses, wg_phrase("%s cannot keep up", wg_task_name(behind)));
+    }
+}
+
+/* What went wrong for an operator, although it violates no invariant. */
+static void add_warnings(struct clauses *clauses, const struct wg_run_result *runs,
+                         uint32_t count) {
+    for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
+        add(clauses, wg_steps_phrase(runs, count, outcome));
+    }
+    add_limits(clauses, runs, count);
+}
+
+struct wg_phrase wg_headline_warnings(const struct wg_run_result *runs, uint32_t count) {
+    struct clauses clauses = {.count = 0};
+    add_warnings(&clauses, runs, count);
+    return join(&clauses);
+}
+
 struct wg_phrase wg_headline_caveats(const struct wg_run_result *runs, uint32_t count) {
     struct clauses clauses = caveats_of(runs, count);
+    add_warnings(&clauses, runs, count);
     return join(&clauses);
 }
 

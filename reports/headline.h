@@ -5,11 +5,13 @@
 #include "reports/phrase.h"
 #include "reports/result.h"
 
+/* Steps that did not go as planned, full disks, and tasks that cannot keep up; or empty. */
+struct wg_phrase wg_headline_warnings(const struct wg_run_result *runs, uint32_t count);
 /* What a reader would wrongly take for granted from "passed": lost and skipped records, losses that
- * could not be counted, and checks that were not made. Empty if there is none of these. */
+ * could not be counted, checks that were not made, and the warnings. Empty if there are none. */
 struct wg_phrase wg_headline_caveats(const struct wg_run_result *runs, uint32_t count);
 /* For one run that passed without violations: "nothing was lost, ...", or its caveats; then its
- * duplicates. */
+ * duplicates. It has no warnings. */
 struct wg_phrase wg_headline_of_pass(const struct wg_run_result *run);
 
 #endif

@@ -5,6 +5,7 @@
 #include "reports/failure_sentence.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -113,9 +114,21 @@ static void note_unseen(const char *scenario, const char *exporter, FILE *out) {
     fputs(": " WG_SINK_NOT_SEEN "\n", out);
 }
 
+static void note_step(const char *line, FILE *out) {
+    fputs("::notice title=waggle::", out);
+    put_escaped(line, false, out);
+    fputc('\n', out);
+}
+
 void wg_report_github(const struct wg_report *report, FILE *out) {
     uint32_t kinds = 0;
     wg_unseen_sinks(report, note_unseen, out);
+    wg_step_lines(report->runs, report->run_count, note_step, out);
+    struct wg_phrase steps =
+        wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);
+    if (steps.text[0] != '\0') {
+        fprintf(out, "::warning title=waggle::%s\n", steps.text);
+    }
     for (uint32_t i = 0; i < report->run_count; i++) {
         if (is_bad(&report->runs[i]) && is_first(report, i)) {
             kinds++;

@@ -9,6 +9,7 @@
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
+#include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/tolerated.h"
 #include "reports/text.h"
@@ -169,13 +170,16 @@ static void print_indented(const char *line, FILE *out) {
 
 /* Of many scenarios only what nobody would guess from the table: it must stay in sight. */
 static void print_exceptions(const struct wg_summary *summary, bool *any, FILE *out) {
-    struct wg_phrase lines[WG_FIGURE_KINDS + 2];
+    struct wg_phrase lines[WG_FIGURE_KINDS + 3];
     uint32_t count = 0;
     if (summary->refusal != NULL) {
         lines[count++] = wg_refusal_phrase(summary);
     }
     if (summary->usage.full_runs > 0) {
         lines[count++] = wg_usage_full_line(&summary->usage);
+    }
+    if (wg_growth_first_behind(&summary->growth) != NULL) {
+        lines[count++] = wg_task_pace_line(wg_growth_first_behind(&summary->growth));
     }
     for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
         if (wg_summary_stands_out(summary, kind)) {
@@ -225,6 +229,7 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     fputc('\n', out);
     wg_report_coverage(report, out);
     print_tolerated(report, out);
+    wg_step_lines(report->runs, report->run_count, print_line, out);
     wg_unseen_sinks(report, print_unseen, out);
     wg_not_checked_lines(report->runs, report->run_count, print_line, out);
     wg_excused_lines(report->runs, report->run_count, EXCUSES_SHOWN, report->shows_excused,
@@ -234,8 +239,11 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
         print_failure(report, &groups.all[i], out);
     }
     wg_failure_groups_done(&groups);
-    fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed,
-            totals.failed + totals.errors, totals.skipped);
+    struct wg_phrase steps =
+        wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);
+    fprintf(out, "%u passed, %u failed, %u skipped%s%s\n", totals.passed,
+            totals.failed + totals.errors, totals.skipped, steps.text[0] == '\0' ? "" : "; ",
+            steps.text);
 }
 
 static void print_situations(const struct wg_reached *reached, FILE *out) {
@@ -333,6 +341,7 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     wg_summary_lines(&summary, print_indented, out);
     wg_usage_detail_lines(&summary.usage, print_indented, out);
     wg_summary_done(&summary);
+    wg_step_lines(run, 1, print_indented, out);
     wg_not_checked_lines(run, 1, print_indented, out);
     wg_excused_lines(run, 1, UINT32_MAX, NULL, print_indented, out);
     print_exports(run, out);

@@ -8,6 +8,7 @@
 #include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
+#include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
@@ -159,11 +160,13 @@ static void print_unseen(const char *scenario, const char *exporter, FILE *out) 
 /* The figures of a scenario, and what its passes do not claim. */
 static void print_output(const struct wg_report *part, FILE *out) {
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
-    if (summary.exporter_count > 0 ||
+    if (summary.exporter_count > 0 || wg_any_step_issue(part->runs, part->run_count) ||
         wg_not_checked_phrase(part->runs, part->run_count).text[0] != '\0') {
         fputs("    <system-out>", out);
         wg_unseen_sinks(part, print_unseen, out);
         wg_summary_figure_lines(&summary, print_line, out);
+        wg_growth_lines(&summary.growth, print_line, out);
+        wg_step_lines(part->runs, part->run_count, print_line, out);
         wg_not_checked_lines(part->runs, part->run_count, print_line, out);
         fputs("</system-out>\n", out);
     }

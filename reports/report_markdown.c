@@ -9,6 +9,7 @@
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
+#include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/text.h"
 #include "reports/tolerated.h"
@@ -255,6 +256,10 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     if (totals.failed + totals.errors > 0) {
         fputs("\n## Failures\n", out);
         put_failures(report, out);
+    }
+    if (wg_any_step_issue(report->runs, report->run_count)) {
+        fputs("\n## Steps that did not go as planned\n\n", out);
+        wg_step_lines(report->runs, report->run_count, put_item, out);
     }
     put_summaries(report, out);
     if (wg_not_checked_phrase(report->runs, report->run_count).text[0] != '\0') {

@@ -2,6 +2,7 @@
 #include "reports/report_table.h"
 
 #include "reports/figures.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 
 #include <string.h>
@@ -72,7 +73,9 @@ static void fill_row(const struct wg_report *part, struct wg_table_row *row) {
     snprintf(row->cells[0], WG_TABLE_CELL, "%s", part->runs[0].scenario);
     snprintf(row->cells[1], WG_TABLE_CELL, "%u/%u", totals.passed,
              totals.passed + totals.failed + totals.errors + totals.skipped);
-    snprintf(row->cells[2], WG_TABLE_CELL, "%s", verdict_of(totals));
+    struct wg_phrase steps = wg_steps_phrase(part->runs, part->run_count, WG_STEP_NOT_SIMULATED);
+    snprintf(row->cells[2], WG_TABLE_CELL, "%s%s", verdict_of(totals),
+             steps.text[0] == '\0' ? "" : " (partly simulated)");
     wg_format_time(sum.sim_ns, row->cells[3], WG_TABLE_CELL);
     uint64_t ratio = sum.wall_ns > 0 ? (uint64_t)(sum.sim_ns / sum.wall_ns) : 0;
     snprintf(row->cells[4], WG_TABLE_CELL, "%.40sx", wg_count(ratio).text);

@@ -1,6 +1,7 @@
 /* Frees results. */
 #include "reports/result.h"
 
+#include "reports/steps.h"
 #include "reports/usage.h"
 
 #include <stdlib.h>
@@ -69,6 +70,7 @@ void wg_run_result_done(struct wg_run_result *result) {
         wg_result_answer_done(&result->answers[i]);
     }
     free(result->answers);
+    wg_step_issues_free(result);
     for (uint32_t i = 0; i < result->log_count; i++) {
         free(result->logs[i].exporter);
         free(result->logs[i].level);

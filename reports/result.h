@@ -144,7 +144,8 @@ struct wg_result_hit { /* a fault that hit an operation on an exporter's sink */
     int64_t at_ns;
 };
 
-struct wg_usage; /* usage.h */
+struct wg_step_issue; /* steps.h */
+struct wg_usage;      /* usage.h */
 
 struct wg_run_result {
     char *scenario, *scenario_path;
@@ -182,6 +183,8 @@ struct wg_run_result {
     uint32_t metric_count;
     struct wg_result_answer *answers; /* in the order in which they came */
     uint32_t answer_count;
+    struct wg_step_issue *step_issues;
+    uint32_t step_issue_count;
     struct wg_result_log *logs; /* in order of at_ns */
     uint32_t log_count;
     uint64_t logs_dropped;

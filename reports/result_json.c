@@ -2,6 +2,7 @@
  * may change. */
 #include "reports/result_json.h"
 #include "reports/figures.h"
+#include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/usage.h"
 #include "sim/base/memory.h"
@@ -288,6 +289,15 @@ static json_t *answers(const struct wg_run_result *result) {
     return list;
 }
 
+static void set_steps(json_t *object, const struct wg_run_result *result) {
+    if (result->answer_count > 0) {
+        set(object, "answers", answers(result));
+    }
+    if (result->step_issue_count > 0) {
+        set(object, "step_issues", wg_step_issues_to_json(result));
+    }
+}
+
 json_t *wg_hits_to_json(const struct wg_run_result *result) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->hit_count; i++) {
@@ -376,9 +386,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
         set(object, "judged", numbers(result->judged, result->judged_count));
     }
     set(object, "metrics", counters(result->metrics, result->metric_count));
-    if (result->answer_count > 0) {
-        set(object, "answers", answers(result));
-    }
+    set_steps(object, result);
     if (result->drawn) {
         set(object, "drawn", json_true());
     }

@@ -62,14 +62,27 @@ static void put_root_cause(const struct wg_run_view *view) {
     wg_html(view->out, "<p class=\"lead\">Next step: %s</p>\n", wg_advice(cause));
 }
 
-static void put_verdict(const struct wg_run_view *view, const char *tag) {
+static void put_headline(const struct wg_run_view *view, const char *tag) {
     const struct wg_run_result *run = view->run;
+    struct wg_phrase warnings = wg_headline_warnings(run, 1);
     bool red = wg_run_is_red(run);
-    wg_html(view->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", run->scenario,
-            wg_phrase("seed %" PRIu64, run->seed).text, wg_span(run->sim_ns).text);
+    if (run->verdict == WG_PASSED && run->violation_count == 0 && warnings.text[0] != '\0') {
+        wg_html(view->out, "<%s>Passed, but <span class=\"bad\">%s</span>.</%s>\n", tag,
+                wg_html_glued(warnings.text).text, tag);
+        wg_html(view->out, "<p class=\"lead\">%s.</p>\n",
+                wg_sentence(wg_headline_of_pass(run).text).text);
+        return;
+    }
     wg_html(view->out, "<%s><span class=\"%s\">%s:</span> %s.</%s>\n", tag, red ? "bad" : "ink",
             wg_sentence(wg_verdict_name(run->verdict)).text,
             (red ? failure_phrase(view) : success_phrase(view)).text, tag);
+}
+
+static void put_verdict(const struct wg_run_view *view, const char *tag) {
+    const struct wg_run_result *run = view->run;
+    wg_html(view->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", run->scenario,
+            wg_phrase("seed %" PRIu64, run->seed).text, wg_span(run->sim_ns).text);
+    put_headline(view, tag);
     if (run->error != NULL) {
         wg_html(view->out, "<p class=\"lead\">%s</p>\n", run->error);
     } else if (view->finding.violation != NULL && view->finding.loss == NULL) {

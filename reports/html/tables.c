@@ -8,6 +8,7 @@
 #include "reports/html/kinds.h"
 #include "reports/html/usage.h"
 #include "reports/not_checked.h"
+#include "reports/steps.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
@@ -34,6 +35,7 @@ static void put_excuse(const char *line, FILE *out) {
 }
 
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+    wg_step_lines(runs, count, put_lead, out);
     wg_not_checked_lines(runs, count, put_lead, out);
     if (wg_any_excused(runs, count)) {
         fputs("<details><summary>Explained by faults or limits</summary><ul>\n", out);

@@ -5,6 +5,7 @@
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
+#include "sim/world/spec/unsimulated.h"
 
 #include <string.h>
 
@@ -32,6 +33,24 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     return true;
 }
 
+/* The loader has warned of each step that is not simulated. */
+static void print_verdict(const struct cli_selection *selection) {
+    uint32_t unsimulated = 0;
+    for (uint32_t i = 0; i < selection->count; i++) {
+        const struct sim_scenario *scenario = selection->scenarios[i];
+        for (uint32_t step = 0; step < scenario->step_count; step++) {
+            unsimulated += sim_step_why_unsimulated(scenario, &scenario->steps[step]) != NULL;
+        }
+    }
+    printf("%u %s valid", selection->count,
+           selection->count == 1 ? "scenario is" : "scenarios are");
+    if (unsimulated > 0) {
+        printf(", but %u %s not simulated", unsimulated,
+               unsimulated == 1 ? "step is" : "steps are");
+    }
+    putchar('\n');
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {.path_count = 0};
     struct cli_selection selection;
@@ -51,8 +70,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         for (uint32_t i = 0; i < selection.count; i++) {
             sim_run_size_print(selection.scenarios[i], stdout);
         }
-        printf("%u %s valid\n", selection.count,
-               selection.count == 1 ? "scenario is" : "scenarios are");
+        print_verdict(&selection);
     }
     cli_selection_done(&selection);
     return status;

@@ -2,6 +2,7 @@
 #include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
 #include "sim/world/spec/step_table.h"
+#include "sim/world/spec/unsimulated.h"
 
 #include <string.h>
 
@@ -247,6 +248,19 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
     }
 }
 
+static void warn_of_unsimulated(struct sim_loader *loader, const struct sim_yaml_node *list) {
+    const struct sim_scenario *scenario = loader->scenario;
+    for (uint32_t i = 0; i < scenario->step_count; i++) {
+        const char *reason = sim_step_why_unsimulated(scenario, &scenario->steps[i]);
+        if (reason != NULL) {
+            struct sim_diagnostic *entry =
+                sim_load_error(loader, sim_find_key(list->items[i], "request"),
+                               SIM_WG_NOT_SIMULATED, "step %u has no effect. %s", i + 1, reason);
+            sim_diagnostics_only_warn(loader->diagnostics, entry);
+        }
+    }
+}
+
 void sim_read_steps(struct sim_loader *loader, const struct sim_yaml_node *node,
                     const struct sim_field *field, void *target) {
     (void)field;
@@ -254,6 +268,7 @@ void sim_read_steps(struct sim_loader *loader, const struct sim_yaml_node *node,
     scenario->steps = sim_load_list(loader, node, sizeof *scenario->steps, SIM_STEPS_MAX, read_one,
                                     &scenario->step_count);
     if (loader->diagnostics->errors == 0) {
+        warn_of_unsimulated(loader, node);
         sim_load_upgrades(loader, node);
     }
 }

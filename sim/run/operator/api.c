@@ -512,6 +512,7 @@ void sim_operator_end(struct sim_cluster *c, struct wg_run_result *result) {
     result->answer_count = m->answer_count;
     m->answers = NULL;
     m->answer_count = 0;
+    sim_step_issues_fill(c, result);
 }
 
 uint64_t sim_operator_matches(const struct sim_cluster *c, uint32_t expectation) {

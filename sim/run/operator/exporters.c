@@ -29,6 +29,7 @@ struct sim_exporter_changes {
     uint64_t last_request, request; /* sent and not answered, 0 = none */
     uint64_t incarnation;           /* of broker 0 then */
     bool accepted, looking;
+    uint32_t accepted_step; /* that asked for the accepted one, or SIM_NO_STEP */
     struct change direct;    /* asked by somebody who is not to be helped: once, whatever waits */
     uint64_t direct_request; /* 0 = none */
     uint64_t direct_incarnation;
@@ -166,6 +167,7 @@ bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t 
 
 static void note_accepted(struct sim_cluster *c, const struct change *change) {
     uint64_t id = wg_node_last_change(c->brokers[0]->node) + c->operator->change.id_offset;
+    c->operator->changes->accepted_step = change->step;
     sim_cluster_change_begins(
         c, (struct sim_change){.id = id, .kind = change->kind, .exporter = change->exporter});
 }
@@ -274,6 +276,8 @@ void sim_operator_look_at_change(struct sim_cluster *c) {
         o->accepted = false;
         send(c);
     } else {
+        sim_step_note_wait(c, o->accepted ? o->accepted_step : SIM_NO_STEP, LOOK_EVERY,
+                           "it was accepted, but waited for every broker to apply it");
         look_later(c);
     }
 }

@@ -177,13 +177,8 @@ static void change(struct sim_cluster *c, uint32_t step, const json_t *body) {
     struct wg_write_limit_options limit =
         *wg_node_write_limit(c->brokers[sim_cluster_leader(c, 1)]->node);
     const char *wrong = read_limit(body, &limit);
-    const json_t *request = json_object_get(body, "request");
     if (wrong != NULL) {
         sim_respond_message(c, step, 400, "`%s` has a wrong type or is out of range", wrong);
-    } else if (request != NULL && !json_is_null(request)) {
-        sim_respond_message(c, step, 501,
-                            "Waggle does not simulate changing the request limit; set "
-                            "cluster.flowControl.request in the scenario");
     } else if (why_invalid(&limit) != NULL) {
         sim_respond_message(c, step, 500, "%s", why_invalid(&limit));
     } else {

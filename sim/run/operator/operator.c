@@ -35,6 +35,7 @@ void sim_operator_free(const struct sim_cluster *c) {
     sim_exporter_changes_free(o->changes);
     sim_api_free(o->api);
     sim_repairs_free(o->repairs);
+    judge_deque_free(&o->progress);
     free(o);
 }
 
@@ -107,6 +108,16 @@ static bool find_target(struct sim_cluster *c, const struct sim_step_options *st
     return true;
 }
 
+static void request_of_replica(struct sim_cluster *c, uint32_t index, wg_node_id node,
+                               wg_partition_id partition) {
+    struct sim_broker *broker = c->brokers[node];
+    if ((broker->node == NULL || broker->stopping) &&
+        sim_broker_actor(broker, partition, WG_ACTOR_PARTITION) != NULL) {
+        sim_step_note_failure(c, index, "the broker of a replica was down");
+    }
+    sim_operator_request(c, node, partition, c->scenario->steps[index].action);
+}
+
 static void perform(struct sim_cluster *c, uint32_t index) {
     const struct sim_step_options *step = &c->scenario->steps[index];
     wg_node_id only;
@@ -139,6 +150,8 @@ static void perform(struct sim_cluster *c, uint32_t index) {
         return;
     }
     if (c->operator->healing || !find_target(c, step, &only)) {
+        sim_step_note_failure(c, index, c->operator->healing ? "the chaos phase had already ended"
+                                                             : "no broker matched its target");
         return;
     }
     if (sim_step_has_answer(step)) {
@@ -150,7 +163,7 @@ static void perform(struct sim_cluster *c, uint32_t index) {
             bool meant = (only == WG_NODE_NONE || only == node) &&
                          (step->partition == 0 || step->partition == p);
             if (meant) {
-                sim_operator_request(c, node, p, step->action);
+                request_of_replica(c, index, node, p);
             }
         }
     }
@@ -169,12 +182,14 @@ void sim_operator_stop_waiting(struct sim_cluster *c) {
     uint32_t index = c->operator->waiting_step;
     if (index != SIM_NO_STEP) {
         c->operator->waiting_step = SIM_NO_STEP;
+        sim_step_note_trigger(c, index);
         perform(c, index);
     }
 }
 
 void sim_operator_wait_expires(struct sim_cluster *c, const struct sim_item *item) {
     if (c->operator->waiting_step == item->target) {
+        sim_step_note_wait(c, item->target, SIM_STEP_WAIT_LIMIT, "its event did not occur");
         sim_operator_stop_waiting(c);
     }
 }

@@ -3,6 +3,7 @@
 #define SIM_OPERATOR_PARTS_H
 
 #include "sim/run/cluster/cluster.h"
+#include "sim/base/grow.h"
 #include "sim/run/operator/operator.h"
 #include "waggle/management.h"
 
@@ -30,6 +31,7 @@ struct sim_rollout {
 enum sim_purge_phase { SIM_NO_PURGE, SIM_PURGE_WAITS, SIM_PURGE_STOPS, SIM_PURGE_STARTS };
 struct sim_purge {
     enum sim_purge_phase phase;
+    uint32_t step;
     wg_time stop_began;
     json_t *topology;    /* for GET /cluster while the brokers are away */
     int64_t last_backup; /* the highest ID that was used before the last purge */
@@ -51,10 +53,20 @@ struct sim_operator {
     struct sim_outside *outside;
     int64_t forgotten_backups; /* DELETE /backupRuntime/state has hidden those up to this ID */
     struct sim_stream targets; /* draws of steps with a random target */
+    struct judge_deque progress; /* by step, for step_issues.c */
     wg_time next_status_read;
     uint32_t waiting_step;     /* or SIM_NO_STEP */
     bool healing;              /* no steps any more */
 };
+
+/* --- step_issues.c: what no response shows; each `reason` is a literal ------------------------ */
+void sim_step_note_failure(struct sim_cluster *c, uint32_t step, const char *reason);
+/* Adds to its delay. `step` may be SIM_NO_STEP. */
+void sim_step_note_wait(struct sim_cluster *c, uint32_t step, wg_time time, const char *reason);
+/* Its `waitFor` is over. */
+void sim_step_note_trigger(struct sim_cluster *c, uint32_t step);
+/* The result must have its responses. */
+void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result);
 
 /* --- requests.c: what replicas were asked for, and asking again ------------------------------- */
 struct sim_requests *sim_requests_new(struct sim_cluster *c);

@@ -127,6 +127,9 @@ void sim_operator_look_at_purge(struct sim_cluster *c) {
     if (purge->phase == SIM_PURGE_WAITS && c->phase != SIM_PHASE_LIVENESS && !is_hindered(c)) {
         purge->phase = SIM_PURGE_STOPS;
         purge->stop_began = c->now;
+    } else if (purge->phase == SIM_PURGE_WAITS) {
+        sim_step_note_wait(c, purge->step, LOOK_EVERY,
+                           "it waited for a fault or another operation to end");
     }
     if (purge->phase == SIM_PURGE_STOPS && stop_brokers(c)) {
         purge->phase = is_hindered(c) ? SIM_PURGE_WAITS : SIM_PURGE_STARTS;
@@ -194,18 +197,12 @@ static void begin(struct sim_cluster *c, uint64_t id) {
 
 void sim_route_purge(struct sim_cluster *c, uint32_t step) {
     const char *request = c->scenario->steps[step].request;
-    const char *unpurgeable = sim_step_unpurgeable_exporter(c->scenario);
     uint64_t id = c->operator->change.last.id + 1;
     bool dry_run = false;
     if (request != NULL && !read_dry_run(request, &dry_run)) {
         sim_respond_message(c, step, 400, "`dryRun` must be true or false");
     } else if (!sim_gateway_traits(c)->purge) {
         sim_respond(c, step, 404, NULL); /* the upgrade has not reached broker 0 yet */
-    } else if (unpurgeable != NULL) {
-        sim_respond_message(c, step, 501,
-                            "Waggle does not simulate a purge with sink.url, a ring or a receiver, "
-                            "which exporter %s has",
-                            unpurgeable);
     } else if (sim_exporter_change_is_pending(c)) {
         sim_respond_message(c, step, 409, "Another change is in progress");
     } else if (c->brokers[0]->node == NULL) {
@@ -213,6 +210,7 @@ void sim_route_purge(struct sim_cluster *c, uint32_t step) {
     } else {
         sim_respond(c, step, 202, plan_json(c, id));
         if (!dry_run) {
+            c->operator->purge.step = step;
             begin(c, id);
         }
     }

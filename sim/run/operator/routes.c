@@ -3,6 +3,7 @@
 #include "sim/run/operator/parts.h"
 
 #include "sim/world/spec/step_table.h"
+#include "sim/world/spec/unsimulated.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -44,12 +45,6 @@ json_t *sim_json_instant(int64_t epoch_ms) {
 
 /* --- routes ----------------------------------------------------------------------------------- */
 
-static void reject_scaling(struct sim_cluster *c, uint32_t step) {
-    sim_respond_message(c, step, 501,
-                        "Waggle does not simulate scaling: brokers, partitions and replicas stay "
-                        "as the scenario sets them");
-}
-
 static const struct route {
     const char *method, *path;
     void (*respond)(struct sim_cluster *c, uint32_t step);
@@ -59,38 +54,16 @@ static const struct route {
     {"GET", "/health/liveness", sim_route_liveness},
     {"GET", "/health/startup", sim_route_liveness},
     {"GET", "/cluster", sim_route_cluster},
-    {"PATCH", "/cluster", reject_scaling},
     {"POST", "/cluster/purge", sim_route_purge},
     {"GET", "/flowControl", sim_route_get_flow_control},
     {"POST", "/flowControl", sim_route_set_flow_control},
 };
 
-/* What follows `folder` in the path, beginning with a slash or the query; NULL = another path. */
-static const char *below(const char *path, const char *folder) {
-    size_t len = strlen(folder);
-    return strncmp(path, folder, len) == 0 && strchr("/?", path[len]) != NULL ? path + len : NULL;
-}
-
-static bool names_other_tenant(const char *path) {
-    static const char key[] = "physicalTenant=", own[] = "default";
-    for (const char *at = strchr(path, '?'); at != NULL; at = strchr(at + 1, '&')) {
-        if (strncmp(at + 1, key, strlen(key)) != 0) {
-            continue;
-        }
-        const char *value = at + 1 + strlen(key);
-        size_t len = strcspn(value, "&");
-        if (len > 0 && (len != strlen(own) || strncmp(value, own, len) != 0)) {
-            return true;
-        }
-    }
-    return below(path, "/physical-tenants") != NULL;
-}
-
 static bool take_from_table(struct sim_cluster *c, uint32_t step, const char *method,
                             const char *path) {
     bool is_known = false;
     for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
-        const char *rest = below(path, routes[i].path);
+        const char *rest = sim_request_path_below(path, routes[i].path);
         if (rest == NULL || rest[0] == '/') {
             continue;
         }
@@ -112,20 +85,19 @@ bool sim_routes_take(struct sim_cluster *c, uint32_t step) {
     char method[SIM_METHOD_MAX + 1];
     snprintf(method, sizeof method, "%.*s", (int)strcspn(request, " "), request);
     bool has_runtime = sim_gateway_traits(c)->backup_runtime_route;
-    if (names_other_tenant(path)) {
-        sim_respond_message(c, step, 501,
-                            "Waggle does not simulate physical tenants other than \"default\"");
-    } else if (has_runtime && below(path, "/backupRuntime") != NULL) {
-        sim_route_backup_runtime(c, step, method, below(path, "/backupRuntime"));
-    } else if (has_runtime && below(path, "/backups") != NULL) {
+    const char *runtime_path = sim_request_path_below(path, "/backupRuntime");
+    const char *unsimulated = sim_step_why_unsimulated(c->scenario, &c->scenario->steps[step]);
+    if (sim_request_path_below(path, "/cluster/purge") != NULL && !sim_gateway_traits(c)->purge) {
+        return false;
+    }
+    if (unsimulated != NULL) {
+        sim_respond_message(c, step, 501, "%s", unsimulated);
+    } else if (has_runtime && runtime_path != NULL) {
+        sim_route_backup_runtime(c, step, method, runtime_path);
+    } else if (has_runtime && sim_request_path_below(path, "/backups") != NULL) {
         sim_respond_message(c, step, 404,
                             "From version 8.8, the endpoint is /actuator/backupRuntime; only a "
                             "standalone broker still has /actuator/backups");
-    } else if (below(path, "/cluster/purge") != NULL && !sim_gateway_traits(c)->purge) {
-        return false;
-    } else if (below(path, "/cluster/brokers") != NULL || below(path, "/cluster/changes") != NULL ||
-               below(path, "/cluster/routing-state") != NULL) {
-        reject_scaling(c, step);
     } else {
         return take_from_table(c, step, method, path);
     }

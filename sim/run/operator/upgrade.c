@@ -103,6 +103,12 @@ static bool advance(struct sim_cluster *c, struct sim_broker *broker) {
 void sim_operator_look_at_upgrade(struct sim_cluster *c) {
     struct sim_rollout *rollout = &c->operator->rollout;
     bool may_restart = !sim_operator_needs_all_brokers(c) && c->phase != SIM_PHASE_LIVENESS;
+    if (!may_restart || sim_broker_is_held_down(c, whose_turn(c)) ||
+        (c->brokers[whose_turn(c)]->upgrades > rollout->done &&
+         c->now > rollout->stop_began + SIM_STOP_GRACE + POSITION_WITHIN)) {
+        sim_step_note_wait(c, sim_upgrade_step(c->scenario, rollout->done + 1), LOOK_EVERY,
+                           "it waited for a broker to restart and rejoin its partitions");
+    }
     if (may_restart && advance(c, c->brokers[whose_turn(c)]) &&
         ++rollout->brokers_done == c->broker_count) {
         rollout->brokers_done = 0;

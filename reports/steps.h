@@ -1,0 +1,40 @@
+/* The steps of a scenario that were not simulated, failed or were delayed. This is `step_issues`
+ * in results. */
+#ifndef WG_REPORTS_STEPS_H
+#define WG_REPORTS_STEPS_H
+
+#include "reports/phrase.h"
+#include "reports/result.h"
+
+#include <stdio.h>
+
+struct json_t;
+
+enum wg_step_outcome { WG_STEP_NOT_SIMULATED, WG_STEP_FAILED, WG_STEP_DELAYED, WG_STEP_OUTCOMES };
+
+struct wg_step_issue {
+    uint32_t step; /* from 1 */
+    enum wg_step_outcome outcome;
+    char *name;   /* its `do`, or its request */
+    char *reason; /* for people */
+    int64_t at_ns, delay_ns;
+    bool expected; /* an `expect: answer` asks for that failure */
+};
+
+/* The functions below take runs in the order of their scenarios. They leave out sweeps in which
+ * each seed has drawn its own steps. */
+
+/* Calls `put` with a line for each step and outcome, which is not escaped. */
+void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
+                   void (*put)(const char *line, FILE *out), FILE *out);
+bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count);
+/* "1 step was not simulated", "2 steps failed"; empty if there are only expected ones, or none. */
+struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,
+                                 enum wg_step_outcome outcome);
+
+/* A new reference. */
+struct json_t *wg_step_issues_to_json(const struct wg_run_result *run);
+void wg_step_issues_from_json(const struct json_t *list, struct wg_run_result *run);
+void wg_step_issues_free(struct wg_run_result *run);
+
+#endif

@@ -40,6 +40,32 @@ static bool is(const char *text, const char *wanted) {
     return text != NULL && strcmp(text, wanted) == 0;
 }
 
+static struct wg_phrase amount(const struct wg_result_bound *bound, uint64_t value) {
+    if (is(bound->unit, "per_million")) {
+        return wg_phrase("%.8g%%", (double)value / 1e4);
+    }
+    if (!is(bound->unit, "bytes")) {
+        return wg_count(value);
+    }
+    bool round_alike = strcmp(wg_size(bound->value).text, wg_size(bound->limit).text) == 0;
+    return round_alike ? wg_counted(value, "byte") : wg_size(value);
+}
+
+struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation, bool is_worst) {
+    const struct wg_result_bound *bound = &violation->bound;
+    if (bound->subject == NULL) {
+        return is(violation->invariant, "expectation") && violation->line > 0 &&
+                       violation->message != NULL
+                   ? wg_phrase("%s", violation->message)
+                   : wg_rule_phrase(violation->invariant);
+    }
+    bool is_above = bound->value > bound->limit;
+    return wg_phrase("%s was %s%s, but should be at %s %s", bound->subject,
+                     !is_worst ? "" : is_above ? "up to " : "as low as ",
+                     amount(bound, bound->value).text, is_above ? "most" : "least",
+                     amount(bound, bound->limit).text);
+}
+
 static struct wg_phrase blame_exporter(const struct wg_result_violation *violation) {
     struct wg_phrase who = violation->exporter == NULL
                                ? wg_phrase("An exporter")
@@ -60,6 +86,9 @@ static struct wg_phrase blame_other(const struct wg_result_violation *violation)
                       : is(violation->blame, "sink")    ? "The sink"
                                                         : "The scenario's configuration";
     if (is(violation->invariant, "expectation")) {
+        if (violation->bound.subject != NULL) {
+            wg_phrase_add(&what, ": %s", wg_violation_phrase(violation, false).text);
+        }
         return wg_sentence(what.text);
     }
     if (violation->exporter == NULL) {

@@ -9,5 +9,8 @@
  * exporter's ID, so escape it like other input. */
 struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
                                      const struct wg_result_violation *violation);
+/* What it means that the invariant did not hold. An expectation is named, with its limit and the
+ * value; `is_worst` says that the value is the worst of several. */
+struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation, bool is_worst);
 
 #endif

@@ -36,7 +36,7 @@ static void free_not_checked(struct wg_result_not_checked *list, uint32_t count)
     free(list);
 }
 
-void wg_run_result_done(struct wg_run_result *result) {
+static void free_violations(struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->violation_count; i++) {
         free(result->violations[i].invariant);
         free(result->violations[i].blame);
@@ -46,7 +46,14 @@ void wg_run_result_done(struct wg_run_result *result) {
         free(result->violations[i].reason);
         free(result->violations[i].record_type);
         free(result->violations[i].location);
+        free(result->violations[i].bound.subject);
+        free(result->violations[i].bound.unit);
     }
+    free(result->violations);
+}
+
+void wg_run_result_done(struct wg_run_result *result) {
+    free_violations(result);
     free_not_checked(result->not_checked, result->not_checked_count);
     free_not_checked(result->excused, result->excused_count);
     for (uint32_t i = 0; i < result->export_count; i++) {
@@ -80,7 +87,6 @@ void wg_run_result_done(struct wg_run_result *result) {
     free_hits(result);
     free(result->stopped);
     free(result->metrics);
-    free(result->violations);
     free(result->exports);
     free(result->export_figures);
     free(result->latencies);
@@ -95,6 +101,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->judged);
     free(result->scenario);
     free(result->scenario_path);
+    free(result->question);
     free(result->error);
     free(result->replay);
     memset(result, 0, sizeof *result);

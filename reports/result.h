@@ -20,6 +20,13 @@
 
 enum wg_verdict { WG_PASSED, WG_FAILED, WG_ERROR, WG_SKIPPED };
 
+/* A figure that is outside the bounds of an expectation. */
+struct wg_result_bound {
+    char *subject; /* "the size of a log at its peak"; NULL = there is no such figure */
+    char *unit;    /* "count", "bytes" or "per_million" */
+    uint64_t value, limit;
+};
+
 struct wg_result_violation {
     char *invariant, *blame, *message;
     int64_t at_ns;
@@ -34,6 +41,7 @@ struct wg_result_violation {
     uint32_t line;           /* in the scenario file */
     char *location;          /* "file:line" of a failed assertion */
     uint64_t count;          /* of the unlisted violations that this one summarises */
+    struct wg_result_bound bound;
 };
 
 struct wg_result_not_checked { /* a check that was not made, or a failure that was excused */
@@ -149,6 +157,7 @@ struct wg_usage;      /* usage.h */
 
 struct wg_run_result {
     char *scenario, *scenario_path;
+    char *question; /* of the scenario, or NULL */
     uint64_t seed;
     enum wg_verdict verdict;
     char *error;         /* ERROR: what happened (crash, hang, internal) or NULL */

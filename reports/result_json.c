@@ -73,6 +73,12 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
     if (violation->count > 0) {
         set(object, "count", number(violation->count));
     }
+    if (violation->bound.subject != NULL) {
+        set(object, "subject", wg_json_text(violation->bound.subject));
+        set(object, "unit", wg_json_text(violation->bound.unit));
+        set(object, "value", number(violation->bound.value));
+        set(object, "limit", number(violation->bound.limit));
+    }
 }
 
 static json_t *violations(const struct wg_run_result *result) {
@@ -387,6 +393,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     }
     set(object, "metrics", counters(result->metrics, result->metric_count));
     set_steps(object, result);
+    if (result->question != NULL) {
+        set(object, "question", wg_json_text(result->question));
+    }
     if (result->drawn) {
         set(object, "drawn", json_true());
     }

@@ -44,6 +44,9 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->line = (uint32_t)number_of(object, "line");
     violation->location = text_of(object, "location");
     violation->count = number_of(object, "count");
+    violation->bound =
+        (struct wg_result_bound){text_of(object, "subject"), text_of(object, "unit"),
+                                 number_of(object, "value"), number_of(object, "limit")};
 }
 
 static void parse_violations(const json_t *list, struct wg_run_result *result) {
@@ -310,6 +313,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .retries = (uint32_t)number_of(object, "retries"),
         .retries_alike = (uint32_t)number_of(object, "retries_alike"),
         .logs_dropped = number_of(object, "logs_dropped"),
+        .question = text_of(object, "question"),
         .stopped = text_of(object, "stopped"),
         .replay = text_of(object, "replay"),
     };

@@ -75,6 +75,12 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
     if (run->verdict != WG_SKIPPED) {
         struct wg_figures figures = wg_run_figures(run, NULL);
         wg_figures_add(&summary->figures, &figures);
+        for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
+            uint64_t value = figures.of[kind].value;
+            bool is_least = summary->runs == 0 || value < summary->least[kind];
+            summary->least[kind] = is_least ? value : summary->least[kind];
+            summary->most[kind] = value > summary->most[kind] ? value : summary->most[kind];
+        }
         summary->runs++;
         summary->uncounted_runs += !wg_run_has_counts(run);
     }

@@ -41,6 +41,7 @@ struct wg_summary {
     struct wg_exporter_sum *exporters;
     uint32_t exporter_count;
     struct wg_figures figures;
+    uint64_t least[WG_FIGURE_KINDS], most[WG_FIGURE_KINDS]; /* of each figure in one run */
     uint64_t causes[WG_CAUSE_COUNT];
     const struct wg_result_retention *largest; /* log; NULL = none is known */
     uint64_t largest_seed;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define TEXT_SHOWN 8000u
+#define CODE_SPANS 20u /* in one text */
 #define OPTION_UNBROKEN 24
 
 static const char style[] = {
@@ -43,6 +44,21 @@ static void put_escaped(const char *text, size_t len, FILE *out) {
     fputs(i < len ? "…" : "", out);
 }
 
+static void put_prose(const char *text, FILE *out) {
+    for (uint32_t i = 0; i < CODE_SPANS && strlen(text) <= TEXT_SHOWN; i++) {
+        const char *open = strchr(text, '`'), *close = open == NULL ? NULL : strchr(open + 1, '`');
+        if (close == NULL) {
+            break;
+        }
+        put_escaped(text, (size_t)(open - text), out);
+        fputs("<code>", out);
+        put_escaped(open + 1, (size_t)(close - open - 1), out);
+        fputs("</code>", out);
+        text = close + 1;
+    }
+    put_escaped(text, strlen(text), out);
+}
+
 static void put_decimal(double value, FILE *out) {
     char text[320];
     int len = snprintf(text, sizeof text, "%.2f", value);
@@ -59,6 +75,10 @@ void wg_html(FILE *out, const char *format, ...) {
         } else if (*at == 's') {
             const char *text = va_arg(args, const char *);
             put_escaped(text, text == NULL ? 0 : strlen(text), out);
+        } else if (*at == '-' && at[1] == 's') {
+            const char *text = va_arg(args, const char *);
+            put_prose(text == NULL ? "" : text, out);
+            at++;
         } else if (*at == 'u') {
             fprintf(out, "%u", va_arg(args, unsigned));
         } else if (*at == 'd') {
@@ -124,7 +144,11 @@ static const char *put_cell(FILE *out, const char *headings, const char *text) {
     const char *name = headings + wide + number, *tag = text == NULL ? "th" : "td";
     size_t len = strcspn(name, "|");
     fprintf(out, "<%s%s>", tag, classes[wide][number]);
-    put_escaped(text == NULL ? name : text, text == NULL ? len : strlen(text), out);
+    if (text == NULL) {
+        put_escaped(name, len, out);
+    } else {
+        put_prose(text, out);
+    }
     fprintf(out, "</%s>", tag);
     return name + len + (name[len] == '|');
 }
@@ -146,7 +170,7 @@ void wg_html_row(const struct wg_html_table *table, const struct wg_phrase *cell
         rest = put_cell(table->out, rest, cells[count].text);
     }
     if (note != NULL) {
-        wg_html(table->out, "</tr><tr><td colspan=\"%u\"><small>%s</small></td>", count, note);
+        wg_html(table->out, "</tr><tr><td colspan=\"%u\"><small>%-s</small></td>", count, note);
     }
     fputs("</tr>\n", table->out);
 }

@@ -7,7 +7,8 @@
 #include <stdio.h>
 
 /* As fprintf with %s, %u, %d, %f and %%, none with flags. The format is markup and the arguments
- * are text: each %s is escaped. %f has two decimals at most. */
+ * are text: each %s is escaped. %-s also shows what is between backticks as code, and so must not
+ * be used in an attribute. %f has two decimals at most. */
 void wg_html(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* With spaces behind numbers at which no line breaks, where a unit follows. */

@@ -1,9 +1,9 @@
 /* Counts seeds by kind of failure, and says what has changed. */
 #include "reports/html/kinds.h"
 
+#include "reports/failure_sentence.h"
 #include "reports/finding.h"
 #include "reports/html/html.h"
-#include "reports/wording.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -26,12 +26,27 @@ struct wg_phrase wg_blame_phrase(const struct wg_result_violation *violation) {
                      violation->exporter);
 }
 
+static bool is_same_expectation(const struct wg_result_violation *a,
+                                const struct wg_result_violation *b) {
+    if (a->bound.subject == NULL || b->bound.subject == NULL) {
+        return a->line == b->line;
+    }
+    return strcmp(a->bound.subject, b->bound.subject) == 0 &&
+           (a->bound.value > a->bound.limit) == (b->bound.value > b->bound.limit);
+}
+
+static uint64_t excess_of(const struct wg_result_violation *violation) {
+    const struct wg_result_bound *bound = &violation->bound;
+    return bound->value > bound->limit ? bound->value - bound->limit : bound->limit - bound->value;
+}
+
 static bool is_alike(const struct wg_result_violation *a, const struct wg_result_violation *b) {
     if (a == NULL || b == NULL) {
         return a == b;
     }
     return strcmp(a->invariant, b->invariant) == 0 && strcmp(a->blame, b->blame) == 0 &&
-           strcmp(culprit_of(a), culprit_of(b)) == 0;
+           strcmp(culprit_of(a), culprit_of(b)) == 0 &&
+           (strcmp(a->invariant, "expectation") != 0 || is_same_expectation(a, b));
 }
 
 static struct wg_kind *kind_of(const struct wg_page *page, struct wg_kinds *kinds,
@@ -80,7 +95,10 @@ static void count_runs(const struct wg_page *page, struct wg_kinds *kinds, bool 
         for (uint32_t i = 0; i < run->violation_count; i++) {
             const struct wg_result_violation *violation = &run->violations[i];
             if (wg_violation_counts(violation) && wg_violation_times(violation) == 1) {
-                count_seed(page, kind_of(page, kinds, run, violation), run, before);
+                struct wg_kind *kind = kind_of(page, kinds, run, violation);
+                uint64_t most = kind->worst == NULL ? 0 : excess_of(kind->worst);
+                kind->worst = !before && excess_of(violation) > most ? violation : kind->worst;
+                count_seed(page, kind, run, before);
             }
         }
     }
@@ -104,8 +122,11 @@ struct wg_kinds wg_kinds_of(const struct wg_page *page) {
 }
 
 struct wg_phrase wg_kind_phrase(const struct wg_kind *kind) {
+    if (kind->worst != NULL) {
+        return wg_violation_phrase(kind->worst, kind->seeds > 1);
+    }
     return kind->violation == NULL ? wg_phrase("the run ended in an error")
-                                   : wg_rule_phrase(kind->violation->invariant);
+                                   : wg_violation_phrase(kind->violation, false);
 }
 
 /* --- news ------------------------------------------------------------------------------------- */

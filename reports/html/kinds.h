@@ -10,6 +10,7 @@
 struct wg_kind {
     const struct wg_run_result *run;             /* that shows or showed it; if any, a shrunk one */
     const struct wg_result_violation *violation; /* of that one; NULL = it ended in an error */
+    const struct wg_result_violation *worst;     /* furthest from its expectation, or NULL */
     const struct wg_run_result *counted;         /* last */
     uint32_t seeds, seeds_before;
     uint32_t of, of_before; /* seeds of its scenario */

@@ -22,7 +22,7 @@ for (const chart of document.querySelectorAll('[data-seconds]')) {
     ruler.hidden = s < 0;
     ruler.style.left = `${event.clientX - whole.left}px`;
     label.style.top = `${event.clientY - whole.top - 24}px`;
-    label.textContent = s < 3600 ? `${Math.floor(s / 60)}:${two(s)}`
+    label.textContent = chart.dataset.seconds < 3600 ? `${Math.floor(s / 60)}:${two(s)}`
       : `${Math.floor(s / 3600)}:${two(s / 60)}:${two(s)}`;
   };
 }

@@ -4,6 +4,7 @@
 #include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
+#include "reports/failure_sentence.h"
 #include "reports/headline.h"
 #include "reports/html/kinds.h"
 #include "reports/html/tables.h"
@@ -32,7 +33,7 @@ static struct wg_phrase failure_phrase(const struct wg_run_view *view) {
     }
     return view->run->verdict == WG_ERROR || view->finding.violation == NULL
                ? wg_phrase("the run could not be checked")
-               : wg_rule_phrase(view->finding.violation->invariant);
+               : wg_violation_phrase(view->finding.violation, false);
 }
 
 static struct wg_phrase success_phrase(const struct wg_run_view *view) {
@@ -56,10 +57,10 @@ static void put_root_cause(const struct wg_run_view *view) {
         return;
     }
     if (cause != view->finding.violation && cause->message != NULL) {
-        wg_html(view->out, "<p class=\"lead\">First violation, at %s: %s.</p>\n",
+        wg_html(view->out, "<p class=\"lead\">First violation, at %s: %-s.</p>\n",
                 wg_clock_ms(cause->at_ns).text, cause->message);
     }
-    wg_html(view->out, "<p class=\"lead\">Next step: %s</p>\n", wg_advice(cause));
+    wg_html(view->out, "<p class=\"lead\">Next step: %-s</p>\n", wg_advice(cause));
 }
 
 static void put_headline(const struct wg_run_view *view, const char *tag) {
@@ -69,7 +70,7 @@ static void put_headline(const struct wg_run_view *view, const char *tag) {
     if (run->verdict == WG_PASSED && run->violation_count == 0 && warnings.text[0] != '\0') {
         wg_html(view->out, "<%s>Passed, but <span class=\"bad\">%s</span>.</%s>\n", tag,
                 wg_html_glued(warnings.text).text, tag);
-        wg_html(view->out, "<p class=\"lead\">%s.</p>\n",
+        wg_html(view->out, "<p class=\"lead\">%-s.</p>\n",
                 wg_sentence(wg_headline_of_pass(run).text).text);
         return;
     }
@@ -82,18 +83,21 @@ static void put_verdict(const struct wg_run_view *view, const char *tag) {
     const struct wg_run_result *run = view->run;
     wg_html(view->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", run->scenario,
             wg_phrase("seed %" PRIu64, run->seed).text, wg_span(run->sim_ns).text);
+    if (strcmp(tag, "h1") == 0) {
+        wg_put_question(run, 1, view->out);
+    }
     put_headline(view, tag);
     if (run->error != NULL) {
-        wg_html(view->out, "<p class=\"lead\">%s</p>\n", run->error);
+        wg_html(view->out, "<p class=\"lead\">%-s</p>\n", run->error);
     } else if (view->finding.violation != NULL && view->finding.loss == NULL) {
-        wg_html(view->out, "<p class=\"lead\">%s. Blame: %s.</p>\n",
+        wg_html(view->out, "<p class=\"lead\">%-s. Blame: %s.</p>\n",
                 wg_sentence(view->finding.violation->message).text,
                 wg_blame_phrase(view->finding.violation).text);
     }
     put_root_cause(view);
     wg_put_not_checked(run, 1, view->out);
     if (run->retries > 0) {
-        wg_html(view->out, "<p class=\"lead\">%s.</p>\n",
+        wg_html(view->out, "<p class=\"lead\">%-s.</p>\n",
                 wg_sentence(wg_retries_phrase(run->retries_alike, run->retries).text).text);
     }
 }
@@ -149,6 +153,7 @@ static void put_charts(const struct wg_run_view *view) {
     wg_html(view->out, "<div class=\"chart\" data-seconds=\"%f\">\n", (double)view->shown / 1e9);
     wg_view_axis(view);
     wg_run_faults(view);
+    wg_view_liveness_phase(view);
     wg_run_disks(view);
     put_partitions(view);
     fputs("</div>\n", view->out);
@@ -187,6 +192,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     wg_put_repeats(&view.summary, json_object_get(view.files.story, "bursts"), out);
     wg_put_latencies(&view.summary, out);
     wg_put_usage_tables(&view.summary.usage, out);
+    wg_put_growth_table(&view.summary.growth, out);
     wg_put_replicas(run, out);
     wg_put_services(run, 1, out);
     wg_html(out, "<p class=\"apart\"><small>Run hash %s</small></p>\n",

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define TICKS 10
+#define PHASE_HEIGHT 24
 
 static void begin_fault(struct wg_run_view *view, const json_t *event) {
     const json_t *broker = json_object_get(event, "broker");
@@ -43,8 +44,11 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
         return;
     }
     const char *name = strcmp(answer->action, "request") == 0 ? answer->request : answer->action;
+    const char *outcome = answer->status == 501   ? " not simulated"
+                          : answer->status >= 400 ? " rejected"
+                                                  : "";
     view->faults[view->fault_count++] = (struct wg_view_fault){
-        answer->action,         wg_phrase("%s%s", name, answer->status >= 400 ? " rejected" : ""),
+        answer->action,         wg_phrase("%s%s", name, outcome),
         -(int64_t)answer->step, 0,
         answer->asked_ns,       answer->asked_ns};
 }
@@ -80,8 +84,8 @@ static int64_t read_timeline(struct wg_run_view *view) {
             int64_t number = wg_int_field(event, "number");
             fault->end = number >= fault->number && number <= fault->last_number ? at : fault->end;
         }
-        if (wg_field_is(event, "phase", "heal") || wg_field_is(event, "role", "leader") ||
-            wg_field_is(event, "kind", "disk.available") ||
+        if (wg_field_is(event, "phase", "liveness") || wg_field_is(event, "phase", "heal") ||
+            wg_field_is(event, "role", "leader") || wg_field_is(event, "kind", "disk.available") ||
             wg_field_is(event, "kind", "exporter.caughtUp") ||
             json_object_get(event, "fault") != NULL) {
             last = at;
@@ -191,10 +195,38 @@ void wg_view_axis(const struct wg_run_view *view) {
     bool hours = view->shown >= 3600 * WG_SECOND_NS;
     wg_chart_axis(view->out, hours ? "hours" : "minutes");
     for (int64_t i = 0; i * view->tick <= view->shown; i++) {
-        wg_chart_tick(view->out, wg_view_x(view, i * view->tick), i % (hours ? 4 : 2) == 0,
-                      wg_clock(i * view->tick).text);
+        long long minutes = i * view->tick / (60 * WG_SECOND_NS);
+        struct wg_phrase label =
+            hours ? wg_phrase("%lld:%02lld", minutes / 60, minutes % 60) : wg_clock(i * view->tick);
+        wg_chart_tick(view->out, wg_view_x(view, i * view->tick), i % 2 == 0, label.text);
     }
     wg_chart_row_end(view->out);
+}
+
+static int64_t start_of_phase(const struct wg_run_view *view, const char *phase,
+                              int64_t otherwise) {
+    for (size_t i = 0; i < json_array_size(view->files.timeline); i++) {
+        const json_t *event = json_array_get(view->files.timeline, i);
+        if (wg_field_is(event, "phase", phase)) {
+            return wg_int_field(event, "at_ns");
+        }
+    }
+    return otherwise;
+}
+
+void wg_view_liveness_phase(const struct wg_run_view *view) {
+    int64_t from = start_of_phase(view, "liveness", -1);
+    int64_t until = start_of_phase(view, "heal", view->end);
+    if (from < 0) {
+        return;
+    }
+    struct wg_phrase span = wg_phrase("From %s to %s", wg_clock(from).text, wg_clock(until).text);
+    wg_html(view->out, "<h3>%s, only a stable core was healed, and had to make progress.</h3>\n",
+            span.text);
+    wg_view_row(view, "Liveness phase", NULL, PHASE_HEIGHT, span.text);
+    wg_chart_bar(view->out, "mid", wg_view_x(view, from), wg_view_x(view, until), PHASE_HEIGHT / 4,
+                 PHASE_HEIGHT / 2, span.text);
+    wg_view_row_end(view);
 }
 
 void wg_view_row(const struct wg_run_view *view, const char *label, const char *detail, int height,

@@ -42,6 +42,8 @@ struct wg_curve wg_view_curve(const struct wg_run_view *view, const json_t *row,
 /* The row with the highest value in that list; NULL if all are 0. */
 const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows, const char *key);
 void wg_view_axis(const struct wg_run_view *view);
+/* A row for the liveness phase, if the run had one. */
+void wg_view_liveness_phase(const struct wg_run_view *view);
 /* As wg_chart_row, with the faults behind it and the violation in front. */
 void wg_view_row(const struct wg_run_view *view, const char *label, const char *detail, int height,
                  const char *meaning);

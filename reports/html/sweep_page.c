@@ -84,11 +84,11 @@ static void put_verdict(const struct sweep *sweep) {
             ? wg_phrase("No seed ran")
             : wg_phrase("%s%s passed", sweep->made == runs.count ? "All " : "", seeds.text);
     wg_html_begin(sweep->out, wg_phrase("%s: %s", name.text, verdict.text).text);
-    wg_html(sweep->out,
-            "<p class=\"meta\">%s · %s · %s of cluster time</p>\n"
-            "<h1><span class=\"%s\">%s</span>",
-            name.text, seeds.text, wg_span((int64_t)sweep->sim_ns).text,
-            sweep->red > 0 ? "bad" : "ink", verdict.text);
+    wg_html(sweep->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", name.text,
+            seeds.text, wg_span((int64_t)sweep->sim_ns).text);
+    wg_put_question(runs.all, sweep->scenarios == 1 ? runs.count : 0, sweep->out);
+    wg_html(sweep->out, "<h1><span class=\"%s\">%s</span>", sweep->red > 0 ? "bad" : "ink",
+            verdict.text);
     if (sweep->losing > 0) {
         wg_html(sweep->out, "%s records were lost", share_of_red(sweep, sweep->losing).text);
     } else if (sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
@@ -101,7 +101,7 @@ static void put_verdict(const struct sweep *sweep) {
     }
     fputs(".</h1>\n", sweep->out);
     if (sweep->scenarios == 1 && runs.all->drawn) {
-        wg_html(sweep->out, "<p class=\"lead\">%s.</p>\n",
+        wg_html(sweep->out, "<p class=\"lead\">%-s.</p>\n",
                 wg_sentence(wg_drawn_phrase(runs.all).text).text);
     }
     wg_put_not_checked(runs.all, runs.count, sweep->out);
@@ -130,13 +130,16 @@ static void put_kinds(const struct sweep *sweep) {
     if (count == 0) {
         return;
     }
-    wg_html(sweep->out,
-            "<h2>%s %s</h2>\n<p class=\"soft\">A seed can show several failures, because one can "
-            "cause another.</p>\n",
-            count == 1 ? "One kind of failure:" :
-                "Most frequent failure:", wg_kind_phrase(most).text);
+    if (count == 1) {
+        fputs("<h2>One kind of failure</h2>\n", sweep->out);
+    } else {
+        wg_html(sweep->out,
+                "<h2>Most frequent failure: %s</h2>\n<p class=\"soft\">A seed can show several "
+                "failures, because one can cause another.</p>\n",
+                wg_kind_phrase(most).text);
+    }
     if (most->violation != NULL) {
-        wg_html(sweep->out, "<p>Next step: %s</p>\n", wg_advice(most->violation));
+        wg_html(sweep->out, "<p>Next step: %-s</p>\n", wg_advice(most->violation));
     }
     struct wg_html_table table = wg_html_table(
         sweep->out, sweep->page->before.count > 0
@@ -199,6 +202,10 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
     if (wg_usage_backlog_stands_out(&summary.usage)) {
         wg_phrase_add(&note, "Exporter %s. ", wg_backlog_phrase(summary.usage.backlog).text);
     }
+    const struct wg_growth *behind = wg_growth_first_behind(&summary.growth);
+    if (behind != NULL) {
+        wg_phrase_add(&note, "%s. ", wg_sentence(wg_task_pace_line(behind).text).text);
+    }
     if (summary.refusal != NULL) {
         wg_phrase_add(&note, "%s", wg_sentence(wg_refusal_phrase(&summary).text).text);
     }
@@ -251,6 +258,7 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
     wg_put_repeats(&summary, NULL, out);
     wg_put_latencies(&summary, out);
     wg_put_usage_tables(&summary.usage, out);
+    wg_put_growth_table(&summary.growth, out);
     if (!is_uniform) {
         put_scenarios(&sweep);
     } else {

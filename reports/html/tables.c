@@ -24,13 +24,13 @@ static uint32_t beyond_shown(uint32_t rows) {
 
 static void put_lead(const char *line, FILE *out) {
     if (ftell(out) < WG_PAGE_ROOM) {
-        wg_html(out, "<p class=\"lead\">%s.</p>\n", wg_sentence(line).text);
+        wg_html(out, "<p class=\"lead\">%-s.</p>\n", wg_sentence(line).text);
     }
 }
 
 static void put_excuse(const char *line, FILE *out) {
     if (ftell(out) < WG_PAGE_ROOM) {
-        wg_html(out, "<li>%s</li>\n", wg_sentence(line).text);
+        wg_html(out, "<li>%-s</li>\n", wg_sentence(line).text);
     }
 }
 
@@ -41,6 +41,15 @@ void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *
         fputs("<details><summary>Explained by faults or limits</summary><ul>\n", out);
         wg_excused_lines(runs, count, ROWS_SHOWN, NULL, put_excuse, out);
         fputs("</ul></details>\n", out);
+    }
+}
+
+void wg_put_question(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+    for (uint32_t i = 0; i < count; i++) {
+        if (runs[i].question != NULL) { /* a run that crashed has none */
+            wg_html(out, "<p class=\"question\">%-s</p>\n", runs[i].question);
+            return;
+        }
     }
 }
 
@@ -58,6 +67,14 @@ static const struct wg_exporter_sum *slowest_of(const struct wg_summary *summary
     return slowest;
 }
 
+static struct wg_phrase range_phrase(const struct wg_summary *summary, enum wg_figure_kind kind) {
+    struct wg_phrase range = wg_count(summary->least[kind]);
+    if (summary->most[kind] > summary->least[kind]) {
+        wg_phrase_add(&range, " to %s", wg_count(summary->most[kind]).text);
+    }
+    return range;
+}
+
 static void put_record_figures(const struct wg_summary *summary, FILE *out) {
     uint64_t owed = 0;
     for (uint32_t i = 0; i < summary->exporter_count; i++) {
@@ -71,8 +88,17 @@ static void put_record_figures(const struct wg_summary *summary, FILE *out) {
         } else if (kind == WG_FIGURE_LOST && figure.known) {
             detail = wg_phrase("of %s to export", wg_counted(owed, "record").text);
         }
-        wg_html_figure(out, wg_sentence(wg_figure_label(kind)).text, wg_figure_phrase(figure).text,
-                       detail.text);
+        struct wg_phrase name = wg_sentence(wg_figure_label(kind));
+        if (summary->runs > 1) {
+            wg_phrase_add(&name, ", all seeds");
+        }
+        if (summary->runs > 1 && figure.known && figure.value > 0) {
+            detail = wg_phrase("sum of %s, %s per seed%s%s", wg_counted(summary->runs, "seed").text,
+                               range_phrase(summary, kind).text,
+                               summary->exporter_count > 1 ? "; " : "",
+                               summary->exporter_count > 1 ? detail.text : "");
+        }
+        wg_html_figure(out, name.text, wg_figure_phrase(figure).text, detail.text);
     }
 }
 
@@ -92,10 +118,11 @@ void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *
     const struct wg_result_retention *log = summary->largest;
     const struct wg_exporter_sum *slowest = slowest_of(summary);
     if (summary->refusal != NULL) {
-        wg_html(out, "<p class=\"lead\">%s</p>\n",
+        wg_html(out, "<p class=\"lead\">%-s</p>\n",
                 wg_sentence(wg_refusal_phrase(summary).text).text);
     }
     wg_put_usage_leads(&summary->usage, out);
+    wg_put_growth_leads(&summary->growth, out);
     if (log == NULL && summary->uncounted_runs == 0) {
         return;
     }

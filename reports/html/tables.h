@@ -17,5 +17,7 @@ void wg_put_services(const struct wg_run_result *runs, uint32_t count, FILE *out
 void wg_put_replicas(const struct wg_run_result *run, FILE *out);
 void wg_put_violations(const struct wg_run_result *run, FILE *out);
 void wg_put_logs(const struct wg_run_result *run, FILE *out);
+/* The `question` of the runs' scenario, for above the headline. */
+void wg_put_question(const struct wg_run_result *runs, uint32_t count, FILE *out);
 
 #endif

@@ -7,11 +7,11 @@
 
 void wg_put_usage_leads(const struct wg_usage_summary *summary, FILE *out) {
     if (summary->full_runs > 0) {
-        wg_html(out, "<p class=\"lead\">%s.</p>\n",
+        wg_html(out, "<p class=\"lead\">%-s.</p>\n",
                 wg_sentence(wg_usage_full_line(summary).text).text);
     }
     if (wg_usage_rejects_load(summary)) {
-        wg_html(out, "<p class=\"lead\">%s.</p>\n",
+        wg_html(out, "<p class=\"lead\">%-s.</p>\n",
                 wg_sentence(wg_usage_rejected_line(summary).text).text);
     }
 }
@@ -120,6 +120,50 @@ void wg_put_usage_tables(const struct wg_usage_summary *summary, FILE *out) {
     if (summary->largest != NULL) {
         put_brokers(summary, out);
     }
+}
+
+/* --- sinks ------------------------------------------------------------------------------------ */
+
+void wg_put_growth_leads(const struct wg_growth_summary *summary, FILE *out) {
+    for (uint32_t i = 0; i < summary->count && i < ROWS_SHOWN; i++) {
+        if (wg_growth_falls_behind(&summary->sinks[i])) {
+            wg_html(out, "<p class=\"lead\">%-s.</p>\n",
+                    wg_sentence(wg_task_pace_line(&summary->sinks[i]).text).text);
+        }
+    }
+}
+
+static void put_sink(const struct wg_html_table *table, const struct wg_growth *sink) {
+    bool is_measured = sink->state == WG_GROWTH_MEASURED;
+    struct wg_phrase unknown = wg_phrase("unknown"), note = {""};
+    struct wg_phrase cells[] = {
+        wg_phrase("%s", sink->exporter),
+        is_measured ? wg_per_second_phrase(sink->instances_per_day) : unknown,
+        is_measured ? wg_count(sink->documents_per_day) : unknown, wg_growth_phrase(sink),
+        is_measured ? wg_steady_phrase(sink) : unknown};
+    if (sink->task.kind != WG_TASK_NONE) {
+        note = wg_phrase("%s %s. %s.", wg_sentence(wg_task_name(sink)).text,
+                         wg_task_pace_phrase(sink).text,
+                         wg_sentence(wg_task_backlog_phrase(sink).text).text);
+    }
+    wg_html_row(table, cells, note.text[0] == '\0' ? NULL : note.text);
+}
+
+void wg_put_growth_table(const struct wg_growth_summary *summary, FILE *out) {
+    struct wg_phrase note = wg_growth_note(summary);
+    if (summary->count == 0) {
+        return;
+    }
+    fputs("<h2>Growth of the sinks under this load</h2>\n", out);
+    if (note.text[0] != '\0') {
+        wg_html(out, "<p class=\"soft\">%s.</p>\n", wg_sentence(note.text).text);
+    }
+    struct wg_html_table table =
+        wg_html_table(out, "Exporter|~>Instances/s|~>Documents per day|Growth|Steady size");
+    for (uint32_t i = 0; i < summary->count && i < ROWS_SHOWN; i++) {
+        put_sink(&table, &summary->sinks[i]);
+    }
+    wg_html_table_end(&table, summary->count > ROWS_SHOWN ? summary->count - ROWS_SHOWN : 0);
 }
 
 /* --- charts ----------------------------------------------------------------------------------- */

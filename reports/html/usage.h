@@ -1,5 +1,5 @@
-/* Disk use, rejected requests and backlogs on a page. Each part leaves itself out if it has nothing
- * to say. */
+/* Disk use, rejected requests, backlogs and sink growth on a page. Each part leaves itself out if
+ * it has nothing to say. */
 #ifndef WG_REPORTS_HTML_USAGE_H
 #define WG_REPORTS_HTML_USAGE_H
 
@@ -11,6 +11,9 @@ void wg_put_usage_leads(const struct wg_usage_summary *summary, FILE *out);
 void wg_put_usage_figures(const struct wg_usage_summary *summary, FILE *out);
 /* The brokers of the run that used most disk space, all requests, and the slowest backlogs. */
 void wg_put_usage_tables(const struct wg_usage_summary *summary, FILE *out);
+/* Background tasks that cannot keep up; and a table of all sinks. */
+void wg_put_growth_leads(const struct wg_growth_summary *summary, FILE *out);
+void wg_put_growth_table(const struct wg_growth_summary *summary, FILE *out);
 /* Rows of the time axis: disks and rejected requests. */
 void wg_run_disks(const struct wg_run_view *view);
 

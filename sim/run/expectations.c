@@ -40,6 +40,13 @@ static void add_expectation(struct wg_run_result *r, const char *reason, uint32_
                                      .message = copy_text(text)};
 }
 
+/* Of the violation that was added last. */
+static void set_bound(struct wg_run_result *r, const struct sim_expect_options *e, uint64_t value,
+                      const char *unit, struct wg_phrase subject) {
+    r->violations[r->violation_count - 1].bound = (struct wg_result_bound){
+        copy_text(subject.text), copy_text(unit), value, value < e->min ? e->min : e->max};
+}
+
 static bool is_within(const struct sim_expect_options *e, uint64_t value) {
     return value >= e->min && value <= e->max;
 }
@@ -63,6 +70,8 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
                             "exporter \"%s\" has %llu duplicates in %llu deliveries (%s)", id,
                             (unsigned long long)ratios.again, (unsigned long long)ratios.deliveries,
                             delivery_text);
+            set_bound(r, e, per_delivery, "per_million",
+                      wg_phrase("the share of duplicates in deliveries to %s", id));
         }
     } else if (ratios.per_record_unknown) {
         add_expectation(r, "duplicates-unknown", e->line, "duplicates.ratio",
@@ -74,6 +83,8 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
                         "delivery` gives %s)",
                         id, (unsigned long long)ratios.copies, (unsigned long long)ratios.records,
                         record_text, delivery_text);
+        set_bound(r, e, per_record, "per_million",
+                  wg_phrase("the ratio of duplicates to records of %s", id));
     }
 }
 
@@ -85,6 +96,11 @@ static void expect_records(struct wg_run_result *r, const struct sim_expect_opti
                         "records", "%s by exporter \"%s\": %s%s", wg_figure_label(e->record_figure),
                         id, wg_figure_phrase(figure).text,
                         figure.known ? "" : " (Waggle could not count them all)");
+        if (figure.known) {
+            set_bound(r, e, figure.value, "count",
+                      wg_phrase("the number of records %s (%s)", wg_figure_label(e->record_figure),
+                                id));
+        }
     }
 }
 
@@ -107,6 +123,8 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
                             "the log of broker %u, partition %u, has %llu bytes at its %s",
                             t->broker,
                             t->partition, (unsigned long long)bytes, e->at_peak ? "peak" : "end");
+            set_bound(r, e, bytes, "bytes",
+                      wg_phrase("the %s size of a log", e->at_peak ? "peak" : "final"));
         }
     }
 }
@@ -165,6 +183,8 @@ static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
     if (times < e->min || times > e->max) {
         add_expectation(r, "event-count", e->line, "reached", "%s happened %llu times",
                         sim_trigger_row(e->event)->name, (unsigned long long)times);
+        set_bound(r, e, times, "count",
+                  wg_phrase("the number of %s events", sim_trigger_row(e->event)->name));
     }
 }
 
@@ -185,6 +205,8 @@ static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, 
                         "step %u (%s) got a matching response %llu times%s", e->step,
                         sim_step_name(c->scenario->steps[e->step - 1].action),
                         (unsigned long long)times, seen);
+        set_bound(r, e, times, "count",
+                  wg_phrase("the number of matching responses to step %u", e->step));
     }
 }
 
@@ -205,6 +227,7 @@ static void expect_figure(const struct sim_cluster *c, struct wg_run_result *r,
     } else if (figure->value < e->min || figure->value > e->max) {
         add_expectation(r, "service-figure", e->line, "service", "%s of %s is %llu", e->figure, id,
                         (unsigned long long)figure->value);
+        set_bound(r, e, figure->value, "count", wg_phrase("%s of service %s", e->figure, id));
     }
 }
 
@@ -215,6 +238,7 @@ static void expect_coverage(const struct sim_cluster *c, struct wg_run_result *r
         add_expectation(r, "coverage-count", e->line, "coverage",
                         "%.160s was exported %llu times (`--coverage` prints all counts)",
                         e->figure, (unsigned long long)count);
+        set_bound(r, e, count, "count", wg_phrase("the number of %.160s records", e->figure));
     }
 }
 

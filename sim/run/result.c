@@ -505,6 +505,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     char replay[1200];
     r->scenario = copy_text(c->scenario->name);
     r->scenario_path = copy_text(c->scenario->path == NULL ? "" : c->scenario->path);
+    r->question = c->scenario->description == NULL ? NULL : copy_text(c->scenario->description);
     r->seed = c->run->seed;
     snprintf(replay, sizeof replay, "waggle replay %s --seed %llu", r->scenario_path,
              (unsigned long long)r->seed);

@@ -67,6 +67,9 @@ static void put_headline(const struct wg_run_view *view, const char *tag) {
     const struct wg_run_result *run = view->run;
     struct wg_phrase warnings = wg_headline_warnings(run, 1);
     bool red = wg_run_is_red(run);
+    if (warnings.text[0] != '\0' && view->summary.figures.of[WG_FIGURE_LOST].value > 0) {
+        warnings = wg_headline_caveats(run, 1);
+    }
     if (run->verdict == WG_PASSED && run->violation_count == 0 && warnings.text[0] != '\0') {
         wg_html(view->out, "<%s>Passed, but <span class=\"bad\">%s</span>.</%s>\n", tag,
                 wg_html_glued(warnings.text).text, tag);

@@ -44,13 +44,12 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
         return;
     }
     const char *name = strcmp(answer->action, "request") == 0 ? answer->request : answer->action;
-    const char *outcome = answer->status == 501   ? " not simulated"
-                          : answer->status >= 400 ? " rejected"
-                                                  : "";
+    struct wg_phrase label = wg_phrase("%s%s", name, answer->status >= 400 ? " rejected" : "");
+    if (answer->status == 501) {
+        label = wg_phrase("step %u not simulated", answer->step);
+    }
     view->faults[view->fault_count++] = (struct wg_view_fault){
-        answer->action,         wg_phrase("%s%s", name, outcome),
-        -(int64_t)answer->step, 0,
-        answer->asked_ns,       answer->asked_ns};
+        answer->action, label, -(int64_t)answer->step, 0, answer->asked_ns, answer->asked_ns};
 }
 
 /* Returns when the last thing happened that is worth a place on the axis. */
@@ -223,7 +222,7 @@ void wg_view_liveness_phase(const struct wg_run_view *view) {
     struct wg_phrase span = wg_phrase("From %s to %s", wg_clock(from).text, wg_clock(until).text);
     wg_html(view->out, "<h3>%s, only a stable core was healed, and had to make progress.</h3>\n",
             span.text);
-    wg_view_row(view, "Liveness phase", NULL, PHASE_HEIGHT, span.text);
+    wg_view_row(view, "Liveness phase", "", PHASE_HEIGHT, span.text);
     wg_chart_bar(view->out, "mid", wg_view_x(view, from), wg_view_x(view, until), PHASE_HEIGHT / 4,
                  PHASE_HEIGHT / 2, span.text);
     wg_view_row_end(view);

@@ -140,6 +140,9 @@ static void answer(struct sim_cluster *c, struct backup_call *call) {
         tell_schedule(c, call, http);
         return;
     }
+    if (call->kind == WG_ADMIN_TAKE_BACKUP && http < 300 && c->store != NULL) {
+        sim_step_note_backup(c, call->step, call->id);
+    }
     json_t *other = runtime_body(c, call, http);
     if (other != NULL) {
         free(body);
@@ -220,6 +223,9 @@ void sim_operator_backup_is_due(struct sim_cluster *c, const struct sim_item *it
 
 void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind kind, int64_t id,
                         enum sim_backup_form form, const char *request) {
+    if (kind == WG_ADMIN_DELETE_BACKUP) {
+        sim_steps_check_backups(c);
+    }
     struct sim_backup_calls *calls = c->operator->backups;
     if (kind == WG_ADMIN_TAKE_BACKUP) {
         sim_past_uses(c, id);

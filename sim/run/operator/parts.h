@@ -65,6 +65,9 @@ void sim_step_note_failure(struct sim_cluster *c, uint32_t step, const char *rea
 void sim_step_note_wait(struct sim_cluster *c, uint32_t step, wg_time time, const char *reason);
 /* Its `waitFor` is over. */
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step);
+/* It has started that backup. Whether that completed is checked before any backup is deleted. */
+void sim_step_note_backup(struct sim_cluster *c, uint32_t step, int64_t id);
+void sim_steps_check_backups(struct sim_cluster *c);
 /* The result must have its responses. */
 void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result);
 

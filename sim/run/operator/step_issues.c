@@ -5,11 +5,14 @@
 #include "sim/run/operator/parts.h"
 #include "sim/world/spec/step_table.h"
 
+#include <stdlib.h>
+
 #define NOTABLE_DELAY (5 * WG_SECOND)
 
 struct progress {
     const char *failure, *waited_for; /* literals, or NULL */
     wg_time waited;
+    int64_t backup;       /* that it started, until that is seen to be complete; else 0 */
     wg_time triggered_at; /* in the scenario's time: when its `waitFor` ended; else 0 */
     const struct wg_result_answer *error, *last; /* responses, filled in at the end */
 };
@@ -37,6 +40,27 @@ void sim_step_note_wait(struct sim_cluster *c, uint32_t step, wg_time time, cons
 
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step) {
     progress_of(c, step)->triggered_at = c->now - c->t0;
+}
+
+void sim_step_note_backup(struct sim_cluster *c, uint32_t step, int64_t id) {
+    progress_of(c, step)->backup = id;
+}
+
+void sim_steps_check_backups(struct sim_cluster *c) {
+    struct sim_points points = {NULL, 0};
+    for (uint32_t step = 0; step < c->operator->progress.count; step++) {
+        struct progress *own = progress_of(c, step);
+        if (own->backup != 0 && points.list == NULL) {
+            points = sim_points_look(c);
+        }
+        for (uint32_t i = 0; own->backup != 0 && i < points.count; i++) {
+            const struct sim_point *point = &points.list[i];
+            if (point->id == own->backup && point->completed == c->partition_count) {
+                own->backup = 0;
+            }
+        }
+    }
+    free(points.list);
 }
 
 /* Zeebe responds to /exporting with 200, and puts the real status into the body. */
@@ -104,10 +128,15 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
     }
     if (own->error != NULL && (!is_retried || own->error == own->last)) {
         issue->expected = is_expected(c->scenario, own->error);
-        return describe_error(own->error);
+        return step->action == SIM_STEP_RESTORE_BACKUP ? message_of(own->error)
+                                                       : describe_error(own->error);
     }
     if (own->failure != NULL) {
         return wg_phrase("%s", own->failure);
+    }
+    if (own->backup != 0 && c->phase == SIM_PHASE_END) {
+        return wg_phrase("it was accepted, but the store has no complete backup %lld",
+                         (long long)own->backup);
     }
     if (own->last == NULL && sim_step_has_answer(step) && c->phase == SIM_PHASE_END) {
         return wg_phrase("it had not finished when the run ended");
@@ -124,6 +153,7 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
 }
 
 void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result) {
+    sim_steps_check_backups(c);
     for (uint32_t i = 0; i < result->answer_count; i++) {
         struct progress *own = progress_of(c, result->answers[i].step - 1);
         own->last = &result->answers[i];

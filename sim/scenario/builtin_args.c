@@ -63,12 +63,25 @@ static bool is_one_of(const char *key, const char *const *names) {
     return *names != NULL;
 }
 
+/* NULL if one of the names is a placeholder. */
+static json_t *resolved_names(json_t *value) {
+    json_t *names = sim_search_arg_names(value);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        if (name != NULL && strstr(name, "${") != NULL) {
+            json_decref(names);
+            return NULL;
+        }
+    }
+    return names;
+}
+
 /* Variables make strings of all values. A new value, or NULL. */
 static json_t *typed(const struct sim_field *field, json_t *value) {
     const char *text = json_string_value(value);
     uint64_t number;
     if (field->shape == SIM_SHAPE_NAMES) {
-        return text != NULL && strstr(text, "${") != NULL ? NULL : sim_search_arg_names(value);
+        return resolved_names(value);
     }
     if (field->shape == SIM_SHAPE_TEXT && json_is_integer(value)) {
         return json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value));

@@ -18,6 +18,8 @@ if(NOT WG_SANITIZE)
   wg_report_suite(figures)
   wg_report_suite(records)
   wg_report_suite(usage)
+  wg_report_suite(growth)
+  wg_report_suite(headlines)
   add_test(NAME capacity COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/capacity_suite.py
                                  $<TARGET_FILE:waggle> $<TARGET_FILE:render_results>)
   wg_report_suite(capacity_shapes)

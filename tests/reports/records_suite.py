@@ -65,6 +65,7 @@ def in_json(part):
 
 def in_page(page):
     shown = {words(x.find("dt")): words(x.find(".//b")) for x in page.find(FIGURES)}
+    shown = {label.removesuffix(", all seeds"): value for label, value in shown.items()}
     return [number(shown[label.capitalize()]) for label in LABELS]
 
 
@@ -220,7 +221,7 @@ class Records(Case):
         results["runs"].append(crashed | {"seed": 2})
         self.write("mixed/results.json", json.dumps(results))
         page = words(self.page(self.waggle("report", "mixed", "--out", "-")).find(FIGURES))
-        self.assertRegex(page, f"Stored twice ?unknown.*Lost ?at least {lost:,}")
+        self.assertRegex(page, f"twice, all seeds ?unknown.*Lost, all seeds ?at least {lost:,}")
         self.play({"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]})
         stopped = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:50")
         self.assertEqual(in_lines(stopped), [None] * 4)

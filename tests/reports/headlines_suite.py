@@ -1,0 +1,117 @@
+"""What a verdict must not hide: steps that went wrong, full disks, and which expectation failed."""
+
+import re
+
+from report_case import Case, main, words
+
+SMALL = """verify: brief
+workload: [{ process: one-task, rate: 1/s, until: 40s }]
+exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]
+"""
+VERSION = 'cluster: { version: "8.8" }\n'
+PAGE = ("--out", "out", "--reporter", "html=page.html")
+
+
+def kill(broker):
+    return f"faults: [{{ at: 5s, fault: broker.kill, target: {{ broker: {broker} }}, for: 25s }}]\n"
+
+
+class Headlines(Case):
+    def text(self, name):
+        return (self.folder / name).read_text()
+
+    def issues(self, text):
+        self.output = self.run_scenario(SMALL + text)
+        run = self.read_json("out/results.json")["runs"][0]
+        return {issue["step"]: issue for issue in run.get("step_issues", [])}
+
+    def test_every_report_names_a_step_that_is_not_simulated(self):
+        steps = "steps: [{ at: 1s, do: rebalance },\n"
+        steps += '  { at: 2s, do: request, request: "PATCH /cluster" }]'
+        names = ("html", "md", "junit")
+        reporters = [part for name in names for part in ("--reporter", f"{name}={name}")]
+        output = self.run_scenario(SMALL + steps, "--seeds", 2, *reporters)
+        self.run_scenario(SMALL + steps, "--seed", 1, "--reporter", "github")
+        self.assertIn("::warning title=waggle::1 step was not simulated", self.stderr)
+        for text in (output, *map(self.text, names)):
+            self.assertIn("2 of s (PATCH /cluster at 0:02) was not simulated", text)
+            self.assertIn("does not simulate scaling", text)
+            self.assertNotIn("1 of s", text)
+        self.assertIn("passed (partly simulated)", output)
+        headline = words(self.page(self.text("html")).find("h1"))
+        for line in (output.splitlines()[-1], self.text("md").splitlines()[0], headline):
+            self.assertIn("1 step was not simulated", line)
+        self.assertIn("valid, but 1 step is not simulated", self.waggle("check", "s.yaml"))
+        self.assertRegex(self.stderr, r"s.yaml:7:\d+: warning.*step 2 has no effect")
+
+    def test_failed_and_delayed_steps(self):
+        steps = """steps:
+  - { at: 10s, do: disableExporter, exporter: b }
+  - { at: 11s, do: softPauseExporting }
+  - { at: 12s, do: partitionStatus }
+  - { at: 13s, do: takeSnapshot, partition: 1 }
+  - { at: 14s, do: request, request: "GET /nothing" }
+  - { at: 39s, do: exporterStatus }
+expect: [{ that: answer, step: 5, status: 404 }]
+"""
+        self.assertEqual(list(self.issues(VERSION + steps)), [5])
+        issues = self.issues(VERSION + kill(0) + steps)
+        self.assertEqual([one["outcome"] for one in issues.values()], ["delayed"] + 4 * ["failed"])
+        self.assertAlmostEqual(issues[1]["delay_ns"] / 1e9, 5 + 25 - 10, delta=4)
+        self.assertIn("(softPauseExporting at 0:11) failed: status 500 (Expected all", self.output)
+        self.assertIn("(partitionStatus at 0:12) failed: broker 0 did not respond", self.output)
+        self.assertIn("(GET /nothing at 0:14) failed as expected: status 404", self.output)
+
+    def test_steps_that_are_accepted_and_then_wait_for_a_broker(self):
+        for action in ("disableExporter, exporter: b", 'upgrade, version: "8.9"', "purge"):
+            steps = f"{VERSION}steps: [{{ at: 10s, do: {action} }}]\n"
+            self.assertEqual(self.issues(steps), {}, action)
+            delay = self.issues(kill(2) + steps)[1]["delay_ns"] / 1e9
+            self.assertAlmostEqual(delay, 5 + 25 - 10, delta=4, msg=action)
+
+    def test_a_backup_that_is_accepted_and_then_fails(self):
+        issues = self.issues("""cluster: { backup: { store: simulated } }
+faults: [{ at: 20s, fault: store.away, for: 5m }]
+steps:
+  - { at: 5s, do: takeBackup, backup: 1 }
+  - { at: 15s, do: deleteBackup, backup: 1 }
+  - { at: 25s, do: takeBackup, backup: 2 }
+""")
+        self.assertEqual(list(issues), [3])
+        self.assertIn("accepted, but the store has no complete backup 2", self.output)
+
+    def test_a_full_disk_in_a_long_run(self):
+        text = """question: Do the <disks> last?
+cluster: { brokers: 1, replicationFactor: 1, disk: { size: 8MiB } }
+workload: [{ process: one-task, rate: 2/m, variables: 64KB, until: 70m }]
+exporters: [{ id: a, type: recorder }]
+faults: [{ at: 10m, fault: sink.down, for: 55m }]
+"""
+        self.run_scenario(text, "--seed", 1, *PAGE)
+        minutes = self.read_json("out/results.json")["runs"][0]["usage"]["full"]["total_ns"] / 6e10
+        page = self.page(self.text("page.html"))
+        headline = f"Passed, but a disk was full for {round(minutes)} min."
+        self.assertEqual(words(page.find("h1")), headline)
+        self.assertEqual(words(page.find("p[@class='question']")), "Do the <disks> last?")
+        ticks = re.findall(r">(\d+:[\d:]+)</text>", self.text("page.html"))
+        self.assertEqual(ticks[:7], ["0:00", "0:10", "0:20", "0:30", "0:40", "0:50", "1:00"])
+
+    def test_a_sweep_names_the_expectation_and_labels_its_sums(self):
+        expect = "expect: [{ that: records, exporter: a, figure: storedTwice, max: 3 }]\n"
+        self.run_scenario(SMALL + kill(0) + expect, "--seeds", 4, *PAGE, code=1)
+        runs = self.read_json("out/results.json")["runs"]
+        worst = max(run["duplicates"][0]["figures"]["stored_twice"] for run in runs)
+        both = [run["figures"]["stored_twice"] for run in runs]
+        page = self.page(self.text("page.html"))
+        headline = f"stored twice (a) was up to {worst:,}, but should be at most 3."
+        self.assertIn(headline, words(page.find("h1")))
+        tile = f"{sum(both):,}sum of 4 seeds, {min(both):,} to {max(both):,} per seed"
+        self.assertIn(tile, words(page.find("dl[@class='figures']")))
+        self.assertNotIn("`", words(page))
+
+    def test_the_liveness_phase_is_drawn(self):
+        self.run_scenario(f"{SMALL}{kill(2)}heal: coreFirst\n", "--seed", 1, *PAGE)
+        self.assertRegex(words(self.page(self.text("page.html"))), "From 0:40 to .*Liveness phase")
+
+
+main()

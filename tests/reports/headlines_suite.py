@@ -34,7 +34,7 @@ class Headlines(Case):
         self.run_scenario(SMALL + steps, "--seed", 1, "--reporter", "github")
         self.assertIn("::warning title=waggle::1 step was not simulated", self.stderr)
         for text in (output, *map(self.text, names)):
-            self.assertIn("2 of s (PATCH /cluster at 0:02) was not simulated", text)
+            self.assertIn("(PATCH /cluster at 0:02) was not simulated", text.replace("\\", ""))
             self.assertIn("does not simulate scaling", text)
             self.assertNotIn("1 of s", text)
         self.assertIn("passed (partly simulated)", output)

@@ -109,6 +109,7 @@ static const struct exemption exemptions[] = {
      .marks = SIM_BY(DISK_ERROR) | SIM_BY(STORE)},
     {RULE_BACKUP_FAILURE, .causes = SIM_BY(LEADER_CHANGE) | SIM_BY(STORE) | JUDGE_DISK_CALLS |
                                     JUDGE_DATA_LOSS | SIM_BY(CORRUPTED)},
+    {RULE_BACKUP_RESERVED, .causes = SIM_BY(SLOW)},
 };
 
 static const struct exemption *find_exemption(enum judge_rule_number rule, const char *reason) {

@@ -358,6 +358,20 @@ static void judge_backup_reserved_fires_when_something_goes(void **unused) {
     }
 }
 
+static void judge_backup_reserved_tells_snapshots_of_one_entry_apart(void **unused) {
+    (void)unused;
+    for (uint64_t exported = 1; exported <= 2; exported++) {
+        struct world *w = with_store();
+        world_claim(w, 0, WG_CLAIM_SNAPSHOT, 2, 1, 2, exported);
+        hold(w, true);
+        remove_snapshot(w);
+        w->now += WG_SECOND;
+        hold(w, false);
+        assert_int_equal(world_count(w, "backup-reserved"), exported == 2);
+        world_free(w);
+    }
+}
+
 /* --- records ---------------------------------------------------------------------------------- */
 
 /* An event that follows from `command` is committed, alone in its entry. */
@@ -513,6 +527,7 @@ int main(void) {
         cmocka_unit_test(judge_backup_end_counts_uploads_of_deleted_backups),
         cmocka_unit_test(judge_backup_restorable_fires_when_the_log_is_not_whole),
         cmocka_unit_test(snapshots_lie_before_the_checkpoint),
+        cmocka_unit_test(judge_backup_reserved_tells_snapshots_of_one_entry_apart),
         cmocka_unit_test(judge_backup_reserved_fires_when_something_goes),
         cmocka_unit_test(judge_checkpoint_ids_fires_when_one_comes_again),
         cmocka_unit_test(delete_that_overtakes_its_create_keeps_the_cut),

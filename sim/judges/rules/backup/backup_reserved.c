@@ -14,7 +14,7 @@
 struct hold {
     int64_t backup; /* 0 = free */
     wg_index index; /* 0: without snapshot, the log is kept from its start */
-    wg_position processed;
+    wg_position processed, exported; /* WG_POSITION_NONE = unknown */
     wg_time broken; /* when something went that is kept; 0 = all is there */
     char what[48];
 };
@@ -35,8 +35,9 @@ static struct hold *hold_of(const struct sim_judges *b, wg_node_id node, wg_part
 }
 
 static void end(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct hold *hold) {
-    if (hold->broken != 0 && b->now - hold->broken > JOB && b->brokers[node].slow_faults == 0) {
-        judge_violate(b, RULE_BACKUP_RESERVED, sim_reason("reserved-data-removed"),
+    if (hold->broken != 0 && b->now - hold->broken > JOB) {
+        struct sim_reason reason = sim_reason("reserved-data-removed");
+        judge_violate(b, RULE_BACKUP_RESERVED, JUDGE_WHERE(reason, judge_at_broker(node), b->now),
                       SIM_BLAME_ENGINE, p, -1,
                       "broker %u removed %s %lld ms before releasing its reservation for backup "
                       "%lld",
@@ -44,6 +45,14 @@ static void end(struct sim_judges *b, wg_node_id node, wg_partition_id p, struct
                       (long long)hold->backup);
     }
     *hold = (struct hold){0};
+}
+
+/* Snapshots can differ in that position alone, which the claim does not name. */
+static wg_position exported_of(const struct judge_replica *replica, const struct hold *hold) {
+    const struct judge_snapshot *latest = &replica->snapshot;
+    bool is_held =
+        latest->valid && latest->index == hold->index && latest->processed == hold->processed;
+    return is_held ? latest->exported : WG_POSITION_NONE;
 }
 
 static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
@@ -55,6 +64,7 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
         *hold = (struct hold){.backup = (int64_t)claim->a,
                               .index = claim->c,
                               .processed = (wg_position)claim->d};
+        hold->exported = exported_of(judge_replica(b, node, claim->partition), hold);
     } else if (hold != NULL) {
         end(b, node, claim->partition, hold);
     }
@@ -88,7 +98,8 @@ static void on_gone(struct sim_judges *b, const struct sim_fact *fact) {
         judge_state(b, RULE_BACKUP_RESERVED, judge_replica_number(b, fact->node, path.partition));
     for (uint32_t i = 0; i < HOLDS; i++) {
         struct hold *hold = &own->holds[i];
-        if (hold->backup != 0 && hold->index == path.index && hold->processed == path.processed) {
+        if (hold->backup != 0 && hold->index == path.index && hold->processed == path.processed &&
+            (hold->exported == WG_POSITION_NONE || hold->exported == path.exported)) {
             note(b, hold, "its snapshot of entry", path.index);
         }
     }

@@ -24,10 +24,12 @@ static void on_finish(struct sim_judges *b) {
     }
     wg_time since = b->now - JUDGE_BACKUP_PATIENCE;
     if (backup->since <= since) {
+        wg_node_id leader = judge_raft_leader(b, backup->partition);
+        wg_node_id responsible = leader == WG_NODE_NONE ? backup->node : leader;
         judge_weigh(b, RULE_BACKUP_END);
         judge_violate(b, RULE_BACKUP_END,
                       JUDGE_WHERE(sim_reason("backup-never-ends"),
-                                  judge_at_replica(WG_NODE_NONE, backup->partition), since + 1),
+                                  judge_at_replica(responsible, backup->partition), since + 1),
                       SIM_BLAME_ENGINE, backup->partition, -1,
                       "backup %lld by broker %u is still in progress after %lld s without a "
                       "disruption",

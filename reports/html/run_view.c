@@ -223,8 +223,8 @@ void wg_view_liveness_phase(const struct wg_run_view *view) {
     wg_html(view->out, "<h3>%s, only a stable core was healed, and had to make progress.</h3>\n",
             span.text);
     wg_view_row(view, "Liveness phase", "", PHASE_HEIGHT, span.text);
-    wg_chart_bar(view->out, "mid", wg_view_x(view, from), wg_view_x(view, until), PHASE_HEIGHT / 4,
-                 PHASE_HEIGHT / 2, span.text);
+    wg_chart_bar(view->out, "mid", wg_view_x(view, from), wg_view_x(view, until),
+                 PHASE_HEIGHT / 4.0, PHASE_HEIGHT / 2.0, span.text);
     wg_view_row_end(view);
 }
 

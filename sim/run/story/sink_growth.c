@@ -40,7 +40,7 @@ struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
     growth->stage = growth->until - growth->from < SHORTEST_WINDOW ? CLOSED : BEFORE_LOAD;
     growth->start.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));
     growth->end.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));
-    growth->meters = sim_must_zeros((scenario->exporter_count + 1) * sizeof *growth->meters);
+    growth->meters = sim_must_zeros((scenario->exporter_count + 1) * sizeof(struct sim_meter *));
     growth->states = sim_must_zeros((scenario->exporter_count + 1) * sizeof *growth->states);
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         growth->meters[e] = sim_meter_new(c->partition_count, &c->now);

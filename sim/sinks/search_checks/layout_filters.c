@@ -20,9 +20,12 @@ static bool matches(text_view key, text_view entry, text_view escaped) {
 /* Whether `name` passes the lists whose keys fit that pattern. */
 static bool passes(struct text *buffer, text_view index, const char *keys, struct wg_bytes name) {
     uint32_t listed[2] = {0, 0}, matched[2] = {0, 0}; /* inclusions, exclusions */
+    if (name.len == 0) {
+        return true;
+    }
     buffer->len = 0;
     text_escaped(buffer, (text_view){(const char *)name.ptr, name.len});
-    for (struct walk list = walk_members(index); name.len > 0 && walk_next(&list);) {
+    for (struct walk list = walk_members(index); walk_next(&list);) {
         struct walk entry = walk_items(list.value);
         while (search_name_fits(text_of(keys), list.name) && walk_next(&entry)) {
             bool excludes = search_name_fits(text_of("*Exclusion*"), list.name);

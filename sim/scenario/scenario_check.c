@@ -43,13 +43,24 @@ static uint64_t replicas_per_broker(const struct sim_cluster_options *cluster) {
            cluster->brokers;
 }
 
-/* Each replica keeps a live segment and the next one preallocated; twice that leaves room for
- * what is not compacted yet. A disk that accepts no command at all gets a warning instead. */
+/* Each replica keeps a live segment and the next one preallocated. */
+static uint64_t empty_log_bytes(const struct sim_cluster_options *cluster) {
+    return replicas_per_broker(cluster) * 2 * cluster->segment_bytes;
+}
+
+static bool rejects_every_command(const struct sim_cluster_options *cluster) {
+    return cluster->min_free_processing > 0 &&
+           cluster->min_free_processing + empty_log_bytes(cluster) >= cluster->disk_bytes;
+}
+
+/* Twice the empty logs leave room for what is not compacted yet. A scenario with `freeSpace` may
+ * describe real brokers that reject every command, and then gets a warning instead. */
 static void check_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     uint64_t replicas = replicas_per_broker(cluster);
-    uint64_t least = replicas * 4 * cluster->segment_bytes;
-    if (cluster->disk_bytes < least && cluster->min_free_processing < cluster->disk_bytes) {
+    uint64_t least = 2 * empty_log_bytes(cluster);
+    bool has_free_space = sim_find_key(place(root, "cluster", "disk"), "freeSpace") != NULL;
+    if (cluster->disk_bytes < least && !(has_free_space && rejects_every_command(cluster))) {
         size_t length = sim_path_push_key(loader, "cluster.disk.size");
         struct sim_diagnostic *entry =
             sim_load_error(loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
@@ -64,9 +75,8 @@ static void check_disk(struct sim_loader *loader, const struct sim_yaml_node *ro
 static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     size_t length = sim_path_push_key(loader, "cluster.disk.freeSpace");
-    uint64_t empty_logs = replicas_per_broker(cluster) * 2 * cluster->segment_bytes;
-    if (loader->diagnostics->errors == 0 &&
-        cluster->min_free_processing + empty_logs >= cluster->disk_bytes) {
+    uint64_t empty_logs = empty_log_bytes(cluster);
+    if (loader->diagnostics->errors == 0 && rejects_every_command(cluster)) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, place(root, "cluster", "disk"), SIM_WG_RANGE,
             "these brokers reject every command from the start: %" PRIu64 "MiB must stay free and "

@@ -489,6 +489,8 @@ def a_small_volume_keeps_its_free_space_and_gets_a_warning():
         assert ("reject every command" in execute(WAGGLE, "check", made.path).stderr) == rejects
         if not rejects:
             made.runs()
+    crowded = written({"orchestration": {"pvcSize": "10Gi", "partitionCount": 36}})
+    assert "reject every command" in attempt(crowded)[1].stderr
 
 
 @case

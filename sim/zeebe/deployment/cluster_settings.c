@@ -429,6 +429,9 @@ static void fit_segments(struct cluster *cluster) {
     uint64_t *values = cluster->values, segment = values[SEGMENT], disk = cluster->disk;
     uint64_t segments =
         4 * ((values[PARTITIONS] * values[REPLICAS] + values[BROKERS] - 1) / values[BROKERS]);
+    if (values[PROCESSING] > 0 && values[PROCESSING] + segments * segment / 2 >= disk) {
+        return; /* the brokers reject every command, which the scenario must show */
+    }
     while (segments * segment > disk && segment >= 2 * MIB) {
         segment /= 2;
     }
@@ -447,9 +450,7 @@ static void make_consistent(struct cluster *cluster) {
         values[PROCESSING] = values[REPLICATION] = 0;
     }
     values[MONITORING] = UNSET;
-    if (values[PROCESSING] < cluster->disk) {
-        fit_segments(cluster);
-    }
+    fit_segments(cluster);
     if (values[PROCESSING] > 0 && values[REPLICATION] > values[PROCESSING]) {
         limit(cluster, REPLICATION, values[PROCESSING] / 2, "which is more than for processing");
     }

@@ -18,6 +18,7 @@
 #include "sim/run/file_checks.h"
 #include "sim/run/liveness.h"
 #include "sim/run/operator/operator.h"
+#include "sim/run/overload.h"
 #include "sim/run/sanitizer.h"
 #include "sim/run/stable_core.h"
 #include "sim/run/story/delays.h"
@@ -122,6 +123,13 @@ static bool warm_up(struct sim_cluster *c) {
         if (!sim_cluster_is_unsettled(c, &why)) {
             return true;
         }
+    }
+    char cause[sizeof why.text];
+    if (why.exporter < 0 && why.partition != 0 &&
+        sim_overload_is_full(c, why.partition, cause, sizeof cause)) {
+        why.blame = SIM_BLAME_CONFIGURATION;
+        why.id = SIM_REASON_DISKS_FULL;
+        snprintf(why.text, sizeof why.text, "%s", cause);
     }
     sim_report_wait(c, &why, "warm-up did not finish within 60 s");
     return false;

@@ -13,6 +13,7 @@
 #include "sim/zeebe/deployment/setting_impact.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -108,12 +109,25 @@ static bool has(const struct sim_deployment *deployment, const char *key) {
     return sim_spring_find_below(deployment->config, key).source != NULL;
 }
 
+static bool has_filters(const struct sim_spring_config *config) {
+    const char *name;
+    json_t *value;
+    for (size_t i = 0; i < config->count; i++) {
+        json_object_foreach(config->sources[i].values, name, value) {
+            if (fnmatch("*exporters*args?index?*clusion*", name, FNM_CASEFOLD) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* The oldest version that has the keys which the files use. */
 static uint32_t likely_minor(struct sim_deployment *deployment) {
     char *storage = sim_deployment_value(deployment, "camunda.data.secondary-storage.type");
     bool is_rdbms = storage != NULL && strcmp(storage, "rdbms") == 0;
     free(storage);
-    if (is_rdbms || deployment->likely_minor == 9 ||
+    if (is_rdbms || deployment->likely_minor == 9 || has_filters(deployment->config) ||
         has(deployment, "camunda.data.primary-storage.backup") ||
         has(deployment, "camunda.data.backup.continuous") ||
         has(deployment, "zeebe.broker.data.backup.continuous")) {

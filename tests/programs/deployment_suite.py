@@ -489,6 +489,9 @@ def a_small_volume_keeps_its_free_space_and_gets_a_warning():
         assert ("reject every command" in execute(WAGGLE, "check", made.path).stderr) == rejects
         if not rejects:
             made.runs()
+        else:
+            done = execute(WAGGLE, "run", made.path, "--seed=1", cwd=made.path.parent)
+            assert "liveness (blame: configuration)" in done.stdout, done.stdout
     crowded = written({"orchestration": {"pvcSize": "10Gi", "partitionCount": 36}})
     assert "reject every command" in attempt(crowded)[1].stderr
 
@@ -522,6 +525,22 @@ def a_relational_database_keeps_its_settings():
     replication["type"] = "LOG_SEQ"
     made = Made(written({"camunda.data.secondary-storage": storage})).runs()
     assert made.caveat("replicationLag")["disk"] == "higher"
+
+
+@case
+def filters_and_archiver_settings_reach_the_scenario():
+    index = "EXPORTERS_ELASTICSEARCH_ARGS_INDEX_"
+    variables = {
+        index + "VARIABLENAMEINCLUSIONSTARTWITH_0": "customer",
+        index + "BPMNPROCESSIDEXCLUSION_0": "${UNSET}",
+        "SECONDARYSTORAGE_RETENTION_MINIMUMAGE": "7d",
+        "SECONDARYSTORAGE_ELASTICSEARCH_HISTORY_DELAYBETWEENRUNS": "PT4S",
+    }
+    made = Made(with_variables("CAMUNDA_DATA_", variables, tag="latest")).says("version 8.9")
+    assert made.args["elasticsearch"] == {"index": {"variableNameInclusionStartWith": ["customer"]}}
+    assert made.caveat("bpmnProcessIdExclusion") == {"sink": "unknown"}
+    history = {"delayBetweenRuns": 4000, "retention": {"minimumAge": "7d"}}
+    assert made.args["camundaexporter"] == {"history": history}
 
 
 def carriers_of(values):

@@ -19,7 +19,7 @@
 #define HEADING "# Written by `waggle capacity`, which expects:\n"
 
 struct arguments {
-    const char *path, *out;
+    const char *path, *out, *page;
     int64_t outage; /* 0 = not given */
     int64_t budget;
     bool json, no_foreign_code;
@@ -31,6 +31,7 @@ static const struct cli_option options[] = {
     {"out", 0, "FILE", "File for the scenario of the exact run (default: NAME-exact.yaml)"},
     {"time-budget", 0, "D", "Wall time for the short runs (default: 28s)"},
     {"format", 0, "human|json", "Output format (default: human)"},
+    {"reporter", 0, "html=F", "Also write a page with the estimates to file F"},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code"},
 };
 
@@ -44,6 +45,12 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         arguments->path = value;
     } else if (strcmp(option->name, "out") == 0) {
         arguments->out = value;
+    } else if (strcmp(option->name, "reporter") == 0) {
+        if (strncmp(value, "html=", 5) != 0 || value[5] == '\0' || arguments->page != NULL) {
+            cli_usage_error("--reporter takes one html=FILE, not %s", value);
+            return false;
+        }
+        arguments->page = value + 5;
     } else if (strcmp(option->name, "no-foreign-code") == 0) {
         arguments->no_foreign_code = true;
     } else if (strcmp(option->name, "format") == 0) {
@@ -77,7 +84,7 @@ static int check_out(const char *path, bool named) {
                    : cli_usage_error("cannot write %s: %s", path, strerror(errno));
     }
     if (!S_ISREG(info.st_mode)) {
-        return cli_usage_error("--out must be a regular file, but %s is not", path);
+        return cli_usage_error("cannot write %s, which is not a regular file", path);
     }
     size_t len = 0;
     char *start = sim_read_file(path, strlen(HEADING), &len);
@@ -108,6 +115,19 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
     return status;
 }
 
+static int write_page(const struct capacity_answer *answer, const char *path) {
+    char *text = NULL;
+    size_t len = 0;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    capacity_write_page(answer, CLI_VERSION, out);
+    fclose(out);
+    int status = cli_replace_file(path, text, len)
+                     ? CLI_OK
+                     : cli_usage_error("cannot write %s: %s", path, strerror(errno));
+    free(text);
+    return status;
+}
+
 static int give_answer(const struct arguments *arguments, struct capacity_answer *answer) {
     wg_time outage = capacity_outage_of(answer->scenario);
     outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
@@ -118,12 +138,17 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
+        capacity_add_notes(answer);
         status = write_exact_run(answer, outage);
+    }
+    if (status == CLI_OK && arguments->page != NULL) {
+        status = write_page(answer, arguments->page);
     }
     if (status == CLI_OK) {
         (arguments->json ? capacity_print_json : capacity_print)(answer, stdout);
         status = answer->rates.known ? CLI_OK : CLI_NOTHING;
     }
+    free(answer->notes);
     capacity_rates_done(&answer->rates);
     return status;
 }
@@ -149,6 +174,10 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
     struct capacity_answer answer = {
         .scenario = scenario, .exact_path = path, .program = cli->program};
     int status = check_out(path, arguments->out != NULL);
+    if (status == CLI_OK && arguments->page != NULL) {
+        bool is_distinct = sim_outputs_are_distinct(path, arguments->page);
+        status = is_distinct ? check_out(arguments->page, true) : CLI_USAGE;
+    }
     if (status == CLI_OK) {
         status = cli_announce_foreign(selection, arguments->no_foreign_code);
     }

@@ -1,4 +1,4 @@
-/* The answer of `waggle capacity`, for people and as JSON. */
+/* The answer of `waggle capacity`: as text, as JSON and as a page. */
 #ifndef SIM_CAPACITY_ANSWER_H
 #define SIM_CAPACITY_ANSWER_H
 
@@ -6,17 +6,64 @@
 
 #include <stdio.h>
 
+/* An assumption, or a setting that is not modelled. */
+struct capacity_note {
+    struct wg_phrase subject, text;       /* the first stands next to the figures that it affects */
+    uint32_t effects[SIM_CAVEAT_FIGURES]; /* enum sim_caveat_effect */
+};
+
 struct capacity_answer {
     const struct sim_scenario *scenario;
     struct capacity_rates rates;
     struct capacity_forecast forecast;
+    struct capacity_note *notes;
+    uint32_t note_count;
     const char *exact_path; /* of the scenario that confirms it */
     const char *program;    /* how waggle was called */
 };
+
+/* notes.c. The caller frees `notes`. */
+void capacity_add_notes(struct capacity_answer *answer);
+/* "may be higher: failed backups (note 2)"; empty if no note has that effect on the figure. */
+struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
+                                        enum sim_caveat_figure figure, uint32_t effect);
+
+/* advice.c */
+struct capacity_changes {
+    struct capacity_change {
+        const char *key, *deployment_key; /* in a scenario; in Helm values or a broker's settings */
+        struct wg_phrase from, to, reason;
+    } all[6];
+    uint32_t count;
+};
+struct capacity_changes capacity_changes_of(const struct capacity_answer *answer);
+struct capacity_verdict {
+    bool is_bad;
+    struct wg_phrase text;
+};
+struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer);
+
+/* phrases.c */
+struct wg_phrase capacity_size(double bytes);
+struct wg_phrase capacity_time(double seconds);
+struct wg_phrase capacity_count(double count);
+const char *capacity_holder_name(enum capacity_holder holder);
+struct capacity_figure {
+    const char *label;
+    enum sim_caveat_figure kind;
+    struct wg_phrase value, detail; /* the second continues the first, and may be empty */
+};
+#define CAPACITY_FIGURES 4u
+/* Those about disks and outages; returns their number. */
+uint32_t capacity_figures_of(const struct capacity_answer *answer,
+                             struct capacity_figure figures[static CAPACITY_FIGURES]);
+/* "if a broker that leads 2 partitions fails" */
+struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer);
 
 /* `prefix` stands before each line. */
 void capacity_print_figures(const struct capacity_answer *answer, const char *prefix, FILE *out);
 void capacity_print(const struct capacity_answer *answer, FILE *out);
 void capacity_print_json(const struct capacity_answer *answer, FILE *out);
+void capacity_write_page(const struct capacity_answer *answer, const char *version, FILE *out);
 
 #endif

@@ -3,11 +3,14 @@
 #ifndef SIM_CAPACITY_FORECAST_H
 #define SIM_CAPACITY_FORECAST_H
 
-#include "sim/sweep/capacity/rates.h"
+#include "sim/sweep/capacity/model.h"
 
-/* Values that are not quantities; all real ones are 0 or more. */
-#define CAPACITY_UNKNOWN (-1.0)
-#define CAPACITY_NEVER (-2.0) /* it does not happen, or it has no bound */
+enum capacity_holder {
+    CAPACITY_BACKUPS,   /* continuous ones */
+    CAPACITY_EXPORTERS, /* until every replica knows that they have acknowledged a record */
+    CAPACITY_SNAPSHOTS, /* after both of these */
+    CAPACITY_HOLDERS
+};
 
 struct capacity_forecast {
     double outage;       /* that was asked about; 0 if there is no exporter */
@@ -16,16 +19,22 @@ struct capacity_forecast {
     double snapshots;    /* of `steady` */
     double longest_outage; /* until commands are rejected */
     double safe_outage;  /* after which a snapshot frees space before that happens */
-    double full_without_outage; /* when a log that exporters cannot keep up with fills the disk */
+    double full_without_outage; /* when that happens anyway */
+    bool rejects_from_start;    /* even empty logs leave too little free space */
+    bool is_overloaded;         /* exporting is slower than the load */
+    double held[CAPACITY_HOLDERS]; /* the longest that each keeps a record, without an outage */
+    double backup_every; /* the longest interval of continuous backups that fits the disks */
     bool fills_disk;     /* the outage is longer than `longest_outage` */
     double catch_up;     /* with the scenario's disks */
     double catch_up_with_room; /* with disks of `disk_needed` */
     double peak, disk_needed;  /* without and with the space that must stay free */
+    double exact_peak;         /* in the exact run, with disks of `disk_needed` */
     double outage_at, load_until; /* in the exact run */
 };
 
 struct capacity_duplicates {
     double typical, most; /* the least is 0 */
+    bool needs_restart;   /* there are too few replicas for a follower to take over */
 };
 
 struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenario,

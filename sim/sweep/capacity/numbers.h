@@ -4,6 +4,10 @@
 
 #include <stdint.h>
 
+/* Values that are not quantities; all real ones are 0 or more. */
+#define CAPACITY_UNKNOWN (-1.0)
+#define CAPACITY_NEVER (-2.0) /* it does not happen, or it has no bound */
+
 static inline double least(double a, double b) {
     return a < b ? a : b;
 }
@@ -22,6 +26,18 @@ static inline double round_up(double x) {
 
 static inline double fraction(double x) {
     return x - round_down(x);
+}
+
+static inline double square_root(double x) {
+    double root = most(1, x);
+    while (root * root > 1.001 * x + 1e-9) {
+        root = (root + x / root) / 2;
+    }
+    return root;
+}
+
+static inline double in_seconds(int64_t ns) {
+    return (double)ns / 1e9;
 }
 
 #endif

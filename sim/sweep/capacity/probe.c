@@ -3,6 +3,7 @@
 
 #include "reports/failure.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
@@ -10,6 +11,7 @@
 #include "sim/sweep/sweep.h"
 
 #include <errno.h>
+#include <jansson.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -69,6 +71,38 @@ static bool run_loaded(struct capacity_bench *bench, const struct sim_scenario *
     return true;
 }
 
+static char *args_without_waiting(const struct sim_exporter_options *exporter) {
+    json_t *args = sim_must(json_loads(exporter->args_json, 0, NULL));
+    json_object_del(args, "asyncReplication");
+    char *text = sim_must(json_dumps(args, JSON_COMPACT));
+    json_decref(args);
+    return text;
+}
+
+static bool write_unlimited(const struct capacity_variant *variant, const char *path) {
+    struct capacity_variant copy = {.scenario = variant->scenario};
+    struct sim_cluster_options *cluster = &copy.scenario.cluster;
+    uint32_t count = copy.scenario.exporter_count;
+    struct sim_exporter_options *exporters = sim_must_zeros((count + 1) * sizeof *exporters);
+    cluster->disk_bytes = UINT64_C(1024) << 30;
+    cluster->min_free_processing = cluster->min_free_replication = 0;
+    cluster->store.every = cluster->store.keep = cluster->write_limit.ramp_up = 0;
+    cluster->store.continuous = cluster->write_limit.throttled = 0;
+    for (uint32_t e = 0; e < count; e++) {
+        exporters[e] = variant->scenario.exporters[e];
+        if (capacity_is_rdbms(&exporters[e])) {
+            exporters[e].args_json = args_without_waiting(&exporters[e]);
+        }
+    }
+    copy.scenario.exporters = exporters;
+    bool written = capacity_variant_write(&copy, "", path);
+    for (uint32_t e = 0; e < count; e++) {
+        free(capacity_is_rdbms(&exporters[e]) ? exporters[e].args_json : NULL);
+    }
+    free(exporters);
+    return written;
+}
+
 bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
                         struct capacity_probe *probe) {
     struct sim_diagnostics diagnostics = {0};
@@ -76,7 +110,7 @@ bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_vari
     char *path = cli_text("%s/%s.yaml", bench->folder, variant->scenario.name);
     bool ran = false;
     probe->rate = capacity_variant_rate(variant);
-    if (!capacity_variant_write(variant, "", path)) {
+    if (!write_unlimited(variant, path)) {
         bench->rates->problem = wg_phrase("cannot write %s: %s", path, strerror(errno));
     } else if (sim_scenario_load(path, &loaded, &diagnostics) != 0) {
         bench->rates->problem = wg_phrase("the scenario is invalid under a constant load");

@@ -24,7 +24,8 @@ struct capacity_probe {
     struct wg_run_result result; /* freed by the caller */
 };
 
-/* False if there is no result with a usage; `problem` in the rates then says why. */
+/* Runs it without what the model adds: the disk's size, backups and delayed acknowledgements.
+ * False if there is no result with a usage; `problem` in the rates then says why. */
 bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_variant *variant,
                         struct capacity_probe *probe);
 

@@ -3,11 +3,13 @@
  * The first is undisturbed, and gives the exporters' lag and the size of the state. The second is
  * longer and has exporting paused; it gives the growth of the log and, once exporting resumes, the
  * export rate. A run lets all its instances end, however long their timers are. If they would still
- * be waiting at the horizon, a third run therefore stops when its load does.
+ * be waiting at the horizon, a third run therefore stops when its load does. Further runs give
+ * the growth of the sinks, and how much exporters buffer during an outage.
  *
  * The lengths of the runs follow from counts, not from wall time, so answers are reproducible. */
 #include "sim/sweep/capacity/rates.h"
 
+#include "exporters/rdbms/options.h"
 #include "reports/usage.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
@@ -34,6 +36,8 @@
 #define TIMER_LEAD 5.0          /* between the end of the load and the first jump of the clocks */
 #define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
 #define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
+#define BUFFER_INSTANCES 1200.0 /* more than fit into the default bulk of any built-in exporter */
+#define SINK_SECONDS 20.0       /* of load, from which a run reports the growth of its sinks */
 #define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
 
 /* --- the runs --------------------------------------------------------------------------------- */
@@ -41,9 +45,6 @@
 /* Snapshots are as good as off, so that the log keeps all that was written. */
 static bool run_variant(struct capacity_bench *bench, struct capacity_variant *variant,
                         struct capacity_probe *probe) {
-    variant->scenario.cluster.disk_bytes = UINT64_C(1024) << 30;
-    variant->scenario.cluster.min_free_processing = 0;
-    variant->scenario.cluster.min_free_replication = 0;
     variant->scenario.cluster.snapshot_period = 24 * (60 * WG_MINUTE);
     probe->seed = 1;
     return capacity_probe_run(bench, variant, probe);
@@ -255,6 +256,73 @@ static void measure_waiting(struct capacity_bench *bench) {
     wg_run_result_done(&stopped.result);
 }
 
+/* With one partition, and a service that is down from the start of the load. */
+static void measure_buffer(struct capacity_bench *bench) {
+    struct capacity_rates *rates = bench->rates;
+    struct capacity_variant variant;
+    capacity_variant_init(&variant, bench->scenario, "outage");
+    struct sim_cluster_options *cluster = &variant.scenario.cluster;
+    double partitions = cluster->partitions;
+    double seconds = least(BUFFER_INSTANCES * partitions / most(1e-3, rates->instances),
+                           least(FIRST_BYTES / rates->log_bytes, 1e5 / rates->records));
+    struct capacity_probe probe = {.load_time = 60, .until = "event:fault.end"};
+    cluster->brokers = cluster->partitions = cluster->replication_factor = 1;
+    cluster->export_per_hour = cluster->write_limit.enabled = 0;
+    capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
+    capacity_variant_outage(&variant, 0, 60 * WG_SECOND);
+    if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
+        double delivered = 0, accepted = 0;
+        for (uint32_t i = 0; i < probe.result.export_count; i++) {
+            delivered += (double)probe.result.exports[i].delivered;
+            accepted += (double)probe.result.exports[i].accepted;
+        }
+        rates->buffered = seconds * least(1, delivered / most(1, accepted));
+    }
+    wg_run_result_done(&probe.result);
+    capacity_variant_done(&variant);
+}
+
+static void read_sinks(struct capacity_bench *bench, const struct wg_usage *usage) {
+    for (uint32_t e = 0; e < usage->sink_count; e++) {
+        double measured = (double)usage->sinks[e].instances_per_day;
+        struct wg_growth *sink = &bench->rates->exporters[e].sink;
+        *sink = wg_growth_scaled(&usage->sinks[e],
+                                 measured > 0 ? 86400 * bench->rates->instances / measured : 1);
+        sink->exporter = bench->scenario->exporters[e].id;
+    }
+}
+
+/* If the first run was too short, its instances are spread over a longer one. */
+static void measure_sinks(struct capacity_bench *bench, const struct capacity_probe *first) {
+    read_sinks(bench, first->result.usage);
+    if (first->load_time >= SINK_SECONDS || bench->scenario->exporter_count == 0) {
+        return;
+    }
+    struct capacity_variant variant;
+    struct capacity_probe probe = {.load_time = SINK_SECONDS};
+    capacity_variant_init(&variant, bench->scenario, "sinks");
+    capacity_variant_load(&variant, (wg_time)SINK_SECONDS * WG_SECOND,
+                          first->load_time / SINK_SECONDS);
+    if (run_variant(bench, &variant, &probe)) {
+        read_sinks(bench, probe.result.usage);
+    }
+    wg_run_result_done(&probe.result);
+    capacity_variant_done(&variant);
+}
+
+static double acknowledgement_wait(const struct sim_scenario *scenario,
+                                   const struct sim_exporter_options *exporter) {
+    if (!capacity_is_rdbms(exporter)) {
+        return 0;
+    }
+    struct rdbms_options options = rdbms_options_parse(exporter->args_json);
+    if (options.wait == RDBMS_WAIT_REPLICAS) {
+        wg_time lag = scenario->services[exporter->service - 1].replication_lag;
+        return in_seconds(lag + options.polling_interval);
+    }
+    return options.wait == RDBMS_WAIT_DELAY ? in_seconds(options.delay) : 0;
+}
+
 static void measure(struct capacity_bench *bench, double horizon, struct capacity_probe *first,
                     struct capacity_probe *second) {
     struct capacity_rates *rates = bench->rates;
@@ -282,6 +350,10 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
         measure_waiting(bench);
     }
     read_state(first, ran ? second : NULL, rates);
+    measure_sinks(bench, first);
+    if (rates->exported > 0 && capacity_has_known_service(bench->scenario)) {
+        measure_buffer(bench);
+    }
 }
 
 int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
@@ -299,6 +371,9 @@ int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64
         fprintf(stderr, "waggle: cannot create a folder in %s: %s\n", sim_scratch_root(),
                 strerror(errno));
         return CLI_INTERNAL;
+    }
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        ret_rates->exporters[e].wait = acknowledgement_wait(scenario, &scenario->exporters[e]);
     }
     measure(&bench, (double)horizon / 1e9, &first, &second);
     if (ret_rates->known && bench.status == CLI_OK) {

@@ -2,12 +2,14 @@
 #ifndef SIM_CAPACITY_RATES_H
 #define SIM_CAPACITY_RATES_H
 
-#include "reports/phrase.h"
+#include "reports/growth.h"
 #include "sim/world/spec/scenario.h"
 
 struct capacity_exporter_rates {
     double records; /* that it accepts, per partition */
     double lag;     /* the longest usual time from a commit to its sink */
+    double wait;    /* from there to the acknowledgement, which waits for a database's replicas */
+    struct wg_growth sink; /* borrows the exporter's name from the scenario */
 };
 
 struct capacity_rates {
@@ -19,6 +21,7 @@ struct capacity_rates {
     double records;    /* per partition */
     double log_bytes;  /* per partition, with the unused ends of segments */
     double exported;   /* records per partition while it catches up; 0 = unknown */
+    double buffered;   /* seconds of load that exporters still accept once their sink is down */
     uint32_t replicas; /* on the broker that has most */
     double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
     double lifetime;    /* of instances that wait for long timers; 0 = there are none */

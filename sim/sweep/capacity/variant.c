@@ -69,8 +69,6 @@ void capacity_variant_init(struct capacity_variant *variant, const struct sim_sc
     scenario->description = NULL;
     scenario->cluster.zero_costs = false;
     scenario->cluster.production_costs = true;
-    scenario->cluster.store.every = scenario->cluster.store.keep = 0;
-    scenario->cluster.store.continuous = 0;
     scenario->faults = &variant->fault;
     scenario->steps = variant->steps;
     scenario->fault_count = scenario->step_count = 0;
@@ -113,20 +111,24 @@ void capacity_variant_step(struct capacity_variant *variant, wg_time at,
         (struct sim_step_options){.at = at, .action = action, .exporter = -1, .source = -1};
 }
 
-/* The built-in search exporters are known to wait for their service. Others may drop or buffer
- * records, so their export calls are made to fail. */
-static const char *outage_fault(const struct sim_scenario *scenario) {
+bool capacity_is_rdbms(const struct sim_exporter_options *exporter) {
+    return exporter->type != NULL && strcmp(exporter->type, "rdbms") == 0;
+}
+
+bool capacity_has_known_service(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const char *type = scenario->exporters[i].type;
-        if (type != NULL && (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0)) {
-            return "service.refused";
+        if (type != NULL && (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0 ||
+                             strcmp(type, "rdbms") == 0)) {
+            return true;
         }
     }
-    return "exporter.error";
+    return false;
 }
 
 void capacity_variant_outage(struct capacity_variant *variant, wg_time at, wg_time duration) {
-    uint32_t kind = (uint32_t)sim_fault_find(outage_fault(&variant->scenario));
+    bool has_service = capacity_has_known_service(&variant->scenario);
+    uint32_t kind = (uint32_t)sim_fault_find(has_service ? "service.refused" : "exporter.error");
     variant->fault = (struct sim_fault_options){
         .kind = kind, .trigger = SIM_AT, .at = at, .duration = duration, .exporter = -1};
     for (uint32_t i = 0; i < SIM_FAULT_PARAMS; i++) {
@@ -149,8 +151,7 @@ bool capacity_variant_write(const struct capacity_variant *variant, const char *
     return good;
 }
 
-/* Not faults that only slow a sink down, or that reject only some requests or documents. */
-static bool stops_exporting(const struct sim_fault_options *fault) {
+bool capacity_is_outage(const struct sim_fault_options *fault) {
     static const char *const outages[] = {
         "service.refused", "service.blackHole", "service.restart", "service.readOnly",
         "service.error",   "service.denied",    "service.busy",    "service.reset",
@@ -169,7 +170,9 @@ wg_time capacity_outage_of(const struct sim_scenario *scenario) {
     wg_time longest = 0, paused_at = -1;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
-        longest = stops_exporting(fault) && fault->duration > longest ? fault->duration : longest;
+        if (capacity_is_outage(fault) && fault->duration > longest) {
+            longest = fault->duration;
+        }
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         const struct sim_step_options *step = &scenario->steps[i];

@@ -1,5 +1,5 @@
-/* Variants of the user's scenario: the same cluster and exporters under a constant load, with
- * production costs and without the scenario's own faults, steps and expectations. */
+/* Variants of the user's scenario: the same cluster, backups and exporters under a constant load,
+ * with production costs and without the scenario's own faults, steps and expectations. */
 #ifndef SIM_CAPACITY_VARIANT_H
 #define SIM_CAPACITY_VARIANT_H
 
@@ -32,6 +32,12 @@ void capacity_variant_outage(struct capacity_variant *variant, wg_time at, wg_ti
 bool capacity_variant_write(const struct capacity_variant *variant, const char *heading,
                             const char *path);
 
+bool capacity_is_rdbms(const struct sim_exporter_options *exporter);
+/* Whether a built-in exporter is known to wait for its service. Others may drop or buffer records,
+ * so an outage makes their export calls fail instead. */
+bool capacity_has_known_service(const struct sim_scenario *scenario);
+/* Not faults that only slow a sink down, or that reject only some requests or documents. */
+bool capacity_is_outage(const struct sim_fault_options *fault);
 /* The longest outage of a sink or pause of exporting in the scenario; 0 if it has none. */
 wg_time capacity_outage_of(const struct sim_scenario *scenario);
 /* When its last workload ends. */

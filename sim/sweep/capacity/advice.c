@@ -1,0 +1,127 @@
+/* Whether the disks are large enough, and which values to change. */
+#include "sim/sweep/capacity/answer.h"
+
+#include "sim/base/units.h"
+
+#define MIB 1048576.0
+#define GIB (1024 * MIB)
+
+static struct capacity_verdict bad(struct wg_phrase text) {
+    return (struct capacity_verdict){true, text};
+}
+
+struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer) {
+    const struct capacity_forecast *f = &answer->forecast;
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
+    struct wg_phrase disks = wg_phrase("The %s disks", wg_size(cluster->disk_bytes).text);
+    struct wg_phrase outage = wg_phrase("an outage of %s", capacity_time(f->outage).text);
+    if (!answer->rates.known) {
+        return bad(wg_phrase("Nothing could be measured"));
+    }
+    if (f->rejects_from_start) {
+        return bad(wg_phrase("These brokers reject every command from the start, because their %s "
+                             "disks cannot keep %s free", wg_size(cluster->disk_bytes).text,
+                             wg_size(sim_disk_reserve(cluster)).text));
+    }
+    if (f->full_without_outage >= 0) {
+        return bad(wg_phrase("%s are full after %s, without any outage", disks.text,
+                             capacity_time(f->full_without_outage).text));
+    }
+    if (f->steady_at_most > room) {
+        return bad(wg_phrase("%s can fill up even without an outage", disks.text));
+    }
+    if (f->fills_disk) {
+        return bad(wg_phrase("%s are full %s into %s", disks.text,
+                             capacity_time(f->longest_outage).text, outage.text));
+    }
+    if (f->peak > room) {
+        return bad(wg_phrase("%s can fill up just after %s", disks.text, outage.text));
+    }
+    bool has_outage = f->outage > 0 && f->peak >= 0;
+    return (struct capacity_verdict){false, wg_phrase("%s are large enough for %s", disks.text,
+                                                      has_outage ? outage.text
+                                                                 : "normal operation")};
+}
+
+static struct wg_phrase size_value(double bytes) {
+    struct wg_phrase phrase;
+    sim_quantity_format(&sim_sizes, (uint64_t)bytes, phrase.text);
+    return phrase;
+}
+
+static struct wg_phrase interval_value(double seconds) {
+    struct wg_phrase phrase = {"none"};
+    if (seconds > 0) {
+        sim_quantity_format(&sim_durations, (uint64_t)(seconds * 1e9), phrase.text);
+    }
+    return phrase;
+}
+
+static void add_disk_changes(const struct capacity_answer *answer,
+                             struct capacity_changes *changes) {
+    const struct capacity_forecast *f = &answer->forecast;
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    double disk = (double)cluster->disk_bytes, every = in_seconds(cluster->store.every);
+    double needed = most(f->disk_needed, f->steady_at_most + (double)sim_disk_reserve(cluster));
+    double unit = needed > GIB ? GIB : MIB;
+    bool grows = f->steady >= 0 && needed > disk;
+    if (grows) {
+        struct wg_phrase outage = wg_phrase("for an outage of %s", capacity_time(f->outage).text);
+        changes->all[changes->count++] = (struct capacity_change){
+            "cluster.disk.size", "pvcSize", size_value(disk),
+            size_value(round_up(needed / unit) * unit),
+            f->peak > 1.01 * f->steady_at_most ? outage : wg_phrase("for normal operation")};
+    }
+    bool is_unscheduled = f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER;
+    if (is_unscheduled || (grows && f->backup_every > 0 && f->backup_every < every)) {
+        changes->all[changes->count++] = (struct capacity_change){
+            "cluster.backup.every", "camunda.data.primary-storage.backup.schedule",
+            interval_value(every), interval_value(f->backup_every > 0 ? f->backup_every : 3600),
+            wg_phrase("%s", is_unscheduled ? "so that the log is compacted; then estimate again"
+                                           : "as an alternative to larger disks")};
+    }
+}
+
+/* For the exporter whose task of that kind is furthest behind. */
+static void add_batch_change(const struct capacity_answer *answer, enum wg_sink_task_kind kind,
+                             struct capacity_changes *changes) {
+    double factor = 0;
+    const char *name = NULL;
+    for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
+        const struct wg_growth *sink = &answer->rates.exporters[e].sink;
+        if (sink->task.kind == kind && wg_growth_falls_behind(sink)) {
+            factor = most(factor, (double)sink->task.demand_per_day /
+                                      most(1, (double)sink->task.limit_per_day));
+            name = wg_task_name(sink);
+        }
+    }
+    if (name != NULL) {
+        changes->all[changes->count++] = (struct capacity_change){
+            kind == WG_TASK_ARCHIVER ? "args.history.rolloverBatchSize"
+                                     : "args.history.historyCleanupBatchSize",
+            kind == WG_TASK_ARCHIVER ? "history.rolloverBatchSize"
+                                     : "rdbms.history.history-cleanup-batch-size",
+            wg_phrase("its current value"), wg_phrase("%.0f times that", round_up(1.1 * factor)),
+            wg_phrase("so that %s keeps up", name)};
+    }
+}
+
+struct capacity_changes capacity_changes_of(const struct capacity_answer *answer) {
+    const struct capacity_rates *rates = &answer->rates;
+    uint32_t partitions = answer->scenario->cluster.partitions;
+    struct capacity_changes changes = {.count = 0};
+    if (!rates->known) {
+        return changes;
+    }
+    add_disk_changes(answer, &changes);
+    if (answer->forecast.is_overloaded) {
+        changes.all[changes.count++] = (struct capacity_change){
+            "cluster.partitions", "partitionCount", wg_count(partitions),
+            wg_count((uint64_t)round_up(1.25 * partitions * rates->records / rates->exported)),
+            wg_phrase("if brokers and the sink can sustain the same export rate for each")};
+    }
+    add_batch_change(answer, WG_TASK_ARCHIVER, &changes);
+    add_batch_change(answer, WG_TASK_HISTORY_CLEANUP, &changes);
+    return changes;
+}

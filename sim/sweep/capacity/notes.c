@@ -1,0 +1,223 @@
+/* Collects what the estimates assume or leave out, and in which direction each figure may err. */
+#include "sim/sweep/capacity/answer.h"
+
+#include "sim/base/memory.h"
+#include "sim/sweep/capacity/variant.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NOTABLE_REJECTIONS 0.01
+#define NOTABLE_LOAD 0.8 /* of the export rate */
+#define SUBJECT_BYTES 60u
+#define SUBJECTS_BYTES 240u /* next to one figure; further notes get only their number */
+
+enum { SAME = SIM_EFFECT_NONE, UP = SIM_EFFECT_HIGHER, DOWN = SIM_EFFECT_LOWER,
+       ANY = SIM_EFFECT_UNKNOWN };
+
+/* Disk use, longest outage, catch-up, duplicates, sink. */
+typedef const uint32_t effects[SIM_CAVEAT_FIGURES];
+static effects no_effect = {SAME, SAME, SAME, SAME, SAME};
+static effects more_disk = {UP, DOWN, SAME, SAME, SAME};
+static effects more_load = {UP, DOWN, UP, UP, UP};
+static effects less_load = {DOWN, UP, DOWN, DOWN, DOWN};
+static effects less_backlog = {DOWN, UP, DOWN, SAME, SAME};
+static effects other_catch_up = {SAME, SAME, ANY, SAME, SAME};
+
+static void add(struct capacity_answer *answer, const char *subject, effects on, const char *text) {
+    answer->notes =
+        sim_must(realloc(answer->notes, (answer->note_count + 1) * sizeof *answer->notes));
+    struct capacity_note *note = &answer->notes[answer->note_count++];
+    note->subject = wg_phrase("%s", subject);
+    note->text = wg_phrase("%s", text);
+    memcpy(note->effects, on, sizeof note->effects);
+}
+
+/* The first clause, or as many of its words as fit. */
+static struct wg_phrase subject_of(const char *text) {
+    size_t len = 0, word_end = 0;
+    while (text[len] != '\0' && !(strchr(",;:", text[len]) != NULL && text[len + 1] == ' ')) {
+        word_end = text[len] == ' ' && len <= SUBJECT_BYTES ? len : word_end;
+        len++;
+    }
+    return len > SUBJECT_BYTES && word_end > 0 ? wg_phrase("%.*s ...", (int)word_end, text)
+                                               : wg_phrase("%.*s", (int)len, text);
+}
+
+static void add_measurement_notes(struct capacity_answer *answer) {
+    const struct capacity_rates *rates = &answer->rates;
+    if (rates->rejected >= NOTABLE_REJECTIONS) {
+        add(answer, "backpressure", more_load,
+            wg_phrase("backpressure rejects %.0f %% of new instances even without an outage; the "
+                      "figures are for the load that is accepted", 100 * rates->rejected).text);
+    }
+    if (rates->snapshot_growth > 0) {
+        add(answer, "growing state", more_disk,
+            wg_phrase("instances keep waiting, so snapshots grow by %s an hour; the figures are "
+                      "for the state after %s of load",
+                      capacity_size(3600 * rates->snapshot_growth).text,
+                      capacity_time(answer->forecast.sized_at).text).text);
+    }
+    if (rates->snapshot_growth > 0 || rates->lifetime > 0) {
+        add(answer, "RocksDB", more_disk,
+            "snapshot sizes are the simulator's; published measurements give 6 to 7 KB for each "
+            "waiting instance, which you should add");
+    }
+    if (rates->keeps_waiting) {
+        add(answer, "long timers", (effects){UP, DOWN, UP, UP, SAME},
+            wg_phrase("the work that instances do after their timers, about %s later, is not "
+                      "included", capacity_time(rates->lifetime).text).text);
+    }
+}
+
+static void add_workload_notes(struct capacity_answer *answer) {
+    const struct sim_scenario *scenario = answer->scenario;
+    bool ramps = false, differs = false, bursts = false, changes = false;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        const struct sim_workload_options *one = &scenario->workloads[i];
+        ramps = ramps || one->ramp > 0;
+        differs = differs || one->from != scenario->workloads[0].from ||
+                  one->until != scenario->workloads[0].until;
+        bursts = bursts || one->burst_size > 0;
+        changes = changes || one->workers.until > 0 || one->redeploy > 0;
+    }
+    if (ramps) {
+        add(answer, "ramp", less_load, "a workload with `ramp` always runs at its highest rate");
+    }
+    if (differs) {
+        add(answer, "changing workloads", (effects){ANY, ANY, ANY, ANY, ANY},
+            "the workloads that create most instances together run all the time, and any others "
+            "are left out");
+    }
+    if (bursts) {
+        add(answer, "bursts", (effects){UP, DOWN, UP, UP, SAME}, "bursts are spread evenly");
+    }
+    if (changes) {
+        add(answer, "workers.until or redeploy", (effects){ANY, ANY, ANY, ANY, ANY},
+            "`workers.until` and `redeploy` count only as far as they occur in the short runs");
+    }
+}
+
+static void add_event_notes(struct capacity_answer *answer) {
+    const struct sim_scenario *scenario = answer->scenario;
+    if (scenario->nemesis.on || scenario->fault_count > 1 ||
+        (scenario->fault_count == 1 && !capacity_is_outage(&scenario->faults[0]))) {
+        add(answer, "faults", (effects){UP, DOWN, UP, UP, SAME},
+            "the scenario's faults are left out; the figures are for one outage or one failed "
+            "broker");
+    }
+    if (scenario->step_count > 0) {
+        add(answer, "steps", (effects){ANY, ANY, ANY, UP, ANY},
+            "the scenario's steps are left out");
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct sim_service_options *service = &scenario->services[i];
+        if (service->disk_bytes > 0) {
+            add(answer, "diskSize", (effects){UP, DOWN, UP, SAME, DOWN},
+                wg_phrase("the service %s is assumed never to reach its `diskSize` of %s, which "
+                          "would stop exporting", service->id,
+                          wg_size(service->disk_bytes).text).text);
+        }
+    }
+}
+
+static void add_cluster_notes(struct capacity_answer *answer) {
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    const struct capacity_forecast *f = &answer->forecast;
+    double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
+    if (f->steady >= 0 && f->steady <= room && f->steady_at_most > room) {
+        add(answer, "little free space", (effects){SAME, DOWN, ANY, SAME, SAME},
+            "the disks can fill up even without an outage");
+    }
+    if (cluster->store.on != 0 && cluster->store.every > 0) {
+        bool continuous = cluster->store.continuous != 0;
+        add(answer, continuous ? "failed or slow backups" : "slow backups", more_disk,
+            wg_phrase("every backup succeeds, at %s/s (cluster.backup.bandwidth); %s",
+                      wg_size(cluster->store.bytes_per_second).text,
+                      continuous ? "each one that fails holds the log for another interval"
+                                 : "a snapshot during a backup frees no space").text);
+    }
+    if (cluster->write_limit.enabled != 0 && cluster->write_limit.ramp_up > 0) {
+        add(answer, "rampUp", less_load,
+            "the lower write limit during a new leader's `rampUp` is left out");
+    }
+}
+
+static void add_export_notes(struct capacity_answer *answer) {
+    const struct sim_scenario *scenario = answer->scenario;
+    const struct capacity_rates *rates = &answer->rates;
+    const struct wg_write_limit_options *limit = &scenario->cluster.write_limit;
+    double accepted = 0;
+    bool has_sizes = false;
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        accepted = most(accepted, rates->exporters[e].records * scenario->cluster.partitions);
+        has_sizes = has_sizes || rates->exporters[e].sink.state == WG_GROWTH_MEASURED;
+    }
+    if (limit->enabled != 0 && limit->throttled != 0) {
+        add(answer, "write throttling", less_backlog,
+            "write throttling lowers the load while exporters are behind, which only the exact "
+            "run can simulate");
+    }
+    if (accepted < rates->instances / 10) {
+        add(answer, "filters", less_backlog,
+            "the filters pass hardly any records, and an outage holds the log only from the first "
+            "that they pass");
+    }
+    if (rates->exported == 0) {
+        add(answer, "export rate", more_disk,
+            "no short run left a backlog that was large enough to measure the export rate; the "
+            "sizes assume that exporters keep up");
+    } else if (scenario->cluster.export_per_hour == 0) {
+        add(answer, "export rate", other_catch_up,
+            "the export rate is a typical one; set cluster.exportRate to the one you measure");
+    }
+    if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
+        add(answer, "high load", other_catch_up,
+            "the load is close to the export rate, so the catch-up time is very uncertain");
+    }
+    if (has_sizes) {
+        add(answer, "storage format", (effects){SAME, SAME, SAME, SAME, ANY}, WG_SINK_BYTES_NOTE);
+    }
+}
+
+void capacity_add_notes(struct capacity_answer *answer) {
+    const struct sim_scenario *scenario = answer->scenario;
+    if (answer->rates.problem.text[0] != '\0') {
+        add(answer, "", no_effect, answer->rates.problem.text);
+    }
+    if (!answer->rates.known) {
+        return;
+    }
+    for (uint32_t i = 0; i < scenario->caveat_count; i++) {
+        const struct sim_caveat *caveat = &scenario->caveats[i];
+        add(answer, subject_of(caveat->text).text, caveat->effects, caveat->text);
+    }
+    add_measurement_notes(answer);
+    add_workload_notes(answer);
+    add_event_notes(answer);
+    add_cluster_notes(answer);
+    if (scenario->exporter_count > 0) {
+        add_export_notes(answer);
+    }
+}
+
+struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
+                                        enum sim_caveat_figure figure, uint32_t effect) {
+    static const char *const starts[] = {"", "may be higher: ", "may be lower: ",
+                                         "may be higher or lower: "};
+    struct wg_phrase phrase = {""};
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        const char *subject = answer->notes[i].subject.text;
+        size_t len = strlen(phrase.text);
+        if (answer->notes[i].effects[figure] != effect) {
+            continue;
+        }
+        wg_phrase_add(&phrase, "%s", len == 0 ? starts[effect] : ", ");
+        if (len + strlen(subject) < SUBJECTS_BYTES) {
+            wg_phrase_add(&phrase, "%s (note %u)", subject, i + 1);
+        } else {
+            wg_phrase_add(&phrase, "note %u", i + 1);
+        }
+    }
+    return phrase;
+}

@@ -1,0 +1,131 @@
+/* The figures in words, which the text and the page share. */
+#include "sim/sweep/capacity/answer.h"
+
+#include "sim/run/cluster/costs.h"
+
+#define HOUR 3600.0
+#define DAY (24 * HOUR)
+#define DAYS_FROM (3 * DAY)
+
+struct wg_phrase capacity_size(double bytes) {
+    return bytes < 0 ? wg_phrase("%s", bytes == CAPACITY_NEVER ? "unbounded" : "unknown")
+                     : wg_size((uint64_t)bytes);
+}
+
+/* With a decimal where whole units would be too coarse. */
+struct wg_phrase capacity_time(double seconds) {
+    if (seconds < 0) {
+        return wg_phrase("%s", seconds == CAPACITY_NEVER ? "never" : "unknown");
+    }
+    if (seconds >= DAYS_FROM) {
+        return wg_phrase("%.1f days", seconds / DAY);
+    }
+    uint64_t tenths = (uint64_t)(seconds / HOUR * 10 + 0.5);
+    return tenths > 100 && tenths % 10 != 0 ? wg_phrase("%.1f h", (double)tenths / 10)
+                                            : wg_span((int64_t)(seconds + 0.5) * WG_SECOND);
+}
+
+/* For a time that must not be exceeded: rounded down to what capacity_time shows. */
+static struct wg_phrase time_limit_of(double seconds) {
+    double unit = seconds >= DAYS_FROM  ? DAY / 10
+                  : seconds >= 2 * HOUR ? HOUR / 10
+                  : seconds >= 600      ? 60
+                  : seconds >= 120      ? 6
+                                        : 1;
+    return capacity_time(round_down(seconds / unit) * unit);
+}
+
+struct wg_phrase capacity_count(double count) {
+    return count < 10 ? wg_phrase("%.2g", count) : wg_count((uint64_t)(count + 0.5));
+}
+
+const char *capacity_holder_name(enum capacity_holder holder) {
+    static const char *const names[CAPACITY_HOLDERS] = {"continuous backups", "exporters",
+                                                        "the next snapshot"};
+    return names[holder];
+}
+
+static struct capacity_figure steady_figure(const struct capacity_answer *answer) {
+    const struct capacity_forecast *f = &answer->forecast;
+    struct wg_phrase detail = {""};
+    if (f->steady == CAPACITY_NEVER) {
+        detail = wg_phrase("because %s", f->is_overloaded ? "exporting is slower than the load"
+                                                          : "continuous backups have no schedule");
+    } else if (f->steady >= 0) {
+        detail = wg_phrase("of %s per broker (snapshots: %s)",
+                           wg_size(answer->scenario->cluster.disk_bytes).text,
+                           capacity_size(f->snapshots).text);
+    }
+    if (f->steady >= 0 && f->steady_at_most > 1.02 * f->steady) {
+        wg_phrase_add(&detail, "; up to %s with the worst timing",
+                      capacity_size(f->steady_at_most).text);
+    }
+    return (struct capacity_figure){"steady disk use", SIM_CAVEAT_DISK, capacity_size(f->steady),
+                                    detail};
+}
+
+static struct capacity_figure longest_figure(const struct capacity_forecast *f) {
+    struct wg_phrase value = capacity_time(f->longest_outage), detail = {""};
+    if (f->longest_outage == 0 || f->full_without_outage >= 0) {
+        value = wg_phrase("none");
+        detail = wg_phrase("because the disks are full even without one");
+    } else if (f->longest_outage > 0) {
+        detail = wg_phrase("until commands are rejected");
+    }
+    if (f->safe_outage > 0) {
+        wg_phrase_add(&detail, "; none are if it ends within %s",
+                      time_limit_of(f->safe_outage).text);
+    }
+    return (struct capacity_figure){"longest outage", SIM_CAVEAT_OUTAGE, value, detail};
+}
+
+static struct capacity_figure catch_up_figure(const struct capacity_forecast *f) {
+    struct wg_phrase value = capacity_time(f->catch_up);
+    struct wg_phrase detail = wg_phrase("after an outage of %s", capacity_time(f->outage).text);
+    if (f->catch_up < 0 && f->catch_up_with_room >= 0) {
+        value = capacity_time(f->catch_up_with_room);
+        wg_phrase_add(&detail, ", with large enough disks");
+    } else if (f->fills_disk && f->catch_up_with_room >= 0) {
+        wg_phrase_add(&detail, ", which fills the disks; %s with large enough disks",
+                      capacity_time(f->catch_up_with_room).text);
+    }
+    return (struct capacity_figure){"catch-up", SIM_CAVEAT_CATCH_UP, value, detail};
+}
+
+static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
+    struct wg_phrase detail = {""};
+    if (f->disk_needed >= 0) {
+        bool for_backups = f->held[CAPACITY_BACKUPS] > f->outage;
+        detail = wg_phrase("per broker%s (%s used, %s kept free)",
+                           for_backups     ? " for the log between two backups"
+                           : f->outage > 0 ? " for that outage"
+                                           : "",
+                           capacity_size(f->peak).text,
+                           capacity_size(f->disk_needed - f->peak).text);
+    }
+    if (f->exact_peak >= 0 && f->peak > 1.1 * f->exact_peak) {
+        wg_phrase_add(&detail, "; the exact run has better timing and uses %s",
+                      capacity_size(f->exact_peak).text);
+    }
+    return (struct capacity_figure){"disk size needed", SIM_CAVEAT_DISK,
+                                    capacity_size(f->disk_needed), detail};
+}
+
+uint32_t capacity_figures_of(const struct capacity_answer *answer,
+                             struct capacity_figure figures[static CAPACITY_FIGURES]) {
+    uint32_t count = 0;
+    figures[count++] = steady_figure(answer);
+    if (answer->scenario->exporter_count > 0) {
+        figures[count++] = longest_figure(&answer->forecast);
+        figures[count++] = catch_up_figure(&answer->forecast);
+    }
+    figures[count++] = needed_figure(&answer->forecast);
+    return count;
+}
+
+struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer) {
+    bool restarts = capacity_duplicates_of(answer->scenario, &answer->rates, 0).needs_restart;
+    return wg_phrase("if a broker that leads %s %s",
+                     wg_counted(sim_partitions_led(&answer->scenario->cluster), "partition").text,
+                     restarts ? "restarts from its last snapshot" : "fails");
+}

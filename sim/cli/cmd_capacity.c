@@ -1,5 +1,6 @@
 /* `waggle capacity`: disk sizes and outage times, extrapolated from short runs. */
 #include "sim/base/memory.h"
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"

@@ -23,6 +23,7 @@ if(NOT WG_SANITIZE)
   add_test(NAME capacity COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/capacity_suite.py
                                  $<TARGET_FILE:waggle> $<TARGET_FILE:render_results>)
   wg_report_suite(capacity_shapes)
+  wg_report_suite(capacity_property)
   add_test(NAME calibration COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/script/calibration $<TARGET_FILE:waggle>)
   set_tests_properties(capacity calibration PROPERTIES TIMEOUT 900 LABELS suite)
   wg_report_suite(reasons)

@@ -36,7 +36,7 @@ static void add(struct capacity_answer *answer, const char *subject, effects on,
 /* The first clause, or as many of its words as fit. */
 static struct wg_phrase subject_of(const char *text) {
     size_t len = 0, word_end = 0;
-    while (text[len] != '\0' && !(strchr(",;:", text[len]) != NULL && text[len + 1] == ' ')) {
+    while (text[len] != '\0' && !(strchr(",;", text[len]) != NULL && text[len + 1] == ' ')) {
         word_end = text[len] == ' ' && len <= SUBJECT_BYTES ? len : word_end;
         len++;
     }

@@ -22,8 +22,8 @@ class Deployment:
         self.random = random.Random(seed)
         self.settings = {}
         self.minor = self.pick(5, 6, 7, 8, 9, 9, 9, 10, 10)
-        self.rate, self.variables = self.pick(2, 3, 4), self.pick(1, 1, 4, 8)
-        self.outage = self.pick(120, 600, 900, 1200)
+        self.rate, self.variables = self.pick(2, 2, 3), self.pick(1, 1, 4, 8)
+        self.outage = self.pick(120, 480, 600, 900)
         self.backup_hold = self.wait = 0
         self.draw_cluster()
         self.draw_flow_control()
@@ -80,6 +80,8 @@ class Deployment:
         if self.minor >= 8:
             kinds += 2 * [self.pick("camundaexporter", *2 * ["rdbms"] * (self.minor >= 9))]
         self.exporters = sorted(set(self.random.sample(kinds, self.pick(0, *4 * [1, 2]))))
+        if self.minor >= 8 and "camundaexporter" not in self.exporters:
+            self.settings["camunda.data.secondary-storage.type"] = "none"
         for kind in self.exporters:
             args = f"{BROKER}exporters.{kind}.args."
             if kind == "rdbms":

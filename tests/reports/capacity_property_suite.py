@@ -17,14 +17,19 @@ FAILURES_TRIED = 8
 
 
 def catch_up(usage):
-    return max((backlog["catch_up_ns"] for backlog in usage["backlogs"]), default=0)
+    """None if an exporter never caught up."""
+    times = [backlog["catch_up_ns"] for backlog in usage["backlogs"]]
+    return None if None in times else max(times, default=0)
 
 
 class Property(CapacityCase):
     def close(self, name, estimate, exact, unit=0):
         print(f"  {name}: estimate {estimate}, run {exact}")
         with self.subTest(name):
-            self.assertAlmostEqual(estimate, exact, delta=max(0.15 * exact, unit))
+            if estimate is None or exact is None:
+                self.assertEqual(estimate, exact)
+            else:
+                self.assertAlmostEqual(estimate, exact, delta=max(0.15 * exact, unit))
 
     def bounds(self, name, upper, values):
         print(f"  {name}: at most {upper}, runs {values}")
@@ -69,7 +74,6 @@ class Property(CapacityCase):
             return run
         full = usage["full"] and usage["full"]["from_ns"]
         if said["full_without_outage_ns"] is not None:
-            self.assertIsNotNone(full)
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
         elif said["longest_outage_ns"] is not None:
             longest = said["longest_outage_ns"]
@@ -105,7 +109,7 @@ class Property(CapacityCase):
     def check_sink(self, estimate, exact):
         self.assertEqual((estimate["state"], estimate["steady"]), (exact["state"], exact["steady"]))
         for key in ("bytes_per_day", "documents_per_day", "steady_bytes"):
-            self.close(f"{exact['exporter']} {key}", estimate[key] or 0, exact[key] or 0)
+            self.close(f"{exact['exporter']} {key}", estimate[key], exact[key])
         for key in ("demand_per_day", "limit_per_day") if exact["task"] else ():
             self.close(f"{exact['exporter']} {key}", estimate["task"][key], exact["task"][key])
 
@@ -117,7 +121,7 @@ class Property(CapacityCase):
         text = re.sub(r"(?m)^faults:\n( .*\n)+", kill, self.with_disks_of(1 << 36))
         run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5}s", text), "--seed", seed)
         return [
-            sum(one["duplicates"] for one in run["exports"] if one["exporter"] == own["exporter"])
+            sum(one["duplicates"] for one in run["duplicates"] if one["exporter"] == own["exporter"])
             for own in self.said["failover_duplicates"]
         ]
 

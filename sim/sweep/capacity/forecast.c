@@ -40,7 +40,7 @@ static double cycle_of(const struct capacity_model *m) {
 static double warm_up_time(const struct capacity_model *m) {
     double cycle = cycle_of(m), span = capacity_segments_in(m, cycle);
     double first = cycle + aftermath_of(m, 0) + m->period / 2;
-    double cycles = span >= 10 ? 0 : span >= 1 ? MOST_CYCLES : least(MOST_CYCLES, 2 / span);
+    double cycles = span >= 10 ? 0 : least(MOST_CYCLES, (span >= 1 ? 20 : 2) / span);
     double time = most(first + cycles * cycle, 1.1 * cycle / span + m->period);
     return most(first, least(time, 7 * DAY));
 }
@@ -142,7 +142,9 @@ static void forecast_outage(const struct capacity_model *m, struct capacity_fore
         return;
     }
     f->catch_up = f->catch_up_with_room = capacity_catch_up(m, f->outage, 0);
-    if (f->fills_disk) {
+    if (f->fills_disk && f->is_unguarded) {
+        f->catch_up = CAPACITY_NEVER;
+    } else if (f->fills_disk) {
         f->catch_up =
             fits ? capacity_catch_up_from_full(&hit, f->longest_outage) : CAPACITY_UNKNOWN;
     }
@@ -172,6 +174,7 @@ static void forecast(const struct capacity_model *m, struct capacity_forecast *f
     f->snapshots = capacity_snapshots_at(m, f->sized_at);
     f->rejects_from_start = capacity_use_between(m, 0, 0) > m->room;
     f->is_overloaded = m->speed <= 1;
+    f->is_unguarded = m->cluster->min_free_processing < m->cluster->segment_bytes;
     forecast_holders(m, f);
     if (f->is_overloaded || f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER) {
         forecast_unbounded(m, f);

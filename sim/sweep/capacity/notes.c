@@ -129,6 +129,11 @@ static void add_cluster_notes(struct capacity_answer *answer) {
         add(answer, "little free space", (effects){SAME, DOWN, ANY, SAME, SAME},
             "the disks can fill up even without an outage");
     }
+    if (f->is_unguarded && f->peak > room) {
+        add(answer, "disk.freeSpace", other_catch_up,
+            "disk.freeSpace.processing is less than a segment, or disk monitoring is off; a leader "
+            "whose disk is full then steps down, and exporting may never resume");
+    }
     if (cluster->store.on != 0 && cluster->store.every > 0) {
         bool continuous = cluster->store.continuous != 0;
         add(answer, continuous ? "failed or slow backups" : "slow backups", more_disk,

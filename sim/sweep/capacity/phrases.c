@@ -82,7 +82,7 @@ static struct capacity_figure longest_figure(const struct capacity_forecast *f) 
 static struct capacity_figure catch_up_figure(const struct capacity_forecast *f) {
     struct wg_phrase value = capacity_time(f->catch_up);
     struct wg_phrase detail = wg_phrase("after an outage of %s", capacity_time(f->outage).text);
-    if (f->catch_up < 0 && f->catch_up_with_room >= 0) {
+    if (f->catch_up == CAPACITY_UNKNOWN && f->catch_up_with_room >= 0) {
         value = capacity_time(f->catch_up_with_room);
         wg_phrase_add(&detail, ", with large enough disks");
     } else if (f->fills_disk && f->catch_up_with_room >= 0) {

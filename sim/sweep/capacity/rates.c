@@ -265,11 +265,12 @@ static void measure_buffer(struct capacity_bench *bench) {
     double partitions = cluster->partitions;
     double seconds = least(BUFFER_INSTANCES * partitions / most(1e-3, rates->instances),
                            least(FIRST_BYTES / rates->log_bytes, 1e5 / rates->records));
-    struct capacity_probe probe = {.load_time = 60, .until = "event:fault.end"};
+    struct capacity_probe probe = {.load_time = 60, .until = "event:processing.paused"};
     cluster->brokers = cluster->partitions = cluster->replication_factor = 1;
     cluster->export_per_hour = cluster->write_limit.enabled = 0;
     capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
-    capacity_variant_outage(&variant, 0, 60 * WG_SECOND);
+    capacity_variant_outage(&variant, 0, 70 * WG_SECOND);
+    capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
     if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
         double delivered = 0, accepted = 0;
         for (uint32_t i = 0; i < probe.result.export_count; i++) {

@@ -13,7 +13,7 @@ from report_case import FULL, main
 
 SECOND = 10**9
 RETRY = 10 * SECOND
-FAILURES_TRIED = 8
+FAILURES_TRIED = 30
 
 
 def catch_up(usage):
@@ -121,7 +121,7 @@ class Property(CapacityCase):
         text = re.sub(r"(?m)^faults:\n( .*\n)+", kill, self.with_disks_of(1 << 36))
         run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5}s", text), "--seed", seed)
         return [
-            sum(one["duplicates"] for one in run["duplicates"] if one["exporter"] == own["exporter"])
+            sum(one["count"] for one in run["duplicates"] if one["exporter"] == own["exporter"])
             for own in self.said["failover_duplicates"]
         ]
 

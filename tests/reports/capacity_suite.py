@@ -38,7 +38,7 @@ class Capacity(CapacityCase):
         outage = "faults: [{ at: 1m, fault: service.refused, for: 3h },\n"
         outage += "         { at: 4h, fault: service.slow, for: 5h }]\n"
         said = self.capacity(SLOW + LOAD + SEARCH + outage)
-        self.assertRegex(said, r"extrapolated from 2 short runs .* `costs: production`")
+        self.assertRegex(said, r"extrapolated from 3 short runs .* `costs: production`")
         self.assertIn("after an outage of 3 h, which fills the disks", said)
         self.assertIn("run s-exact.yaml\n", said)
         exact = (self.folder / "s-exact.yaml").read_text()
@@ -65,7 +65,7 @@ class Capacity(CapacityCase):
         cluster = f"cluster: {{ exportRate: 150/s, flowControl: {{ {write} }} }}\n"
         said = self.capacity(cluster + LOAD + SEARCH)
         self.assertRegex(said, r"longest outage +unknown\n")
-        self.assertIn("note: write throttling", said)
+        self.assertIn("note 1: write throttling", said)
 
     def test_without_exporters_there_is_no_outage(self):
         answer = self.answer(LOAD.replace("2/s", "50/s"))
@@ -80,7 +80,7 @@ class Capacity(CapacityCase):
                 )
                 said = self.capacity(LOAD + faulty, codes=(4,))
                 self.assertRegex(said, r"disk size needed +unknown")
-                self.assertIn(f"note: a short run violated {invariant}", said)
+                self.assertIn(f"note 1: a short run violated {invariant}", said)
 
     def test_a_used_up_time_budget_names_the_option(self):
         said = self.capacity(LOAD + SEARCH, "--time-budget", "1us", codes=(4,))

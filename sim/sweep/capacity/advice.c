@@ -1,8 +1,6 @@
 /* Whether the disks are large enough, and which values to change. */
 #include "sim/sweep/capacity/answer.h"
 
-#include "sim/base/units.h"
-
 #define MIB 1048576.0
 #define GIB (1024 * MIB)
 
@@ -44,18 +42,17 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
                                                                  : "normal operation")};
 }
 
+/* These two use notations that both deployments and scenarios accept. */
 static struct wg_phrase size_value(double bytes) {
-    struct wg_phrase phrase;
-    sim_quantity_format(&sim_sizes, (uint64_t)bytes, phrase.text);
-    return phrase;
+    return fraction(bytes / GIB) == 0 ? wg_phrase("%.0fGi", bytes / GIB)
+                                      : wg_phrase("%.0fMi", bytes / MIB);
 }
 
 static struct wg_phrase interval_value(double seconds) {
-    struct wg_phrase phrase = {"none"};
-    if (seconds > 0) {
-        sim_quantity_format(&sim_durations, (uint64_t)(seconds * 1e9), phrase.text);
-    }
-    return phrase;
+    return seconds == 0                    ? wg_phrase("none")
+           : fraction(seconds / 3600) == 0 ? wg_phrase("PT%.0fH", seconds / 3600)
+           : fraction(seconds / 60) == 0   ? wg_phrase("PT%.0fM", seconds / 60)
+                                           : wg_phrase("PT%.0fS", seconds);
 }
 
 static void add_disk_changes(const struct capacity_answer *answer,

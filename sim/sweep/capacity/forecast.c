@@ -8,8 +8,9 @@
 #define DAY 86400.0
 #define LONGEST_RUN (30 * DAY) /* that a scenario can describe */
 #define LONGEST_OUTAGE (36500 * DAY)
-#define BEFORE_SNAPSHOT 4.0 /* at which the outage of the exact run ends */
+#define AFTER_SNAPSHOT 4.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
+#define PREDICTABLE_SEGMENTS 5.0 /* after more, an outage may begin anywhere in a segment */
 
 /* A replica deletes its old snapshot only after it has written the new one. */
 static double snapshots_peak(const struct capacity_model *m, double time) {
@@ -50,11 +51,11 @@ static double logs_after(const struct capacity_model *m, double at, double outag
     return capacity_logs_between(&hit, at + outage, at + outage + aftermath_of(m, outage), 0);
 }
 
-/* The outage ends just before a snapshot, which cannot delete anything yet. If possible it also
+/* The outage ends just after a snapshot, which could not delete anything. If possible it also
  * begins so late in a segment that the log needs as many of them as it can. */
 static double worst_outage_start(const struct capacity_model *m, double earliest, double outage) {
     struct capacity_model smooth = *m;
-    double lead = outage + BEFORE_SNAPSHOT, first = earliest, highest = 0, at = earliest;
+    double lead = outage - AFTER_SNAPSHOT, first = earliest, highest = 0, at = earliest;
     smooth.segment = 1;
     while (at < earliest + m->period) {
         at = capacity_next_peak(m, at + lead) - lead;
@@ -117,8 +118,10 @@ static double fitting_backup_interval(const struct capacity_model *m,
 static void forecast_steady(const struct capacity_model *m, struct capacity_forecast *f) {
     double warm_up = warm_up_time(m);
     f->outage_at = worst_outage_start(m, most(warm_up, f->sized_at), f->outage);
-    double deviations = warm_up > 4 * cycle_of(m) ? 0.5 : 0;
-    f->steady = capacity_logs_between(m, 0, warm_up, deviations) + snapshots_peak(m, f->sized_at);
+    /* The busiest of several cycles lies between an average one and an unusually busy one. */
+    double average = capacity_logs_between(m, 0, warm_up, 0);
+    double busy = capacity_logs_between(m, 0, warm_up, warm_up > 4 * cycle_of(m) ? 2 : 1);
+    f->steady = (average + busy) / 2 + snapshots_peak(m, f->sized_at);
     f->steady_at_most = most(f->steady, peak_at_most(m, f->sized_at, 0));
     double full = capacity_first_full(m, 0, f->outage_at);
     if (f->steady > m->room && full < f->outage_at) {
@@ -130,8 +133,11 @@ static void forecast_outage(const struct capacity_model *m, struct capacity_fore
     struct capacity_model endless = with_outage(m, f->outage_at, LONGEST_OUTAGE);
     struct capacity_model hit = with_outage(m, f->outage_at, f->outage);
     bool fits = f->steady <= m->room;
-    f->exact_peak = most(f->steady, logs_after(m, f->outage_at, f->outage) +
-                                        snapshots_peak(m, hit.outage_end + m->period));
+    double logs = logs_after(m, f->outage_at, f->outage);
+    if (capacity_segments_in(m, f->outage_at) > PREDICTABLE_SEGMENTS) {
+        logs -= m->rates->replicas * m->segment / 2;
+    }
+    f->exact_peak = most(f->steady, logs + snapshots_peak(m, hit.outage_end + m->period));
     f->peak = most(f->exact_peak, peak_at_most(m, f->outage_at, f->outage));
     f->disk_needed = disk_for(m, f->peak);
     f->longest_outage =
@@ -214,7 +220,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
 }
 
 /* A follower that takes over starts at the position that was distributed last. With fewer than
- * three replicas, the partition waits for the broker, which starts at the position in its snapshot.
+ * three replicas, all the broker's partitions lose their leaders, and resume from a snapshot.
  * Either position was itself behind the records that the exporter had received. */
 struct capacity_duplicates capacity_duplicates_of(const struct sim_scenario *scenario,
                                                   const struct capacity_rates *rates,
@@ -227,12 +233,10 @@ struct capacity_duplicates capacity_duplicates_of(const struct sim_scenario *sce
     }
     double age =
         in_seconds(needs_restart ? cluster->snapshot_period : cluster->distribution_interval);
-    /* With two replicas, the partitions that the broker follows lose their leaders too. */
-    double led = sim_partitions_led(cluster), reopened = needs_restart ? rates->replicas : led;
-    double longest = led * age + reopened * (own->lag + own->wait);
-    double typical = led * age / 2 + reopened * (own->lag / 2 + own->wait);
+    double records = own->records * (needs_restart ? rates->replicas : sim_partitions_led(cluster));
+    double longest = age + own->lag + own->wait, typical = (age + own->lag) / 2 + own->wait;
     /* Arrivals are random: allow for three standard deviations. */
-    double margin = 1 + 3 / square_root(most(1, longest / led * rates->instances));
-    return (struct capacity_duplicates){round_up(typical * own->records),
-                                        round_up(longest * own->records * margin), needs_restart};
+    double margin = 1 + 3 / square_root(most(1, longest * rates->instances));
+    return (struct capacity_duplicates){round_up(typical * records),
+                                        round_up(longest * records * margin), needs_restart};
 }

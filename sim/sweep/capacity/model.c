@@ -87,8 +87,9 @@ static double acknowledged_at(const struct capacity_model *m, double time) {
     if (m->outage_end == m->outage_at || time <= m->outage_at) {
         return usual;
     }
-    return least(usual, time < resumed ? stopped - m->wait
-                                       : stopped + most(0, time - m->wait - resumed) * m->speed);
+    double exporting = time - m->wait - resumed;
+    double stored = exporting < 0 ? stopped : stopped + m->rates->buffered + exporting * m->speed;
+    return least(usual, time < resumed ? stopped - m->wait : stored);
 }
 
 /* The leader's timers for positions and snapshots start together, and the snapshot comes first. */

@@ -211,6 +211,9 @@ struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
     static const char *const starts[] = {"", "may be higher: ", "may be lower: ",
                                          "may be higher or lower: "};
     struct wg_phrase phrase = {""};
+    if (figure == SIM_CAVEAT_OUTAGE && effect == DOWN && answer->forecast.longest_outage == 0) {
+        return phrase;
+    }
     for (uint32_t i = 0; i < answer->note_count; i++) {
         const char *subject = answer->notes[i].subject.text;
         size_t len = strlen(phrase.text);

@@ -75,6 +75,15 @@ static struct wg_curve curve_of(const struct capacity_model *m, double end) {
     return curve;
 }
 
+static bool exceeds(const struct wg_curve *curve, const struct wg_curve *other) {
+    for (uint32_t i = 0; i < curve->count; i++) {
+        if (curve->values[i] > other->values[i]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void put_time_axis(double end, FILE *out) {
     double unit = end > 4 * 86400 ? 86400 : end > 3 * 3600 ? 3600 : 60;
     double step = wg_chart_step(end / unit, 8);
@@ -117,6 +126,8 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
     wg_chart_key(out, "mid", "normal operation");
     if (has_outage) {
         wg_chart_key(out, "e0 pale", wg_phrase("outage of %s", capacity_time(f->outage).text).text);
+    }
+    if (exceeds(&hit, &usual)) {
         wg_chart_key(out, "e0", "added by the outage");
     }
     fputs("</ul>\n", out);

@@ -124,8 +124,10 @@ uint32_t capacity_figures_of(const struct capacity_answer *answer,
 }
 
 struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer) {
-    bool restarts = capacity_duplicates_of(answer->scenario, &answer->rates, 0).needs_restart;
-    return wg_phrase("if a broker that leads %s %s",
-                     wg_counted(sim_partitions_led(&answer->scenario->cluster), "partition").text,
-                     restarts ? "restarts from its last snapshot" : "fails");
+    if (capacity_duplicates_of(answer->scenario, &answer->rates, 0).needs_restart) {
+        return wg_phrase("if a broker with %s restarts, and exporting resumes from a snapshot",
+                         wg_counted(answer->rates.replicas, "partition").text);
+    }
+    return wg_phrase("if a broker that leads %s fails",
+                     wg_counted(sim_partitions_led(&answer->scenario->cluster), "partition").text);
 }

@@ -256,7 +256,7 @@ static void measure_waiting(struct capacity_bench *bench) {
     wg_run_result_done(&stopped.result);
 }
 
-/* With one partition, and a service that is down from the start of the load. */
+/* With one partition, and a service that is down as soon as the exporters have set it up. */
 static void measure_buffer(struct capacity_bench *bench) {
     struct capacity_rates *rates = bench->rates;
     struct capacity_variant variant;
@@ -269,7 +269,7 @@ static void measure_buffer(struct capacity_bench *bench) {
     cluster->brokers = cluster->partitions = cluster->replication_factor = 1;
     cluster->export_per_hour = cluster->write_limit.enabled = 0;
     capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
-    capacity_variant_outage(&variant, 0, 70 * WG_SECOND);
+    capacity_variant_outage(&variant, 2 * WG_SECOND, 70 * WG_SECOND);
     capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
     if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
         double delivered = 0, accepted = 0;
@@ -277,7 +277,7 @@ static void measure_buffer(struct capacity_bench *bench) {
             delivered += (double)probe.result.exports[i].delivered;
             accepted += (double)probe.result.exports[i].accepted;
         }
-        rates->buffered = seconds * least(1, delivered / most(1, accepted));
+        rates->buffered = seconds * most(0, least(1, delivered / most(1, accepted)) - 2.0 / 60);
     }
     wg_run_result_done(&probe.result);
     capacity_variant_done(&variant);

@@ -69,10 +69,8 @@ class Property(CapacityCase):
     def check_own_disks(self):
         said, run = self.said, self.simulate(self.exact)
         usage, outage = run["usage"], said["outage"]
-        self.assertEqual(said["rejects_from_start"], run["counters"]["client.instancesCreated"] == 0)
-        if said["rejects_from_start"]:
-            return run
         full = usage["full"] and usage["full"]["from_ns"]
+        self.assertEqual(said["rejects_from_start"], full == 0)
         if said["full_without_outage_ns"] is not None:
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
         elif said["longest_outage_ns"] is not None:
@@ -116,10 +114,10 @@ class Property(CapacityCase):
     def duplicates_after_failure(self, seed):
         drawn = self.drawn
         cycle = drawn.period if drawn.factor < 3 else drawn.distribution
-        at = round(drawn.wait + 10 + (cycle + drawn.wait) * (0.7 + seed * 0.382 % 1))
-        kill = f"faults: [{{ at: {at}s, fault: broker.kill, target: {{ broker: 0 }}, for: 20s }}]\n"
+        at = round(1000 * (drawn.wait + 10 + (cycle + drawn.wait) * (0.7 + seed * 0.382 % 1)))
+        kill = f"faults: [{{ at: {at}ms, fault: broker.kill, target: {{broker: 0}}, for: 20s }}]\n"
         text = re.sub(r"(?m)^faults:\n( .*\n)+", kill, self.with_disks_of(1 << 36))
-        run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5}s", text), "--seed", seed)
+        run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5000}ms", text), "--seed", seed)
         return [
             sum(one["count"] for one in run["duplicates"] if one["exporter"] == own["exporter"])
             for own in self.said["failover_duplicates"]

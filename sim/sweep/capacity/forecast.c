@@ -8,7 +8,7 @@
 #define DAY 86400.0
 #define LONGEST_RUN (30 * DAY) /* that a scenario can describe */
 #define LONGEST_OUTAGE (36500 * DAY)
-#define AFTER_SNAPSHOT 4.0 /* at which the outage of the exact run ends */
+#define AFTER_SNAPSHOT 5.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
 #define PREDICTABLE_SEGMENTS 5.0 /* after more, an outage may begin anywhere in a segment */
 
@@ -26,7 +26,8 @@ static struct capacity_model with_outage(const struct capacity_model *m, double 
 
 /* For which logs can keep growing after an outage. */
 static double aftermath_of(const struct capacity_model *m, double outage) {
-    return CAPACITY_RETRY + m->wait + m->distribution + capacity_upload_time(m, outage) + m->period;
+    double periods = 1 + round_up(capacity_upload_time(m, outage) / m->period);
+    return CAPACITY_RETRY + m->wait + m->distribution + periods * m->period;
 }
 
 /* --- the exact run ---------------------------------------------------------------------------- */

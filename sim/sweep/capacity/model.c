@@ -8,12 +8,14 @@
 
 #include <stdlib.h>
 
-#define STARTUP 2.5      /* for which brokers have run at time 0 */
+#define ELECTION 2.5     /* for which followers have run at time 0, when the leaders start */
+#define SNAPSHOT_TIME 0.0115 /* by which each snapshot delays the later ones */
+#define BACKUP_CALLS 6       /* to the store, one after another */
 #define SIMULTANEOUS 5.0 /* events that are closer together */
 #define INSTANT 0.01
 #define RATE_ERROR 0.02     /* of the measured rates */
 #define RARE_DEVIATIONS 3.0 /* of the number of instances, which arrive at random */
-#define UPLOAD_OVERHEAD 1.2 /* for reading the segments, and the store's latency */
+#define UPLOAD_OVERHEAD 1.2 /* for reading the segments */
 #define SCAN_PRECISION 2000 /* a long scan skips snapshots for one such part of its time so far */
 #define AMPLE_SPEED 1e3     /* where the export rate is unknown */
 
@@ -33,9 +35,10 @@ static void place_replicas(struct capacity_model *m) {
         }
         return;
     }
-    double first = least(60, m->period) - STARTUP, leaders = leaders_of(m);
+    double first = least(60, m->period), leaders = leaders_of(m);
     m->replicas[0] = (struct capacity_replica){0, true, first, leaders};
-    m->replicas[1] = (struct capacity_replica){0, false, first, m->rates->replicas - leaders};
+    m->replicas[1] = (struct capacity_replica){0, false, first - ELECTION,
+                                               m->rates->replicas - leaders};
     m->replica_count = 2;
 }
 
@@ -46,7 +49,7 @@ struct capacity_model capacity_model_of(const struct sim_scenario *scenario,
         .cluster = cluster,
         .rates = rates,
         .segment = cluster->segment_bytes,
-        .period = in_seconds(cluster->snapshot_period),
+        .period = in_seconds(cluster->snapshot_period) + SNAPSHOT_TIME,
         .room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster),
         .speed = rates->exported > 0 ? rates->exported / rates->records : AMPLE_SPEED,
         .backup_every = cluster->store.on != 0 ? in_seconds(cluster->store.every) : 0,
@@ -92,13 +95,13 @@ static double acknowledged_at(const struct capacity_model *m, double time) {
     return least(usual, time < resumed ? stopped - m->wait : stored);
 }
 
-/* The leader's timers for positions and snapshots start together, and the snapshot comes first. */
+/* The time of the exporter positions that the replica has. */
 static double known_at(const struct capacity_model *m, const struct capacity_replica *replica,
                        double time) {
     if (replica->leads || m->distribution == 0) {
         return time;
     }
-    return last_tick(-STARTUP, m->distribution, time - least(STARTUP, m->distribution));
+    return last_tick(0, m->distribution, time);
 }
 
 double capacity_upload_time(const struct capacity_model *m, double behind) {
@@ -107,8 +110,10 @@ double capacity_upload_time(const struct capacity_model *m, double behind) {
     }
     double kept = most(behind + m->period, m->continuous ? m->backup_every : 0);
     double bytes = kept * m->rates->log_bytes + m->rates->snapshot_bytes / m->rates->replicas;
-    return UPLOAD_OVERHEAD * bytes * sim_partitions_led(m->cluster) /
-           (double)m->cluster->store.bytes_per_second;
+    const struct sim_store_options *store = &m->cluster->store;
+    bytes *= UPLOAD_OVERHEAD * sim_partitions_led(m->cluster);
+    return bytes / (double)store->bytes_per_second +
+           BACKUP_CALLS * in_seconds(store->latency.base + store->latency.jitter);
 }
 
 /* The position before which the replica has deleted its log. */
@@ -210,12 +215,10 @@ double capacity_first_full(const struct capacity_model *m, double from, double t
 static double log_at_most(const struct capacity_model *m, double outage, bool leads) {
     double held = m->lag + m->wait + (outage > 0 ? outage + CAPACITY_RETRY : 0);
     double upload = capacity_upload_time(m, held);
-    if (!leads) {
-        held += m->distribution;
-    } else if (upload > SIMULTANEOUS) {
-        held += m->period * round_up(upload / m->period);
-    }
-    held = most(held, m->continuous ? m->backup_every + upload : 0) + m->period;
+    double blocked = leads ? m->period * round_up(upload / m->period) : 0; /* by a backup */
+    double unsaved = m->backup_every + (m->backup_every < blocked ? blocked : upload);
+    held = most(held + (leads ? blocked : m->distribution), m->continuous ? unsaved : 0);
+    held += m->period;
     return log_spanning(m, held + most(RATE_ERROR * held, RARE_DEVIATIONS * deviation_in(m, held)));
 }
 

@@ -271,7 +271,9 @@ static void measure_buffer(struct capacity_bench *bench) {
     capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
     capacity_variant_outage(&variant, 2 * WG_SECOND, 70 * WG_SECOND);
     capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
-    if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
+    bool has_rate = capacity_variant_rate(&variant) > 0;
+    capacity_variant_space_evenly(&variant);
+    if (has_rate && run_variant(bench, &variant, &probe)) {
         double delivered = 0, accepted = 0;
         for (uint32_t i = 0; i < probe.result.export_count; i++) {
             delivered += (double)probe.result.exports[i].delivered;

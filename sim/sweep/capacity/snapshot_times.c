@@ -1,7 +1,8 @@
 /* Finds when the replicas of the exact run take their snapshots.
  *
  * Each takes its first after a random number of whole minutes, and a disk is fullest if all choose
- * the same. They choose before the load begins, so an idle run with the same seed shows it. */
+ * the same. They choose before the load begins, so an idle run with the same seed shows it. It also
+ * shows whether a snapshot falls into a scheduled backup. */
 #include "sim/sweep/capacity/probe.h"
 
 #include "reports/fields.h"
@@ -57,7 +58,7 @@ static double *read_times(const struct sim_cluster_options *cluster, const char 
 void capacity_find_snapshot_times(struct capacity_bench *bench) {
     const struct sim_cluster_options *cluster = &bench->scenario->cluster;
     int64_t replicas = (int64_t)cluster->partitions * cluster->replication_factor;
-    if (cluster->snapshot_period <= 2 * WG_MINUTE ||
+    if ((cluster->snapshot_period <= 2 * WG_MINUTE && cluster->store.every == 0) ||
         cluster->snapshot_period / WG_SECOND * replicas > REPLICA_SECONDS) {
         return;
     }
@@ -68,7 +69,7 @@ void capacity_find_snapshot_times(struct capacity_bench *bench) {
     variant.scenario.workload_count = 1;
     variant.scenario.workloads[0].rate_per_hour = 1; /* its workers' polls keep the logs moving */
     variant.scenario.workloads[0].clients = 0;
-    capacity_variant_load(&variant, cluster->snapshot_period, 1);
+    capacity_variant_load(&variant, cluster->snapshot_period + WG_SECOND, 1);
     if (capacity_probe_run(bench, &variant, &probe)) {
         char *folder = cli_run_dir_of_run(bench->folder, &probe.result);
         bench->rates->first_snapshots = read_times(cluster, folder);

@@ -100,8 +100,21 @@ void capacity_variant_load(struct capacity_variant *variant, wg_time until, doub
     for (uint32_t i = 0; i < variant->scenario.workload_count; i++) {
         struct sim_workload_options *workload = &variant->scenario.workloads[i];
         double rate = (double)workload->rate_per_hour * factor;
+        rate = rate > 0 && rate < 1 ? 1 : rate;
         workload->rate_per_hour = rate < (double)RATE_MOST ? (uint64_t)rate : RATE_MOST;
         workload->until = until;
+    }
+}
+
+void capacity_variant_space_evenly(struct capacity_variant *variant) {
+    for (uint32_t i = 0; i < variant->scenario.workload_count; i++) {
+        struct sim_workload_options *workload = &variant->scenario.workloads[i];
+        wg_time gap = workload->rate_per_hour > 0 ? HOUR / (wg_time)workload->rate_per_hour : 0;
+        if (gap >= 10 * WG_MS && gap < workload->until) {
+            workload->burst_size = 1;
+            workload->burst_every = gap;
+            workload->rate_per_hour = 0;
+        }
     }
 }
 

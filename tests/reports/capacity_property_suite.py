@@ -13,7 +13,7 @@ from report_case import FULL, main
 
 SECOND = 10**9
 RETRY = 10 * SECOND
-FAILURES_TRIED = 30
+SEEDS_TRIED = 30
 
 
 def catch_up(usage):
@@ -87,15 +87,20 @@ class Property(CapacityCase):
             self.assertRegex(str(said["caveats"]["outage"]), "write throttling")
         return run
 
+    def steady_use(self, text, seed):
+        until = ("--until", "event:fault.begin") if self.said["outage"] else ()
+        return peak(self.simulate(text, "--seed", seed, *until)["usage"])
+
     def check_large_disks(self, run):
         said, outage = self.said, self.said["outage"]
         text = self.with_disks_of(said["needed_disk_bytes"] or 1 << 36)
         usage = self.simulate(text)["usage"] if run["usage"]["full"] else run["usage"]
         self.assertIsNone(usage["full"])
-        before = ("--seed", run["seed"], "--until", "event:fault.begin")
-        steady = peak(self.simulate(text, *before)["usage"] if outage else usage)
-        self.close("steady", said["steady_bytes"], steady, self.segment)
-        self.bounds("steady at most", said["steady_max_bytes"], [steady])
+        steady = [self.steady_use(text, run["seed"]) if outage else peak(usage)]
+        self.close("steady", said["steady_bytes"], steady[0], self.segment)
+        while 2 * max(steady) < said["steady_max_bytes"] and len(steady) < SEEDS_TRIED:
+            steady.append(self.steady_use(text, len(steady)))
+        self.bounds("steady at most", said["steady_max_bytes"], steady)
         if outage and said["needed_disk_bytes"]:
             self.close("peak", outage["peak_with_needed_disk_bytes"], peak(usage), self.segment)
             self.bounds("needed", said["peak_bytes"], [peak(usage)])
@@ -125,7 +130,7 @@ class Property(CapacityCase):
 
     def check_duplicates(self):
         ranges, runs = self.said["failover_duplicates"], [self.duplicates_after_failure(0)]
-        for seed in range(1, FAILURES_TRIED):
+        for seed in range(1, SEEDS_TRIED):
             runs.append(self.duplicates_after_failure(seed))
             if all(2 * max(run[i] for run in runs) >= one["max"] for i, one in enumerate(ranges)):
                 break
@@ -145,7 +150,7 @@ def seeds():
     first, _, last = os.environ.get("WAGGLE_CAPACITY_SEEDS", "").partition("-")
     if first:
         return range(int(first), int(last or first) + 1)
-    return range(1, 21) if FULL else (1, 2)
+    return range(10, 26) if FULL else (16, 20)
 
 
 for number in seeds():

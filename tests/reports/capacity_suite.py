@@ -4,7 +4,7 @@ import re
 import socket
 
 from capacity_case import HEAD, CapacityCase
-from report_case import main
+from report_case import main, words
 
 LOAD = "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
 SEARCH = "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 100 } } }]\n"
@@ -109,6 +109,33 @@ class Capacity(CapacityCase):
             server.setblocking(False)
             self.assertRaises(BlockingIOError, server.accept)
 
+    def test_continuous_backups_and_the_advised_changes(self):
+        text = LOAD + 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1,\n'
+        text += "  disk: { size: 32Mi }, backup: { store: simulated, continuous: true, every: PT1H } }"
+        answer = self.answer(text)
+        self.assertGreater(answer["steady_bytes"], answer["measured"]["log_bytes_per_hour"])
+        self.assertRegex((self.folder / "s-exact.yaml").read_text(), r"(?s)every: 1h.*continuous")
+        self.assertEqual([change["from"] for change in answer["changes"]], ["32Mi", "PT1H"])
+        for change in answer["changes"]:
+            self.assertIn("large enough", self.capacity(text.replace(change["from"], change["to"])))
+
+    def test_the_text_and_the_page_name_what_is_left_out_next_to_its_figure(self):
+        text = "cluster: { exportRate: 150/s, brokers: 1, replicationFactor: 1 }\n" + LOAD
+        text += "exporters: [{ id: db, type: rdbms }]\nsteps: [{ at: 1m, do: takeSnapshot }]\n"
+        text += 'caveats: [{ text: "a <small> volume, as guessed", outage: lower }]\n'
+        said = self.capacity(text, "--reporter", "html=new/page.html")
+        self.assertRegex(said, r"longest outage .*\n +may be lower: a <small> volume \(note 1\)\n")
+        self.assertRegex(said, r"duplicates .*\n +may be higher: steps \(note 2\)\n")
+        page = self.page((self.folder / "new/page.html").read_text())
+        self.assertIn(f"\n{words(page.find('h1'))}.\n", said)
+        for figure in page.findall("dl/div"):
+            name = words(figure.find("dt")).lower()
+            self.assertIn(f"{name:17} {words(figure.find('dd/b'))} ", said)
+            self.assertEqual("lower: a <small> volume" in words(figure), name == "longest outage")
+        self.assertIn("limit: ", words(page.find("div[@class='chart']")))
+        self.assertIn(re.search(r"db: 0 to (\S+)", said)[1], words(page))
+        self.assertIn(re.search(r"db: (.* per day)", said)[1], words(page))
+
     def test_bad_input(self):
         self.write("s-exact.yaml", "mine")
         for text, args, message in (
@@ -117,6 +144,9 @@ class Capacity(CapacityCase):
             (LOAD, ("--outage", "15d"), "from 1s to 14d"),
             (LOAD, ("--time-budget", "0s"), "--time-budget takes a duration"),
             (LOAD, ("--out", "s.yaml"), "s.yaml"),
+            (LOAD, ("--reporter", "junit=x"), "--reporter takes one html=FILE"),
+            (LOAD, ("--out", "x", "--reporter", "html=s.yaml"), "s.yaml"),
+            (LOAD, ("--out", "same", "--reporter", "html=same"), "same"),
             (LOAD, (), "s-exact.yaml already exists"),
         ):
             with self.subTest(message):

@@ -19,6 +19,7 @@
 #define SCAN_PRECISION 2000 /* a long scan skips snapshots for one such part of its time so far */
 #define AMPLE_SPEED 1e3     /* where the export rate is unknown */
 
+/* The least that the broker with most replicas leads. */
 static double leaders_of(const struct capacity_model *m) {
     return round_down((double)m->rates->replicas / m->cluster->replication_factor);
 }
@@ -223,6 +224,7 @@ static double log_at_most(const struct capacity_model *m, double outage, bool le
 }
 
 double capacity_logs_at_most(const struct capacity_model *m, double outage) {
-    return leaders_of(m) * log_at_most(m, outage, true) +
-           (m->rates->replicas - leaders_of(m)) * log_at_most(m, outage, false);
+    double leader = log_at_most(m, outage, true), follower = log_at_most(m, outage, false);
+    double leaders = leader > follower ? sim_partitions_led(m->cluster) : leaders_of(m);
+    return leaders * leader + (m->rates->replicas - leaders) * follower;
 }

@@ -236,7 +236,7 @@ static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
     }
     fputs(".</p>\n<ol class=\"notes\">\n", out);
     for (uint32_t i = 0; i < answer->note_count; i++) {
-        wg_html(out, "<li>%s</li>\n", answer->notes[i].text.text);
+        wg_html(out, "<li>%-s</li>\n", answer->notes[i].text.text);
     }
     wg_html(out, "</ol>\n<p class=\"apart\">To confirm the figures, simulate every record of %s of "
                  "load:</p>\n", capacity_time(answer->forecast.load_until).text);

@@ -271,15 +271,13 @@ static void measure_buffer(struct capacity_bench *bench) {
     capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
     capacity_variant_outage(&variant, 2 * WG_SECOND, 70 * WG_SECOND);
     capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
-    bool has_rate = capacity_variant_rate(&variant) > 0;
-    capacity_variant_space_evenly(&variant);
-    if (has_rate && run_variant(bench, &variant, &probe)) {
-        double delivered = 0, accepted = 0;
-        for (uint32_t i = 0; i < probe.result.export_count; i++) {
-            delivered += (double)probe.result.exports[i].delivered;
-            accepted += (double)probe.result.exports[i].accepted;
+    if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
+        for (uint32_t e = 0; e < probe.result.export_count && e < probe.result.latency_count; e++) {
+            const struct wg_result_export *export = &probe.result.exports[e];
+            double held = (double)export->delivered - (double)probe.result.latencies[e].records;
+            double time = seconds * held / most(1, (double)export->accepted);
+            rates->buffered = most(rates->buffered, time - rates->exporters[e].lag / 2);
         }
-        rates->buffered = seconds * most(0, least(1, delivered / most(1, accepted)) - 2.0 / 60);
     }
     wg_run_result_done(&probe.result);
     capacity_variant_done(&variant);

@@ -106,18 +106,6 @@ void capacity_variant_load(struct capacity_variant *variant, wg_time until, doub
     }
 }
 
-void capacity_variant_space_evenly(struct capacity_variant *variant) {
-    for (uint32_t i = 0; i < variant->scenario.workload_count; i++) {
-        struct sim_workload_options *workload = &variant->scenario.workloads[i];
-        wg_time gap = workload->rate_per_hour > 0 ? HOUR / (wg_time)workload->rate_per_hour : 0;
-        if (gap >= 10 * WG_MS && gap < workload->until) {
-            workload->burst_size = 1;
-            workload->burst_every = gap;
-            workload->rate_per_hour = 0;
-        }
-    }
-}
-
 void capacity_variant_step(struct capacity_variant *variant, wg_time at,
                            enum wg_admin_kind action) {
     variant->steps[variant->scenario.step_count++] =

@@ -24,8 +24,6 @@ void capacity_variant_done(struct capacity_variant *variant);
 double capacity_variant_rate(const struct capacity_variant *variant);
 /* Lets the load run until then, multiplied by `factor`. */
 void capacity_variant_load(struct capacity_variant *variant, wg_time until, double factor);
-/* Replaces random arrivals with regular ones, up to 100 a second. */
-void capacity_variant_space_evenly(struct capacity_variant *variant);
 /* At most two. */
 void capacity_variant_step(struct capacity_variant *variant, wg_time at, enum wg_admin_kind action);
 /* An outage that stops all exporters. */

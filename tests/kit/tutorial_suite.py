@@ -103,10 +103,10 @@ class Guides(Installed):
         self.follow("docs/guides/duplicates.md", 6)
 
     def test_disk_size(self):
-        self.follow("docs/guides/disk-size.md", 4, wanted=lambda line: " run " not in line)
+        self.follow("docs/guides/disk-size.md", 6, wanted=lambda line: " run " not in line)
 
     def test_disk_size_is_confirmed_at_a_small_size(self):
-        page = (ROOT / "docs/guides/disk-size.md").read_text()
+        page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
         page = page.replace("  env:\n", "  data: { snapshotPeriod: 1m }\n  env:\n" + segments)
         page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 20m")

@@ -70,7 +70,9 @@ class Deployment:
             return
         minutes = self.pick(0, 1, 4, 7, 10, 15)
         if minutes:
-            self.settings[BACKUP + "schedule"] = self.pick(f"PT{minutes}M", f"0 */{minutes} * * * *")
+            self.settings[BACKUP + "schedule"] = self.pick(
+                f"PT{minutes}M", f"0 */{minutes} * * * *"
+            )
             self.maybe(BACKUP + "retention.window", "PT20M")
         if self.maybe(BACKUP + "continuous", True, chance=0.75):
             self.backup_hold = 60 * minutes
@@ -128,7 +130,10 @@ class Deployment:
         free = self.pick(8 << 10, 16 << 10, 2 << 20)
         self.settings[BROKER + "data.disk.freeSpace.processing"] = f"{free}KB"
         self.settings[BROKER + "data.disk.freeSpace.replication"] = f"{free // 2}KB"
-        if seconds and self.maybe(BROKER + "data.disk.enableMonitoring", False, chance=0.1) is False:
+        if (
+            seconds
+            and self.maybe(BROKER + "data.disk.enableMonitoring", False, chance=0.1) is False
+        ):
             free = self.segment
         self.volume = free + (seconds and round(replicas * (growth * seconds + 3 * self.segment)))
 
@@ -143,7 +148,10 @@ class Deployment:
         if self.minor < 8 and "elasticsearch" in self.exporters:  # as the chart adds this one
             return json.dumps({"zeebe": {"image": {"tag": tag}, "pvcSize": size, "env": env}})
         container = {"name": "zeebe", "image": f"camunda/zeebe:{tag}", "env": env}
-        claim = {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": size}}}}
+        claim = {
+            "metadata": {"name": "data"},
+            "spec": {"resources": {"requests": {"storage": size}}},
+        }
         spec = {"template": {"spec": {"containers": [container]}}, "volumeClaimTemplates": [claim]}
         head = {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "zeebe"}}
         return json.dumps(head | {"spec": spec})

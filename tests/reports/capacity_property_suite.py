@@ -52,7 +52,9 @@ class Property(CapacityCase):
         text = (self.folder / "s.yaml").read_text()
         self.assertEqual(len(re.findall(r"(?m)^  - id: ", text)), len(drawn.exporters))
         if drawn.export_rate:
-            text = text.replace("\ncluster:\n", f"\ncluster:\n  exportRate: {drawn.export_rate}/s\n")
+            text = text.replace(
+                "\ncluster:\n", f"\ncluster:\n  exportRate: {drawn.export_rate}/s\n"
+            )
         options = ("--outage", f"{drawn.outage}s", "--time-budget", "10m", "--format", "json")
         self.drawn = drawn
         self.said = json.loads(self.waggle("capacity", self.write("s.yaml", text), *options))

@@ -111,7 +111,9 @@ class Capacity(CapacityCase):
 
     def test_continuous_backups_and_the_advised_changes(self):
         text = LOAD + 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1,\n'
-        text += "  disk: { size: 32Mi }, backup: { store: simulated, continuous: true, every: PT1H } }"
+        text += (
+            "  disk: { size: 32Mi }, backup: { store: simulated, continuous: true, every: PT1H } }"
+        )
         answer = self.answer(text)
         self.assertGreater(answer["steady_bytes"], answer["measured"]["log_bytes_per_hour"])
         self.assertRegex((self.folder / "s-exact.yaml").read_text(), r"(?s)every: 1h.*continuous")

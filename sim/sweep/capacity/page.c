@@ -37,7 +37,7 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
             wg_zeebe_version_names[cluster->version], wg_counted(cluster->brokers, "broker").text,
             wg_counted(cluster->partitions, "partition").text, cluster->replication_factor,
             capacity_count(answer->rates.instances).text,
-            scenario->exporter_count > 0 ? " In an outage, exporters cannot reach their sink." : "");
+            scenario->exporter_count > 0 ? " In an outage, nothing can be exported." : "");
     for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {
         wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s", wg_sentence(figures[i].label).text,
                 figures[i].value.text, wg_html_glued(figures[i].detail.text).text);

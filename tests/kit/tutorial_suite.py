@@ -108,7 +108,8 @@ class Guides(Installed):
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]
         segments = "    - { name: ZEEBE_BROKER_DATA_LOGSEGMENTSIZE, value: 256KB }\n"
-        page = page.replace("  env:\n", "  data: { snapshotPeriod: 1m }\n  env:\n" + segments)
+        period = "    - { name: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD, value: 1m }\n"
+        page = page.replace("  env:\n", "  env:\n" + period + segments)
         page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 20m")
         page = re.sub(r"(?m)^(  - |log growth|steady|longest|disk | +disk\.).*", "", page)
         self.assertEqual(manual_pages.follow(page, self.folder, self.environment), 5)

@@ -646,7 +646,6 @@ def an_invalid_value_is_shown_with_its_line():
     text = "zeebe:\n  env:\n  - name: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD\n    value: soon"
     refused(written(text), told="line 4: ZEEBE_BROKER_DATA_SNAPSHOTPERIOD")
     refused(written("key: sesame\ncamunda.cluster.size: ${key}"), told="found `${key}`")
-    refused(written("zeebe:\n\tclusterSize: 1"), told="line 2: the indentation has a tab; replace")
     broken = {"kind": "HelmChart", "spec": {"valuesContent": "zeebe:\n\tpvcSize: 1Gi"}}
     refused(written(broken), told="values at spec.valuesContent, line 2")
 
@@ -676,6 +675,17 @@ def compose_follows_profiles_tags_and_env_files():
     for profiles, version in (("a,old", "8.6"), ("new", "8.7")):
         made = Made(path, later, variables={"COMPOSE_PROFILES": profiles})
         assert made.cluster["version"] == version
+
+
+@case
+def characters_from_a_web_page_are_named():
+    for text, told in (
+        ("global: {}\nzeebe:\n\u00a0 clusterSize: 1", "line 3: found a no-break space"),
+        ("zeebe:\n  pvcSize:\u00a09Gi\n  clusterSize: 1", "line 2: found a no-break space"),
+        ("```yaml\nzeebe: {}\n```", "line 1: found a Markdown fence"),
+        ("\ufeffzeebe:\n\tclusterSize: 1", "line 2: found a tab; replace it with spaces"),
+    ):
+        refused(written(text), told=told)
 
 
 main()

@@ -3,6 +3,9 @@
  */
 #include "sim/zeebe/spring/spring_yaml.h"
 
+#include "sim/base/lookalikes.h"
+#include "sim/base/memory.h"
+
 #include <yaml.h>
 
 #include <ctype.h>
@@ -28,6 +31,7 @@ struct reading {
     bool is_lenient;
     size_t nodes, bytes;
     const char *problem; /* the first one */
+    char message[100];   /* storage for it */
     size_t line;
 };
 
@@ -200,16 +204,34 @@ static int must(int result) {
     return result;
 }
 
-static bool is_indented_with_tab(const struct reading *reading) {
-    size_t line = 0;
-    for (size_t i = 0; i < reading->len; i++) {
-        char byte = reading->text[i];
-        if (line == reading->line && byte != ' ' && byte != '-' && byte != '\0') {
-            return byte == '\t';
-        }
-        line += byte == '\n';
+static void blame(struct reading *reading, const struct sim_lookalike *character) {
+    snprintf(reading->message, sizeof reading->message, "found %s; replace it with %s",
+             character->name, character->remedy);
+    reading->problem = reading->message;
+}
+
+static void explain_syntax_error(struct reading *reading) {
+    char *text = sim_must(strndup(reading->text, reading->len));
+    size_t mark = strncmp(text, "\ufeff", 3) == 0 ? 3 : 0;
+    uint32_t line = (uint32_t)reading->line + 1, column;
+    const struct sim_lookalike *found = sim_lookalike_near(text + mark, &line, &column);
+    if (found != NULL) {
+        blame(reading, found);
+        reading->line = line - 1;
     }
-    return false;
+    free(text);
+}
+
+/* A key that is indented with no-break spaces is valid YAML, but its setting would be lost. */
+static void check_key(struct reading *reading, int number) {
+    const yaml_node_t *key = yaml_document_get_node(&reading->document, number);
+    if (key->type == YAML_SCALAR_NODE && key->data.scalar.style == YAML_PLAIN_SCALAR_STYLE) {
+        const struct sim_lookalike *found = sim_lookalike_at((const char *)key->data.scalar.value);
+        if (found != NULL && found->behind == NULL) {
+            blame(reading, found);
+            reading->line = key->start_mark.line;
+        }
+    }
 }
 
 static bool next_event(struct reading *reading, yaml_event_t *event) {
@@ -226,8 +248,8 @@ static bool next_event(struct reading *reading, yaml_event_t *event) {
     for (size_t i = 0; i < parser->problem_offset && i < reading->len; i++) {
         reading->line += reading->text[i] == '\n'; /* of a wrong encoding it knows the byte only */
     }
-    if (parser->error == YAML_SCANNER_ERROR && is_indented_with_tab(reading)) {
-        reading->problem = "the indentation has a tab; replace it with spaces";
+    if (parser->error != YAML_READER_ERROR) {
+        explain_syntax_error(reading);
     }
     return false;
 }
@@ -300,6 +322,9 @@ static int read_node(struct reading *reading, int depth) {
     while (type == YAML_MAPPING_START_EVENT && (key = read_node(reading, depth + 1)) != 0 &&
            (item = read_node(reading, depth + 1)) != 0) {
         must(yaml_document_append_mapping_pair(&reading->document, number, key, item));
+        if (reading->is_lenient) {
+            check_key(reading, key);
+        }
     }
     return reading->problem == NULL ? number : 0;
 }

@@ -551,6 +551,10 @@ def carriers_of(values):
     yield {"global": {"elasticsearch": {"enabled": True}}, "camunda": values}
     yield {"connectors": {"enabled": True}, "shop": {"engine": values}}
     yield {"camunda-platform": values}
+    yield {"spring": {"a": 1}, "services": {"web": {}}, "c8": values}
+    larger = {"zeebe": {"clusterSize": 9}}
+    yield {"x-base": larger, "old": {"enabled": False, **larger}, "c8": values}
+    yield {"releases": [{"set": parameters[:1], "setString": parameters[1:]}]}
     yield {"zeebe": values}
     yield {"zeebe": {**values["zeebe"], "broker": {"replicas": 3}}, "spring": {"a": 1}}
     for helm in ({"values": text}, {"valuesObject": values}):
@@ -686,6 +690,18 @@ def characters_from_a_web_page_are_named():
         ("\ufeffzeebe:\n\tclusterSize: 1", "line 2: found a tab; replace it with spaces"),
     ):
         refused(written(text), told=told)
+
+
+@case
+def a_release_says_what_else_changes_its_brokers():
+    for phrase, more in (
+        ("further values", {"values": ["env/{{ .Environment.Name }}.yaml"]}),
+        ("further values", {"set": [{"name": "zeebe.pvcSize", "valueFrom": {}}]}),
+        ("patches", {"postRenderers": [{"kustomize": {}}]}),
+    ):
+        Made(written({"releases": [{"chart": "camunda-platform", **more}]})).says("in part", phrase)
+    umbrella = {"worker": {"zeebe": {"env": []}}, "c8": {"zeebe": {"clusterSize": 5}}}
+    assert Made(written(umbrella)).shape == [5, 3, 3]
 
 
 main()

@@ -12,6 +12,7 @@
 #define POD_KEYS                                                                                   \
     "env envFrom image.tag image.repository resources configuration extraConfiguration javaOpts "
 #define OTHER_KEYS "data exporters retention history "
+#define PARAMETER_KEYS "parameters set setValues setString set_values "
 
 enum { DEPTH_MAX = 12, TEXTS_MAX = 200, INDEX_MAX = 1000 };
 enum { FIRST_CHART = 9, LAST_CHART = 30, CHART_OFFSET = 5 }; /* chart 13 installs 8.8 */
@@ -47,6 +48,19 @@ static bool has_broker_values(json_t *tree) {
            first_of(sim_tree_at(tree, "core"), SIZE_KEYS) != NULL;
 }
 
+/* The strongest sign: the brokers' sizes, in this mapping or in one below it. */
+static bool has_sizes(json_t *tree) {
+    const char *key;
+    json_t *member;
+    json_object_foreach(tree, key, member) {
+        bool is_section = strcmp(key, "zeebe") == 0 || strcmp(key, "orchestration") == 0;
+        if ((is_section && first_of(member, SIZE_KEYS) != NULL) || has_sizes(member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_global_values(json_t *tree) {
     return first_of(sim_tree_at(tree, "global"),
                     "image.tag elasticsearch opensearch identity ingress multiregion") != NULL;
@@ -67,7 +81,8 @@ static bool has_other_values(json_t *tree) {
 }
 
 static bool is_application(json_t *root) {
-    return (sim_has_broker_settings(root) || sim_tree_has_property(root, "spring")) &&
+    return (sim_has_broker_settings(root) ||
+            (sim_tree_has_property(root, "spring") && !has_sizes(root))) &&
            !has_broker_values(root) && !has_global_values(root) && !has_other_values(root);
 }
 
@@ -130,10 +145,12 @@ static json_t *with_parameter(json_t *tree, const char *name, json_t *value, int
     return tree;
 }
 
-static void set_parameters(json_t *values, json_t *parameters) {
+/* False if one of them has its value elsewhere. */
+static bool set_parameters(json_t *values, json_t *parameters) {
     const char *name;
     json_t *entry;
     size_t index;
+    bool is_complete = true;
     json_object_foreach(parameters, name, entry) {
         json_decref(with_parameter(values, name, entry, 0));
     }
@@ -141,13 +158,21 @@ static void set_parameters(json_t *values, json_t *parameters) {
         if ((name = sim_tree_text(entry, "name")) != NULL) {
             json_decref(with_parameter(values, name, json_object_get(entry, "value"), 0));
         }
+        is_complete &= name != NULL && json_object_get(entry, "value") != NULL;
     }
+    return is_complete;
+}
+
+/* It may have template actions, as in env/{{ .Name }}.yaml. */
+static bool is_file_name(const char *text) {
+    return strchr(text, '\n') == NULL && strstr(text, ": ") == NULL &&
+           (text[0] != '{' || text[1] == '{');
 }
 
 /* `given` is a mapping, a text, the name of a file, or a list of these. False: it names a file. */
 static bool merge_values(struct search *search, json_t *values, json_t *given, bool is_named) {
     const char *text = json_string_value(given);
-    bool is_complete = text == NULL || text[0] == '\0' || strpbrk(text, " \n{") != NULL;
+    bool is_complete = text == NULL || text[0] == '\0' || !is_file_name(text);
     for (size_t i = 0; i < json_array_size(given); i++) {
         is_complete &= merge_values(search, values, json_array_get(given, i), is_named);
     }
@@ -174,6 +199,13 @@ static void take_chart_version(struct search *search, json_t *release) {
         version == NULL ? 0 : strtoul(version + strspn(version, "v^~= "), NULL, 10);
     if (major >= FIRST_CHART && major <= LAST_CHART) {
         search->container->chart_minor = (uint32_t)major - CHART_OFFSET;
+    }
+}
+
+static void note_patches(struct search *search, json_t *release) {
+    if (json_array_size(first_of(release, "postRenderers strategicMergePatches jsonPatches")) > 0) {
+        sim_deployment_note(search->container->deployment, SIM_NOTE_UNREAD,
+                            "the patches that %.100s applies to the chart's output", place(search));
     }
 }
 
@@ -238,7 +270,7 @@ static bool visit_release(struct search *search, json_t *node, int depth) {
     json_t *holder = json_is_object(sim_tree_at(node, "helm")) ? sim_tree_at(node, "helm") : node;
     json_t *given =
         first_of(holder, "valuesObject valuesContent valuesInline release_values values");
-    json_t *parameters = first_of(holder, "parameters set setValues"), *earlier = search->found;
+    json_t *parameters = first_of(holder, PARAMETER_KEYS), *earlier = search->found;
     json_t *named = names_chart(node) ? node : names_chart(holder) ? holder : NULL;
     if (named == NULL && given == NULL && parameters == NULL) {
         return false;
@@ -247,8 +279,12 @@ static bool visit_release(struct search *search, json_t *node, int depth) {
     bool is_complete =
         merge_values(search, values, given, named != NULL) &&
         first_of(holder, "valueFiles valuesFiles valuesFile values_files additionalValuesFiles "
-                         "valuesFrom valuesSecrets fileParameters") == NULL;
-    set_parameters(values, parameters);
+                         "valuesFrom valuesSecrets fileParameters valuesTemplate setTemplate "
+                         "secrets") == NULL;
+    for (text_view rest = text_of(PARAMETER_KEYS); rest.len > 0;) {
+        text_view key = text_cut(&rest, ' ');
+        is_complete &= set_parameters(values, json_object_getn(holder, key.ptr, key.len));
+    }
     search->is_in_release = true;
     if (named != NULL) {
         take(search, values, NULL);
@@ -259,6 +295,7 @@ static bool visit_release(struct search *search, json_t *node, int depth) {
     json_decref(values);
     if (search->found != earlier) {
         take_chart_version(search, named);
+        note_patches(search, holder);
     }
     if (search->found != earlier && !is_complete) {
         sim_deployment_note(
@@ -269,17 +306,31 @@ static bool visit_release(struct search *search, json_t *node, int depth) {
     return named != NULL || search->found != NULL || search->is_taken;
 }
 
+/* In an umbrella chart, a worker may have a `zeebe` section too, a dependency may be disabled, and
+ * an `x-` key only holds anchors. */
+enum rank { SIZED, UNSIZED, INACTIVE, RANKS };
+
+static enum rank rank_of(const char *key, json_t *member) {
+    if (strncmp(key, "x-", 2) == 0 || sim_deployment_flag(sim_tree_text(member, "enabled")) == 0) {
+        return INACTIVE;
+    }
+    return has_sizes(member) ? SIZED : UNSIZED;
+}
+
 static void visit_members(struct search *search, json_t *node, int depth) {
     size_t len = search->path.len, index;
     const char *key;
     json_t *member;
-    json_object_foreach(node, key, member) {
-        text_format(&search->path, ".%.100s", key);
-        /* Kubernetes keeps copies of an object's earlier contents in these. */
-        if (strcmp(key, "metadata") != 0 && strcmp(key, "status") != 0 && strcmp(key, CHART) != 0) {
-            visit(search, member, node, depth + 1);
+    for (enum rank rank = SIZED; rank < (search->found == NULL ? RANKS : INACTIVE); rank++) {
+        json_object_foreach(node, key, member) {
+            /* Kubernetes keeps copies of an object's earlier contents in these. */
+            bool is_copy = strcmp(key, "metadata") == 0 || strcmp(key, "status") == 0;
+            if (!is_copy && strcmp(key, CHART) != 0 && rank_of(key, member) == rank) {
+                text_format(&search->path, ".%.100s", key);
+                visit(search, member, node, depth + 1);
+                search->path.len = len;
+            }
         }
-        search->path.len = len;
     }
     json_array_foreach(node, index, member) {
         text_format(&search->path, "%s[%zu]", len == 0 ? "." : "", index);
@@ -336,7 +387,7 @@ static bool has_other_form(json_t *documents) {
     size_t index;
     json_array_foreach(documents, index, root) {
         json_t *first = json_array_get(sim_tree_at(root, "spec.template.spec.containers"), 0);
-        bool is_compose = json_is_object(sim_tree_at(root, "services")) &&
+        bool is_compose = json_is_object(sim_tree_at(root, "services")) && !has_sizes(root) &&
                           !has_broker_values(root) && !has_global_values(root);
         if (is_application(root) || is_compose || has_other_form(sim_tree_at(root, "items")) ||
             (sim_tree_is(root, "kind", "StatefulSet") &&

@@ -53,10 +53,14 @@ static bool has_class(json_t *bound, const char *class_name) {
 static char *storage_type(struct sim_deployment *deployment, json_t *bound) {
     char *type = sim_deployment_value(deployment, STORAGE "type");
     uint32_t minor = deployment->minor != 0 ? deployment->minor : deployment->likely_minor;
-    if (type != NULL || minor < 8) {
+    if (type != NULL) {
         return type;
     }
     type = sim_deployment_value(deployment, "camunda.database.type");
+    if (minor < 8 && !is_text(type, "rdbms")) {
+        free(type);
+        return NULL;
+    }
     if (type == NULL && !has_class(bound, SIM_RDBMS_CLASS) &&
         !has_class(bound, SIM_CAMUNDA_CLASS)) {
         sim_deployment_note(deployment, SIM_NOTE_ASSUMED,

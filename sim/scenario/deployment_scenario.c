@@ -16,6 +16,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #define RATE "10/s"
 #define VARIABLES "1KiB"
@@ -125,7 +126,8 @@ static bool has_filters(const struct sim_spring_config *config) {
 /* The oldest version that has the keys which the files use. */
 static uint32_t likely_minor(struct sim_deployment *deployment) {
     char *storage = sim_deployment_value(deployment, "camunda.data.secondary-storage.type");
-    bool is_rdbms = storage != NULL && strcmp(storage, "rdbms") == 0;
+    storage = storage != NULL ? storage : sim_deployment_value(deployment, "camunda.database.type");
+    bool is_rdbms = storage != NULL && strcasecmp(storage, "rdbms") == 0;
     free(storage);
     if (is_rdbms || deployment->likely_minor == 9 || has_filters(deployment->config) ||
         has(deployment, "camunda.data.primary-storage.backup") ||

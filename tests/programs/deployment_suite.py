@@ -704,4 +704,43 @@ def a_release_says_what_else_changes_its_brokers():
     assert Made(written(umbrella)).shape == [5, 3, 3]
 
 
+@case
+def no_helm_value_that_matters_is_dropped_without_a_caveat():
+    backups = {"camunda.data.primary-storage.backup.continuous": True}
+    extra = {"extraConfiguration": [{"file": "b.yaml", "content": json.dumps(backups)}]}
+    for phrase, section in (
+        ("orchestration.env", {"env": ["CAMUNDA_CLUSTER_SIZE=5"]}),
+        ("orchestration.env", {"env": "- { name: CAMUNDA_CLUSTER_SIZE, value: 5 }"}),
+        ("DATABASE_TYPE", {"env": [{"name": "CAMUNDA_DATABASE_TYPE", "valueFrom": {}}]}),
+        ("extraConfiguration", {"extraConfiguration": [{"file": "b.yaml", "content": backups}]}),
+        ("b.yaml", {"configuration": "camunda.cluster.size: 3", **extra}),
+        ("application-b.yaml", {"extraConfiguration": {"application-b.yaml": json.dumps(backups)}}),
+        ("neither true nor false", {"exporters": {"rdbms": {"enabled": "${RDBMS}"}}}),
+        ("data.primaryStorage", {"data": {"primaryStorage": {"backup": {"continuous": True}}}}),
+        ("data.disk.freespace", {"data": {"disk": {"freespace": {"processing": "9GB"}}}}),
+        ("orchestration.pvcsize", {"pvcsize": "5Gi"}),
+    ):
+        assert Made(written({"orchestration": section})).caveat(phrase)["outage"] == "unknown"
+    imports = {"configuration": "spring.config.import: file:/usr/local/camunda/config/b.yaml"}
+    for section in (extra, {**extra, **imports}):
+        made = Made(written({"orchestration": section}))
+        assert made.cluster["backup"]["continuous"] and "b.yaml" not in made.said, made.said
+    old = {"zeebe": {"clusterSize": 5}}
+    release = {"chart": "camunda-platform", "version": "14.0.0", "values": old}
+    assert Made(written(release)).caveat("expects `orchestration`")["disk"] == "unknown"
+    assert Made(written({**old, "orchestration": {"enabled": False}})).shape == [5, 3, 3]
+
+
+@case
+def a_relational_database_is_recognised_in_any_spelling():
+    storage = {"type": "RDBMS", "rdbms": {"queueSize": 5}}
+    for keys in (
+        {"orchestration": {"data": {"secondaryStorage": storage}}},
+        {"camunda.data.secondary-storage": storage},
+        {"camunda.database.type": "rdbms", "camunda.data.secondary-storage.rdbms.queue-size": 5},
+    ):
+        made = Made(written(keys))
+        assert (made.cluster["version"], made.args) == ("8.9", {"rdbms": {"queueSize": 5}})
+
+
 main()

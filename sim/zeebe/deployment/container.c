@@ -95,6 +95,7 @@ static json_t *with_references(json_t *variables, const char *text) {
 static bool can_carry_settings(const char *name) {
     return fnmatch("*JAVA*_OPT*S", name, 0) == 0 || strcmp(name, "SPRING_APPLICATION_JSON") == 0 ||
            sim_spring_variable_below(name, "spring.config") != NULL ||
+           sim_spring_variable_below(name, "camunda.database") != NULL ||
            sim_spring_variable_below(name, "camunda.processing") != NULL;
 }
 
@@ -180,11 +181,34 @@ static bool is_mentioned(json_t *texts, const char *name) {
     return false;
 }
 
-static bool is_stray(struct sim_container *container, const char *name, const char *text) {
-    return text != NULL && sim_is_yaml_name(name) && strncmp(name, "application-", 12) != 0 &&
+static bool looks_like_settings(const char *name, const char *text) {
+    return text != NULL && sim_is_yaml_name(name) &&
            (strstr(text, "zeebe:") != NULL || strstr(text, "zeebe.broker") != NULL ||
             strstr(text, "camunda:") != NULL || strstr(text, "camunda.data") != NULL ||
-            strstr(text, "camunda.cluster") != NULL) &&
+            strstr(text, "camunda.cluster") != NULL);
+}
+
+void sim_container_note_unloaded(struct sim_container *container) {
+    struct sim_deployment *deployment = container->deployment;
+    json_t *names = json_object(), *value;
+    const char *name;
+    size_t index;
+    json_object_foreach(container->files, name, value) {
+        if (looks_like_settings(name, json_string_value(value))) {
+            json_object_set_nocheck(names, name, value);
+        }
+    }
+    json_array_foreach(deployment->config->files, index, value) {
+        json_object_del(names, json_string_value(value));
+    }
+    const char *note = sim_deployment_note_names(
+        deployment, SIM_NOTE_IGNORED, "files that no import or active profile loads", names);
+    sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
+    json_decref(names);
+}
+
+static bool is_stray(struct sim_container *container, const char *name, const char *text) {
+    return looks_like_settings(name, text) && strncmp(name, "application-", 12) != 0 &&
            !is_mentioned(container->files, name) && !is_mentioned(container->variables, name);
 }
 

@@ -29,6 +29,8 @@ void sim_container_load_files(struct sim_container *container);
  */
 void sim_container_note_gaps(struct sim_container *container, json_t *broker, json_t *mounts,
                              json_t *known);
+/* Notes the files with broker settings that the assembled configuration does not include. */
+void sim_container_note_unloaded(struct sim_container *container);
 /* Takes the version from a tag such as 8.6.3, unless it is known already. `tag` may be NULL. */
 void sim_container_take_version(struct sim_container *container, const char *tag);
 /* The same for a whole image name. */

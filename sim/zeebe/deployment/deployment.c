@@ -194,6 +194,7 @@ static bool assemble(struct reading *reading) {
                         : sim_deployment_fail(deployment, "%s, in the broker's %s",
                                               shortened(reading->first_path), problem);
     }
+    sim_container_note_unloaded(container);
     if (is_alone) {
         json_array_clear(deployment->files);
         json_array_extend(deployment->files, deployment->config->files);

@@ -1,26 +1,15 @@
 /* Values for the chart camunda-platform, 8.5 to 8.10. The chart is not at hand, so the tables here
  * say which broker settings its values lead to, and what its defaults are. */
 #include "sim/base/text.h"
-#include "sim/zeebe/deployment/container.h"
+#include "sim/zeebe/deployment/helm_chart.h"
 #include "sim/zeebe/deployment/helm_templates.h"
-#include "sim/zeebe/deployment/setting_impact.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #define EXPORTERS "zeebe.broker.exporters."
 #define STORAGE "camunda.data.secondary-storage."
 #define COUNT_OF(array) (sizeof(array) / sizeof(array)[0])
-
-struct chart {
-    struct sim_container *container;
-    json_t *values;
-    const char *section_name;
-    json_t *section;          /* the broker's values */
-    bool is_unified;          /* from 8.8 */
-    bool has_data;            /* from 8.7: the section has `data` */
-    bool is_replaced;         /* `configuration` replaces the chart's application.yaml */
-    json_t *defaults, *given; /* Spring property -> value */
-};
 
 static const struct {
     const char *value, *standard, *old_key, *new_key;
@@ -49,8 +38,12 @@ static json_t *merged_values(json_t *documents) {
     return values;
 }
 
-static bool is_on(json_t *tree, const char *path, bool standard) {
+static bool is_on(struct chart *chart, json_t *tree, const char *path, bool standard) {
     int flag = sim_deployment_flag(sim_tree_text(tree, path));
+    if (flag < 0 && sim_tree_text(tree, path) != NULL) {
+        sim_deployment_note(chart->container->deployment, SIM_NOTE_UNREAD,
+                            "%s, which is neither true nor false", path);
+    }
     return flag < 0 ? standard : flag == 1;
 }
 
@@ -75,7 +68,9 @@ static void find_section(struct chart *chart) {
     struct sim_deployment *deployment = chart->container->deployment;
     uint32_t chart_minor = chart->container->chart_minor;
     uint32_t minor = chart_minor != 0 ? chart_minor : deployment->minor;
-    bool is_old = minor != 0 && minor < 8 && sim_tree_at(chart->values, "zeebe") != NULL;
+    bool is_old =
+        sim_tree_at(chart->values, "zeebe") != NULL &&
+        ((minor != 0 && minor < 8) || !is_on(chart, chart->values, "orchestration.enabled", true));
     for (size_t i = is_old ? 2 : 0; i < COUNT_OF(names) && chart->section == NULL; i++) {
         chart->section_name = names[i];
         chart->section = sim_tree_at(chart->values, names[i]);
@@ -121,7 +116,7 @@ static bool check_section(struct chart *chart) {
     for (size_t i = 0; good && i < COUNT_OF(cluster_rows); i++) {
         good = check_type(chart, cluster_rows[i].value, JSON_STRING, "a single value");
     }
-    return good && (is_on(chart->section, "enabled", true) ||
+    return good && (is_on(chart, chart->section, "enabled", true) ||
                     sim_deployment_fail(chart->container->deployment,
                                         "these values deploy no brokers: %s.enabled is false",
                                         chart->section_name));
@@ -130,7 +125,7 @@ static bool check_section(struct chart *chart) {
 static void add_backups(struct chart *chart) {
     struct sim_deployment *deployment = chart->container->deployment;
     if (chart->is_unified && !chart->is_replaced &&
-        is_on(chart->section, "data.backup.continuous", false)) {
+        is_on(chart, chart->section, "data.backup.continuous", false)) {
         set(chart, "camunda.data.primary-storage.", "backup",
             sim_tree_at(chart->section, "data.backup"));
         const char *note = sim_deployment_note(
@@ -169,16 +164,20 @@ static void add_cluster(struct chart *chart) {
     if (size != NULL && (sim_tree_text(chart->section, "persistenceType") == NULL ||
                          sim_tree_is(chart->section, "persistenceType", "disk"))) {
         deployment->volume_size = sim_must_copy(size);
+    } else if (size != NULL) {
+        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
+                            "%s.pvcSize, as persistenceType is not `disk`", chart->section_name);
     }
 }
 
 /* --- exporters -------------------------------------------------------------------------------- */
 
 static bool uses_opensearch(struct chart *chart) {
-    return sim_tree_is(chart->section, "data.secondaryStorage.type", "opensearch") ||
-           ((is_on(chart->values, "global.opensearch.enabled", false) ||
-             is_on(chart->values, "optimize.database.opensearch.enabled", false)) &&
-            !is_on(chart->values, "global.elasticsearch.enabled", false));
+    const char *type = sim_tree_text(chart->section, "data.secondaryStorage.type");
+    return (type != NULL && strcasecmp(type, "opensearch") == 0) ||
+           ((is_on(chart, chart->values, "global.opensearch.enabled", false) ||
+             is_on(chart, chart->values, "optimize.database.opensearch.enabled", false)) &&
+            !is_on(chart, chart->values, "global.elasticsearch.enabled", false));
 }
 
 static void add_record_exporter(struct chart *chart) {
@@ -192,20 +191,24 @@ static void add_record_exporter(struct chart *chart) {
         set(chart, prefix, "args.index.prefix",
             sim_tree_at(sim_tree_at(sim_tree_at(chart->values, places[i]), engine), "prefix"));
     }
-    if (!chart->is_replaced && is_on(chart->section, "retention.enabled", false)) {
+    if (!chart->is_replaced && is_on(chart, chart->section, "retention.enabled", false)) {
         set(chart, prefix, "args.retention", sim_tree_at(chart->section, "retention"));
     }
 }
 
 static const char *storage_type(struct chart *chart) {
     const char *type = sim_tree_text(chart->section, "data.secondaryStorage.type");
+    static const char *const types[] = {"elasticsearch", "opensearch", "rdbms", "none"};
+    for (size_t i = 0; type != NULL && i < COUNT_OF(types); i++) {
+        type = strcasecmp(type, types[i]) == 0 ? types[i] : type;
+    }
     if (type != NULL) {
         return type;
     }
-    if (is_on(chart->values, "global.noSecondaryStorage", false)) {
+    if (is_on(chart, chart->values, "global.noSecondaryStorage", false)) {
         return "none";
     }
-    if (is_on(chart->section, "exporters.rdbms.enabled", false)) {
+    if (is_on(chart, chart->section, "exporters.rdbms.enabled", false)) {
         return "rdbms";
     }
     return uses_opensearch(chart) ? "opensearch" : "elasticsearch";
@@ -214,7 +217,7 @@ static const char *storage_type(struct chart *chart) {
 static void add_camunda_exporter(struct chart *chart, const char *type) {
     static const char prefix[] = EXPORTERS "camundaexporter.";
     json_t *history = json_deep_copy(sim_tree_at(chart->section, "history"));
-    if (!is_on(history, "retention.enabled", false)) {
+    if (!is_on(chart, chart->section, "history.retention.enabled", false)) {
         json_object_del(history, "retention");
     }
     set_text(chart, prefix, "className", SIM_CAMUNDA_CLASS);
@@ -230,8 +233,8 @@ static void add_unified_exporters(struct chart *chart) {
     const char *type = storage_type(chart);
     const char *regions = sim_tree_text(chart->values, "global.multiregion.regions");
     bool is_search = strcmp(type, "elasticsearch") == 0 || strcmp(type, "opensearch") == 0;
-    bool has_camunda = is_on(chart->section, "exporters.camunda.enabled", true);
-    bool for_optimize = is_on(chart->values, "optimize.enabled", false) &&
+    bool has_camunda = is_on(chart, chart->section, "exporters.camunda.enabled", true);
+    bool for_optimize = is_on(chart, chart->values, "optimize.enabled", false) &&
                         (regions == NULL || strcmp(regions, "1") == 0);
     set_text(chart, STORAGE, "type", type);
     if (is_search) {
@@ -240,7 +243,7 @@ static void add_unified_exporters(struct chart *chart) {
         set(chart, STORAGE, "rdbms", sim_tree_at(chart->section, "data.secondaryStorage.rdbms"));
     }
     if (strcmp(type, "none") != 0 &&
-        (for_optimize || is_on(chart->section, "exporters.zeebe.enabled", false))) {
+        (for_optimize || is_on(chart, chart->section, "exporters.zeebe.enabled", false))) {
         add_record_exporter(chart);
     }
     if (is_search && has_camunda) {
@@ -258,8 +261,9 @@ static void add_exporters(struct chart *chart) {
         return;
     }
     /* Older charts also name the Elasticsearch exporter in the pod's variables. */
-    bool has_elasticsearch = is_on(chart->values, "global.elasticsearch.enabled", true) &&
-                             !is_on(chart->values, "global.elasticsearch.disableExporter", false);
+    bool has_elasticsearch =
+        is_on(chart, chart->values, "global.elasticsearch.enabled", true) &&
+        !is_on(chart, chart->values, "global.elasticsearch.disableExporter", false);
     if (!chart->is_unified && (uses_opensearch(chart) ? !chart->is_replaced : has_elasticsearch)) {
         add_record_exporter(chart);
     }
@@ -288,7 +292,7 @@ static void add_files(struct chart *chart) {
     sim_container_load_files(chart->container);
     json_array_foreach(extra, index, entry) {
         name = sim_tree_text(entry, "file");
-        bool is_imported = !chart->is_replaced && is_on(entry, "springImport", true);
+        bool is_imported = !chart->is_replaced && is_on(chart, entry, "springImport", true);
         if (name != NULL && sim_is_yaml_name(name) && sim_tree_text(entry, "content") != NULL) {
             add_file(chart, name, sim_tree_text(entry, "content"));
             json_array_append_new(chart->container->loaded, is_imported ? json_string(name) : NULL);
@@ -320,86 +324,6 @@ static void add_variables(struct chart *chart) {
         sim_deployment_note(container->deployment, SIM_NOTE_UNREAD, "the variables of %s.envFrom",
                             chart->section_name);
     }
-}
-
-/* `used` has a space before and after each key. */
-static void add_unused(json_t *names, const char *section, json_t *mapping, const char *used) {
-    const char *key;
-    json_t *value;
-    char word[160];
-    json_object_foreach(mapping, key, value) {
-        snprintf(word, sizeof word, " %.100s ", key);
-        if (strstr(used, word) == NULL) {
-            bool affects_speed =
-                strstr(" resources cpuThreadCount ioThreadCount pvcStorageClassName ", word) !=
-                NULL;
-            enum sim_impact impact = strcmp(section, "exporters") == 0 ? SIM_IMPACT_ANY
-                                     : affects_speed                   ? SIM_IMPACT_SPEED
-                                                                       : SIM_IMPACT_NONE;
-            snprintf(word, sizeof word, "%s.%.100s", section, key);
-            json_object_set_new_nocheck(names, word, json_integer(impact));
-        }
-    }
-}
-
-static void note_unused(struct chart *chart) {
-    struct sim_deployment *deployment = chart->container->deployment;
-    json_t *names = json_object(), *value;
-    const char *key;
-    add_unused(names, chart->section_name, chart->section,
-               " clusterSize partitionCount replicationFactor data pvcSize image persistenceType "
-               "retention exporters history index env envFrom javaOpts configuration "
-               "extraConfiguration enabled ");
-    add_unused(names, "exporters", sim_tree_at(chart->section, "exporters"),
-               " camunda zeebe rdbms ");
-    add_unused(names, "data", sim_tree_at(chart->section, "data"),
-               json_object_get(chart->given, "camunda.data.primary-storage.backup") != NULL
-                   ? " snapshotPeriod disk secondaryStorage backup "
-                   : " snapshotPeriod disk secondaryStorage ");
-    add_unused(names, "global", sim_tree_at(chart->values, "global"),
-               " image elasticsearch opensearch noSecondaryStorage multiregion ");
-    json_object_foreach(chart->values, key, value) {
-        if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
-            json_object_set_new(names, key,
-                                json_integer(strcmp(key, "retentionPolicy") == 0
-                                                 ? SIM_IMPACT_SINK
-                                                 : SIM_IMPACT_NONE));
-        }
-    }
-    sim_note_ignored_by_impact(deployment, "other values", names);
-    json_decref(names);
-    if (sim_tree_at(chart->values, "global.multiregion.regions") != NULL &&
-        !sim_tree_is(chart->values, "global.multiregion.regions", "1")) {
-        const char *note =
-            sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                                "global.multiregion, as all brokers are simulated in one network");
-        sim_deployment_set_impact(deployment, note, SIM_IMPACT_SLOWER);
-    }
-}
-
-static void find_misplaced(struct chart *chart, json_t *tree, const char *path, json_t *names) {
-    const char *key;
-    json_t *value;
-    json_object_foreach(tree, key, value) {
-        char inner[200];
-        snprintf(inner, sizeof inner, "%.120s%s%.60s", path, path[0] == '\0' ? "" : ".", key);
-        const char *last = strrchr(key, '.') == NULL ? key : strrchr(key, '.') + 1;
-        bool is_size = strcmp(last, "clusterSize") == 0 || strcmp(last, "partitionCount") == 0 ||
-                       strcmp(last, "pvcSize") == 0;
-        if ((is_size && tree != chart->section) || strcmp(last, "partitionsCount") == 0) {
-            json_object_set_new_nocheck(names, inner, json_true());
-        }
-        find_misplaced(chart, value, inner, names);
-    }
-}
-
-/* They suggest that the values are meant for another chart, or another version of it. */
-static void note_misplaced(struct chart *chart) {
-    json_t *names = json_object();
-    find_misplaced(chart, chart->values, "", names);
-    sim_deployment_note_names(chart->container->deployment, SIM_NOTE_UNREAD,
-                              "cluster sizes in unexpected places", names);
-    json_decref(names);
 }
 
 static void add_source(struct sim_container *container, const char *label, json_t *properties) {
@@ -448,8 +372,7 @@ bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     }
     sim_container_note_gaps(container, chart.section,
                             sim_tree_at(chart.section, "extraVolumeMounts"), NULL);
-    note_misplaced(&chart);
-    note_unused(&chart);
+    sim_note_helm_omissions(&chart);
     json_decref(chart.values);
     return true;
 }

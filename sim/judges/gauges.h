@@ -53,6 +53,8 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
 /* How many jobs the partition's committed log has completed. */
 uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p);
 
+/* When the leader last sent a follower a chunk of a snapshot for the first time; 0 = never. */
+wg_time sim_gauge_transfer_advanced(const struct sim_judges *b, wg_partition_id p);
 /* When the replica last installed its services, which starts a new snapshot period. */
 wg_time sim_gauge_services_since(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
 

@@ -13,7 +13,8 @@ static const struct sim_invariant found_by_run[] = {
      "faults have ended and after each broker's upgrade: every partition has a leader, all "
      "replicas agree, all clients are done, "
      "no job is waiting for a worker, and every exporter has stored all records durably and "
-     "acknowledged them. The limit grows, up to 2 h, while workers keep completing jobs. "
+     "acknowledged them. The limit grows, up to 2 h, while workers keep completing jobs or a "
+     "snapshot transfer advances. "
      "With `heal: coreFirst`, a healed majority first makes progress without the other brokers. "
      "The message names the component that is not making progress. A "
      "built-in search exporter fails a call only because of a fault or a limit.",

@@ -7,6 +7,7 @@
 
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/judges/gauges.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/sinks/services/services.h"
@@ -331,6 +332,15 @@ static bool workers_advanced(const struct sim_cluster *c, struct sim_patience *p
     return patience->jobs_completed > before;
 }
 
+static bool transfers_snapshot(const struct sim_cluster *c) {
+    for (wg_partition_id p = 1; p <= c->partition_count; p++) {
+        if (sim_gauge_transfer_advanced(c->judges, p) > c->now - WG_SECOND) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *patience) {
     if (c->now >= patience->look_at) {
         look_at_backlog(c, patience);
@@ -350,8 +360,9 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         patience->ends += BACKLOG_LOOK;
     }
     /* How long workers stay after their last work is not up to the engine, and their polls write
-     * records. Nor is the bandwidth of the backup store, or the number of jobs that are left. */
-    bool advances = workers_advanced(c, patience) || sim_purge_waits_for_upload(c);
+     * records. Nor is the bandwidth of the backup store or the network, or the number of jobs. */
+    bool advances =
+        workers_advanced(c, patience) || sim_purge_waits_for_upload(c) || transfers_snapshot(c);
     bool is_busy = sim_workload_lingers(c->workload, c->now) ||
                    (advances && c->now < patience->ends_for_good);
     if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {

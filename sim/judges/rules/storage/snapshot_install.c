@@ -6,6 +6,7 @@
  * of the leader is a new try.
  * Evidence: claim SNAPSHOT_SEND (a=index, b=to, c=chunk); causes.h; sizes of messages.
  * Memory: 40 bytes per replica and receiver. */
+#include "sim/judges/gauges.h"
 #include "sim/judges/rule.h"
 
 #define MOST_BEGINNINGS 5u
@@ -22,11 +23,18 @@ struct sending {
 
 struct sendings {
     struct sending to[WG_MAX_REPLICAS]; /* by member number */
+    uint32_t furthest[WG_MAX_REPLICAS]; /* the highest chunk of that snapshot so far */
+    wg_time advanced_at;                /* when one of those last rose */
 };
 
 static struct sendings *sendings_of(const struct sim_judges *b, wg_node_id node,
                                     wg_partition_id p) {
     return judge_state(b, RULE_SNAPSHOT_INSTALL, judge_replica_number(b, node, p));
+}
+
+wg_time sim_gauge_transfer_advanced(const struct sim_judges *b, wg_partition_id p) {
+    wg_node_id leader = judge_raft_leader(b, p);
+    return leader == WG_NODE_NONE ? 0 : sendings_of(b, leader, p)->advanced_at;
 }
 
 /* By then the leader has heard where the follower's log ends. */
@@ -69,7 +77,12 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
         return;
     }
     judge_weigh(b, RULE_SNAPSHOT_INSTALL);
-    struct sending *sending = &sendings_of(b, node, claim->partition)->to[to];
+    struct sendings *all = sendings_of(b, node, claim->partition);
+    struct sending *sending = &all->to[to];
+    if (claim->c > all->furthest[to]) {
+        all->furthest[to] = (uint32_t)claim->c;
+        all->advanced_at = b->now;
+    }
     bool advances = claim->c > sending->chunk;
     sending->chunk = (uint32_t)claim->c;
     if (advances) {
@@ -82,6 +95,7 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
     bool same = sending->index == claim->a && sending->processed == latest->processed &&
                 sending->exported == latest->exported;
     if (!same || b->shares_directory) {
+        all->furthest[to] = sending->chunk;
         *sending = (struct sending){
             claim->a, latest->processed, latest->exported, b->now, 0, sending->chunk, false};
     }

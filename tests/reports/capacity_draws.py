@@ -61,7 +61,7 @@ class Deployment:
         write = BROKER + "flowControl.write."
         self.maybe(BROKER + "flowControl.request.enabled", False, chance=0.2)
         if self.maybe(write + "enabled", True, chance=0.2):
-            self.settings[write + "limit"] = self.pick(1000, 4000)
+            self.settings[write + "limit"] = self.pick(1000, 4000, 25 * self.rate // self.partitions)
             self.maybe(write + "rampUp", "10s")
             self.maybe(write + "throttling.enabled", True)
 
@@ -136,6 +136,12 @@ class Deployment:
         ):
             free = self.segment
         self.volume = free + (seconds and round(replicas * (growth * seconds + 3 * self.segment)))
+
+    def busiest_broker(self):
+        """The one whose failure leaves most partitions without a leader."""
+        needed = range(self.factor if self.factor < 3 else 1)
+        brokers = [(p + i) % self.brokers for p in range(self.partitions) for i in needed]
+        return max(brokers, key=brokers.count)
 
     def file(self):
         """Helm values or a manifest: the forms that give the volume's size."""

@@ -71,7 +71,7 @@ class Property(CapacityCase):
     def check_own_disks(self):
         said, run = self.said, self.simulate(self.exact)
         usage, outage = run["usage"], said["outage"]
-        full = usage["full"] and usage["full"]["from_ns"]
+        full = usage["full"] and max(0, usage["full"]["from_ns"])
         self.assertEqual(said["rejects_from_start"], full == 0)
         if said["full_without_outage_ns"] is not None:
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
@@ -122,7 +122,8 @@ class Property(CapacityCase):
         drawn = self.drawn
         cycle = drawn.period if drawn.factor < 3 else drawn.distribution
         at = round(1000 * (drawn.wait + 10 + (cycle + drawn.wait) * (0.7 + seed * 0.382 % 1)))
-        kill = f"faults: [{{ at: {at}ms, fault: broker.kill, target: {{broker: 0}}, for: 20s }}]\n"
+        target = f"{{ broker: {drawn.busiest_broker()} }}"
+        kill = f"faults: [{{ at: {at}ms, fault: broker.kill, target: {target}, for: 20s }}]\n"
         text = re.sub(r"(?m)^faults:\n( .*\n)+", kill, self.with_disks_of(1 << 36))
         run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5000}ms", text), "--seed", seed)
         return [

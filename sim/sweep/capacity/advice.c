@@ -1,6 +1,10 @@
 /* Whether the disks are large enough, and which values to change. */
 #include "sim/sweep/capacity/answer.h"
 
+#include "exporters/rdbms/options.h"
+#include "reports/fields.h"
+
+#define ARCHIVER_BATCH 100 /* the default */
 #define MIB 1048576.0
 #define GIB (1024 * MIB)
 
@@ -80,28 +84,26 @@ static void add_disk_changes(const struct capacity_answer *answer,
     }
 }
 
-/* For the exporter whose task of that kind is furthest behind. */
-static void add_batch_change(const struct capacity_answer *answer, enum wg_sink_task_kind kind,
-                             struct capacity_changes *changes) {
-    double factor = 0;
-    const char *name = NULL;
-    for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
-        const struct wg_growth *sink = &answer->rates.exporters[e].sink;
-        if (sink->task.kind == kind && wg_growth_falls_behind(sink)) {
-            factor = most(factor, (double)sink->task.demand_per_day /
-                                      most(1, (double)sink->task.limit_per_day));
-            name = wg_task_name(sink);
-        }
+static double batch_size_of(const struct sim_exporter_options *exporter, bool is_archiver) {
+    if (!is_archiver) {
+        return (double)rdbms_options_parse(exporter->args_json).cleanup_batch;
     }
-    if (name != NULL) {
-        changes->all[changes->count++] = (struct capacity_change){
-            kind == WG_TASK_ARCHIVER ? "args.history.rolloverBatchSize"
-                                     : "args.history.historyCleanupBatchSize",
-            kind == WG_TASK_ARCHIVER ? "history.rolloverBatchSize"
-                                     : "rdbms.history.history-cleanup-batch-size",
-            wg_phrase("its current value"), wg_phrase("%.0f times that", round_up(1.1 * factor)),
-            wg_phrase("so that %s keeps up", name)};
-    }
+    json_t *args = json_loads(exporter->args_json, 0, NULL);
+    int64_t size = wg_int_field(json_object_get(args, "history"), "rolloverBatchSize");
+    json_decref(args);
+    return size > 0 ? (double)size : ARCHIVER_BATCH;
+}
+
+static struct capacity_change batch_change(const struct sim_exporter_options *exporter,
+                                           const struct wg_growth *sink) {
+    bool is_archiver = sink->task.kind == WG_TASK_ARCHIVER;
+    double size = batch_size_of(exporter, is_archiver);
+    double factor = (double)sink->task.demand_per_day / most(1, (double)sink->task.limit_per_day);
+    return (struct capacity_change){
+        is_archiver ? "args.history.rolloverBatchSize" : "args.history.historyCleanupBatchSize",
+        is_archiver ? "history.rolloverBatchSize" : "rdbms.history.history-cleanup-batch-size",
+        wg_phrase("%.0f", size), wg_phrase("%.0f", size * round_up(1.1 * factor)),
+        wg_phrase("so that %s of %s keeps up", wg_task_name(sink), exporter->id)};
 }
 
 struct capacity_changes capacity_changes_of(const struct capacity_answer *answer) {
@@ -118,7 +120,11 @@ struct capacity_changes capacity_changes_of(const struct capacity_answer *answer
             wg_count((uint64_t)round_up(1.25 * partitions * rates->records / rates->exported)),
             wg_phrase("if brokers and the sink can sustain the same export rate for each")};
     }
-    add_batch_change(answer, WG_TASK_ARCHIVER, &changes);
-    add_batch_change(answer, WG_TASK_HISTORY_CLEANUP, &changes);
+    for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
+        const struct wg_growth *sink = &rates->exporters[e].sink;
+        if (wg_growth_falls_behind(sink) && changes.count < CAPACITY_CHANGES) {
+            changes.all[changes.count++] = batch_change(&answer->scenario->exporters[e], sink);
+        }
+    }
     return changes;
 }

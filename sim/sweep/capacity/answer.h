@@ -29,11 +29,12 @@ struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
                                         enum sim_caveat_figure figure, uint32_t effect);
 
 /* advice.c */
+#define CAPACITY_CHANGES 8u
 struct capacity_changes {
     struct capacity_change {
         const char *key, *deployment_key; /* in a scenario; in Helm values or a broker's settings */
         struct wg_phrase from, to, reason;
-    } all[6];
+    } all[CAPACITY_CHANGES];
     uint32_t count;
 };
 struct capacity_changes capacity_changes_of(const struct capacity_answer *answer);

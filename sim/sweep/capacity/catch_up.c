@@ -11,7 +11,8 @@
 
 double capacity_catch_up(const struct capacity_model *m, double backlog, double idle) {
     double written = m->rates->records, exported = m->rates->exported, wait = CAPACITY_RETRY / 2;
-    double records = written * most(0, backlog - m->rates->buffered + most(0, wait - idle));
+    double buffered = most(0, m->rates->buffered - m->lag / 2);
+    double records = written * most(0, backlog - buffered + most(0, wait - idle));
     double without_load = most(0, idle - wait);
     if (records <= exported * without_load) {
         return wait + records / exported;

@@ -214,6 +214,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         aftermath = aftermath_of(&m, f.outage);
         capacity_model_done(&m);
     }
+    f.is_shortened = f.outage_at > LONGEST_RUN / 2;
     f.outage_at = least(f.outage_at, LONGEST_RUN / 2);
     double after = 1.3 * most(0, f.catch_up_with_room) + aftermath + CAPACITY_RETRY;
     f.load_until = least(LONGEST_RUN, round_up(f.outage_at + (exports ? f.outage + after : 0)));
@@ -238,6 +239,6 @@ struct capacity_duplicates capacity_duplicates_of(const struct sim_scenario *sce
     double longest = age + own->lag + own->wait, typical = (age + own->lag) / 2 + own->wait;
     /* Arrivals are random: allow for three standard deviations. */
     double margin = 1 + 3 / square_root(most(1, longest * rates->instances));
-    return (struct capacity_duplicates){round_up(typical * records),
-                                        round_up(longest * records * margin), needs_restart};
+    return (struct capacity_duplicates){round_down(typical * records),
+                                        round_down(longest * records * margin), needs_restart};
 }

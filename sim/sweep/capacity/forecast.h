@@ -31,6 +31,7 @@ struct capacity_forecast {
     double peak, disk_needed;  /* without and with the space that must stay free */
     double exact_peak;         /* in the exact run, with disks of `disk_needed` */
     double outage_at, load_until; /* in the exact run */
+    bool is_shortened;            /* it would be longer than a scenario can be */
 };
 
 struct capacity_duplicates {

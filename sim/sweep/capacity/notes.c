@@ -180,6 +180,11 @@ static void add_export_notes(struct capacity_answer *answer) {
         add(answer, "high load", other_catch_up,
             "the load is close to the export rate, so the catch-up time is very uncertain");
     }
+    if (answer->forecast.is_overloaded && rates->exported > NOTABLE_LOAD * rates->records) {
+        add(answer, "high load", (effects){ANY, ANY, ANY, SAME, SAME},
+            "the load is only just above the export rate, so it is very uncertain when the disks "
+            "are full");
+    }
     if (has_sizes) {
         add(answer, "storage format", (effects){SAME, SAME, SAME, SAME, ANY}, WG_SINK_BYTES_NOTE);
     }
@@ -203,6 +208,9 @@ void capacity_add_notes(struct capacity_answer *answer) {
     add_cluster_notes(answer);
     if (scenario->exporter_count > 0) {
         add_export_notes(answer);
+    }
+    if (answer->forecast.is_shortened) {
+        add(answer, "", no_effect, "the exact run is shortened, and may not reach the peak");
     }
 }
 

@@ -8,6 +8,7 @@
 
 #define CHART_HEIGHT 240
 #define CHART_POINTS 600u
+#define FAR_LIMIT 20 /* times the peak: drawn to scale, it would flatten the curve */
 
 static void put_caveats(const struct capacity_answer *answer, enum sim_caveat_figure figure,
                         FILE *out) {
@@ -111,14 +112,17 @@ static void put_size_axis(struct wg_scale scale, FILE *out) {
 static void put_chart(const struct capacity_answer *answer, struct capacity_model *m, FILE *out) {
     const struct capacity_forecast *f = &answer->forecast;
     bool has_outage = f->exact_peak >= 0;
-    double end = f->steady < 0 ? f->outage_at
+    double end = f->steady < 0 ? 1.25 * f->full_without_outage + m->period
                                : most(1.1 * f->load_until, 2.2 * f->held[CAPACITY_BACKUPS]);
     struct wg_curve usual = curve_of(m, end);
     m->outage_at = f->outage_at;
     m->outage_end = f->outage_at + (has_outage ? f->outage : 0);
     struct wg_curve hit = curve_of(m, end);
-    struct wg_scale scale = {0, 1.12 * most(wg_curve_most(&hit), m->room), CHART_HEIGHT};
-    struct wg_phrase limit = wg_phrase("limit: %s", capacity_size(most(0, m->room)).text);
+    bool is_far = m->room > FAR_LIMIT * wg_curve_most(&hit);
+    double level = is_far ? 1.3 * wg_curve_most(&hit) : m->room;
+    struct wg_scale scale = {0, 1.12 * most(wg_curve_most(&hit), level), CHART_HEIGHT};
+    struct wg_phrase limit = wg_phrase("limit: %s%s", capacity_size(most(0, m->room)).text,
+                                       is_far ? ", far above ↑" : "");
     wg_html(out, "<h2>Disk use over time</h2>\n<p>The space that the fullest broker needs. It "
                  "rejects commands above the limit, because %s of its %s must stay free.</p>\n"
                  "<div class=\"chart\"><ul class=\"key\">",
@@ -141,8 +145,10 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
         wg_chart_area(out, "e0", &hit, scale);
     }
     wg_chart_area(out, "mid", &usual, scale);
-    put_level("bad", wg_scale_y(scale, m->room), out);
-    wg_chart_text(out, "bad halo", 0, 0, wg_scale_y(scale, m->room) - 6, limit.text);
+    if (!is_far) {
+        put_level("bad", wg_scale_y(scale, level), out);
+    }
+    wg_chart_text(out, "bad halo", 0, 0, wg_scale_y(scale, level) - 6, limit.text);
     wg_chart_row_end(out);
     put_time_axis(end, out);
     fputs("</div>\n", out);

@@ -37,7 +37,7 @@
 #define ENOUGH_INSTANCES 100.0  /* to scale a run to the average rate of arrivals */
 #define ENOUGH_SEGMENTS 15.0    /* to tell how much of a segment stays unused */
 #define BUFFER_INSTANCES 1200.0 /* more than fit into the default bulk of any built-in exporter */
-#define SINK_SECONDS 20.0       /* of load, from which a run reports the growth of its sinks */
+#define SINK_SECONDS 12.0       /* of load, from which a run reports the growth of its sinks */
 #define LEFT_PER_INSTANCE 20.0  /* bytes of state; less is noise */
 
 /* --- the runs --------------------------------------------------------------------------------- */
@@ -256,6 +256,20 @@ static void measure_waiting(struct capacity_bench *bench) {
     wg_run_result_done(&stopped.result);
 }
 
+/* The part of a single partition's log that was delivered but not stored. */
+static double buffered_share(const struct wg_run_result *result) {
+    double delivered = 0, accepted = 0, unstored = 0;
+    for (uint32_t i = 0; i < result->export_count; i++) {
+        delivered += (double)result->exports[i].delivered;
+        accepted += (double)result->exports[i].accepted;
+    }
+    for (uint32_t i = 0; i < result->usage->backlog_count; i++) {
+        unstored = most(unstored, (double)result->usage->backlogs[i].records);
+    }
+    double undelivered = 1 - delivered / most(1, accepted);
+    return most(0, unstored / most(1, (double)result->committed) - undelivered);
+}
+
 /* With one partition, and a service that is down as soon as the exporters have set it up. */
 static void measure_buffer(struct capacity_bench *bench) {
     struct capacity_rates *rates = bench->rates;
@@ -272,12 +286,7 @@ static void measure_buffer(struct capacity_bench *bench) {
     capacity_variant_outage(&variant, 2 * WG_SECOND, 70 * WG_SECOND);
     capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
     if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
-        for (uint32_t e = 0; e < probe.result.export_count && e < probe.result.latency_count; e++) {
-            const struct wg_result_export *export = &probe.result.exports[e];
-            double held = (double)export->delivered - (double)probe.result.latencies[e].records;
-            double time = seconds * held / most(1, (double)export->accepted);
-            rates->buffered = most(rates->buffered, time - rates->exporters[e].lag / 2);
-        }
+        rates->buffered = seconds * buffered_share(&probe.result);
     }
     wg_run_result_done(&probe.result);
     capacity_variant_done(&variant);

@@ -21,7 +21,7 @@ struct capacity_rates {
     double records;    /* per partition */
     double log_bytes;  /* per partition, with the unused ends of segments */
     double exported;   /* records per partition while it catches up; 0 = unknown */
-    double buffered;   /* seconds of load that exporters still accept once their sink is down */
+    double buffered;   /* seconds of load that exporters hold while their sink is down */
     uint32_t replicas; /* on the broker that has most */
     double snapshot_bytes, snapshot_growth; /* on that broker: at first, and added per second */
     double lifetime;    /* of instances that wait for long timers; 0 = there are none */

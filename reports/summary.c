@@ -107,7 +107,9 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
     wg_growth_summary_add(&summary->growth, run->usage);
     const struct wg_result_answer *refusal = refused_restore(run);
     summary->refused_runs += refusal != NULL;
-    summary->refusal = summary->refusal == NULL ? refusal : summary->refusal;
+    if (summary->refusal == NULL && run->step_issue_count == 0) {
+        summary->refusal = refusal; /* older results do not have it as a failed step */
+    }
 }
 
 bool wg_has_drawn_exporters(const struct wg_run_result *run) {

@@ -209,7 +209,13 @@ class Figures(Case):
         store = "cluster: { backup: { store: simulated } }\n"
         said = self.run_scenario(store + LOAD + "steps: [{ at: 10s, do: restoreBackup }]\n")
         for text in (said, self.waggle("report", "out", "--out", "-")):
-            self.assertIn("estore rejected at 0:10: no backup is complete", text)
+            self.assertIn("at 0:10) failed: restore rejected: no backup is complete", text)
+        self.assertEqual(said.count("no backup is complete"), 1)
+        older = self.read_json("out/results.json")
+        del older["runs"][0]["step_issues"]
+        self.write("out/results.json", json.dumps(older))
+        page = self.waggle("report", "out", "--out", "-")
+        self.assertIn("Restore rejected at 0:10: no backup is complete", page)
 
     def test_an_audit_of_what_a_run_exported_agrees_with_its_judges(self):
         self.run_scenario(

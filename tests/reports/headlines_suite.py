@@ -62,6 +62,20 @@ expect: [{ that: answer, step: 5, status: 404 }]
         self.assertIn("(partitionStatus at 0:12) failed: broker 0 did not respond", self.output)
         self.assertIn("(GET /nothing at 0:14) failed as expected: status 404", self.output)
 
+    def test_a_step_for_one_partition(self):
+        steps = """steps:
+  - { at: 2s, do: takeSnapshot, partition: 1 }
+  - { at: 10s, do: pauseExporting, partition: 1 }
+  - { at: 35s, do: resumeExporting, partition: 1 }
+"""
+        self.assertEqual(self.issues(steps), {})
+        on = "target: { broker: 1 }, for: 1s"
+        error = f"{{ at: 9990ms, fault: disk.writeError, probability: 100%, {on} }}"
+        crash = f"{{ at: 10000001us, fault: broker.kill, {on} }}"
+        for fault, reason in ((error, "returned an error"), (crash, "did not respond")):
+            self.assertEqual(list(self.issues(f"{steps}faults: [{fault}]\n")), [2])
+            self.assertIn(f"(pauseExporting at 0:10) failed: a replica {reason}", self.output)
+
     def test_steps_that_are_accepted_and_then_wait_for_a_broker(self):
         for action in ("disableExporter, exporter: b", 'upgrade, version: "8.9"', "purge"):
             steps = f"{VERSION}steps: [{{ at: 10s, do: {action} }}]\n"

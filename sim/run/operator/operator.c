@@ -108,16 +108,6 @@ static bool find_target(struct sim_cluster *c, const struct sim_step_options *st
     return true;
 }
 
-static void request_of_replica(struct sim_cluster *c, uint32_t index, wg_node_id node,
-                               wg_partition_id partition) {
-    struct sim_broker *broker = c->brokers[node];
-    if ((broker->node == NULL || broker->stopping) &&
-        sim_broker_actor(broker, partition, WG_ACTOR_PARTITION) != NULL) {
-        sim_step_note_failure(c, index, "the broker of a replica was down");
-    }
-    sim_operator_request(c, node, partition, c->scenario->steps[index].action);
-}
-
 static void perform(struct sim_cluster *c, uint32_t index) {
     const struct sim_step_options *step = &c->scenario->steps[index];
     wg_node_id only;
@@ -163,7 +153,7 @@ static void perform(struct sim_cluster *c, uint32_t index) {
             bool meant = (only == WG_NODE_NONE || only == node) &&
                          (step->partition == 0 || step->partition == p);
             if (meant) {
-                request_of_replica(c, index, node, p);
+                sim_step_request_of_replica(c, index, node, p);
             }
         }
     }

@@ -63,6 +63,11 @@ struct sim_operator {
 void sim_step_note_failure(struct sim_cluster *c, uint32_t step, const char *reason);
 /* Adds to its delay. `step` may be SIM_NO_STEP. */
 void sim_step_note_wait(struct sim_cluster *c, uint32_t step, wg_time time, const char *reason);
+/* It sends its action to that replica directly, so there is no response of the API. */
+void sim_step_request_of_replica(struct sim_cluster *c, uint32_t step, wg_node_id node,
+                                 wg_partition_id partition);
+/* A replica has responded; `request` is its number. */
+void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status);
 /* Its `waitFor` is over. */
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step);
 /* It has started that backup. Whether that completed is checked before any backup is deleted. */

@@ -128,6 +128,7 @@ void sim_requests_replied(struct sim_cluster *c, struct sim_broker *broker,
                        wg_partition_id partition, uint64_t request, uint32_t status) {
     tell(c, SIM_FACT_ADMIN_DONE, broker->id, partition, request, status, 0);
     sim_api_replied(c, request >> 8, status);
+    sim_steps_replied(c, request >> 8, status);
     note_effect(c, broker, partition, (uint32_t)(request & 0xff), status);
     struct wish *wish = wish_of(c, broker->id, partition, (uint32_t)(request & 0xff));
     if (wish != NULL && wish->request == request) {

@@ -15,6 +15,9 @@ struct progress {
     int64_t backup;       /* that it started, until that is seen to be complete; else 0 */
     wg_time triggered_at; /* in the scenario's time: when its `waitFor` ended; else 0 */
     const struct wg_result_answer *error, *last; /* responses, filled in at the end */
+    uint64_t first_request; /* of those that it sent directly to replicas, which are consecutive */
+    uint32_t requests, replies;
+    wg_status replica_status; /* the last error among the replies, or WG_OK */
 };
 
 /* A live session adds steps during the run. */
@@ -35,6 +38,31 @@ void sim_step_note_wait(struct sim_cluster *c, uint32_t step, wg_time time, cons
     if (step != SIM_NO_STEP) {
         progress_of(c, step)->waited += time;
         progress_of(c, step)->waited_for = reason;
+    }
+}
+
+void sim_step_request_of_replica(struct sim_cluster *c, uint32_t step, wg_node_id node,
+                                 wg_partition_id partition) {
+    struct sim_broker *broker = c->brokers[node];
+    struct progress *own = progress_of(c, step);
+    if (sim_broker_actor(broker, partition, WG_ACTOR_PARTITION) == NULL) {
+        return;
+    }
+    if (broker->node == NULL || broker->stopping) {
+        own->failure = "the broker of a replica was down";
+    } else if (own->requests++ == 0) {
+        own->first_request = sim_requests_last(c) + 1;
+    }
+    sim_operator_request(c, node, partition, c->scenario->steps[step].action);
+}
+
+void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status) {
+    for (uint32_t step = 0; step < c->operator->progress.count; step++) {
+        struct progress *own = progress_of(c, step);
+        if (request >= own->first_request && request < own->first_request + own->requests) {
+            own->replies++;
+            own->replica_status = status != WG_OK ? (wg_status)status : own->replica_status;
+        }
     }
 }
 
@@ -128,11 +156,18 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
     }
     if (own->error != NULL && (!is_retried || own->error == own->last)) {
         issue->expected = is_expected(c->scenario, own->error);
-        return step->action == SIM_STEP_RESTORE_BACKUP ? message_of(own->error)
-                                                       : describe_error(own->error);
+        return step->action == SIM_STEP_RESTORE_BACKUP
+                   ? wg_phrase("restore rejected: %s", own->error->body)
+                   : describe_error(own->error);
     }
     if (own->failure != NULL) {
         return wg_phrase("%s", own->failure);
+    }
+    if (own->replica_status != WG_OK) {
+        return wg_phrase("a replica returned an error (%s)", wg_status_text(own->replica_status));
+    }
+    if (own->replies < own->requests && c->phase == SIM_PHASE_END) {
+        return wg_phrase("a replica did not respond");
     }
     if (own->backup != 0 && c->phase == SIM_PHASE_END) {
         return wg_phrase("it was accepted, but the store has no complete backup %lld",

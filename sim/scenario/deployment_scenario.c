@@ -255,6 +255,27 @@ static void note_replication_lag(struct sim_deployment *deployment, const json_t
     }
 }
 
+/* Filters name the user's processes and variables, which the generated load does not have. */
+static void fit_filters_to_load(struct sim_deployment *deployment, json_t *index, const char *id) {
+    const char *key;
+    json_t *list;
+    json_object_foreach(index, key, list) {
+        if (json_array_size(list) == 0) {
+            continue;
+        }
+        const char *effect = "sees only one variable, a String named payload";
+        if (strcmp(key, "bpmnProcessIdInclusion") == 0) {
+            json_array_append_new(list, json_string("one-task"));
+        }
+        if (fnmatch("bpmnProcessId*", key, 0) == 0) {
+            effect = "lets the whole load pass, as the process one-task";
+        }
+        const char *note =
+            sim_deployment_note(deployment, SIM_NOTE_ASSUMED, "%s of %s %s", key, id, effect);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_EXPORTING);
+    }
+}
+
 static void put_exporter(struct sim_deployment *deployment,
                          const struct sim_broker_exporter *exporter, json_t *ids, FILE *out) {
     char id[ID_BYTES], what[2 * ID_BYTES];
@@ -273,6 +294,7 @@ static void put_exporter(struct sim_deployment *deployment,
     fputs("    sink: { service: ", out);
     put_service_id(exporter, out);
     fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
+    fit_filters_to_load(deployment, json_object_get(exporter->args, "index"), id);
     put_mapping(exporter->args, 6, true, out);
     snprintf(what, sizeof what, "arguments of %s that are not simulated", id);
     sim_note_ignored_by_impact(deployment, what, exporter->dropped);

@@ -42,6 +42,10 @@ bool wg_growth_falls_behind(const struct wg_growth *growth) {
 /* The task's demand is unknown unless instances have ended. */
 static bool has_demand(const struct wg_growth *growth) { return growth->task.demand_per_day > 0; }
 
+static bool is_pace_known(const struct wg_growth *growth) {
+    return wg_growth_falls_behind(growth) || (has_demand(growth) && !growth->is_lower_bound);
+}
+
 enum wg_steady wg_growth_steady(const struct wg_growth *growth) {
     if (growth->state != WG_GROWTH_MEASURED) {
         return WG_STEADY_UNKNOWN;
@@ -74,10 +78,16 @@ struct wg_phrase wg_per_second_phrase(uint64_t per_day) {
     return rate < 100 ? wg_phrase("%.3g", rate) : wg_count(per_day / DAY_SECONDS);
 }
 
+static const char *at_least(const struct wg_growth *growth) {
+    return growth->is_lower_bound ? "at least " : "";
+}
+
 struct wg_phrase wg_growth_phrase(const struct wg_growth *growth) {
-    return growth->state == WG_GROWTH_MEASURED
-               ? wg_phrase("%s per day", wg_size(growth->bytes_per_day).text)
-               : wg_phrase("unknown (%s)", why_unknown(growth));
+    if (growth->state != WG_GROWTH_MEASURED) {
+        return wg_phrase("unknown (%s)", why_unknown(growth));
+    }
+    return wg_phrase("%s%s per day%s", at_least(growth), wg_size(growth->bytes_per_day).text,
+                     growth->is_lower_bound ? " (many instances outlasted the load)" : "");
 }
 
 static struct wg_phrase age_phrase(int64_t ms) {
@@ -88,7 +98,8 @@ static struct wg_phrase age_phrase(int64_t ms) {
 struct wg_phrase wg_steady_phrase(const struct wg_growth *growth) {
     switch (wg_growth_steady(growth)) {
     case WG_STEADY_BOUNDED:
-        return wg_phrase("%s after %s", wg_size(wg_growth_steady_bytes(growth)).text,
+        return wg_phrase("%s%s after %s", at_least(growth),
+                         wg_size(wg_growth_steady_bytes(growth)).text,
                          age_phrase(growth->kept_ms).text);
     case WG_STEADY_UNBOUNDED:
         return growth->retention == WG_STEADY_UNBOUNDED
@@ -111,8 +122,9 @@ struct wg_phrase wg_task_pace_phrase(const struct wg_growth *growth) {
                          tasks[task->kind].item, why_unknown(growth));
     }
     bool is_behind = wg_growth_falls_behind(growth);
+    const char *verb = is_behind ? "cannot keep" : is_pace_known(growth) ? "keeps" : "may not keep";
     struct wg_phrase phrase = wg_phrase(
-        "%s up: %s %ss/s become due, and its limit is %s/s", is_behind ? "cannot keep" : "keeps",
+        "%s up: %s%s %ss/s become due, and its limit is %s/s", verb, at_least(growth),
         wg_per_second_phrase(task->demand_per_day).text, tasks[task->kind].item, limit.text);
     if (is_behind) {
         wg_phrase_add(&phrase, "; raise `%s`", tasks[task->kind].batch_argument);
@@ -144,7 +156,7 @@ static json_t *task_to_json(const struct wg_growth *growth) {
     return json_pack("{s:s, s:o, s:I, s:o?, s:I, s:I}", "kind", task_names[task->kind],
                      "demand_per_day", count_if(has_demand(growth), task->demand_per_day),
                      "limit_per_day", (json_int_t)task->limit_per_day, "keeps_up",
-                     has_demand(growth) ? json_boolean(!wg_growth_falls_behind(growth)) : NULL,
+                     is_pace_known(growth) ? json_boolean(!wg_growth_falls_behind(growth)) : NULL,
                      "largest_backlog", (json_int_t)task->largest_backlog, "longest_delay_ns",
                      (json_int_t)task->longest_delay_ns);
 }
@@ -153,7 +165,7 @@ json_t *wg_growth_to_json(const struct wg_growth *growth) {
     bool is_measured = growth->state == WG_GROWTH_MEASURED;
     enum wg_steady steady = wg_growth_steady(growth);
     return sim_must(json_pack(
-        "{s:o, s:s, s:o, s:o, s:o, s:s, s:o, s:s, s:o, s:o}", "exporter",
+        "{s:o, s:s, s:o, s:o, s:o, s:s, s:o, s:s, s:o, s:o, s:b}", "exporter",
         wg_json_text(growth->exporter), "state", state_names[growth->state], "instances_per_day",
         count_if(is_measured, growth->instances_per_day), "bytes_per_day",
         count_if(is_measured, growth->bytes_per_day), "documents_per_day",
@@ -162,7 +174,7 @@ json_t *wg_growth_to_json(const struct wg_growth *growth) {
         count_if(growth->retention == WG_STEADY_BOUNDED, (uint64_t)growth->kept_ms), "steady",
         steady_names[steady], "steady_bytes",
         count_if(steady == WG_STEADY_BOUNDED, wg_growth_steady_bytes(growth)), "task",
-        task_to_json(growth)));
+        task_to_json(growth), "lower_bound", growth->is_lower_bound));
 }
 
 static uint32_t choice_of(const json_t *object, const char *key, const char *const *names,
@@ -180,6 +192,7 @@ struct wg_growth wg_growth_from_json(const json_t *object) {
     return (struct wg_growth){
         .exporter = sim_must_copy(wg_text_field(object, "exporter")),
         .state = choice_of(object, "state", state_names, WG_GROWTH_STATES, WG_GROWTH_NOT_SEEN),
+        .is_lower_bound = json_is_true(json_object_get(object, "lower_bound")),
         .instances_per_day = wg_count_field(object, "instances_per_day"),
         .bytes_per_day = wg_count_field(object, "bytes_per_day"),
         .documents_per_day = wg_count_field(object, "documents_per_day"),

@@ -37,6 +37,7 @@ struct wg_sink_task {
 struct wg_growth {
     char *exporter;
     enum wg_growth_state state; /* the rates, also the task's demand, are 0 unless MEASURED */
+    bool is_lower_bound;        /* of those rates: many instances outlasted the load */
     uint64_t instances_per_day; /* the load at which they were measured */
     uint64_t bytes_per_day, documents_per_day; /* that are added, before any retention */
     enum wg_steady retention;                  /* if the task keeps up */
@@ -55,7 +56,7 @@ uint64_t wg_growth_steady_bytes(const struct wg_growth *growth);
 
 /* "1.85" */
 struct wg_phrase wg_per_second_phrase(uint64_t per_day);
-/* "1.2 GiB per day", or "unknown (REASON)" */
+/* "1.2 GiB per day", "at least 1.2 GiB per day (REASON)" or "unknown (REASON)" */
 struct wg_phrase wg_growth_phrase(const struct wg_growth *growth);
 /* "36.0 GiB after 30 days", "unbounded (REASON)" or "unknown (REASON)" */
 struct wg_phrase wg_steady_phrase(const struct wg_growth *growth);

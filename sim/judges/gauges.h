@@ -52,6 +52,8 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
 
 /* How many jobs the partition's committed log has completed. */
 uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p);
+/* How many process instances are open in it. */
+uint64_t sim_gauge_open_instances(const struct sim_judges *b, wg_partition_id p);
 
 /* When the leader last sent a follower a chunk of a snapshot for the first time; 0 = never. */
 wg_time sim_gauge_transfer_advanced(const struct sim_judges *b, wg_partition_id p);

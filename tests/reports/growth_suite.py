@@ -88,6 +88,23 @@ class Growth(Case):
         purged = self.simulate({}, steps=[{"at": "5s", "do": "purge"}])
         self.assertEqual(purged["log"]["state"], "interrupted")
 
+    def test_instances_that_outlast_the_load_give_a_lower_bound(self):
+        apps = {"apps": ("camunda", {"history": {"retention": {"enabled": True}}})}
+        slow = LOAD | {"workers": {"slow": "100%", "slowBy": "10s"}}
+        sink = self.simulate(apps, workload=[slow])["apps"]
+        self.assertEqual((sink["lower_bound"], sink["task"]["keeps_up"]), (True, None))
+        self.assertRegex(self.output, "apps at least .* outlasted the load.* steady size at least")
+        self.assertIn("may not keep up: at least", self.waggle("report", "out", "--out", "-"))
+
+    def test_archived_instances_that_are_exported_again_count_once(self):
+        apps = {"apps": ("camunda", {"history": {"waitPeriodBeforeArchiving": "1s"}})}
+        calm = self.simulate(apps)["apps"]
+        kill = {"at": "25s", "fault": "broker.kill", "target": {"broker": 0}, "for": "1s"}
+        sink = self.simulate(apps, faults=[kill])["apps"]
+        self.assertGreater(len(self.log), 1.5 * len({r["position"] for r in self.log}))
+        self.close(sink["bytes_per_day"], calm["bytes_per_day"])
+        self.close(sink["task"]["demand_per_day"], calm["task"]["demand_per_day"])
+
     def queue(self, wait, batch, period, items):
         """The largest backlog and delay of a task that takes a batch in every period."""
         due = sorted([r["timestamp"] / 1000 + wait for r in self.log if is_end(r)] * items)
@@ -183,12 +200,15 @@ class Growth(Case):
             "services:\n  zeebe:\n    image: camunda/zeebe:8.9.0\n    environment:\n"
             f"{prefix}CLASSNAME=io.camunda.zeebe.exporter.ElasticsearchExporter\n"
             f"{prefix}ARGS_INDEX_VARIABLENAMEINCLUSIONEXACT=total, orderId\n"
+            f"{prefix}ARGS_INDEX_BPMNPROCESSIDINCLUSION=order\n"
             f"{prefix}ARGS_INDEX_BPMNPROCESSIDEXCLUSION_0=probe\n",
         )
         self.waggle("init", "--from", "compose.yaml", "--rate", "1/s", "out.yaml")
         written = (self.folder / "out.yaml").read_text()
         self.assertRegex(written, r"variableNameInclusionExact\W+\[\W?total\W+orderId\W?\]")
         self.assertRegex(written, r"bpmnProcessIdExclusion\W+\[\W?probe\W?\]")
+        self.assertIn('bpmnProcessIdInclusion: ["order", "one-task"]', written)
+        self.assertIn('text: "variableNameInclusionExact of es sees only one variable', written)
 
     def test_filters_that_cannot_apply(self):
         for version, code, message in (

@@ -9,12 +9,15 @@
 
 #define SHORTEST_WINDOW (4 * WG_SECOND)
 
+enum { FEW_INSTANCES = 3, NOTABLE_PERCENT = 10 };
+
 enum stage { BEFORE_LOAD, UNDER_LOAD, AFTER_LOAD, CLOSED };
 
 /* One end of the window. */
 struct boundary {
     wg_time at;
     uint64_t instances;     /* created so far */
+    uint64_t open;          /* instances */
     wg_position *committed; /* by partition - 1 */
 };
 
@@ -88,7 +91,19 @@ static void set_boundary(const struct sim_cluster *c, struct boundary *boundary)
     boundary->instances = sim_workload_counters(c->workload).instances_created;
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         boundary->committed[p - 1] = sim_judges_last_position(c->judges, p);
+        boundary->open += sim_gauge_open_instances(c->judges, p);
     }
+}
+
+/* Under a steady load, older instances make up for the records that new ones write after the
+ * window. They do not if open instances accumulate. A few are open by chance. */
+static bool instances_accumulate(const struct sim_sink_growth *growth) {
+    if (growth->end.open <= growth->start.open) {
+        return false;
+    }
+    uint64_t added = growth->end.open - growth->start.open;
+    uint64_t created = growth->end.instances - growth->start.instances;
+    return added > FEW_INSTANCES ? 100 * added > NOTABLE_PERCENT * created : 2 * added > created;
 }
 
 static bool has_exported_load(const struct sim_sink_growth *growth, uint32_t e, wg_partition_id p) {
@@ -154,6 +169,7 @@ void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage
         wg_time window = sink->state == WG_GROWTH_MEASURED ? growth->end.at - growth->start.at : 0;
         sink->instances_per_day =
             sim_per_day(growth->end.instances - growth->start.instances, window);
+        sink->is_lower_bound = window > 0 && instances_accumulate(growth);
         sim_meter_read(growth->meters[e], window, sink);
     }
 }

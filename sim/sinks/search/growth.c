@@ -64,6 +64,16 @@ static void add_ended(const struct search_engine *engine, const struct sim_expor
                        record.position, 1, engine->now + left_ms * WG_MS);
 }
 
+/* What the `camunda` exporter writes for a second time adds nothing: if the document is in the
+ * archive by now, the archiver moves it there again. */
+static bool is_repeated(const struct search_call *call, const struct search_write *write) {
+    const struct sim_service_request *request = call->request;
+    return request->build != NULL && has_type(request->build, "camunda") &&
+           write->position <= request->acknowledged &&
+           sim_service_leader_position(call->engine->service, request->exporter,
+                                       request->partition) < request->acknowledged;
+}
+
 static void follow_instance(const struct search_call *call, const struct search_write *write,
                             const struct search_version *before, text_view source) {
     struct search_engine *engine = call->engine;
@@ -77,7 +87,8 @@ static void follow_instance(const struct search_call *call, const struct search_
         sim_meter_task_done(sim_service_meter(engine->service, request->exporter), before->writer,
                             1);
     } else if (ends && !had_ended && request->build != NULL) {
-        struct sim_held_record record = {request->exporter, request->partition, write->position, 0};
+        struct sim_held_record record = {request->exporter, request->partition,
+                                         is_repeated(call, write) ? 0 : write->position, 0};
         add_ended(engine, request->build, record, ended_ms);
     }
 }
@@ -125,7 +136,7 @@ void search_growth_write(const struct search_call *call, const struct search_wri
     if (is_list_view(write->target)) {
         follow_instance(call, write, before, source);
     }
-    if (source.len > 0 && write->copy_of == NULL) {
+    if (source.len > 0 && write->copy_of == NULL && !is_repeated(call, write)) {
         write->target->last_exporter = request->exporter + 1;
         sim_meter_add(sim_service_meter(call->engine->service, request->exporter),
                       request->partition,

@@ -581,6 +581,10 @@ uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p)
     return model_of(b, p)->jobs_completed;
 }
 
+uint64_t sim_gauge_open_instances(const struct sim_judges *b, wg_partition_id p) {
+    return model_of(b, p)->instances.count;
+}
+
 uint64_t sim_judges_abandoned_jobs(const struct sim_judges *judges, wg_partition_id partition) {
     const struct client_model *model = model_of(judges, partition);
     uint64_t count = 0, job, since, instance;

@@ -12,6 +12,7 @@
  *  3. Facts, results and times depend on the calls and the choices only: never on addresses, the
  *     real clock or the output folder. */
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/sinks/services/services.h"
 
 #include "sim/base/fatal.h"
 #include "sim/base/limit.h"
@@ -178,6 +179,10 @@ static struct wg_exporter_ctx *instance_new(struct sim_plugin_port *port, wg_nod
     ctx->partition = partition;
     ctx->waits_for = WG_POSITION_NONE;
     ctx->contract.available = sim_contract_of_version(broker->zeebe_version);
+    if (broker->zeebe_version >= WG_ZEEBE_8_9 &&
+        sim_services_has_position(port->options.services, exporter)) {
+        ctx->contract.available |= WG_EXPORTER_CAN_REQUEST_REPLAY; /* as in the patches of 8.9 */
+    }
     ctx->contract.offered = wg_loader_offers(ctx->plugin);
     const char *type = port->options.exporters[exporter].type;
     if (type != NULL && strcmp(type, "elasticsearch") == 0 && ctx->plugin->accept_record != NULL) {

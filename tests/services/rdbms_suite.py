@@ -105,10 +105,10 @@ class Replicas(unittest.TestCase):
     def test_a_short_delay_does_not(self):
         self.assertEqual(self.fail_over(delayed("2s"), "8.10"), {("sink-loss", "sink")})
 
-    def test_a_replay_needs_the_log_and_version_8_10(self):
-        self.assertEqual(self.fail_over({}, "8.10", compacts=False), set())
-        self.assertEqual(self.fail_over({}, "8.10"), {("sink-loss", "sink")})
-        self.assertEqual(self.fail_over({}, "8.9", compacts=False), {("sink-loss", "sink")})
+    def test_a_replay_needs_the_log(self):
+        for version in "8.9", "8.10":
+            self.assertEqual(self.fail_over({}, version, compacts=False), set())
+            self.assertEqual(self.fail_over({}, version), {("sink-loss", "sink")})
 
     def test_the_run_waits_for_a_long_delay(self):
         self.assertGreater(passes(delayed("1h"))["sim_ns"], 3600e9)

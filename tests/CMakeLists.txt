@@ -123,6 +123,8 @@ add_test(NAME large_variables COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/int
                                       --seeds 3 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/large-variables)
 add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rare --seeds 2
                                       --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rare)
+add_test(NAME regressions COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/regressions --seeds 1
+                                  --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/regressions)
 add_test(NAME hundred_brokers COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/hundred-brokers.yaml
                                       --seed 1 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/hundred-brokers)
 # About 40 s; ten times that with sanitizers.

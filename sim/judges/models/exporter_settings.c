@@ -112,6 +112,12 @@ bool judge_enabled_copied(const struct sim_judges *b, uint32_t exporter, uint32_
     return (b->enabled.sources[exporter] >> source & 1) != 0;
 }
 
+wg_position judge_enabled_copied_at(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                    uint32_t exporter) {
+    wg_position start = judge_ledger(b, p, exporter)->slots[node].start;
+    return start <= stream_of(b, p, exporter)->settled_at ? start : WG_POSITION_NONE;
+}
+
 bool judge_skips(const struct sim_judges *b, wg_position position) {
     uint32_t i = 0;
     while (i < b->setup->skip_record_count && b->setup->skip_records[i] < position) {

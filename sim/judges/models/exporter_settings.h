@@ -90,6 +90,9 @@ bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32
 /* Whether the operator surely wants it enabled. */
 bool judge_enabled_wanted(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 bool judge_enabled_copied(const struct sim_judges *b, uint32_t exporter, uint32_t source);
+/* Where a replica began a copy that its first leader still runs; otherwise WG_POSITION_NONE. */
+wg_position judge_enabled_copied_at(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                    uint32_t exporter);
 
 /* Whether the configuration keeps the record from all exporters. */
 bool judge_skips(const struct sim_judges *b, wg_position position);

@@ -105,7 +105,9 @@ static void on_cut(struct sim_judges *b, wg_node_id node, wg_partition_id p,
     for (uint32_t e = 0; last != NULL && e < b->setup->exporter_count; e++) {
         const struct judge_ledger *ledger = judge_ledger(b, p, e);
         wg_position missing = ledger->prefix + 1;
-        if (missing <= highest && !b->setup->budget_exceeded && judge_enabled_owes(b, p, e)) {
+        /* A follower that enables a copy after its leader starts it at a later position. */
+        if (missing <= highest && !b->setup->budget_exceeded && judge_enabled_owes(b, p, e) &&
+            highest > judge_enabled_copied_at(b, node, p, e)) {
             judge_violate(b, RULE_EXPORT_AT_LEAST_ONCE,
                           sim_reason_position("compacted-before-durable", missing),
                           blame_for(b, ledger, e, missing), p, (int32_t)e,

@@ -46,6 +46,7 @@ struct row {
     wg_position snapshot_highest;  /* highest that the latest snapshot can hold */
     wg_position previous_highest;  /* and the one before, if the latest is lost with its job */
     wg_position acked;             /* highest acknowledgement since its last start */
+    wg_position unclaimed; /* in the last snapshot file, earned by a step that was still running */
 };
 
 static struct row *row_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -246,7 +247,22 @@ static void on_send(struct sim_judges *b, wg_node_id node, const struct wg_claim
  * one. */
 static wg_position highest_in(const struct row *row, const struct wg_claim *snapshot) {
     wg_position lowest = (wg_position)snapshot->d;
-    return lowest != WG_POSITION_MAX && lowest > row->position ? lowest : row->position;
+    wg_position own = row->unclaimed > 0 && row->unclaimed > row->position ? row->unclaimed
+                                                                           : row->position;
+    return lowest != WG_POSITION_MAX && lowest > own ? lowest : own;
+}
+
+static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                    const struct judge_snapshot_state *state) {
+    for (uint32_t i = 0; state != NULL && i < state->count; i++) {
+        uint32_t e = judge_exporter_number(b, state->exporters[i].id);
+        if (e < b->exporter_count) {
+            struct row *row = row_of(b, node, p, e);
+            wg_position stored = state->exporters[i].position;
+            bool is_ahead = stored > row->position && stored <= judge_ledger_earned(b, node, p, e);
+            row->unclaimed = is_ahead ? stored : 0;
+        }
+    }
 }
 
 /* SNAPSHOT: its rows were read from the live state, now or before. RECEIVED: from another's. */
@@ -332,6 +348,7 @@ const struct judge_rule judge_export_position_rule = {
            .claim[WG_CLAIM_TRANSITION] = on_change,
            .claim_before[WG_CLAIM_ROLE] = on_change,
            .claim_before[WG_CLAIM_SNAPSHOT_RECEIVED] = on_change,
+           .snapshot_rows = on_rows,
            .adopted = on_adopted,
            .reverted = on_revert,
            .wiped = on_wiped},

@@ -91,8 +91,10 @@ static void check_row(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                       node, judge_exporter_id(b, e));
     } else if (row && is_gone(b, node, p, state, e)) {
         judge_violate(b, RULE_CONFIGURATION_FIDELITY,
-                      sim_reason("snapshot-row-of-inactive-exporter"), SIM_BLAME_ENGINE, p,
-                      (int32_t)e,
+                      JUDGE_WHERE(sim_reason("snapshot-row-of-inactive-exporter"),
+                                  judge_at_broker(node), b->now - GONE_WITHIN,
+                                  .except = ~SIM_BY(SLOW)),
+                      SIM_BLAME_ENGINE, p, (int32_t)e,
                       "broker %u took a snapshot with a position for exporter %s, which is %s "
                       "there",
                       node, judge_exporter_id(b, e),

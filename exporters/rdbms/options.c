@@ -84,3 +84,8 @@ struct rdbms_options rdbms_options_parse(const char *json) {
     exporter_args_free(&args);
     return options;
 }
+
+bool rdbms_waits_for_replicas(const struct rdbms_options *options, int64_t lag) {
+    return options->wait == RDBMS_WAIT_REPLICAS ||
+           (options->wait == RDBMS_WAIT_DELAY && options->delay >= lag);
+}

@@ -18,5 +18,7 @@ struct rdbms_options {
 struct rdbms_options rdbms_options_read(struct exporter_args *args);
 /* For args that `configure` accepts. */
 struct rdbms_options rdbms_options_parse(const char *json);
+/* Whether replicas with that lag have every position that is acknowledged. */
+bool rdbms_waits_for_replicas(const struct rdbms_options *options, int64_t lag);
 
 #endif

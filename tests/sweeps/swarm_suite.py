@@ -109,6 +109,22 @@ class Swarm(Case):
         texts = self.print_until(words, "scenarios/mine.yaml")
         self.assertNotIn('sink-duplicates, exporter: "b"', "".join(texts.values()))
 
+    def test_a_failover_excuses_only_exporters_that_cannot_repair_it(self):
+        self.scenario(
+            "mine",
+            'cluster: { version: "8.9" }\n'
+            + LOAD
+            + "services: [{ id: database, type: database, replicationLag: 5s }]\n"
+            "exporters: [{ id: eager, type: rdbms }, { id: other, type: recorder },\n"
+            "  { id: waits, type: rdbms, args: { asyncReplication: { enabled: true } } }]\n",
+        )
+        texts = self.print_until(['sink-loss, exporter: "eager"'], "scenarios/mine.yaml")
+        for text in texts.values():
+            self.assertNotIn("service.restart destroys data", text)
+            self.assertNotIn('sink-loss, exporter: "other"', text)
+            if 'sink-loss, exporter: "waits"' in text:
+                self.assertRegex(text, r'exporter\.disable|(disable|delete)Exporter.*"waits"')
+
     def test_the_version_can_be_chosen(self):
         line = "for s in $(seq 30); do waggle swarm --zeebe-version 8.7 --seed $s --print; done"
         clusters = [each for each in self.shell(line).splitlines() if each.startswith("cluster:")]

@@ -99,9 +99,7 @@ static void check_acknowledgement(void *self, const struct sim_fact *fact) {
     struct sim_service *service = part->service;
     const struct rdbms_options *options =
         sim_database_options(part, sim_services_build_on(service->all, fact->node, exporter));
-    bool waits =
-        options->wait == RDBMS_WAIT_REPLICAS ||
-        (options->wait == RDBMS_WAIT_DELAY && options->delay >= service->options->replication_lag);
+    bool waits = rdbms_waits_for_replicas(options, service->options->replication_lag);
     sim_database_replicate(part);
     if (waits && (wg_position)fact->c > part->highest_replicated) {
         sim_service_violate(service, "ack-soundness",

@@ -1,1 +1,1 @@
-wg_folder_library(sim_swarm DEPS sim_sweep wg_exporter_elasticsearch)
+wg_folder_library(sim_swarm DEPS sim_sweep wg_exporter_elasticsearch wg_exporter_rdbms)

@@ -198,11 +198,18 @@ static void tolerate_small_disks(struct swarm_draw *d) {
     }
 }
 
-/* An exporter that a step or fault disables does not write again what a failover has lost. */
-static bool loses_writes_in_restart(struct swarm_draw *d) {
-    const char *drawn = text_terminate(&d->w.out);
-    bool may_stop = strstr(drawn, "disable") != NULL || strstr(drawn, "deleteExporter") != NULL;
-    return d->syncs_late || (d->has_database_replicas && may_stop);
+/* An exporter that waits for the replicas rewrites what a failover lost, unless it is disabled. */
+static void tolerate_failover(struct swarm_draw *d, const uint32_t *weights) {
+    bool may_stop_any = weights[sim_fault_find("exporter.disable")] > 0;
+    uint32_t safe = may_stop_any ? 0 : d->waiting_exporters & ~d->stopped_exporters;
+    for (uint32_t i = 0; i < d->exporter_count; i++) {
+        if (((d->replicated_exporters & ~safe) >> i & 1) != 0) {
+            swarm_put(&d->w, NULL,
+                      "{ invariant: sink-loss, exporter: %s, blame: sink, max: 20, "
+                      "reason: \"a failover loses commits that the replicas lack\" }",
+                      d->exporters[i]);
+        }
+    }
 }
 
 static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
@@ -213,9 +220,11 @@ static void put_tolerated(struct swarm_draw *d, const uint32_t *weights) {
             tolerate_data_loss(d, destructive[i].fault, destructive[i].invariant);
         }
     }
-    if (loses_writes_in_restart(d) && weights[sim_fault_find("service.restart")] > 0) {
+    if (d->syncs_late && weights[sim_fault_find("service.restart")] > 0) {
         tolerate_data_loss(d, "service.restart", "sink-loss");
         tolerate_data_loss(d, "service.restart", "operator-view");
+    } else if (weights[sim_fault_find("service.restart")] > 0) {
+        tolerate_failover(d, weights);
     }
     if (weights[sim_fault_find("service.rollover")] > 0) {
         tolerate_rollover(d);

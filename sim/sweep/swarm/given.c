@@ -1,4 +1,5 @@
 /* Keeps the exporters, services and processes of a user's scenario by copying from its dump. */
+#include "exporters/rdbms/options.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/scenario_dump.h"
@@ -71,11 +72,21 @@ static void note_processes(struct swarm_draw *d) {
     }
 }
 
+static void note_replicas(struct swarm_draw *d, uint32_t index) {
+    const struct sim_exporter_options *exporter = &d->given->exporters[index];
+    uint32_t service = exporter->service;
+    wg_time lag = service == 0 ? 0 : d->given->services[service - 1].replication_lag;
+    if (lag > 0) {
+        struct rdbms_options options = rdbms_options_parse(exporter->args_json);
+        d->replicated_exporters |= 1U << index;
+        d->waiting_exporters |= rdbms_waits_for_replicas(&options, lag) ? 1U << index : 0;
+    }
+}
+
 static void note_exporters(struct swarm_draw *d) {
     for (uint32_t i = 0; i < d->given->service_count; i++) {
         d->service_kinds |= 1U << d->given->services[i].kind;
-        d->syncs_late |=
-            d->given->services[i].sync_every > 0 || d->given->services[i].replication_lag > 0;
+        d->syncs_late |= d->given->services[i].sync_every > 0;
     }
     for (uint32_t i = 0; i < d->given->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &d->given->exporters[i];
@@ -86,6 +97,7 @@ static void note_exporters(struct swarm_draw *d) {
             d->given->services[exporter->service - 1].kind == SIM_SERVICE_SEARCH) {
             d->record_indexers |= 1U << i;
         }
+        note_replicas(d, i);
         quote_id(exporter->id, d->exporters[d->exporter_count++]);
         d->service_kinds |= exporter->url != NULL ? SIM_FAULT_FITS_URL : 0;
         d->has_user_code |= is_user_code;

@@ -86,6 +86,10 @@ struct swarm_draw {
     text_view webapps_prefix; /* of the indices that web applications search */
     bool syncs_late; /* a service loses confirmed writes when it restarts */
     bool has_database_replicas;
+    /* Sets of exporters, with a bit for each. */
+    uint32_t replicated_exporters; /* their database has asynchronous replicas */
+    uint32_t waiting_exporters;    /* they acknowledge only what the replicas have */
+    uint32_t stopped_exporters;    /* a step may disable or delete them */
     bool has_user_code, has_proxy;
     bool cannot_purge; /* some exporter or its sink */
     bool strands_leader; /* a burst goes to the first leader just after it is cut off */

@@ -58,6 +58,7 @@ static void load_absences(struct swarm_draw *d) {
 }
 
 static void put_exporter_step(struct swarm_draw *d, uint32_t at_ms, const char *actions) {
+    d->stopped_exporters |= 1U;
     swarm_open_step(d, at_ms, actions);
     swarm_put(&d->w, "exporter", "%s", d->exporters[0]);
     swarm_close(&d->w);

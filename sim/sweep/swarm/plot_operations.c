@@ -34,6 +34,7 @@ static void outline_handover(struct swarm_draw *d) {
 
 static void put_change(struct swarm_draw *d, uint32_t at_ms, const char *action, uint32_t exporter,
                        const char *source) {
+    d->stopped_exporters |= 1U << exporter;
     swarm_open_step(d, at_ms, action);
     swarm_put(&d->w, "exporter", "%s", d->exporters[exporter]);
     if (source != NULL) {

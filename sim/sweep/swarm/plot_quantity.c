@@ -111,6 +111,7 @@ static void outline_changes(struct swarm_draw *d) {
 
 static void change_exporters(struct swarm_draw *d) {
     for (uint32_t i = 1; i <= 270 && d->exporter_count > 0; i++) {
+        d->stopped_exporters |= 1U;
         swarm_open_step(d, i * 2000, i % 2 == 1 ? "disableExporter" : "enableExporter");
         swarm_put(&d->w, "exporter", "%s", d->exporters[0]);
         swarm_close(&d->w);

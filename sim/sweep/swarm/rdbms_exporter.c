@@ -16,6 +16,8 @@ static const struct swarm_option history[] = {{"defaultHistoryTTL", 100, "1s|10s
 
 void swarm_draw_rdbms_exporter(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
+    uint32_t bit = 1U << d->exporter_count;
+    d->replicated_exporters |= d->has_database_replicas ? bit : 0;
     swarm_open_exporter(d, "rdbms", "database");
     swarm_open_mapping(w, "args");
     if (d->partitions < SWARM_MANY_PARTITIONS) {
@@ -30,8 +32,7 @@ void swarm_draw_rdbms_exporter(struct swarm_draw *d) {
                    "true|true, pollingInterval: 1s|true, type: TIME_LAG, pollingInterval: 5s|"
                    "true, type: DELAY, delay: 12s");
         swarm_close(w);
-    } else {
-        d->syncs_late |= d->has_database_replicas;
+        d->waiting_exporters |= bit;
     }
     swarm_close(w);
     swarm_close(w);

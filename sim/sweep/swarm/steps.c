@@ -73,12 +73,13 @@ static void read_status(struct step_draw *o) {
 /* Unlike a step, a request does not wait for the change before it, and is not repeated. */
 static void request_change(struct step_draw *o) {
     const struct swarm_draw *d = o->d;
-    const char *exporter = d->exporters[swarm_below(o->w, d->exporter_count)];
+    uint32_t exporter = swarm_below(o->w, d->exporter_count);
     const char *source = d->exporters[swarm_below(o->w, d->exporter_count)];
     bool enables = swarm_chance(o->w, 50);
     open_step(o, "request");
-    swarm_put(o->w, "request", "\"POST /exporters/%s/%s%s\"", exporter,
+    swarm_put(o->w, "request", "\"POST /exporters/%s/%s%s\"", d->exporters[exporter],
               enables ? "enable" : "disable", swarm_chance(o->w, 10) ? "?dryRun=true" : "");
+    o->d->stopped_exporters |= enables ? 0 : 1U << exporter;
     if (enables && swarm_chance(o->w, 50)) {
         swarm_put(o->w, "body", "'{\"initializeFrom\":\"%s\"}'", source);
     }
@@ -97,6 +98,7 @@ static void change_exporter(struct step_draw *o) {
     bool deletes = d->version >= WG_ZEEBE_8_8 && swarm_chance(o->w, 20);
     open_aimed_step(o, enables ? "enableExporter" : deletes ? "deleteExporter" : "disableExporter");
     swarm_put(o->w, "exporter", "%s", d->exporters[exporter]);
+    o->d->stopped_exporters |= enables ? 0 : 1U << exporter;
     if (enables && source != exporter && swarm_chance(o->w, 60)) {
         swarm_put(o->w, "initializeFrom", "%s", d->exporters[source]);
     }

@@ -122,10 +122,10 @@ static const struct sim_quantity_unit *take_unit(const struct sim_quantity *kind
     return unit;
 }
 
-/* As in Java: days, then after a T hours, minutes and seconds, in either case. `text` follows the
+/* Weeks and days, then after a T hours, minutes and seconds, in either case. `text` follows the
  * P. Months and years have no fixed length and are rejected. */
 static struct sim_parsed_quantity parse_iso_duration(const char *text) {
-    const char *allowed = "d";
+    const char *allowed = "wd";
     bool has_time = false;
     uint64_t sum = 0;
     do {
@@ -145,7 +145,8 @@ static struct sim_parsed_quantity parse_iso_duration(const char *text) {
         if (letter == NULL) {
             return (struct sim_parsed_quantity){SIM_QUANTITY_UNKNOWN_UNIT, 0, rest};
         }
-        uint64_t factor = find_unit(sim_durations.units, letter, 1)->factor;
+        uint64_t factor = *letter == 'w' ? 7 * find_unit(sim_durations.units, "d", 1)->factor
+                                         : find_unit(sim_durations.units, letter, 1)->factor;
         if (!scale(mantissa, decimals, factor, &part) || part > INT64_MAX - sum) {
             return (struct sim_parsed_quantity){SIM_QUANTITY_OUT_OF_RANGE, 0, text};
         }

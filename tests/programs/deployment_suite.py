@@ -543,6 +543,23 @@ def filters_and_archiver_settings_reach_the_scenario():
     assert made.args["camundaexporter"] == {"history": history}
 
 
+@case
+def durations_may_be_given_in_weeks():
+    for window, keep in ("P1W", "7d"), ("p2w1dT24h", "16d"):
+        backup = {"store": "S3", "schedule": "PT1H", "retention": {"window": window}}
+        made = Made(written({"camunda.data.primary-storage.backup": backup}))
+        assert made.cluster["backup"]["keep"] == keep, made.cluster
+
+
+@case
+def broker_settings_beside_keys_of_the_chart_are_not_lost():
+    settings = {"zeebe": {"broker": {"cluster": {"clusterSize": 5, "partitionsCount": 7}}}}
+    assert Made(written({**settings, "operate": {"enabled": True}})).shape == [5, 7, 1]
+    made = Made(written({**settings, "global": {"image": {"tag": "8.7.9"}}}))
+    assert made.shape == [3, 3, 3]
+    assert made.caveat("application.yaml settings")["disk"] == "unknown"
+
+
 def carriers_of(values):
     text, chart = yaml.safe_dump(values), {"chart": "camunda-platform"}
     section = values["zeebe"].items()

@@ -14,7 +14,8 @@
 #define NAME_PATTERN "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,79}$"
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
 #define ISO_DURATION                                                                               \
-    "[Pp](" NUMBER "[Dd])?([Tt](" NUMBER "[Hh])?(" NUMBER "[Mm])?(" NUMBER "[Ss])?)?"
+    "[Pp](" NUMBER "[Ww])?(" NUMBER "[Dd])?"                                                       \
+    "([Tt](" NUMBER "[Hh])?(" NUMBER "[Mm])?(" NUMBER "[Ss])?)?"
 #define DURATION_PATTERN "((" NUMBER "(ns|us|ms|s|m|h|d))+|" ISO_DURATION ")$"
 #define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|[KMGT](iB|i|B)|[kMGT]))?$"
 

@@ -148,10 +148,22 @@ static void note_other_chart(struct chart *chart) {
     }
 }
 
+/* The file may have been meant as an application.yaml. */
+static void note_broker_settings(struct chart *chart) {
+    struct sim_deployment *deployment = chart->container->deployment;
+    if (sim_has_broker_settings(chart->values)) {
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_IGNORED,
+            "application.yaml settings among the Helm values, which the chart does not pass on");
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
+    }
+}
+
 void sim_note_helm_omissions(struct chart *chart) {
     note_shape(chart, "env", "name", "value");
     note_shape(chart, "extraConfiguration", "file", "content");
     note_other_chart(chart);
+    note_broker_settings(chart);
     note_misplaced(chart);
     note_unused(chart);
 }

@@ -81,9 +81,13 @@ static bool has_other_values(json_t *tree) {
 }
 
 static bool is_application(json_t *root) {
-    return (sim_has_broker_settings(root) ||
-            (sim_tree_has_property(root, "spring") && !has_sizes(root))) &&
-           !has_broker_values(root) && !has_global_values(root) && !has_other_values(root);
+    if (has_broker_values(root) || has_global_values(root)) {
+        return false;
+    }
+    if (sim_has_broker_settings(root)) {
+        return !has_sizes(root) || !has_other_values(root);
+    }
+    return sim_tree_has_property(root, "spring") && !has_sizes(root) && !has_other_values(root);
 }
 
 /* --- releases --------------------------------------------------------------------------------- */

@@ -7,6 +7,7 @@
 #include "sim/zeebe/spring/spring_names.h"
 
 #include <jansson.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -123,6 +124,39 @@ static void warn(struct walk *walk, const struct sim_yaml_node *key, const char 
     sim_diagnostics_only_warn(walk->loader->diagnostics, entry);
 }
 
+static bool has_process(const struct sim_scenario *scenario, const char *id) {
+    bool found = strcmp(id, "one-task") == 0;
+    for (uint32_t i = 0; i < scenario->process_count && !found; i++) {
+        found = strcmp(scenario->processes[i].id, id) == 0;
+    }
+    return found;
+}
+
+/* `init --from` keeps the IDs of the real processes, and explains that in a caveat. */
+static bool has_caveat_on(const struct sim_scenario *scenario, const char *key) {
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->caveat_count && !found; i++) {
+        found = strstr(scenario->caveats[i].text, key) != NULL;
+    }
+    return found;
+}
+
+static void warn_unknown_processes(struct walk *walk, const struct sim_yaml_node *node,
+                                   const char *key, const json_t *ids) {
+    const struct sim_scenario *scenario = walk->loader->scenario;
+    if (strstr(key, "bpmnProcessId") == NULL || has_caveat_on(scenario, key)) {
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const char *id = json_string_value(json_array_get(ids, i));
+        if (id != NULL && !has_process(scenario, id)) {
+            char message[200];
+            snprintf(message, sizeof message, "`%.120s` matches no process of this scenario", id);
+            warn(walk, node, message);
+        }
+    }
+}
+
 static void adapt_section(struct walk *walk, const struct sim_yaml_node *node,
                           const struct sim_table *table, json_t *args);
 
@@ -154,6 +188,7 @@ static void adapt_key(struct walk *walk, const struct sim_yaml_node *key,
             adapt_section(walk, value, field->table, member);
         } else if (is_value_filter(field->key)) {
             json_object_set_new(args, field->key, sim_search_arg_names(member));
+            warn_unknown_processes(walk, value, field->key, json_object_get(args, field->key));
         }
         json_decref(member);
     }
@@ -244,6 +279,15 @@ static void adapt_build(struct sim_loader *loader, const struct sim_yaml_node *s
     sim_path_pop(loader, length);
 }
 
+static void check_rdbms_version(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    struct walk walk = {loader, sim_first_version(loader)};
+    if (walk.version < WG_ZEEBE_8_9) {
+        warn(&walk, node,
+             "before 8.9, Camunda has no `rdbms` exporter and cannot replay records for it; set "
+             "`cluster.version` to 8.9 or later");
+    }
+}
+
 void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node *root) {
     struct sim_scenario *scenario = loader->scenario;
     const struct sim_yaml_node *list = sim_find_key(root, "exporters");
@@ -252,6 +296,9 @@ void sim_adapt_search_args(struct sim_loader *loader, const struct sim_yaml_node
             bool is_listed = list != NULL && i < list->item_count; /* else from `exportersFrom` */
             size_t length = sim_path_push_key(loader, "exporters");
             sim_path_push_index(loader, i);
+            if (is_listed && has_type(&scenario->exporters[i], "rdbms")) {
+                check_rdbms_version(loader, list->items[i]);
+            }
             adapt(loader, is_listed ? sim_find_key(list->items[i], "args") : NULL,
                   &scenario->exporters[i], sim_first_version(loader));
             sim_path_pop(loader, length);

@@ -209,6 +209,21 @@ class Growth(Case):
         self.assertRegex(written, r"bpmnProcessIdExclusion\W+\[\W?probe\W?\]")
         self.assertIn('bpmnProcessIdInclusion: ["order", "one-task"]', written)
         self.assertIn('text: "variableNameInclusionExact of es sees only one variable', written)
+        self.waggle("check", "out.yaml")
+        self.assertNotIn("matches no process", self.stderr)
+
+    def test_an_unknown_process_in_a_filter_gets_a_warning(self):
+        for key in "bpmnProcessIdInclusion", "bpmn-process-id-exclusion":
+            self.write(
+                "s.yaml",
+                'apiVersion: waggle/v1alpha1\nname: s\ncluster: { version: "8.9" }\n'
+                f"workload: [{json.dumps(LOAD)}]\nexporters: [{{ id: es, type: elasticsearch,\n"
+                f"  args: {{ index: {{ {key}: [one-task, invoice, Invoice] }} }} }}]\n"
+                f"processes: [{{ bpmn: {ROOT}/scenarios/search/invoice.bpmn }}]\n",
+            )
+            self.waggle("check", "s.yaml")
+            self.assertRegex(self.stderr, "s.yaml:6:.*warning.*`Invoice` matches no process")
+            self.assertEqual(self.stderr.count("matches no process"), 1)
 
     def test_filters_that_cannot_apply(self):
         for version, code, message in (

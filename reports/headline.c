@@ -6,7 +6,7 @@
 #include "reports/steps.h"
 #include "reports/usage.h"
 
-#define MOST_CLAUSES 9u
+#define MOST_CLAUSES (6u + WG_STEP_OUTCOMES)
 
 struct clauses {
     struct wg_phrase all[MOST_CLAUSES];

@@ -13,7 +13,8 @@ static const struct {
     const char *key, *of_one, *of_many;
 } outcomes[WG_STEP_OUTCOMES] = {{"not_simulated", "was not simulated", "were not simulated"},
                                 {"failed", "failed", "failed"},
-                                {"delayed", "was delayed", "were delayed"}};
+                                {"delayed", "was delayed", "were delayed"},
+                                {"approximated", "was approximated", "were approximated"}};
 
 /* One step of one scenario, with one outcome. */
 struct group {

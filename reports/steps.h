@@ -10,7 +10,13 @@
 
 struct json_t;
 
-enum wg_step_outcome { WG_STEP_NOT_SIMULATED, WG_STEP_FAILED, WG_STEP_DELAYED, WG_STEP_OUTCOMES };
+enum wg_step_outcome {
+    WG_STEP_NOT_SIMULATED,
+    WG_STEP_FAILED,
+    WG_STEP_DELAYED,
+    WG_STEP_APPROXIMATED, /* a restore ended at another time than its `to` */
+    WG_STEP_OUTCOMES
+};
 
 struct wg_step_issue {
     uint32_t step; /* from 1 */

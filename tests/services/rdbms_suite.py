@@ -156,6 +156,16 @@ class Ranges(unittest.TestCase):
         self.says("from backups 1 to 4", to="40s", **{"from": "15s"})
         self.says("from backups 1 to 5", exporter="recorder", **{"from": "15s"})
 
+    def test_a_restore_to_another_time_than_requested_is_reported(self):
+        for to, words in (
+            ("34s", r"0:34 is backup 3, .* (4|3\.9).* s earlier"),
+            ("37s", r"0:37 is backup 4, .* 3.* s later"),
+        ):
+            (issue,) = self.restore(to=to)["step_issues"]
+            self.assertEqual(issue["outcome"], "approximated")
+            self.assertRegex(issue["message"], words)
+        self.assertFalse(self.restore(to="40s").get("step_issues"))
+
     def test_rejections(self):
         self.says("is ahead of backup 2", to="21s")
         self.says("is ahead of backup 5", sinks="keep")
@@ -163,6 +173,7 @@ class Ranges(unittest.TestCase):
         self.says("no backup of partition 1 precedes", dump=5)
         self.says("was taken after `from`", **{"from": "5s"})
         self.says("was taken before `to`", to="54s", **{"from": "15s"})
+        self.says("`from` is in the future", **{"from": "1h"})
         self.says("have a gap: backup 3 ends", before=[step(52, "deleteBackup", backup=4)])
 
     def test_a_backup_id_ignores_the_position_and_can_lose_records(self):
@@ -183,6 +194,10 @@ class Mistakes(unittest.TestCase):
         self.rejected("give only one", {"queueSize": 1, "maxQueueSize": 2})
         self.rejected("only the `rdbms` exporter", exporters=[other])
         self.rejected("cannot write to", exporters=[{**other, "type": "rdbms"}], services=table)
+
+    def test_a_version_without_this_exporter_gets_a_warning(self):
+        self.assertRegex(waggle("check", version="8.8").stderr, "warning.*before 8.9")
+        self.assertEqual(waggle("check", version="8.9").stderr, "")
 
     def test_steps(self):
         for words, wrong in (

@@ -72,6 +72,8 @@ void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status)
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step);
 /* It has started that backup. Whether that completed is checked before any backup is deleted. */
 void sim_step_note_backup(struct sim_cluster *c, uint32_t step, int64_t id);
+/* The step restored up to that backup, which was taken `offset` after its `to`. */
+void sim_step_note_restore(struct sim_cluster *c, uint32_t step, int64_t id, wg_time offset);
 void sim_steps_check_backups(struct sim_cluster *c);
 /* The result must have its responses. */
 void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result);
@@ -272,6 +274,7 @@ struct sim_range {
     struct sim_range_backup *list; /* of each partition, the newest first; to be freed */
     uint32_t count;
     int64_t first; /* the lowest ID */
+    wg_time offset; /* from the step's `to`, if it has one, to the last backup */
 };
 bool sim_range_applies(const struct sim_cluster *c, const struct sim_step_options *step);
 /* Fills the empty range. Returns the backup at which it ends, or 0 and the reason. */

@@ -75,6 +75,10 @@ static const struct sim_point *find_target(const struct search *s) {
         reject(s, "no backup is complete");
         return NULL;
     }
+    if (s->step->from > s->c->now - s->c->t0) {
+        reject(s, "no range covers the period: `from` is in the future");
+        return NULL;
+    }
     if (s->step->from != 0 && s->step->to != 0 && target->created_ms < to_ms) {
         reject(s, "no range covers the period: the last backup, %" PRId64 ", was taken before `to`",
                target->id);
@@ -177,6 +181,9 @@ int64_t sim_range_plan(const struct sim_cluster *c, const struct sim_step_option
     struct search s = {c, step, sim_points_look(c), reason, size};
     const struct sim_point *target = find_target(&s);
     int64_t id = target == NULL ? 0 : target->id;
+    if (target != NULL && step->to != 0) {
+        range->offset = (target->created_ms - date_of(c, step->to)) * WG_MS;
+    }
     for (wg_partition_id p = 1; p <= c->partition_count && id != 0; p++) {
         id = plan_partition(&s, p, target, range) ? id : 0;
     }

@@ -302,6 +302,7 @@ static void finish(struct sim_cluster *c) {
     c->restoring = false;
     if (reason == NULL) {
         begin_anew(c, restores->backup);
+        sim_step_note_restore(c, restores->step, restores->backup, restores->range.offset);
     }
     answer(c, restores->step, restores->backup, restores->asked_at, reason);
     for (wg_node_id node = 0; node < c->broker_count; node++) {

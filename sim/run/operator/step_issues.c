@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define NOTABLE_DELAY (5 * WG_SECOND)
+#define NOTABLE_OFFSET WG_SECOND
 
 struct progress {
     const char *failure, *waited_for; /* literals, or NULL */
@@ -18,6 +19,8 @@ struct progress {
     uint64_t first_request; /* of those that it sent directly to replicas, which are consecutive */
     uint32_t requests, replies;
     wg_status replica_status; /* the last error among the replies, or WG_OK */
+    int64_t restored;         /* the last backup of its restore */
+    wg_time offset;           /* from its `to` to that backup */
 };
 
 /* A live session adds steps during the run. */
@@ -72,6 +75,11 @@ void sim_step_note_trigger(struct sim_cluster *c, uint32_t step) {
 
 void sim_step_note_backup(struct sim_cluster *c, uint32_t step, int64_t id) {
     progress_of(c, step)->backup = id;
+}
+
+void sim_step_note_restore(struct sim_cluster *c, uint32_t step, int64_t id, wg_time offset) {
+    progress_of(c, step)->restored = id;
+    progress_of(c, step)->offset = offset;
 }
 
 void sim_steps_check_backups(struct sim_cluster *c) {
@@ -145,6 +153,13 @@ static wg_time response_delay(const struct sim_step_options *step, const struct 
            (own->triggered_at > step->at ? own->triggered_at : step->at);
 }
 
+static struct wg_phrase describe_offset(const struct sim_step_options *step,
+                                        const struct progress *own) {
+    return wg_phrase("the closest restore point to %s is backup %lld, which was taken %s %s",
+                     wg_clock(step->to).text, (long long)own->restored,
+                     wg_span(llabs(own->offset)).text, own->offset < 0 ? "earlier" : "later");
+}
+
 /* Sets the outcome and returns the reason, which is empty if the step went as planned. */
 static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_step_options *step,
                                const struct progress *own, struct wg_step_issue *issue) {
@@ -175,6 +190,10 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
     }
     if (own->last == NULL && sim_step_has_answer(step) && c->phase == SIM_PHASE_END) {
         return wg_phrase("it had not finished when the run ended");
+    }
+    if (llabs(own->offset) >= NOTABLE_OFFSET) {
+        issue->outcome = WG_STEP_APPROXIMATED;
+        return describe_offset(step, own);
     }
     wg_time late = response_delay(step, own);
     issue->outcome = WG_STEP_DELAYED;

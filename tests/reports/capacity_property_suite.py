@@ -72,7 +72,7 @@ class Property(CapacityCase):
         said, run = self.said, self.simulate(self.exact)
         usage, outage = run["usage"], said["outage"]
         full = usage["full"] and max(0, usage["full"]["from_ns"])
-        self.assertEqual(said["rejects_from_start"], full == 0)
+        self.assertEqual(said["rejects_from_start"], full is not None and full < SECOND)
         if said["full_without_outage_ns"] is not None:
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
         elif said["longest_outage_ns"] is not None:

@@ -10,7 +10,7 @@
 #define LONGEST_OUTAGE (36500 * DAY)
 #define AFTER_SNAPSHOT 5.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
-#define PREDICTABLE_SEGMENTS 5.0 /* after more, an outage may begin anywhere in a segment */
+#define PREDICTABLE_SEGMENTS 7.0 /* after more, it is unknown when a segment ends */
 
 /* A replica deletes its old snapshot only after it has written the new one. */
 static double snapshots_peak(const struct capacity_model *m, double time) {
@@ -116,13 +116,20 @@ static double fitting_backup_interval(const struct capacity_model *m,
     return 0;
 }
 
-static void forecast_steady(const struct capacity_model *m, struct capacity_forecast *f) {
-    double warm_up = warm_up_time(m);
-    f->outage_at = worst_outage_start(m, most(warm_up, f->sized_at), f->outage);
+static double steady_logs(const struct capacity_model *m, double warm_up, double outage_at) {
+    if (capacity_segments_in(m, outage_at) <= PREDICTABLE_SEGMENTS) {
+        return capacity_logs_between(m, 0, outage_at, CAPACITY_EVEN_LOAD);
+    }
     /* The busiest of several cycles lies between an average one and an unusually busy one. */
     double average = capacity_logs_between(m, 0, warm_up, 0);
     double busy = capacity_logs_between(m, 0, warm_up, warm_up > 4 * cycle_of(m) ? 2 : 1);
-    f->steady = (average + busy) / 2 + snapshots_peak(m, f->sized_at);
+    return (average + busy) / 2;
+}
+
+static void forecast_steady(const struct capacity_model *m, struct capacity_forecast *f) {
+    double warm_up = warm_up_time(m);
+    f->outage_at = worst_outage_start(m, most(warm_up, f->sized_at), f->outage);
+    f->steady = steady_logs(m, warm_up, f->outage_at) + snapshots_peak(m, f->sized_at);
     f->steady_at_most = most(f->steady, peak_at_most(m, f->sized_at, 0));
     double full = capacity_first_full(m, 0, f->outage_at);
     if (f->steady > m->room && full < f->outage_at) {
@@ -133,7 +140,7 @@ static void forecast_steady(const struct capacity_model *m, struct capacity_fore
 static void forecast_outage(const struct capacity_model *m, struct capacity_forecast *f) {
     struct capacity_model endless = with_outage(m, f->outage_at, LONGEST_OUTAGE);
     struct capacity_model hit = with_outage(m, f->outage_at, f->outage);
-    bool fits = f->steady <= m->room;
+    bool fits = f->full_without_outage < 0;
     double logs = logs_after(m, f->outage_at, f->outage);
     if (capacity_segments_in(m, f->outage_at) > PREDICTABLE_SEGMENTS) {
         logs -= m->rates->replicas * m->segment / 2;

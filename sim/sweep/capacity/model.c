@@ -154,7 +154,6 @@ static double log_spanning(const struct capacity_model *m, double time) {
     return (round_up(capacity_segments_in(m, time)) + 2) * m->segment;
 }
 
-/* With negative `deviations`, segments end where they do under an even load. */
 static double logs_at(const struct capacity_model *m, double time, double deviations) {
     double used[SIM_BROKERS_MAX] = {0}, highest = 0;
     for (uint32_t i = 0; i < m->replica_count; i++) {
@@ -171,7 +170,7 @@ static double logs_at(const struct capacity_model *m, double time, double deviat
 }
 
 static double use_at(const struct capacity_model *m, double time) {
-    return logs_at(m, time, -1) + capacity_snapshots_at(m, time - m->period / 2);
+    return logs_at(m, time, CAPACITY_EVEN_LOAD) + capacity_snapshots_at(m, time - m->period / 2);
 }
 
 double capacity_next_peak(const struct capacity_model *m, double time) {
@@ -197,7 +196,8 @@ double capacity_logs_between(const struct capacity_model *m, double from, double
 }
 
 double capacity_use_between(const struct capacity_model *m, double from, double to) {
-    return capacity_logs_between(m, from, to, -1) + capacity_snapshots_at(m, to - m->period / 2);
+    return capacity_logs_between(m, from, to, CAPACITY_EVEN_LOAD) +
+           capacity_snapshots_at(m, to - m->period / 2);
 }
 
 double capacity_first_full(const struct capacity_model *m, double from, double to) {

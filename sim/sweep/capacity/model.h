@@ -8,6 +8,7 @@
 #include "sim/sweep/capacity/rates.h"
 
 #define CAPACITY_RETRY 10.0 /* the interval at which the director repeats a failing export */
+#define CAPACITY_EVEN_LOAD (-1.0) /* as `deviations`: segments end where they do on average */
 
 struct capacity_replica {
     uint32_t broker;

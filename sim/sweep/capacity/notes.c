@@ -125,7 +125,7 @@ static void add_cluster_notes(struct capacity_answer *answer) {
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
     const struct capacity_forecast *f = &answer->forecast;
     double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
-    if (f->steady >= 0 && f->steady <= room && f->steady_at_most > room) {
+    if (f->full_without_outage < 0 && f->steady_at_most > room) {
         add(answer, "little free space", (effects){SAME, DOWN, ANY, SAME, SAME},
             "the disks can fill up even without an outage");
     }

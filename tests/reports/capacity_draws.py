@@ -61,7 +61,9 @@ class Deployment:
         write = BROKER + "flowControl.write."
         self.maybe(BROKER + "flowControl.request.enabled", False, chance=0.2)
         if self.maybe(write + "enabled", True, chance=0.2):
-            self.settings[write + "limit"] = self.pick(1000, 4000, 25 * self.rate // self.partitions)
+            self.settings[write + "limit"] = self.pick(
+                1000, 4000, 25 * self.rate // self.partitions
+            )
             self.maybe(write + "rampUp", "10s")
             self.maybe(write + "throttling.enabled", True)
 

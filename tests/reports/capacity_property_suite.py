@@ -153,7 +153,7 @@ def seeds():
     first, _, last = os.environ.get("WAGGLE_CAPACITY_SEEDS", "").partition("-")
     if first:
         return range(int(first), int(last or first) + 1)
-    return range(10, 26) if FULL else (16, 20)
+    return (*range(10, 26), 30, 112, 170, 175, 202) if FULL else (1002, 1012)
 
 
 for number in seeds():

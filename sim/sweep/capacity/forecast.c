@@ -141,9 +141,10 @@ static void forecast_outage(const struct capacity_model *m, struct capacity_fore
     struct capacity_model endless = with_outage(m, f->outage_at, LONGEST_OUTAGE);
     struct capacity_model hit = with_outage(m, f->outage_at, f->outage);
     bool fits = f->full_without_outage < 0;
-    double logs = logs_after(m, f->outage_at, f->outage);
-    if (capacity_segments_in(m, f->outage_at) > PREDICTABLE_SEGMENTS) {
-        logs -= m->rates->replicas * m->segment / 2;
+    double logs = logs_after(m, f->outage_at, f->outage) - m->rates->replicas * m->segment / 2;
+    if (capacity_segments_in(m, hit.outage_end) <= PREDICTABLE_SEGMENTS) {
+        double end = hit.outage_end + aftermath_of(m, f->outage);
+        logs = capacity_logs_between(&hit, hit.outage_end, end, CAPACITY_EVEN_LOAD);
     }
     f->exact_peak = most(f->steady, logs + snapshots_peak(m, hit.outage_end + m->period));
     f->peak = most(f->exact_peak, peak_at_most(m, f->outage_at, f->outage));

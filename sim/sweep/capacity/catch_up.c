@@ -18,7 +18,8 @@ double capacity_catch_up(const struct capacity_model *m, double backlog, double 
         return wait + records / exported;
     }
     records -= exported * without_load + written * most(0, SIM_LATE_SECONDS - m->lag);
-    return wait + without_load + most(0, records) / (exported - written);
+    double last_bulk = most(0, m->lag - SIM_LATE_SECONDS) / 2;
+    return wait + without_load + last_bulk + most(0, records) / (exported - written);
 }
 
 /* --- with an outage that fills the disks ------------------------------------------------------ */

@@ -121,8 +121,8 @@ static double steady_logs(const struct capacity_model *m, double warm_up, double
         return capacity_logs_between(m, 0, outage_at, CAPACITY_EVEN_LOAD);
     }
     /* The busiest of several cycles lies between an average one and an unusually busy one. */
-    double average = capacity_logs_between(m, 0, warm_up, 0);
-    double busy = capacity_logs_between(m, 0, warm_up, warm_up > 4 * cycle_of(m) ? 2 : 1);
+    double average = capacity_logs_between(m, 0, outage_at, 0);
+    double busy = capacity_logs_between(m, 0, outage_at, warm_up > 4 * cycle_of(m) ? 2 : 1);
     return (average + busy) / 2;
 }
 

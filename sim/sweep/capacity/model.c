@@ -86,7 +86,7 @@ static double last_tick(double first, double interval, double time) {
 }
 
 static double acknowledged_at(const struct capacity_model *m, double time) {
-    double usual = least(1, m->speed) * time - m->lag - m->wait;
+    double usual = least(1, m->speed) * (time - m->lag - m->wait);
     double stopped = m->outage_at - m->lag / 2, resumed = m->outage_end + CAPACITY_RETRY / 2;
     if (m->outage_end == m->outage_at || time <= m->outage_at) {
         return usual;

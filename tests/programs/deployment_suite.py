@@ -554,7 +554,9 @@ def durations_may_be_given_in_weeks():
 @case
 def broker_settings_beside_keys_of_the_chart_are_not_lost():
     settings = {"zeebe": {"broker": {"cluster": {"clusterSize": 5, "partitionsCount": 7}}}}
-    assert Made(written({**settings, "operate": {"enabled": True}})).shape == [5, 7, 1]
+    made = Made(written({**settings, "operate": {"enabled": True}}))
+    assert made.shape == [5, 7, 1]
+    made.says("in part", "taken for an application.yaml")
     made = Made(written({**settings, "global": {"image": {"tag": "8.7.9"}}}))
     assert made.shape == [3, 3, 3]
     assert made.caveat("application.yaml settings")["disk"] == "unknown"

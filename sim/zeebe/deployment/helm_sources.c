@@ -402,10 +402,23 @@ static bool has_other_form(json_t *documents) {
     return false;
 }
 
+static void note_ambiguity(struct sim_container *container, json_t *documents) {
+    json_t *root;
+    size_t index;
+    json_array_foreach(documents, index, root) {
+        if (is_application(root) && has_other_values(root)) {
+            sim_deployment_note(container->deployment, SIM_NOTE_UNREAD,
+                                "Helm values in a file that was taken for an application.yaml; "
+                                "remove either them or its broker settings");
+        }
+    }
+}
+
 json_t *sim_find_helm_values(struct sim_container *container, const char *file, json_t *documents) {
     struct search search = {.container = container, .file = file};
     json_t *values = json_array(), *releases = json_array(), *release_name = NULL;
     size_t count = has_other_form(documents) ? 0 : json_array_size(documents);
+    note_ambiguity(container, documents);
     for (size_t i = 0; i < count; i++) {
         json_t *root = json_array_get(documents, i);
         json_t *name = json_pack("[O?O?]", sim_tree_at(root, "metadata.name"),

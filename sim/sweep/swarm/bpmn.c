@@ -648,7 +648,8 @@ static uint32_t draw_file(struct swarm_draw *d, struct swarm_process *process) {
     return m.called_records[0];
 }
 
-/* A deployment holds the file and its compiled form up to three times, in half a segment. */
+/* A deployment holds the file and its compiled form up to three times, in half a segment.
+ * Signals that start work in every instance would overload a slow network. */
 void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process) {
     size_t before = d->w.out.len;
     uint32_t called_records;
@@ -656,7 +657,8 @@ void swarm_draw_bpmn(struct swarm_draw *d, struct swarm_process *process) {
         d->w.out.len = before;
         d->bpmn.len = 0;
         called_records = draw_file(d, process);
-    } while ((d->bpmn.len * 2 + 2048) * 3 > d->segment_kib * 512);
+    } while ((d->bpmn.len * 2 + 2048) * 3 > d->segment_kib * 512 ||
+             (d->has_fan_out && d->has_slow_network));
     if (called_records > 0 && d->distributes) { /* with a load of its own, it gets new versions */
         d->processes[d->process_count++] = (struct swarm_process){
             .id = "called1", .records = 3 * called_records, .has_messages = process->has_messages};

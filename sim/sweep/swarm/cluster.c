@@ -147,6 +147,14 @@ static void draw_disk(struct swarm_draw *d) {
     swarm_close(w);
 }
 
+static void draw_network(struct swarm_draw *d) {
+    size_t before = d->w.out.len;
+    swarm_mapping(&d->w, "network",
+                  swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
+    const char *drawn = text_terminate(&d->w.out) + before;
+    d->has_slow_network = strstr(drawn, "200ms") != NULL || strstr(drawn, "300ms") != NULL;
+}
+
 static void draw_store(struct swarm_draw *d) {
     struct swarm_writer *w = &d->w;
     if (d->needs.has_plain_store) {
@@ -190,7 +198,7 @@ void swarm_draw_cluster(struct swarm_draw *d) {
     if (swarm_chance(w, d->draws_bpmn ? 50 : 15)) {
         swarm_pick(w, "maxCommandsInBatch", "1|1|2|3|5|10");
     }
-    swarm_mapping(w, "network", swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
+    draw_network(d);
     if (swarm_favour(d, SWARM_LIMITS, 80, 12)) {
         swarm_mapping(w, "flowControl", limits);
     }

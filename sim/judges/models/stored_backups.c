@@ -175,10 +175,22 @@ bool judge_store_corrupted(const struct sim_judges *b, const char *prefix) {
     return corrupted;
 }
 
+/* A new leader that takes the same backup fails its predecessor's only in the search after that. */
+static bool is_taken_again(const struct sim_judges *b, const struct judge_backup *backup) {
+    for (uint32_t i = 0; i < b->backups.count; i++) {
+        const struct judge_backup *other = judge_deque_at(&b->backups, i);
+        if (other != backup && other->partition == backup->partition && other->id == backup->id &&
+            b->now - b->brokers[other->node].uploaded < 2 * WG_MINUTE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool judge_backup_is_slow(const struct sim_judges *b, const struct judge_backup *backup) {
     return backup->state == WG_BACKUP_IN_PROGRESS &&
            b->now - backup->since >= JUDGE_BACKUP_PATIENCE &&
-           b->now - b->brokers[backup->node].uploaded < WG_MINUTE;
+           (b->now - b->brokers[backup->node].uploaded < WG_MINUTE || is_taken_again(b, backup));
 }
 
 const struct judge_backup *judge_backup_under_way(const struct sim_judges *b) {

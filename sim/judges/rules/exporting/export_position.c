@@ -46,7 +46,7 @@ struct row {
     wg_position snapshot_highest;  /* highest that the latest snapshot can hold */
     wg_position previous_highest;  /* and the one before, if the latest is lost with its job */
     wg_position acked;             /* highest acknowledgement since its last start */
-    wg_position unclaimed; /* in the last snapshot file, earned by a step that was still running */
+    wg_position unclaimed; /* in the last snapshot file, valid although no claim has named it */
 };
 
 static struct row *row_of(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -252,15 +252,22 @@ static wg_position highest_in(const struct row *row, const struct wg_claim *snap
     return lowest != WG_POSITION_MAX && lowest > own ? lowest : own;
 }
 
+/* A running step may have earned a position, and a director that starts late may not yet have
+ * removed one that came from the previous snapshot. */
 static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                     const struct judge_snapshot_state *state) {
+    for (uint32_t e = 0; e < b->exporter_count; e++) {
+        row_of(b, node, p, e)->unclaimed = 0;
+    }
     for (uint32_t i = 0; state != NULL && i < state->count; i++) {
         uint32_t e = judge_exporter_number(b, state->exporters[i].id);
         if (e < b->exporter_count) {
             struct row *row = row_of(b, node, p, e);
-            wg_position stored = state->exporters[i].position;
-            bool is_ahead = stored > row->position && stored <= judge_ledger_earned(b, node, p, e);
-            row->unclaimed = is_ahead ? stored : 0;
+            wg_position at = state->exporters[i].position;
+            bool is_valid = row->live
+                                ? at > row->position && at <= judge_ledger_earned(b, node, p, e)
+                                : row->starts && includes(row->loaded, at);
+            row->unclaimed = is_valid ? at : 0;
         }
     }
 }
@@ -278,6 +285,9 @@ static void on_snapshot(struct sim_judges *b, wg_node_id node,
                                          : highest_in(row, claim);
         row->in_doubt = (received && judge_enabled_changed(b, claim->partition, e)) || row->deleted;
         row->in_doubt |= !received && row->position == WG_POSITION_NONE; /* added after the copy */
+        if (!row->in_snapshot && row->unclaimed > 0) {
+            row->in_snapshot = row->in_doubt = true;
+        }
         /* Its rows may have been read before the exporter was enabled anew. */
         bool later = (wg_position)claim->c <= row->version_since;
         row->snapshot_version = received || later || !row->live ? 0 : row->version;

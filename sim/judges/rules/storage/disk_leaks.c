@@ -282,6 +282,10 @@ static void on_backup(struct sim_judges *b, wg_node_id node, const struct wg_cla
         leaks->upload_count < MOST_UPLOADS) {
         leaks->uploads[leaks->upload_count++] = claim->a;
     }
+    /* Periodic looks alone could each meet a new reservation. */
+    if (b->kept[judge_replica_number(b, node, claim->partition)].count <= leaks->upload_count) {
+        leaks->reserved_since = b->now;
+    }
 }
 
 static void on_start(struct sim_judges *b, const struct sim_fact *fact) {

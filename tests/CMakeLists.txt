@@ -125,6 +125,7 @@ add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios
                                       --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rare)
 add_test(NAME regressions COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/regressions --seeds 1
                                   --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/regressions)
+set_tests_properties(regressions PROPERTIES ENVIRONMENT MALLOC_PERTURB_=85)
 add_test(NAME hundred_brokers COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/hundred-brokers.yaml
                                       --seed 1 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/hundred-brokers)
 # About 40 s; ten times that with sanitizers.

@@ -378,11 +378,14 @@ static void enter_ad_hoc(struct walk *walk, uint32_t ad_hoc) {
 }
 
 static bool responds_inside(const struct walk *walk, uint32_t scope) {
+    if (!walk->plan->answers || walk->calls_deep > 0) {
+        return false; /* a called process does not have the element that responds */
+    }
     uint32_t at = walk->plan->guess->element;
     while (at > scope) {
         at = wg_model_at(walk->model, at).scope;
     }
-    return walk->plan->answers && walk->calls_deep == 0 && at == scope;
+    return at == scope;
 }
 
 /* A tool returns what the output element reads, such as `toolCallResult`. */

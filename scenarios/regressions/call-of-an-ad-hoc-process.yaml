@@ -1,0 +1,11 @@
+# With MALLOC_PERTURB_=85, the run hangs if a caller's element is looked up in the called process.
+apiVersion: waggle/v1alpha1
+name: call-of-an-ad-hoc-process
+question: Can clients find variables for a call of a smaller process with an ad-hoc sub-process?
+cluster: { version: "8.8" }
+processes:
+  - { bpmn: call-of-an-ad-hoc-process.bpmn, process: called1 }
+  - { bpmn: call-of-an-ad-hoc-process.bpmn, process: called2 }
+  - { bpmn: call-of-an-ad-hoc-process.bpmn, process: model, answers: [{ for: model, variables: { origin: test } }] }
+workload: [{ process: model, rate: 20/m, until: 15s }]
+verify: brief

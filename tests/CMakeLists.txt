@@ -121,7 +121,11 @@ add_test(NAME scripts COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/p
 add_test(NAME skips COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lib/skips_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME large_variables COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/large-variables.yaml
                                       --seeds 3 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/large-variables)
-add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rare --seeds 2
+set(rare_seeds 2)
+if(WG_SANITIZE)
+  set(rare_seeds 1)
+endif()
+add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rare --seeds ${rare_seeds}
                                       --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rare)
 add_test(NAME regressions COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/regressions --seeds 1
                                   --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/regressions)

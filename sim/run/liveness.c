@@ -169,12 +169,14 @@ static wg_position exporter_position(const struct sim_broker *broker, wg_partiti
     return status == WG_OK ? position : WG_POSITION_NONE;
 }
 
-/* A new leader may have a lower position than its predecessor. */
+/* A new leader may have a lower position than its predecessor. One that lacks the exporter in its
+ * configuration may have an idle director, which sends no positions. */
 static bool learns_positions(const struct replica *r) {
     for (uint32_t e = 0; e < r->c->scenario->exporter_count && !skips_periodic_work(r); e++) {
         wg_position own = exporter_position(r->broker, r->p, e);
         if (sim_judges_owes(r->c->judges, r->p, e) && own < r->progress->exporter_positions[e] &&
-            own < exporter_position(r->leader, r->p, e)) {
+            own < exporter_position(r->leader, r->p, e) &&
+            (r->leader->unconfigured >> e & 1) == 0) {
             return missing(r, "position-not-distributed",
                            "broker %u has not learned that exporter \"%s\" has reached position "
                            "%lld of partition %u",

@@ -241,9 +241,11 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     wg_failure_groups_done(&groups);
     struct wg_phrase steps =
         wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);
-    fprintf(out, "%u passed, %u failed, %u skipped%s%s\n", totals.passed,
-            totals.failed + totals.errors, totals.skipped, steps.text[0] == '\0' ? "" : "; ",
-            steps.text);
+    if (steps.text[0] != '\0') {
+        fprintf(out, "%s\n", steps.text);
+    }
+    fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed + totals.errors,
+            totals.skipped);
 }
 
 static void print_situations(const struct wg_reached *reached, FILE *out) {

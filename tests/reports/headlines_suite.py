@@ -39,7 +39,8 @@ class Headlines(Case):
             self.assertNotIn("1 of s", text)
         self.assertIn("passed (partly simulated)", output)
         headline = words(self.page(self.text("html")).find("h1"))
-        for line in (output.splitlines()[-1], self.text("md").splitlines()[0], headline):
+        self.assertEqual(output.splitlines()[-1], "1 passed, 0 failed, 0 skipped")
+        for line in (output.splitlines()[-2], self.text("md").splitlines()[0], headline):
             self.assertIn("1 step was not simulated", line)
         self.assertIn("valid, but 1 step is not simulated", self.waggle("check", "s.yaml"))
         self.assertRegex(self.stderr, r"s.yaml:7:\d+: warning.*step 2 has no effect")

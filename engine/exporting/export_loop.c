@@ -170,6 +170,20 @@ static void take_record(struct wg_director *director, const struct wg_record *re
     visit(director);
 }
 
+/* The reader may have gone back for a copy that has been disabled since. Nothing holds the log
+ * before the remaining exporters' positions, and none of them needs it. */
+__attribute__((noinline)) static bool skip_unneeded(struct wg_director *director) {
+    wg_position lowest = director->rereads_to;
+    for (uint32_t i = 0; i < director->count; i++) {
+        wg_position position = visited(director, i)->position;
+        lowest = position < lowest ? position : lowest;
+    }
+    bool replays =
+        director->replay_unprotected > 0 && director->reader.after < director->replay_unprotected;
+    return !replays && lowest > director->reader.after &&
+           wg_log_reader_seek_after(&director->reader, lowest) == WG_OK;
+}
+
 static wg_status read_one(struct wg_director *director, bool *ret_more) {
     if (director->budget == 0) {
         /* Others wait for this thread: go on in the next job. */
@@ -181,6 +195,10 @@ static wg_status read_one(struct wg_director *director, bool *ret_more) {
     wg_status status = WG_OK;
     const struct wg_record *record = wg_log_reader_next(&director->reader, &status);
     if (record == NULL) {
+        if (status == WG_GAP && skip_unneeded(director)) {
+            *ret_more = true;
+            return WG_OK;
+        }
         if (status == WG_GAP && director->reader.after < director->replay_unprotected) {
             wg_director_fail(director);
             return WG_OK;

@@ -12,8 +12,6 @@
  * for the round it was asked in and for this replica's present term. */
 #include "raft/raft_internal.h"
 
-#define TIMER_SLACK (10 * WG_MS)
-
 /* Who could not write when it led, or wanted to, waits until all others have had their chance: a
  * full or failing disk at the primary must not keep the partition without a leader. Several of them
  * keep their order, or they would poll all at once for ever. */
@@ -177,10 +175,23 @@ static bool answers_round(const struct wg_raft *raft, const struct raft_response
            (round->answered & (1u << peer)) == 0;
 }
 
+/* A candidate whose votes arrive after its round, as with a very slow disk, may never win. Its
+ * requests still restart the others' election timers, so it must let them go first. */
+static void note_late_vote(struct wg_raft *raft, const struct raft_response *response) {
+    if (response->base.kind == WG_MSG_VOTE_RESPONSE && response->accepted && !raft->unwell &&
+        response->id.term == raft->meta.term && raft->role == WG_ROLE_FOLLOWER &&
+        raft->leader == WG_NODE_NONE && !raft->round.open &&
+        !raft_has_quirk(raft, WG_QUIRK_FAILING_LEADER_FIRST)) {
+        raft->unwell = true;
+        raft_election_reset(raft);
+    }
+}
+
 __attribute__((noinline))
 void raft_on_round_response(struct wg_raft *raft, const struct raft_response *response) {
     int peer = raft_peer_index(raft, response->base.from);
     if (!answers_round(raft, response, peer)) {
+        note_late_vote(raft, response);
         return;
     }
     if (response->term > raft->meta.term) {
@@ -196,15 +207,7 @@ void raft_on_round_response(struct wg_raft *raft, const struct raft_response *re
     count_answer(raft, (uint32_t)peer, granted);
 }
 
-/* A candidate that needs longer to store its vote than a round lasts can never win. Its requests
- * still restart the others' election timers, so it must let them go first. */
-static bool outlasted_round(const struct wg_raft *raft) {
-    return raft->round.open && raft->round.kind == WG_MSG_VOTE_REQUEST &&
-           raft->env->now > raft->round.expires + TIMER_SLACK;
-}
-
 void raft_round_expire(struct wg_raft *raft) {
-    raft->unwell = raft->unwell || outlasted_round(raft);
     uint64_t number = raft->round.id.number;
     for (uint32_t i = 0; i < raft->peer_count; i++) {
         bool waiting = raft->round.open && raft->round.id.number == number &&

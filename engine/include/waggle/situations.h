@@ -36,7 +36,7 @@
     X(LEADER_LOST_QUORUM, "leader-without-majority-steps-down",                                    \
       "A leader had no contact with a majority for two election timeouts, and stepped down.")      \
     X(UNWELL_YIELDS, "failing-disk-yields-leadership",                                             \
-      "A replica whose disk had failed let all others campaign first.")                            \
+      "A replica with a failed disk or late votes let all others campaign first.")                 \
     /* --- replication --- */                                                                      \
     X(APPEND_GAP, "append-refused-entries-missing",                                                \
       "A follower rejected entries because the preceding ones are missing.")                       \

@@ -180,6 +180,8 @@ static bool is_taken_again(const struct sim_judges *b, const struct judge_backup
     for (uint32_t i = 0; i < b->backups.count; i++) {
         const struct judge_backup *other = judge_deque_at(&b->backups, i);
         if (other != backup && other->partition == backup->partition && other->id == backup->id &&
+            other->node == judge_raft_leader(b, other->partition) &&
+            (other->state == WG_BACKUP_IN_PROGRESS || b->now - other->since < 2 * WG_MINUTE) &&
             b->now - b->brokers[other->node].uploaded < 2 * WG_MINUTE) {
             return true;
         }

@@ -201,6 +201,9 @@ static void on_claim(struct sim_judges *b, wg_node_id node,
     judge_weigh(b, RULE_EXPORT_POSITION);
     struct row *row = row_of(b, node, claim->partition, (uint32_t)claim->a);
     if (claim->kind == WG_CLAIM_EXPORTER_REMOVED) {
+        /* A restore loses the settings, so the next enabling may repeat the row's version. */
+        uint64_t version = judge_enabled_on(b, node, claim->partition, (uint32_t)claim->a)->version;
+        row->version = version < row->version ? version : row->version;
         row->live = false;
         row->deleted = judge_enabled_on(b, node, claim->partition, (uint32_t)claim->a)->absent &&
                        judge_enabled_changed(b, claim->partition, (uint32_t)claim->a);

@@ -147,6 +147,9 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
     }
     if (status == CLI_OK) {
         (arguments->json ? capacity_print_json : capacity_print)(answer, stdout);
+        if (!arguments->json && arguments->page != NULL) {
+            printf("Page: %s\n", arguments->page);
+        }
         status = answer->rates.known ? CLI_OK : CLI_NOTHING;
     }
     free(answer->notes);

@@ -55,7 +55,7 @@ class Capacity(CapacityCase):
         text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
         answer = self.answer(text + LOAD + SEARCH)
         self.assertEqual((answer["outage"]["catches_up"], answer["steady_bytes"]), (False, None))
-        self.assertRegex(self.capacity(text + LOAD + SEARCH), r"catch-up +never")
+        self.assertRegex(self.capacity(text + LOAD + SEARCH), r"catch-up +never because")
         self.run_scenario(text + LOAD.replace("1h", "16m") + SEARCH + "verify: brief\n")
         full = self.read_json("out/results.json")["runs"][0]["usage"]["full"]
         self.assertAlmostEqual(answer["full_without_outage_ns"] / full["from_ns"], 1, delta=0.2)
@@ -87,8 +87,31 @@ class Capacity(CapacityCase):
         self.assertIn("--time-budget allows more", said)
 
     def test_a_load_with_hardly_any_instances(self):
-        said = self.capacity(SLOW + LOAD.replace("2/s", "1/h") + SEARCH)
-        self.assertNotIn("invalid", said)
+        low, high = (self.answer(SLOW + LOAD.replace("2/s", r) + SEARCH) for r in ("1/h", "1/s"))
+        self.assertNotIn("invalid", str(low["notes"]))
+        self.assertIn("too few instances", str(low["caveats"]["disk"]))
+        self.assertAlmostEqual(3600 * low["measured"]["instances_per_second"], 1, delta=0.01)
+        ratio = high["sinks"][0]["bytes_per_day"] / low["sinks"][0]["bytes_per_day"]
+        self.assertAlmostEqual(ratio / 3600, 1, delta=0.15)
+
+    def test_the_first_sentence_says_what_is_unknown(self):
+        one = 'cluster: { version: "8.9", brokers: 1, replicationFactor: 1, exportRate: '
+        backup = "backup: { store: simulated, continuous: true, every: 5m, bandwidth: 16KiB }"
+        write = "flowControl: { write: { enabled: true, throttling: { enabled: true } } }"
+        late = SEARCH.replace("100", "100000, delay: 1200, memoryLimit: 100000000")
+        for cluster, exporter, reason in (
+            ("150/s", late, "short run"),
+            (f"150/s, {backup}", SEARCH, "backup"),
+            (f"150/s, {write}", SEARCH, "write throttling"),
+            (f"50/s, {write}", SEARCH, "write throttling"),
+        ):
+            with self.subTest(cluster):
+                text = f"{one}{cluster} }}\n{LOAD}{exporter}"
+                said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")
+                self.assertRegex(said, f"It is unknown whether .* because .*{reason}")
+                self.assertRegex(said, f"disk size needed .*\n +may be .*{reason}")
+                self.assertIn("Page: p.html", said)
+                self.assertNotIn("None, under", (self.folder / "p.html").read_text())
 
     def test_the_safe_outage_is_rounded_down(self):
         for size in (1300, 1330):

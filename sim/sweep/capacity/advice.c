@@ -5,11 +5,23 @@
 #include "reports/fields.h"
 
 #define ARCHIVER_BATCH 100 /* the default */
+#define DAY 86400.0
 #define MIB 1048576.0
 #define GIB (1024 * MIB)
 
 static struct capacity_verdict bad(struct wg_phrase text) {
     return (struct capacity_verdict){true, text};
+}
+
+/* Why the disks cannot be called large enough; NULL if they can. */
+static const char *doubt_of(const struct capacity_answer *answer) {
+    if (answer->rates.problem.text[0] != '\0') {
+        return "a short run failed";
+    }
+    if (answer->forecast.has_slow_backups) {
+        return "backups may not keep up with the log";
+    }
+    return answer->forecast.peak < 0 ? "only the exact run simulates write throttling" : NULL;
 }
 
 struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer) {
@@ -40,10 +52,14 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     if (f->peak > room) {
         return bad(wg_phrase("%s can fill up just after %s", disks.text, outage.text));
     }
-    bool has_outage = f->outage > 0 && f->peak >= 0;
-    return (struct capacity_verdict){false, wg_phrase("%s are large enough for %s", disks.text,
-                                                      has_outage ? outage.text
-                                                                 : "normal operation")};
+    const char *purpose = f->outage > 0 ? outage.text : "normal operation";
+    const char *doubt = doubt_of(answer);
+    if (doubt != NULL) {
+        return bad(wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
+                             wg_size(cluster->disk_bytes).text, purpose, doubt));
+    }
+    return (struct capacity_verdict){
+        false, wg_phrase("%s are large enough for %s", disks.text, purpose)};
 }
 
 /* These two use notations that both deployments and scenarios accept. */
@@ -53,6 +69,9 @@ static struct wg_phrase size_value(double bytes) {
 }
 
 static struct wg_phrase interval_value(double seconds) {
+    if (seconds > DAY && fraction(seconds / DAY) == 0) {
+        return wg_phrase("P%.0fD", seconds / DAY);
+    }
     return seconds == 0                    ? wg_phrase("none")
            : fraction(seconds / 3600) == 0 ? wg_phrase("PT%.0fH", seconds / 3600)
            : fraction(seconds / 60) == 0   ? wg_phrase("PT%.0fM", seconds / 60)
@@ -69,10 +88,12 @@ static void add_disk_changes(const struct capacity_answer *answer,
     bool grows = f->steady >= 0 && needed > disk;
     if (grows) {
         struct wg_phrase outage = wg_phrase("for an outage of %s", capacity_time(f->outage).text);
+        const char *usual = f->held[CAPACITY_BACKUPS] > f->outage ? "the log between two backups"
+                                                                  : "normal operation";
         changes->all[changes->count++] = (struct capacity_change){
             "cluster.disk.size", "pvcSize", size_value(disk),
             size_value(round_up(needed / unit) * unit),
-            f->peak > 1.01 * f->steady_at_most ? outage : wg_phrase("for normal operation")};
+            f->peak > 1.01 * f->steady_at_most ? outage : wg_phrase("for %s", usual)};
     }
     bool is_unscheduled = f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER;
     if (is_unscheduled || (grows && f->backup_every > 0 && f->backup_every < every)) {

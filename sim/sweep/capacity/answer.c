@@ -42,8 +42,9 @@ static struct wg_phrase holders_phrase(const struct capacity_forecast *f) {
         const char *joint = i == CAPACITY_SNAPSHOTS ? ", then " : " and ";
         if (f->held[i] != 0) {
             struct wg_phrase time = wg_phrase("up to %s", capacity_time(f->held[i]).text);
+            const char *other = f->held[i] == CAPACITY_NEVER ? "without limit" : "unknown";
             wg_phrase_add(&phrase, "%s%s (%s)", phrase.text[0] != '\0' ? joint : "",
-                          capacity_holder_name(i), f->held[i] > 0 ? time.text : "without limit");
+                          capacity_holder_name(i), f->held[i] > 0 ? time.text : other);
         }
     }
     return phrase;

@@ -102,6 +102,20 @@ static double safe_outage(const struct capacity_model *m, const struct capacity_
     return low;
 }
 
+static bool has_slow_backups(const struct capacity_model *m) {
+    return capacity_upload_time(m, 0) > m->backup_every / 2;
+}
+
+/* Whether one segment more or less for each replica moves the time by over half a period. */
+static bool is_borderline(const struct capacity_model *m, double full) {
+    struct capacity_model less = *m, more = *m;
+    double end = full + m->period, segments_time = 2 / capacity_segments_in(m, 1);
+    less.room -= m->rates->replicas * m->segment;
+    more.room += m->rates->replicas * m->segment;
+    return capacity_first_full(&more, 0, end + segments_time) - capacity_first_full(&less, 0, end) >
+           segments_time + m->period / 2;
+}
+
 /* The longest of the usual schedules with which the disks last; 0 if there is none. */
 static double fitting_backup_interval(const struct capacity_model *m,
                                       const struct capacity_forecast *f) {
@@ -109,7 +123,7 @@ static double fitting_backup_interval(const struct capacity_model *m,
     struct capacity_model other = *m;
     for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
         other.backup_every = 60 * minutes[i];
-        if (peak_at_most(&other, f->sized_at, f->outage) <= m->room) {
+        if (!has_slow_backups(&other) && peak_at_most(&other, f->sized_at, f->outage) <= m->room) {
             return other.backup_every;
         }
     }
@@ -186,20 +200,27 @@ static void forecast_holders(const struct capacity_model *m, struct capacity_for
 
 static void forecast(const struct capacity_model *m, struct capacity_forecast *f) {
     const struct wg_write_limit_options *limit = &m->cluster->write_limit;
+    bool throttles = limit->enabled != 0 && limit->throttled != 0;
     f->snapshots = capacity_snapshots_at(m, f->sized_at);
     f->rejects_from_start = capacity_use_between(m, 0, 0) > m->room;
     f->is_overloaded = m->speed <= 1;
     f->is_unguarded = m->cluster->min_free_processing < m->cluster->segment_bytes;
     forecast_holders(m, f);
-    if (f->is_overloaded || f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER) {
+    if ((f->is_overloaded && !throttles) || f->held[CAPACITY_BACKUPS] == CAPACITY_NEVER) {
         forecast_unbounded(m, f);
+        return;
+    }
+    f->has_slow_backups = has_slow_backups(m);
+    if (f->has_slow_backups || f->is_overloaded) {
+        f->held[f->is_overloaded ? CAPACITY_EXPORTERS : CAPACITY_BACKUPS] = CAPACITY_UNKNOWN;
+        f->outage_at = round_up(MOST_CYCLES * most(m->period, m->backup_every));
         return;
     }
     forecast_steady(m, f);
     if (f->outage == 0) {
         f->peak = f->steady_at_most;
         f->disk_needed = disk_for(m, f->peak);
-    } else if (limit->enabled == 0 || limit->throttled == 0) {
+    } else if (!throttles) {
         forecast_outage(m, f);
     }
 }
@@ -219,6 +240,7 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         f.sized_at = most(rates->snapshot_growth > 0 ? in_seconds(capacity_load_end(scenario)) : 0,
                           rates->keeps_waiting ? 0 : rates->lifetime);
         forecast(&m, &f);
+        f.is_borderline = f.full_without_outage > 0 && is_borderline(&m, f.full_without_outage);
         aftermath = aftermath_of(&m, f.outage);
         capacity_model_done(&m);
     }

@@ -18,6 +18,7 @@ enum { SAME = SIM_EFFECT_NONE, UP = SIM_EFFECT_HIGHER, DOWN = SIM_EFFECT_LOWER,
 /* Disk use, longest outage, catch-up, duplicates, sink. */
 typedef const uint32_t effects[SIM_CAVEAT_FIGURES];
 static effects no_effect = {SAME, SAME, SAME, SAME, SAME};
+static effects any_effect = {ANY, ANY, ANY, ANY, ANY};
 static effects more_disk = {UP, DOWN, SAME, SAME, SAME};
 static effects more_load = {UP, DOWN, UP, UP, UP};
 static effects less_load = {DOWN, UP, DOWN, DOWN, DOWN};
@@ -46,6 +47,11 @@ static struct wg_phrase subject_of(const char *text) {
 
 static void add_measurement_notes(struct capacity_answer *answer) {
     const struct capacity_rates *rates = &answer->rates;
+    if (rates->is_sparse) {
+        add(answer, "few instances", any_effect,
+            "the short runs had too few instances to measure the growth of the log reliably; "
+            "estimate with a higher rate for an upper bound");
+    }
     if (rates->rejected >= NOTABLE_REJECTIONS) {
         add(answer, "backpressure", more_load,
             wg_phrase("backpressure rejects %.0f %% of new instances even without an outage; the "
@@ -85,7 +91,7 @@ static void add_workload_notes(struct capacity_answer *answer) {
         add(answer, "ramp", less_load, "a workload with `ramp` always runs at its highest rate");
     }
     if (differs) {
-        add(answer, "changing workloads", (effects){ANY, ANY, ANY, ANY, ANY},
+        add(answer, "changing workloads", any_effect,
             "the workloads that create most instances together run all the time, and any others "
             "are left out");
     }
@@ -93,7 +99,7 @@ static void add_workload_notes(struct capacity_answer *answer) {
         add(answer, "bursts", (effects){UP, DOWN, UP, UP, SAME}, "bursts are spread evenly");
     }
     if (changes) {
-        add(answer, "workers.until or redeploy", (effects){ANY, ANY, ANY, ANY, ANY},
+        add(answer, "workers.until or redeploy", any_effect,
             "`workers.until` and `redeploy` count only as far as they occur in the short runs");
     }
 }
@@ -134,7 +140,17 @@ static void add_cluster_notes(struct capacity_answer *answer) {
             "disk.freeSpace.processing is less than a segment, or disk monitoring is off; a leader "
             "whose disk is full then steps down, and exporting may never resume");
     }
-    if (cluster->store.on != 0 && cluster->store.every > 0) {
+    if (f->is_borderline) {
+        add(answer, "snapshot timing", (effects){SAME, ANY, SAME, SAME, SAME},
+            "the disks are almost full just before a snapshot, so they may fill up one or more "
+            "snapshot periods earlier or later");
+    }
+    if (f->has_slow_backups) {
+        add(answer, "cluster.backup.bandwidth", more_disk,
+            wg_phrase("at %s/s (cluster.backup.bandwidth), a backup takes more than half of its "
+                      "interval; each upload then enlarges the next, possibly without limit",
+                      wg_size(cluster->store.bytes_per_second).text).text);
+    } else if (cluster->store.on != 0 && cluster->store.every > 0) {
         bool continuous = cluster->store.continuous != 0;
         add(answer, continuous ? "failed or slow backups" : "slow backups", more_disk,
             wg_phrase("every backup succeeds, at %s/s (cluster.backup.bandwidth); %s",
@@ -177,8 +193,9 @@ static void add_export_notes(struct capacity_answer *answer) {
             "the export rate is a typical one; set cluster.exportRate to the one you measure");
     }
     if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
-        add(answer, "high load", other_catch_up,
-            "the load is close to the export rate, so the catch-up time is very uncertain");
+        add(answer, "high load", (effects){UP, DOWN, ANY, UP, SAME},
+            "the load is close to the export rate, so exporters can fall behind even without an "
+            "outage, and the catch-up time is very uncertain");
     }
     if (answer->forecast.is_overloaded && rates->exported > NOTABLE_LOAD * rates->records) {
         add(answer, "high load", (effects){ANY, ANY, ANY, SAME, SAME},
@@ -193,7 +210,8 @@ static void add_export_notes(struct capacity_answer *answer) {
 void capacity_add_notes(struct capacity_answer *answer) {
     const struct sim_scenario *scenario = answer->scenario;
     if (answer->rates.problem.text[0] != '\0') {
-        add(answer, "", no_effect, answer->rates.problem.text);
+        add(answer, "a failed short run", answer->rates.known ? any_effect : no_effect,
+            answer->rates.problem.text);
     }
     if (!answer->rates.known) {
         return;

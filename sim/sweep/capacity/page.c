@@ -52,7 +52,9 @@ static void put_changes(const struct capacity_answer *answer, FILE *out) {
     struct capacity_changes changes = capacity_changes_of(answer);
     fputs("<h2>Values to change</h2>\n", out);
     if (changes.count == 0) {
-        fputs("<p>None, under the assumptions below.</p>\n", out);
+        wg_html(out, "<p>%s</p>\n",
+                capacity_verdict_of(answer).is_bad ? "Unknown; see the notes below."
+                                                   : "None, under the assumptions below.");
     }
     for (uint32_t i = 0; i < changes.count; i++) {
         const struct capacity_change *change = &changes.all[i];
@@ -159,7 +161,8 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
 static void put_holder(const struct wg_html_table *table, const char *name, double time,
                        double growth, const char *note) {
     struct wg_phrase cells[] = {wg_sentence(name),
-                                time < 0 ? wg_phrase("no limit") : capacity_time(time),
+                                time == CAPACITY_NEVER ? wg_phrase("no limit")
+                                                       : capacity_time(time),
                                 capacity_size(time < 0 ? time : time * growth)};
     wg_html_row(table, cells, note);
 }
@@ -257,7 +260,9 @@ void capacity_write_page(const struct capacity_answer *answer, const char *versi
     if (answer->rates.known) {
         struct capacity_model model = capacity_model_of(answer->scenario, &answer->rates);
         put_changes(answer, out);
-        put_chart(answer, &model, out);
+        if (answer->forecast.steady != CAPACITY_UNKNOWN) {
+            put_chart(answer, &model, out);
+        }
         put_holders(answer, out);
         capacity_model_done(&model);
     }

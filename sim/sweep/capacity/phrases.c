@@ -5,6 +5,7 @@
 
 #define HOUR 3600.0
 #define DAY (24 * HOUR)
+#define YEAR (365 * DAY)
 #define DAYS_FROM (3 * DAY)
 
 struct wg_phrase capacity_size(double bytes) {
@@ -17,6 +18,9 @@ struct wg_phrase capacity_time(double seconds) {
     if (seconds < 0) {
         return wg_phrase("%s", seconds == CAPACITY_NEVER ? "never" : "unknown");
     }
+    if (seconds >= 2 * YEAR) {
+        return wg_phrase("%.1f years", seconds / YEAR);
+    }
     if (seconds >= DAYS_FROM) {
         return wg_phrase("%.1f days", seconds / DAY);
     }
@@ -27,7 +31,8 @@ struct wg_phrase capacity_time(double seconds) {
 
 /* For a time that must not be exceeded: rounded down to what capacity_time shows. */
 static struct wg_phrase time_limit_of(double seconds) {
-    double unit = seconds >= DAYS_FROM  ? DAY / 10
+    double unit = seconds >= 2 * YEAR   ? YEAR / 10
+                  : seconds >= DAYS_FROM ? DAY / 10
                   : seconds >= 2 * HOUR ? HOUR / 10
                   : seconds >= 600      ? 60
                   : seconds >= 120      ? 6
@@ -82,7 +87,9 @@ static struct capacity_figure longest_figure(const struct capacity_forecast *f) 
 static struct capacity_figure catch_up_figure(const struct capacity_forecast *f) {
     struct wg_phrase value = capacity_time(f->catch_up);
     struct wg_phrase detail = wg_phrase("after an outage of %s", capacity_time(f->outage).text);
-    if (f->catch_up == CAPACITY_UNKNOWN && f->catch_up_with_room >= 0) {
+    if (f->catch_up_with_room == CAPACITY_NEVER) {
+        detail = wg_phrase("because exporting is slower than the load");
+    } else if (f->catch_up == CAPACITY_UNKNOWN && f->catch_up_with_room >= 0) {
         value = capacity_time(f->catch_up_with_room);
         wg_phrase_add(&detail, ", with large enough disks");
     } else if (f->fills_disk && f->catch_up_with_room >= 0) {

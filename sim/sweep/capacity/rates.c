@@ -165,8 +165,10 @@ static double log_of_partition(const struct sim_scenario *scenario,
 static void read_load(const struct sim_scenario *scenario, const struct capacity_probe *probe,
                       struct capacity_rates *rates) {
     double seconds = seconds_of_load(probe), partitions = scenario->cluster.partitions;
-    rates->instances = instances_of(probe) / seconds;
     rates->rejected = rejected_share(probe);
+    rates->is_sparse = probe->rate > 0 && instances_of(probe) < ENOUGH_INSTANCES;
+    rates->instances =
+        rates->is_sparse ? probe->rate * (1 - rates->rejected) : instances_of(probe) / seconds;
     rates->records = (double)probe->result.committed / partitions / seconds;
     rates->log_bytes = log_of_partition(scenario, probe) / seconds;
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
@@ -302,17 +304,21 @@ static void read_sinks(struct capacity_bench *bench, const struct wg_usage *usag
     }
 }
 
-/* If the first run was too short, its instances are spread over a longer one. */
+/* If the first run was too short, its instances are spread over a longer one. If it had too few,
+ * the load is raised. */
 static void measure_sinks(struct capacity_bench *bench, const struct capacity_probe *first) {
     read_sinks(bench, first->result.usage);
-    if (first->load_time >= SINK_SECONDS || bench->scenario->exporter_count == 0) {
+    double wanted = least(ENOUGH_INSTANCES, FIRST_BYTES / (4 * largest_payload(bench->scenario)));
+    double seconds = most(first->load_time, first->rate > 0 ? wanted / first->rate : 0);
+    bool suffices = first->load_time >= most(SINK_SECONDS, seconds);
+    if (suffices || bench->scenario->exporter_count == 0) {
         return;
     }
     struct capacity_variant variant;
-    struct capacity_probe probe = {.load_time = SINK_SECONDS};
+    struct capacity_probe probe = {.load_time = most(SINK_SECONDS, first->load_time)};
     capacity_variant_init(&variant, bench->scenario, "sinks");
-    capacity_variant_load(&variant, (wg_time)SINK_SECONDS * WG_SECOND,
-                          first->load_time / SINK_SECONDS);
+    capacity_variant_load(&variant, (wg_time)probe.load_time * WG_SECOND,
+                          seconds / probe.load_time);
     if (run_variant(bench, &variant, &probe)) {
         read_sinks(bench, probe.result.usage);
     }

@@ -18,6 +18,7 @@ struct capacity_rates {
     double load_time;  /* of these runs together */
     double instances;  /* that the cluster creates */
     double rejected;   /* the share of new instances that it rejects even without an outage */
+    bool is_sparse;    /* there were too few instances for reliable rates */
     double records;    /* per partition */
     double log_bytes;  /* per partition, with the unused ends of segments */
     double exported;   /* records per partition while it catches up; 0 = unknown */

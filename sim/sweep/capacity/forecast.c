@@ -106,14 +106,16 @@ static bool has_slow_backups(const struct capacity_model *m) {
     return capacity_upload_time(m, 0) > m->backup_every / 2;
 }
 
-/* Whether one segment more or less for each replica moves the time by over half a period. */
+/* Whether chance in the load (two standard deviations) moves the time by a large step. */
 static bool is_borderline(const struct capacity_model *m, double full) {
     struct capacity_model less = *m, more = *m;
-    double end = full + m->period, segments_time = 2 / capacity_segments_in(m, 1);
-    less.room -= m->rates->replicas * m->segment;
-    more.room += m->rates->replicas * m->segment;
+    double spread = 2 * m->period / square_root(most(1, m->period * m->rates->instances));
+    double segments = round_up(capacity_segments_in(m, spread));
+    double end = full + m->period, segments_time = 2 * segments / capacity_segments_in(m, 1);
+    less.room -= segments * m->rates->replicas * m->segment;
+    more.room += segments * m->rates->replicas * m->segment;
     return capacity_first_full(&more, 0, end + segments_time) - capacity_first_full(&less, 0, end) >
-           segments_time + m->period / 2;
+           segments_time + m->period / 4;
 }
 
 /* The longest of the usual schedules with which the disks last; 0 if there is none. */

@@ -140,6 +140,10 @@ static void add_cluster_notes(struct capacity_answer *answer) {
             "disk.freeSpace.processing is less than a segment, or disk monitoring is off; a leader "
             "whose disk is full then steps down, and exporting may never resume");
     }
+    if (!f->fills_disk && f->catch_up >= 0 && f->peak > room) {
+        add(answer, "full disks", (effects){SAME, SAME, DOWN, SAME, SAME},
+            "the disks can fill up while exporters catch up, which stops the load");
+    }
     if (f->is_borderline) {
         add(answer, "snapshot timing", (effects){SAME, ANY, SAME, SAME, SAME},
             "the disks are almost full just before a snapshot, so they may fill up one or more "
@@ -207,6 +211,17 @@ static void add_export_notes(struct capacity_answer *answer) {
     }
 }
 
+static void add_wait_notes(struct capacity_answer *answer) {
+    for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
+        if (answer->rates.exporters[e].wait > 0) {
+            add(answer, "asyncReplication", (effects){SAME, SAME, SAME, DOWN, SAME},
+                "duplicates assume the longest wait for `asyncReplication`; there are fewer if "
+                "acknowledgements come just before positions are distributed or saved");
+            return;
+        }
+    }
+}
+
 void capacity_add_notes(struct capacity_answer *answer) {
     const struct sim_scenario *scenario = answer->scenario;
     if (answer->rates.problem.text[0] != '\0') {
@@ -226,6 +241,7 @@ void capacity_add_notes(struct capacity_answer *answer) {
     add_cluster_notes(answer);
     if (scenario->exporter_count > 0) {
         add_export_notes(answer);
+        add_wait_notes(answer);
     }
     if (answer->forecast.is_shortened) {
         add(answer, "", no_effect, "the exact run is shortened, and may not reach the peak");

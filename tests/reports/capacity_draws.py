@@ -13,6 +13,16 @@ CLASSES = {
 BROKER = "zeebe.broker."
 BACKUP = "camunda.data.primary-storage.backup."
 RDBMS = "camunda.data.secondary-storage.rdbms."
+FREE_SPACE = "camunda.data.primary-storage.disk.free-space."
+UNIFIED = {  # The chart sets these, which overrides the older names.
+    BROKER + "cluster.clusterSize": "camunda.cluster.size",
+    BROKER + "cluster.partitionsCount": "camunda.cluster.partition-count",
+    BROKER + "cluster.replicationFactor": "camunda.cluster.replication-factor",
+    BROKER + "data.snapshotPeriod": "camunda.data.snapshot-period",
+    BROKER + "data.disk.freeSpace.processing": FREE_SPACE + "processing",
+    BROKER + "data.disk.freeSpace.replication": FREE_SPACE + "replication",
+}
+WIDER_FROM = 3000  # Lower seeds are regression cases, which must keep their deployments.
 
 
 class Deployment:
@@ -23,6 +33,9 @@ class Deployment:
         self.settings = {}
         self.minor = self.pick(5, 6, 7, 8, 9, 9, 9, 10, 10)
         self.rate, self.variables = self.pick(2, 2, 3), self.pick(1, 1, 4, 8)
+        self.helm = False
+        if seed >= WIDER_FROM:
+            self.rate, self.helm = self.pick(1, 2, 3, 5, 8), self.minor >= 8 and self.pick(0, 1)
         self.outage = self.pick(120, 480, 600, 900)
         self.backup_hold = self.wait = 0
         self.draw_cluster()
@@ -33,6 +46,26 @@ class Deployment:
         # What the disk guide adds by hand. At the default rate, these backlogs take only seconds.
         speed = self.pick(0, 0, 0, 0.5, 3, 3, 4, 6, 6)
         self.export_rate = round(speed * (35 * self.rate / self.partitions + 2))
+
+    def kinds(self):
+        """Whether it is of each kind that the full tier must cover."""
+        keys, exports = " ".join(self.settings), bool(self.exporters)
+        continuous = BACKUP + "continuous" in self.settings
+        overload = exports and 0 < self.export_rate < 20 * self.rate / self.partitions
+        unscheduled = continuous and not self.backup_hold
+        bounded = exports and not overload and not unscheduled
+        return {
+            "variable name filter": bounded and "variableName" in keys,
+            "variable type filter": bounded and "variableValueType" in keys,
+            "process filter": bounded and "bpmnProcessId" in keys,
+            "overload": overload and self.starts and "throttling" not in keys,
+            "throttling": exports and "throttling" in keys,
+            "unscheduled continuous backups": unscheduled and self.starts,
+            "scheduled continuous backups": bounded and continuous,
+            "orchestration values": bounded and self.helm and self.starts,
+            "low rate": bounded and self.rate < 2,
+            "high rate": bounded and self.rate > 3,
+        } | {kind: bounded and kind in self.exporters for kind in (*CLASSES, "rdbms")}
 
     def pick(self, *values):
         return self.random.choice(values)
@@ -137,6 +170,7 @@ class Deployment:
             and self.maybe(BROKER + "data.disk.enableMonitoring", False, chance=0.1) is False
         ):
             free = self.segment
+        self.starts = seconds > 0
         self.volume = free + (seconds and round(replicas * (growth * seconds + 3 * self.segment)))
 
     def busiest_broker(self):
@@ -149,12 +183,20 @@ class Deployment:
         """Helm values or a manifest: the forms that give the volume's size."""
         env = [
             {"name": key.replace("-", "").replace(".", "_").upper(), "value": text}
-            for key, value in self.settings.items()
+            for name, value in self.settings.items()
+            for key in [UNIFIED.get(name, name) if self.helm else name]
             for text in [value if isinstance(value, str) else json.dumps(value)]
         ]
         tag, size = f"8.{self.minor}.1", f"{self.volume}Ki"
         if self.minor < 8 and "elasticsearch" in self.exporters:  # as the chart adds this one
             return json.dumps({"zeebe": {"image": {"tag": tag}, "pvcSize": size, "env": env}})
+        if self.helm:
+            exporters = {
+                "camunda": {"enabled": "camundaexporter" in self.exporters},
+                "rdbms": {"enabled": "rdbms" in self.exporters},
+            }
+            values = {"image": {"tag": tag}, "pvcSize": size, "exporters": exporters, "env": env}
+            return json.dumps({"orchestration": values})
         container = {"name": "zeebe", "image": f"camunda/zeebe:{tag}", "env": env}
         claim = {
             "metadata": {"name": "data"},

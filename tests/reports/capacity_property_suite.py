@@ -14,6 +14,7 @@ from report_case import FULL, main
 SECOND = 10**9
 RETRY = 10 * SECOND
 SEEDS_TRIED = 30
+FULL_SEEDS = (*range(10, 26), 30, 112, 170, 175, 202, 3018, 3034, 3076, 6906)
 
 
 def catch_up(usage):
@@ -51,6 +52,7 @@ class Property(CapacityCase):
         print(self.waggle("init", "--from", self.write("d.yaml", drawn.file()), *load, "s.yaml"))
         text = (self.folder / "s.yaml").read_text()
         self.assertEqual(len(re.findall(r"(?m)^  - id: ", text)), len(drawn.exporters))
+        self.assertNotIn("overrides it", text)
         if drawn.export_rate:
             text = text.replace(
                 "\ncluster:\n", f"\ncluster:\n  exportRate: {drawn.export_rate}/s\n"
@@ -140,12 +142,28 @@ class Property(CapacityCase):
         for i, one in enumerate(ranges):
             self.bounds(f"{one['exporter']} duplicates", one["max"], [run[i] for run in runs])
 
+    def test_the_full_tier_covers_every_kind(self):
+        drawn = [Deployment(seed).kinds() for seed in FULL_SEEDS]
+        self.assertEqual([kind for kind in drawn[0] if not any(one[kind] for one in drawn)], [])
+
+    def test_figures_that_miss_name_the_reason(self):
+        for seed, figure, reason in (
+            (1020, "outage", "just before a snapshot"),
+            (2018, "duplicates", "longest wait for `asyncReplication`"),
+            (5679, "catch_up", "fill up while exporters catch up"),
+            (161, "outage", "the load is (close to|only just above) the export rate"),
+        ):
+            with self.subTest(seed):
+                (self.folder / "s.yaml").unlink(missing_ok=True)
+                self.estimate(Deployment(seed))
+                self.assertRegex(str(self.said["caveats"][figure]), reason)
+
     def check(self, seed):
         self.estimate(Deployment(seed))
         run = self.check_own_disks()
         if self.said["steady_bytes"] is not None:
             self.check_large_disks(run)
-        if self.said["outage"] and self.said["outage"]["catches_up"] is not False:
+        if self.said["outage"] and self.said["failover_duplicates"][0]["max"] is not None:
             self.check_duplicates()
 
 
@@ -153,10 +171,12 @@ def seeds():
     first, _, last = os.environ.get("WAGGLE_CAPACITY_SEEDS", "").partition("-")
     if first:
         return range(int(first), int(last or first) + 1)
-    return (*range(10, 26), 30, 112, 170, 175, 202) if FULL else (1002, 1012)
+    return FULL_SEEDS if FULL else (1002, 1012)
 
 
 for number in seeds():
     setattr(Property, f"test_seed_{number}", lambda self, seed=number: self.check(seed))
+if not FULL:
+    del Property.test_figures_that_miss_name_the_reason
 
 main()

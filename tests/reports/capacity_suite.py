@@ -4,7 +4,7 @@ import re
 import socket
 
 from capacity_case import HEAD, CapacityCase
-from report_case import main, words
+from report_case import FULL, main, words
 
 LOAD = "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
 SEARCH = "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 100 } } }]\n"
@@ -104,7 +104,7 @@ class Capacity(CapacityCase):
             (f"150/s, {backup}", SEARCH, "backup"),
             (f"150/s, {write}", SEARCH, "write throttling"),
             (f"50/s, {write}", SEARCH, "write throttling"),
-        ):
+        )[: None if FULL else 2]:
             with self.subTest(cluster):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
                 said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")

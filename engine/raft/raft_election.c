@@ -16,7 +16,8 @@
  * full or failing disk at the primary must not keep the partition without a leader. Several of them
  * keep their order, or they would poll all at once for ever. */
 static uint32_t initial_target(const struct wg_raft *raft) {
-    bool yields = raft->unwell && raft->peer_count > 0 &&
+    bool was_late = raft->late_term != 0 && raft->late_term == raft->meta.term;
+    bool yields = (raft->unwell || was_late) && raft->peer_count > 0 &&
                   !raft_has_quirk(raft, WG_QUIRK_FAILING_LEADER_FIRST);
     return raft->partition.target_priority * (yields ? 2 : 1);
 }
@@ -178,11 +179,14 @@ static bool answers_round(const struct wg_raft *raft, const struct raft_response
 /* A candidate whose votes arrive after its round, as with a very slow disk, may never win. Its
  * requests still restart the others' election timers, so it must let them go first. */
 static void note_late_vote(struct wg_raft *raft, const struct raft_response *response) {
-    if (response->base.kind == WG_MSG_VOTE_RESPONSE && response->accepted && !raft->unwell &&
-        response->id.term == raft->meta.term && raft->role == WG_ROLE_FOLLOWER &&
-        raft->leader == WG_NODE_NONE && !raft->round.open &&
-        !raft_has_quirk(raft, WG_QUIRK_FAILING_LEADER_FIRST)) {
-        raft->unwell = true;
+    if (response->base.kind != WG_MSG_VOTE_RESPONSE || !response->accepted ||
+        response->id.term != raft->meta.term || raft->leader != WG_NODE_NONE ||
+        raft->env->now < raft->round.expires ||
+        raft_has_quirk(raft, WG_QUIRK_FAILING_LEADER_FIRST)) {
+        return;
+    }
+    raft->late_term = raft->meta.term;
+    if (raft->role == WG_ROLE_FOLLOWER && !raft->round.open) {
         raft_election_reset(raft);
     }
 }

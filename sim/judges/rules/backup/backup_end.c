@@ -43,5 +43,5 @@ const struct judge_rule judge_backup_end_rule = {
     .demand = "Every backup that was started eventually completes or fails.",
     .scope = "Every undamaged manifest in the simulated backup store, 4 min after the last "
              "disruption of the store and the cluster, unless its broker or a successor is still "
-             "uploading it.",
+             "uploading.",
     .on = {.manifest = on_manifest, .finish = on_finish}};

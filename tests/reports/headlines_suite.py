@@ -39,7 +39,7 @@ class Headlines(Case):
             self.assertNotIn("1 of s", text)
         self.assertIn("passed (partly simulated)", output)
         headline = words(self.page(self.text("html")).find("h1"))
-        self.assertEqual(output.splitlines()[-1], "1 passed, 0 failed, 0 skipped")
+        self.assertEqual(output.splitlines()[-1], "2 passed, 0 failed, 0 skipped")
         for line in (output.splitlines()[-2], self.text("md").splitlines()[0], headline):
             self.assertIn("1 step was not simulated", line)
         self.assertIn("valid, but 1 step is not simulated", self.waggle("check", "s.yaml"))

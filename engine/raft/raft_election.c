@@ -185,6 +185,11 @@ static void note_late_vote(struct wg_raft *raft, const struct raft_response *res
         raft_has_quirk(raft, WG_QUIRK_FAILING_LEADER_FIRST)) {
         return;
     }
+    /* Two slow candidates would end each other's terms, so one that is late again without a leader
+     * in between yields until there is one. */
+    if (raft->late_term < raft->meta.term && raft->late_term > raft_last_with_snapshot(raft).term) {
+        raft->unwell = true;
+    }
     raft->late_term = raft->meta.term;
     if (raft->role == WG_ROLE_FOLLOWER && !raft->round.open) {
         raft_election_reset(raft);

@@ -62,7 +62,7 @@ struct wg_raft {
     wg_index commit;       /* changed by raft_commit.c only; 0 after a start */
     wg_index first_commit; /* first commit index heard from a leader; 0 = none */
     bool ready;            /* commit has reached first_commit: may campaign */
-    bool unwell;           /* could not write as leader or candidate: others go first */
+    bool unwell;           /* could not write, or got late votes twice: others go first */
     wg_term late_term;     /* its votes came too late: others go first while that term lasts */
     bool reset_pending;    /* the log must be reset to behind the snapshot before all else */
     wg_index compact_bound; /* of the last snapshot persisted by this process; 0 = none */

@@ -183,7 +183,9 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
     if (state->sweep->finished != NULL) {
         state->sweep->finished(state->sweep->ctx, job);
     }
-    wg_reached_add(&state->sweep->reached, &job->result);
+    if (state->sweep->reached.counts[WG_REACHED_FAULTS] > 0) { /* else the job may be freed */
+        wg_reached_add(&state->sweep->reached, &job->result);
+    }
 }
 
 /* Its job stays skipped; one that was being retried keeps what is known of it. */

@@ -51,7 +51,7 @@ struct cli_sweep {
     bool quiet;
     const char *activity; /* of a quiet sweep, for cli_progress_remind; NULL = it stays silent */
     struct cli_worker_options worker;
-    /* Told of each run as it ends, in that order; NULL = nobody. */
+    /* Called as each run ends, or NULL. It may free the job, unless `reached` has its names. */
     void (*finished)(void *ctx, const struct cli_job *job);
     void *ctx;
     /* results */

@@ -166,6 +166,11 @@ class Ranges(unittest.TestCase):
             self.assertRegex(issue["message"], words)
         self.assertFalse(self.restore(to="40s").get("step_issues"))
 
+    def test_an_approximated_restore_also_reports_its_delay(self):
+        (issue,) = self.restore(to="34s", waitFor="processing.paused")["step_issues"]
+        self.assertEqual(issue["outcome"], "approximated")
+        self.assertRegex(issue["message"], "also delayed by")
+
     def test_rejections(self):
         self.says("is ahead of backup 2", to="21s")
         self.says("is ahead of backup 5", sinks="keep")

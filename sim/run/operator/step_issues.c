@@ -154,10 +154,15 @@ static wg_time response_delay(const struct sim_step_options *step, const struct 
 }
 
 static struct wg_phrase describe_offset(const struct sim_step_options *step,
-                                        const struct progress *own) {
-    return wg_phrase("the closest restore point to %s is backup %lld, which was taken %s %s",
-                     wg_clock(step->to).text, (long long)own->restored,
-                     wg_span(llabs(own->offset)).text, own->offset < 0 ? "earlier" : "later");
+                                        const struct progress *own, wg_time delay) {
+    struct wg_phrase phrase =
+        wg_phrase("the closest restore point to %s is backup %lld, which was taken %s %s",
+                  wg_clock(step->to).text, (long long)own->restored,
+                  wg_span(llabs(own->offset)).text, own->offset < 0 ? "earlier" : "later");
+    if (delay >= NOTABLE_DELAY) {
+        wg_phrase_add(&phrase, "; the step was also delayed by %s", wg_span(delay).text);
+    }
+    return phrase;
 }
 
 /* Sets the outcome and returns the reason, which is empty if the step went as planned. */
@@ -191,13 +196,13 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
     if (own->last == NULL && sim_step_has_answer(step) && c->phase == SIM_PHASE_END) {
         return wg_phrase("it had not finished when the run ended");
     }
+    wg_time late = response_delay(step, own);
+    issue->delay_ns = late + own->waited;
     if (llabs(own->offset) >= NOTABLE_OFFSET) {
         issue->outcome = WG_STEP_APPROXIMATED;
-        return describe_offset(step, own);
+        return describe_offset(step, own, issue->delay_ns);
     }
-    wg_time late = response_delay(step, own);
     issue->outcome = WG_STEP_DELAYED;
-    issue->delay_ns = late + own->waited;
     if (own->error != NULL && own->waited <= late) {
         return wg_phrase("it was repeated after %s", describe_error(own->error).text);
     }

@@ -12,7 +12,7 @@ struct sim_broker_exporter {
 
     const char *type; /* of the built-in exporter; if NULL, the rest is not set */
     json_t *args;     /* valid for it, and without addresses and credentials */
-    json_t *dropped;  /* its keys name the arguments that are not simulated */
+    json_t *dropped;  /* its keys name the arguments that are invalid or not simulated */
     uint32_t service; /* from 0: exporters that write to one search engine have the same */
     bool is_opensearch;
     bool is_database; /* databases are numbered apart from search engines */

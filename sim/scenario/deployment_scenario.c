@@ -296,7 +296,7 @@ static void put_exporter(struct sim_deployment *deployment,
     fputs(json_object_size(exporter->args) > 0 ? " }\n    args:\n" : " }\n", out);
     fit_filters_to_load(deployment, json_object_get(exporter->args, "index"), id);
     put_mapping(exporter->args, 6, true, out);
-    snprintf(what, sizeof what, "arguments of %s that are not simulated", id);
+    snprintf(what, sizeof what, "arguments of %s that are invalid or not simulated", id);
     sim_note_ignored_by_impact(deployment, what, exporter->dropped);
     note_replication_lag(deployment, json_object_get(exporter->args, "asyncReplication"));
 }

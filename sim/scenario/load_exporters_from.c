@@ -86,7 +86,7 @@ static void warn_of_cluster(struct source *source) {
 static void warn_of_dropped_args(struct source *source, const struct sim_broker_exporter *from) {
     json_t *notes = source->deployment.notes[SIM_NOTE_IGNORED];
     char what[160];
-    snprintf(what, sizeof what, "arguments of `%.80s` that are not simulated", from->id);
+    snprintf(what, sizeof what, "arguments of `%.80s` that are invalid or not simulated", from->id);
     json_array_clear(notes);
     sim_deployment_note_names(&source->deployment, SIM_NOTE_IGNORED, what, from->dropped);
     if (json_array_size(notes) > 0) {

@@ -459,6 +459,13 @@ def backups_keep_their_schedule():
 
 
 @case
+def only_real_backup_stores_are_accepted():
+    for store in ("gcs", "Azure", "FILESYSTEM", "file-system"):
+        assert Made(with_backups(STORE=store)).cluster["backup"]["store"] == "simulated"
+    refused(with_backups(STORE="minio"), told="FILESYSTEM or NONE, but found `minio`")
+
+
+@case
 def random_cron_schedules_agree_with_the_calendar():
     rng = random.Random(4)
     dates = [datetime.date(2001, 1, 1) + datetime.timedelta(n) for n in range(30 * 365)]
@@ -609,9 +616,11 @@ def values_are_found_in_whatever_carries_them():
 def a_file_that_is_read_in_part_says_so_first():
     values = {"zeebe": {"clusterSize": 5}}
     source = {"chart": "camunda-platform", "helm": {"valueFiles": ["big.yaml"]}}
+    config_map = {"kind": "ConfigMap", "data": {"a": "global: { image: { tag: 8.7.1 } }"}}
     for phrase, *files in (
         ("second cluster, at west", {"east": values, "west": values}),
         ("further values", {"kind": "Application", "spec": {"source": source}}),
+        ("global values at data.a", yaml.safe_dump_all([values, config_map])),
         ("places: zeebe.clusterSize", {**values, "orchestration": {"pvcSize": "9Gi"}}),
         ("zeebe.pvcSize", {"zeebe": {"pvcSize": "${SIZE}"}}),
         ("mounted at", {"zeebe": {"extraVolumeMounts": [{"mountPath": "/a/application.yml"}]}}),

@@ -6,6 +6,7 @@
 #include "sim/world/spec/scenario.h"
 #include "sim/zeebe/deployment/cron.h"
 #include "sim/zeebe/deployment/unused_settings.h"
+#include "sim/zeebe/spring/spring_names.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -200,14 +201,26 @@ static const char *format(enum kind kind, uint64_t value, char out[static SIM_QU
     return out;
 }
 
+static bool is_store(const char *text) {
+    static const char *const stores[] = {"s3", "gcs", "azure", "filesystem"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof stores / sizeof stores[0] && !found; i++) {
+        found = sim_spring_is_alike(sim_spring_name_of(text), sim_spring_name_of(stores[i]));
+    }
+    return found;
+}
+
 /* Negative if it is invalid. To Spring, a number without a unit is in bytes or milliseconds. */
 static int64_t parse(enum kind kind, const char *text) {
     uint64_t number;
     if (kind == FLAG) {
         return sim_deployment_flag(text);
     }
-    if (kind == STORE || (kind == SCHEDULE && strcasecmp(text, "none") == 0)) {
-        return strcasecmp(text, "none") != 0;
+    if ((kind == STORE || kind == SCHEDULE) && strcasecmp(text, "none") == 0) {
+        return 0;
+    }
+    if (kind == STORE) {
+        return is_store(text) ? 1 : text[0] == '\0' ? 0 : -1;
     }
     if (kind == SCHEDULE) {
         int64_t gap = sim_cron_longest_gap(text);
@@ -335,7 +348,7 @@ static bool read_row(struct cluster *cluster, enum row_id id) {
                                            "a duration such as 5m",
                                            "true or false",
                                            "a duration such as PT12H, a cron expression or none",
-                                           "a store"};
+                                           "S3, GCS, AZURE, FILESYSTEM or NONE"};
     const struct row *row = &rows[id];
     const char *winner = NULL;
     for (size_t i = 0; row->keys[i] != NULL; i++) {

@@ -343,16 +343,31 @@ static void visit_members(struct search *search, json_t *node, int depth) {
     }
 }
 
+/* `global` alone does not show to which chart a text belongs, so it is only reported. */
+static void visit_text(struct search *search, const char *text, int depth) {
+    bool has_brokers = mentions_brokers(text);
+    if (!has_brokers && strstr(text, "global") == NULL) {
+        return;
+    }
+    json_t *root = parse(search, text, has_brokers && strcasestr(place(search), "values") != NULL);
+    json_t *earlier = search->found;
+    visit(search, has_brokers && !is_application(root) ? root : NULL, NULL, depth + 1);
+    if (search->found == earlier && has_global_values(root) && !has_broker_values(root)) {
+        sim_deployment_note(search->container->deployment, SIM_NOTE_UNREAD,
+                            "the global values at %.100s in %s, which may belong to another chart",
+                            place(search), search->file);
+    }
+    json_decref(root);
+}
+
 static void visit(struct search *search, json_t *node, json_t *parent, int depth) {
     const char *text = json_string_value(node);
     size_t len = search->path.len;
     if (depth > DEPTH_MAX) {
         return;
     }
-    if (text != NULL && strpbrk(text, "\n{") != NULL && mentions_brokers(text)) {
-        json_t *root = parse(search, text, strcasestr(place(search), "values") != NULL);
-        visit(search, is_application(root) ? NULL : root, NULL, depth + 1);
-        json_decref(root);
+    if (text != NULL && strpbrk(text, "\n{") != NULL) {
+        visit_text(search, text, depth);
     }
     if (json_is_object(sim_tree_at(node, CHART))) {
         text_add(&search->path, "." CHART);

@@ -106,7 +106,9 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
     capacity_variant_init(&variant, answer->scenario, CAPACITY_EXACT);
     capacity_variant_load(&variant, (wg_time)answer->forecast.load_until * WG_SECOND, 1);
     if (answer->scenario->exporter_count > 0) {
-        capacity_variant_outage(&variant, (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
+        bool has_service = capacity_has_known_service(answer->scenario, &answer->rates);
+        capacity_variant_outage(&variant, has_service,
+                                (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
     }
     int status = capacity_variant_write(&variant, heading, answer->exact_path)
                      ? CLI_OK

@@ -23,6 +23,7 @@ UNIFIED = {  # The chart sets these, which overrides the older names.
     BROKER + "data.disk.freeSpace.replication": FREE_SPACE + "replication",
 }
 WIDER_FROM = 3000  # Lower seeds are regression cases, which must keep their deployments.
+WATERMARKS_FROM = 7000
 
 
 class Deployment:
@@ -46,6 +47,8 @@ class Deployment:
         # What the disk guide adds by hand. At the default rate, these backlogs take only seconds.
         speed = self.pick(0, 0, 0, 0.5, 3, 3, 4, 6, 6)
         self.export_rate = round(speed * (35 * self.rate / self.partitions + 2))
+        if seed >= WATERMARKS_FROM and self.starts and not self.helm and self.pick(0, 0, 1):
+            self.use_watermarks()
 
     def kinds(self):
         """Whether it is of each kind that the full tier must cover."""
@@ -63,6 +66,7 @@ class Deployment:
             "unscheduled continuous backups": unscheduled and self.starts,
             "scheduled continuous backups": bounded and continuous,
             "orchestration values": bounded and self.helm and self.starts,
+            "watermarks": bounded and "Watermark" in keys,
             "low rate": bounded and self.rate < 2,
             "high rate": bounded and self.rate > 3,
         } | {kind: bounded and kind in self.exporters for kind in (*CLASSES, "rdbms")}
@@ -172,6 +176,19 @@ class Deployment:
             free = self.segment
         self.starts = seconds > 0
         self.volume = free + (seconds and round(replicas * (growth * seconds + 3 * self.segment)))
+
+    def use_watermarks(self):
+        """The same free space, as the share of the volume that may be used."""
+        for key, name in (("processing", "Command"), ("replication", "Replication")):
+            free = int(self.settings[BROKER + "data.disk.freeSpace." + key].removesuffix("KB"))
+            if free < self.volume:
+                del self.settings[BROKER + "data.disk.freeSpace." + key]
+                share = round(1 - free / self.volume, 6)
+                self.settings[f"{BROKER}data.diskUsage{name}Watermark"] = share
+
+    def cycle(self):
+        """How often the position is saved from which exporting resumes after a failure."""
+        return self.period if self.factor < 3 else self.distribution
 
     def busiest_broker(self):
         """The one whose failure leaves most partitions without a leader."""

@@ -6,6 +6,7 @@ some run reaches half of its upper end. WAGGLE_CAPACITY_SEEDS=100-120 draws othe
 import json
 import os
 import re
+import statistics
 
 from capacity_case import CapacityCase, peak
 from capacity_draws import Deployment
@@ -14,7 +15,9 @@ from report_case import FULL, main
 SECOND = 10**9
 RETRY = 10 * SECOND
 SEEDS_TRIED = 30
-FULL_SEEDS = (*range(10, 26), 30, 112, 170, 175, 202, 3018, 3034, 3076, 6906)
+FAILURES = 13  # for a mean; their times are spread evenly
+FULL_SEEDS = (*range(10, 26), 30, 112, 161, 170, 175, 202, 1020, 2018)
+FULL_SEEDS += (3018, 3034, 3076, 5679, 6906, 7000, 7004)
 
 
 def catch_up(usage):
@@ -64,18 +67,79 @@ class Property(CapacityCase):
         number, unit = re.search(r"logSegmentSize: (\d+)(.)", self.exact).groups()
         self.segment = int(number) << {"K": 10, "M": 20}[unit]
         measured = self.said["measured"]
-        growth = measured["log_bytes_per_hour"] / measured["replicas"] / (3600 * SECOND)
-        self.time_unit = max(RETRY, self.segment / growth)
+        self.growth = measured["log_bytes_per_hour"] / measured["replicas"] / (3600 * SECOND)
+        self.time_unit = max(RETRY, self.segment / self.growth)
 
     def with_disks_of(self, size):
         return re.sub(r"(?m)^    size: .*", f"    size: {size}B", self.exact)
+
+    def with_faults(self, text, faults, until):
+        """`until` is the end of the load, in seconds."""
+        text = re.sub(r"(?m)^faults:\n( .*\n)+", f"faults: [{faults}]\n", text)
+        return re.sub(r"until: \w+", f"until: {round(1000 * until)}ms", text)
+
+    def check_full_range(self, full):
+        """A run whose disks outlast its load shows only that they are not full before."""
+        limits = self.said["full_without_outage_range"]
+        end = self.said["exact_run"]["outage_at_ns"] or self.said["exact_run"]["load_ns"]
+        times = [end if full is None else min(full, end)]
+        print(f"  full without outage: estimate {limits}, run {full}")
+        self.assertGreaterEqual(times[0], limits["min_ns"])
+        if limits["max_ns"] is not None:
+            text = self.with_faults(self.exact, "", 1.1 * limits["max_ns"] / SECOND)
+            while 2 * max(times) < limits["max_ns"] and len(times) < SEEDS_TRIED:
+                times.append(self.simulate(text, "--seed", len(times))["usage"]["full"]["from_ns"])
+            self.bounds("full without outage", limits["max_ns"], times)
+
+    def check_safe_outage(self):
+        """It begins at another time than the exact run's, and has other snapshot times."""
+        safe, at = self.said["safe_outage_ns"], self.said["exact_run"]["outage_at_ns"]
+        fault = re.search(r"fault: ([\w.]+)", self.exact)[1]
+        at = at // SECOND + self.drawn.random.randrange(self.drawn.period)
+        outage = f"{{ at: {at}s, fault: {fault}, for: {safe // SECOND}s }}"
+        end = at + safe / SECOND + 2 * self.drawn.period + self.drawn.wait
+        run = self.simulate(self.with_faults(self.exact, outage, end), "--seed", 1)
+        print(f"  safe outage: estimate {safe}, full {run['usage']['full']}")
+        self.assertIsNone(run["usage"]["full"])
+
+    def check_rates(self):
+        """Against a run that never compacts its log, and has enough instances to average."""
+        measured = self.said["measured"]
+        seconds = max(60, 1000 / measured["instances_per_second"])
+        text = self.with_faults(self.with_disks_of(1 << 36), "", seconds)
+        run = self.simulate(
+            re.sub(r"snapshotPeriod: \w+", "snapshotPeriod: 24h", text), "--seed", 2
+        )
+        records = measured["records_per_second"] * self.drawn.partitions * seconds
+        self.close("records", records, run["records"]["committed"])
+        logs = statistics.mean(one["used_bytes"]["peak"] for one in run["retention"])
+        self.close("log growth", self.growth * seconds * SECOND, logs, self.segment)
+        if not self.said["outage"] or self.said["outage"]["catches_up"] is not False:
+            for estimate, exact in zip(self.said["sinks"], run["usage"]["sinks"], strict=True):
+                self.check_sink(estimate, exact)
+
+    def check_holders(self, run):
+        held = {one["holder"]: one["duration_ns"] for one in self.said["log_held_by"]}
+        blocked = held["snapshots"] - self.drawn.period * SECOND
+        longest = held.pop("snapshots") + max(held.values(), default=0)
+        logs = max(one["used_bytes"]["peak"] for one in run["retention"])
+        # From time to bytes: instances arrive at random, and only whole segments are deleted.
+        instances = self.said["measured"]["instances_per_second"] * longest / SECOND
+        upper = (1 + max(0.15, 3 / instances**0.5)) * longest * self.growth + self.segment
+        print(f"  log held: at most {upper}, run {logs}")
+        with self.subTest("log held"):
+            self.assertLessEqual(logs, upper)
+            # A snapshot during a backup frees nothing, which need not happen in this run.
+            self.assertGreaterEqual(logs, (longest - blocked) * self.growth / 2)
 
     def check_own_disks(self):
         said, run = self.said, self.simulate(self.exact)
         usage, outage = run["usage"], said["outage"]
         full = usage["full"] and max(0, usage["full"]["from_ns"])
         self.assertEqual(said["rejects_from_start"], full is not None and full < SECOND)
-        if said["full_without_outage_ns"] is not None:
+        if said["full_without_outage_range"]:
+            self.check_full_range(full)
+        elif said["full_without_outage_ns"] is not None:
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
         elif said["longest_outage_ns"] is not None:
             longest = said["longest_outage_ns"]
@@ -91,19 +155,21 @@ class Property(CapacityCase):
             self.assertRegex(str(said["caveats"]["outage"]), "write throttling")
         return run
 
-    def steady_use(self, text, seed):
+    def steady_run(self, text, seed):
         until = ("--until", "event:fault.begin") if self.said["outage"] else ()
-        return peak(self.simulate(text, "--seed", seed, *until)["usage"])
+        return self.simulate(text, "--seed", seed, *until)
 
     def check_large_disks(self, run):
         said, outage = self.said, self.said["outage"]
         text = self.with_disks_of(said["needed_disk_bytes"] or 1 << 36)
         usage = self.simulate(text)["usage"] if run["usage"]["full"] else run["usage"]
         self.assertIsNone(usage["full"])
-        steady = [self.steady_use(text, run["seed"]) if outage else peak(usage)]
+        undisturbed = self.steady_run(text, run["seed"])
+        self.check_holders(undisturbed)
+        steady = [peak(undisturbed["usage"])]
         self.close("steady", said["steady_bytes"], steady[0], self.segment)
         while 2 * max(steady) < said["steady_max_bytes"] and len(steady) < SEEDS_TRIED:
-            steady.append(self.steady_use(text, len(steady)))
+            steady.append(peak(self.steady_run(text, len(steady))["usage"]))
         self.bounds("steady at most", said["steady_max_bytes"], steady)
         if outage and said["needed_disk_bytes"]:
             self.close("peak", outage["peak_with_needed_disk_bytes"], peak(usage), self.segment)
@@ -121,46 +187,44 @@ class Property(CapacityCase):
             self.close(f"{exact['exporter']} {key}", estimate["task"][key], exact["task"][key])
 
     def duplicates_after_failure(self, seed):
-        drawn = self.drawn
-        cycle = drawn.period if drawn.factor < 3 else drawn.distribution
+        drawn, cycle = self.drawn, self.drawn.cycle()
         at = round(1000 * (drawn.wait + 10 + (cycle + drawn.wait) * (0.7 + seed * 0.382 % 1)))
         target = f"{{ broker: {drawn.busiest_broker()} }}"
-        kill = f"faults: [{{ at: {at}ms, fault: broker.kill, target: {target}, for: 20s }}]\n"
-        text = re.sub(r"(?m)^faults:\n( .*\n)+", kill, self.with_disks_of(1 << 36))
-        run = self.simulate(re.sub(r"until: \w+", f"until: {at + 5000}ms", text), "--seed", seed)
+        kill = f"{{ at: {at}ms, fault: broker.kill, target: {target}, for: 20s }}"
+        text = self.with_faults(self.with_disks_of(1 << 36), kill, at / 1000 + 5)
+        if seed % 2:  # Real timers drift, so a poll can also just miss a distribution of positions.
+            text = re.sub(r"(pollingInterval\W+)PT(\d+)S", r"\1PT\2.1S", text)
+        # With one seed, the snapshots keep their times, so the failures are spread between them.
+        run = self.simulate(text, "--seed", seed if seed >= FAILURES else 0)
         return [
             sum(one["count"] for one in run["duplicates"] if one["exporter"] == own["exporter"])
             for own in self.said["failover_duplicates"]
         ]
 
     def check_duplicates(self):
-        ranges, runs = self.said["failover_duplicates"], [self.duplicates_after_failure(0)]
-        for seed in range(1, SEEDS_TRIED):
+        ranges = self.said["failover_duplicates"]
+        runs = [self.duplicates_after_failure(seed) for seed in range(FAILURES - 1)]
+        for seed in range(len(runs), SEEDS_TRIED):
             runs.append(self.duplicates_after_failure(seed))
             if all(2 * max(run[i] for run in runs) >= one["max"] for i, one in enumerate(ranges)):
                 break
         for i, one in enumerate(ranges):
-            self.bounds(f"{one['exporter']} duplicates", one["max"], [run[i] for run in runs])
+            counts = [run[i] for run in runs]
+            self.bounds(f"{one['exporter']} duplicates", one["max"], counts)
+            in_retry = one["max"] * RETRY / SECOND / (self.drawn.cycle() + self.drawn.wait)
+            unit = min(in_retry, 0.15 * one["max"])
+            self.close("typical duplicates", one["typical"], statistics.mean(counts), unit)
 
     def test_the_full_tier_covers_every_kind(self):
         drawn = [Deployment(seed).kinds() for seed in FULL_SEEDS]
         self.assertEqual([kind for kind in drawn[0] if not any(one[kind] for one in drawn)], [])
 
-    def test_figures_that_miss_name_the_reason(self):
-        for seed, figure, reason in (
-            (1020, "outage", "just before a snapshot"),
-            (2018, "duplicates", "longest wait for `asyncReplication`"),
-            (5679, "catch_up", "fill up while exporters catch up"),
-            (161, "outage", "the load is (close to|only just above) the export rate"),
-        ):
-            with self.subTest(seed):
-                (self.folder / "s.yaml").unlink(missing_ok=True)
-                self.estimate(Deployment(seed))
-                self.assertRegex(str(self.said["caveats"][figure]), reason)
-
     def check(self, seed):
         self.estimate(Deployment(seed))
         run = self.check_own_disks()
+        self.check_rates()
+        if self.said["safe_outage_ns"]:
+            self.check_safe_outage()
         if self.said["steady_bytes"] is not None:
             self.check_large_disks(run)
         if self.said["outage"] and self.said["failover_duplicates"][0]["max"] is not None:
@@ -176,7 +240,5 @@ def seeds():
 
 for number in seeds():
     setattr(Property, f"test_seed_{number}", lambda self, seed=number: self.check(seed))
-if not FULL:
-    del Property.test_figures_that_miss_name_the_reason
 
 main()

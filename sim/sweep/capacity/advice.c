@@ -24,6 +24,17 @@ static const char *doubt_of(const struct capacity_answer *answer) {
     return answer->forecast.peak < 0 ? "only the exact run simulates write throttling" : NULL;
 }
 
+static struct wg_phrase when_full(const struct capacity_forecast *f) {
+    if (!f->is_borderline) {
+        return wg_phrase("are full after %s", capacity_time(f->full_without_outage).text);
+    }
+    struct wg_phrase earliest = capacity_time(f->full_earliest);
+    if (f->full_latest == CAPACITY_NEVER) {
+        return wg_phrase("can be full after as little as %s", earliest.text);
+    }
+    return wg_phrase("are full after %s to %s", earliest.text, capacity_time(f->full_latest).text);
+}
+
 struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer) {
     const struct capacity_forecast *f = &answer->forecast;
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
@@ -39,8 +50,7 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
                              wg_size(sim_disk_reserve(cluster)).text));
     }
     if (f->full_without_outage >= 0) {
-        return bad(wg_phrase("%s are full after %s, without any outage", disks.text,
-                             capacity_time(f->full_without_outage).text));
+        return bad(wg_phrase("%s %s, without any outage", disks.text, when_full(f).text));
     }
     if (f->steady_at_most > room) {
         return bad(wg_phrase("%s can fill up even without an outage", disks.text));

@@ -27,6 +27,14 @@ static json_t *rates_json(const struct capacity_rates *rates) {
                      (int)rates->replicas, "rejected_share", rates->rejected);
 }
 
+static json_t *full_range_json(const struct capacity_forecast *f) {
+    if (!f->is_borderline) {
+        return json_null();
+    }
+    return json_pack("{s:o, s:o}", "min_ns", nanoseconds(f->full_earliest), "max_ns",
+                     nanoseconds(f->full_latest));
+}
+
 static json_t *outage_json(const struct capacity_forecast *f) {
     if (f->outage == 0) {
         return json_null();
@@ -135,6 +143,7 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
         {"longest_outage_ns", nanoseconds(f->longest_outage)},
         {"safe_outage_ns", nanoseconds(f->safe_outage)},
         {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
+        {"full_without_outage_range", full_range_json(f)},
         {"outage", outage_json(f)},
         {"peak_bytes", whole(f->peak)},
         {"needed_disk_bytes", whole(f->disk_needed)},

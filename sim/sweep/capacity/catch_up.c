@@ -46,6 +46,10 @@ static enum progress progress_of(const struct capacity_model *m, uint32_t partit
     return with_room > factor / 2 ? WRITES : STALLS;
 }
 
+static double fill_step(double first_full) {
+    return most(0.1, first_full / FILL_STEPS);
+}
+
 /* Partitions that a broker with fewer replicas leads go on after `first_full`. */
 static void fill_disks(const struct capacity_model *m, double first_full, double outage,
                        struct filling *partitions) {
@@ -61,7 +65,7 @@ static void fill_disks(const struct capacity_model *m, double first_full, double
             partitions[p].progress = progress_of(m, p, used, full, no_segment);
             writes = writes || partitions[p].progress == WRITES;
         }
-        double step = writes ? least(left, most(0.1, first_full / FILL_STEPS)) : left;
+        double step = writes ? least(left, fill_step(first_full)) : left;
         for (uint32_t p = 0; p < cluster->partitions; p++) {
             double written = partitions[p].progress == WRITES ? step : 0;
             partitions[p].writing += written;
@@ -117,7 +121,9 @@ static double queued_load(const struct capacity_model *m, double stalling) {
 double capacity_catch_up_from_full(const struct capacity_model *m, double first_full) {
     struct filling *partitions = sim_must_zeros(m->cluster->partitions * sizeof *partitions);
     double longest = 0;
-    fill_disks(m, first_full, m->outage_end - m->outage_at, partitions);
+    /* If the disks fill up only after the outage, the load until then adds to the backlog. */
+    double filling = most(m->outage_end - m->outage_at, first_full + 2 * fill_step(first_full));
+    fill_disks(m, first_full, filling, partitions);
     for (uint32_t p = 0; p < m->cluster->partitions; p++) {
         const struct filling *own = &partitions[p];
         double idle = time_to_resume(m, p, own->progress, m->outage_end);

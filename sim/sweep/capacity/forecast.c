@@ -10,6 +10,9 @@
 #define LONGEST_OUTAGE (36500 * DAY)
 #define AFTER_SNAPSHOT 5.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
+#define SPEED_ERROR 0.03 /* of the measured export rate over the load */
+#define BACKPRESSURE_ERROR 0.1
+#define NOTABLE_RANGE 0.15 /* of a figure */
 #define PREDICTABLE_SEGMENTS 7.0 /* after more, it is unknown when a segment ends */
 
 /* A replica deletes its old snapshot only after it has written the new one. */
@@ -106,16 +109,29 @@ static bool has_slow_backups(const struct capacity_model *m) {
     return capacity_upload_time(m, 0) > m->backup_every / 2;
 }
 
-/* Whether chance in the load (two standard deviations) moves the time by a large step. */
-static bool is_borderline(const struct capacity_model *m, double full) {
+/* Under backpressure, the load that is accepted changes as unfinished instances accumulate. */
+static double speed_error(const struct capacity_model *m) {
+    return SPEED_ERROR + least(m->rates->rejected, BACKPRESSURE_ERROR);
+}
+
+/* Gives a range if chance in the load (two standard deviations), or a small error in the export
+ * rate, moves the time at which the disks are full by a large step. */
+static void forecast_full_range(const struct capacity_model *m, struct capacity_forecast *f) {
     struct capacity_model less = *m, more = *m;
     double spread = 2 * m->period / square_root(most(1, m->period * m->rates->instances));
     double segments = round_up(capacity_segments_in(m, spread));
-    double end = full + m->period, segments_time = 2 * segments / capacity_segments_in(m, 1);
     less.room -= segments * m->rates->replicas * m->segment;
     more.room += segments * m->rates->replicas * m->segment;
-    return capacity_first_full(&more, 0, end + segments_time) - capacity_first_full(&less, 0, end) >
-           segments_time + m->period / 4;
+    less.speed *= 1 - speed_error(m);
+    more.speed = m->speed * (1 + speed_error(m)) + 1 / m->rates->records; /* it was rounded down */
+    double earliest = capacity_first_full(&less, 0, f->full_without_outage);
+    double latest = capacity_first_full(&more, 0, LONGEST_OUTAGE);
+    double usual = 2 * segments / capacity_segments_in(m, 1) + m->period / 4;
+    if (latest - earliest > most(usual, NOTABLE_RANGE * f->full_without_outage)) {
+        f->is_borderline = true;
+        f->full_earliest = earliest;
+        f->full_latest = latest < LONGEST_OUTAGE ? latest : CAPACITY_NEVER;
+    }
 }
 
 /* The longest of the usual schedules with which the disks last; 0 if there is none. */
@@ -178,6 +194,8 @@ static void forecast_outage(const struct capacity_model *m, struct capacity_fore
     } else if (f->fills_disk) {
         f->catch_up =
             fits ? capacity_catch_up_from_full(&hit, f->longest_outage) : CAPACITY_UNKNOWN;
+    } else if (!f->is_unguarded && f->longest_outage < f->outage + f->catch_up) {
+        f->catch_up = least(f->catch_up, capacity_catch_up_from_full(&hit, f->longest_outage));
     }
 }
 
@@ -190,12 +208,13 @@ static void forecast_unbounded(const struct capacity_model *m, struct capacity_f
 }
 
 static void forecast_holders(const struct capacity_model *m, struct capacity_forecast *f) {
-    f->held[CAPACITY_SNAPSHOTS] = m->period;
+    double blocked = round_up(capacity_upload_time(m, 0) / m->period); /* snapshots, by a backup */
+    f->held[CAPACITY_SNAPSHOTS] = (1 + blocked) * m->period;
     f->held[CAPACITY_EXPORTERS] =
         f->is_overloaded ? CAPACITY_NEVER : round_up(m->lag + m->wait + m->distribution);
     if (m->continuous) {
-        f->held[CAPACITY_BACKUPS] =
-            m->backup_every > 0 ? m->backup_every + capacity_upload_time(m, 0) : CAPACITY_NEVER;
+        double gap = capacity_backup_gap(m);
+        f->held[CAPACITY_BACKUPS] = gap > 0 ? gap + capacity_upload_time(m, 0) : CAPACITY_NEVER;
         f->backup_every = fitting_backup_interval(m, f);
     }
 }
@@ -242,7 +261,9 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         f.sized_at = most(rates->snapshot_growth > 0 ? in_seconds(capacity_load_end(scenario)) : 0,
                           rates->keeps_waiting ? 0 : rates->lifetime);
         forecast(&m, &f);
-        f.is_borderline = f.full_without_outage > 0 && is_borderline(&m, f.full_without_outage);
+        if (f.full_without_outage > 0) {
+            forecast_full_range(&m, &f);
+        }
         aftermath = aftermath_of(&m, f.outage);
         capacity_model_done(&m);
     }
@@ -268,7 +289,8 @@ struct capacity_duplicates capacity_duplicates_of(const struct sim_scenario *sce
     double age =
         in_seconds(needs_restart ? cluster->snapshot_period : cluster->distribution_interval);
     double records = own->records * (needs_restart ? rates->replicas : sim_partitions_led(cluster));
-    double longest = age + own->lag + own->wait, typical = (age + own->lag) / 2 + own->wait;
+    double longest = age + own->lag + own->wait;
+    double typical = longest - (age + own->lag + own->poll) / 2;
     /* Arrivals are random: allow for three standard deviations. */
     double margin = 1 + 3 / square_root(most(1, longest * rates->instances));
     return (struct capacity_duplicates){round_down(typical * records),

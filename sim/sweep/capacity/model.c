@@ -213,11 +213,16 @@ double capacity_first_full(const struct capacity_model *m, double from, double t
     return high;
 }
 
+/* The write limit can reject the record that confirms a backup. */
+double capacity_backup_gap(const struct capacity_model *m) {
+    return (capacity_is_at_write_limit(m->cluster, m->rates) ? 2 : 1) * m->backup_every;
+}
+
 static double log_at_most(const struct capacity_model *m, double outage, bool leads) {
     double held = m->lag + m->wait + (outage > 0 ? outage + CAPACITY_RETRY : 0);
     double upload = capacity_upload_time(m, held);
     double blocked = leads ? m->period * round_up(upload / m->period) : 0; /* by a backup */
-    double unsaved = m->backup_every + (m->backup_every < blocked ? blocked : upload);
+    double unsaved = capacity_backup_gap(m) + (m->backup_every < blocked ? blocked : upload);
     held = most(held + (leads ? blocked : m->distribution), m->continuous ? unsaved : 0);
     held += m->period;
     return log_spanning(m, held + most(RATE_ERROR * held, RARE_DEVIATIONS * deviation_in(m, held)));

@@ -42,6 +42,8 @@ double capacity_segments_in(const struct capacity_model *m, double time);
 double capacity_snapshots_at(const struct capacity_model *m, double time);
 /* Of a backup, while exporters are that far behind. */
 double capacity_upload_time(const struct capacity_model *m, double behind);
+/* The longest time between two backups that release the log. */
+double capacity_backup_gap(const struct capacity_model *m);
 /* The moment just before the next snapshot of any replica. */
 double capacity_next_peak(const struct capacity_model *m, double time);
 /* When the replica first deletes records that were exported after an outage. */
@@ -61,7 +63,7 @@ double capacity_first_full(const struct capacity_model *m, double from, double t
 
 /* catch_up.c. `backlog`: seconds of load; none is added for `idle` seconds after the outage. */
 double capacity_catch_up(const struct capacity_model *m, double backlog, double idle);
-/* For the slowest partition, if a disk is full `first_full` seconds into the model's outage. */
+/* For the slowest partition, if a disk is full `first_full` seconds after the outage began. */
 double capacity_catch_up_from_full(const struct capacity_model *m, double first_full);
 
 #endif

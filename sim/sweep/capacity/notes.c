@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NOTABLE_REJECTIONS 0.01
 #define NOTABLE_LOAD 0.8 /* of the export rate */
 #define SUBJECT_BYTES 60u
 #define SUBJECTS_BYTES 240u /* next to one figure; further notes get only their number */
@@ -52,7 +51,7 @@ static void add_measurement_notes(struct capacity_answer *answer) {
             "the short runs had too few instances to measure the growth of the log reliably; "
             "estimate with a higher rate for an upper bound");
     }
-    if (rates->rejected >= NOTABLE_REJECTIONS) {
+    if (rates->rejected >= CAPACITY_NOTABLE_REJECTIONS) {
         add(answer, "backpressure", more_load,
             wg_phrase("backpressure rejects %.0f %% of new instances even without an outage; the "
                       "figures are for the load that is accepted", 100 * rates->rejected).text);
@@ -141,10 +140,11 @@ static void add_cluster_notes(struct capacity_answer *answer) {
             "whose disk is full then steps down, and exporting may never resume");
     }
     if (!f->fills_disk && f->catch_up >= 0 && f->peak > room) {
-        add(answer, "full disks", (effects){SAME, SAME, DOWN, SAME, SAME},
+        uint32_t effect = f->catch_up < f->catch_up_with_room ? ANY : DOWN;
+        add(answer, "full disks", (effects){SAME, SAME, effect, SAME, SAME},
             "the disks can fill up while exporters catch up, which stops the load");
     }
-    if (f->is_borderline) {
+    if (f->is_borderline && !f->is_overloaded) {
         add(answer, "snapshot timing", (effects){SAME, ANY, SAME, SAME, SAME},
             "the disks are almost full just before a snapshot, so they may fill up one or more "
             "snapshot periods earlier or later");
@@ -162,6 +162,16 @@ static void add_cluster_notes(struct capacity_answer *answer) {
                       continuous ? "each one that fails holds the log for another interval"
                                  : "a snapshot during a backup frees no space").text);
     }
+}
+
+static void add_write_limit_notes(struct capacity_answer *answer) {
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    if (answer->forecast.held[CAPACITY_BACKUPS] > 0 &&
+        capacity_is_at_write_limit(cluster, &answer->rates)) {
+        add(answer, "write limit", more_disk,
+            "the write limit can reject the record that confirms a backup; the worst case allows "
+            "for one such backup, but not for two in a row");
+    }
     if (cluster->write_limit.enabled != 0 && cluster->write_limit.ramp_up > 0) {
         add(answer, "rampUp", less_load,
             "the lower write limit during a new leader's `rampUp` is left out");
@@ -172,10 +182,9 @@ static void add_export_notes(struct capacity_answer *answer) {
     const struct sim_scenario *scenario = answer->scenario;
     const struct capacity_rates *rates = &answer->rates;
     const struct wg_write_limit_options *limit = &scenario->cluster.write_limit;
-    double accepted = 0;
-    bool has_sizes = false;
+    bool has_records = false, has_sizes = false;
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
-        accepted = most(accepted, rates->exporters[e].records * scenario->cluster.partitions);
+        has_records = has_records || capacity_receives_records(scenario, rates, e);
         has_sizes = has_sizes || rates->exporters[e].sink.state == WG_GROWTH_MEASURED;
     }
     if (limit->enabled != 0 && limit->throttled != 0) {
@@ -183,7 +192,7 @@ static void add_export_notes(struct capacity_answer *answer) {
             "write throttling lowers the load while exporters are behind, which only the exact "
             "run can simulate");
     }
-    if (accepted < rates->instances / 10) {
+    if (!has_records) {
         add(answer, "filters", less_backlog,
             "the filters pass hardly any records, and an outage holds the log only from the first "
             "that they pass");
@@ -213,10 +222,10 @@ static void add_export_notes(struct capacity_answer *answer) {
 
 static void add_wait_notes(struct capacity_answer *answer) {
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
-        if (answer->rates.exporters[e].wait > 0) {
+        if (answer->rates.exporters[e].poll > 0) {
             add(answer, "asyncReplication", (effects){SAME, SAME, SAME, DOWN, SAME},
-                "duplicates assume the longest wait for `asyncReplication`; there are fewer if "
-                "acknowledgements come just before positions are distributed or saved");
+                "there are fewer duplicates if the polls of `asyncReplication` always come just "
+                "before positions are distributed or saved");
             return;
         }
     }
@@ -239,6 +248,7 @@ void capacity_add_notes(struct capacity_answer *answer) {
     add_workload_notes(answer);
     add_event_notes(answer);
     add_cluster_notes(answer);
+    add_write_limit_notes(answer);
     if (scenario->exporter_count > 0) {
         add_export_notes(answer);
         add_wait_notes(answer);

@@ -171,7 +171,7 @@ static void put_holders(const struct capacity_answer *answer, FILE *out) {
     static const char *const notes[CAPACITY_HOLDERS] = {
         "Until a completed backup contains the record.",
         "Until all have acknowledged the record, and every replica knows that.",
-        "Only a snapshot frees space, so this adds to any other time."};
+        "Only a snapshot outside a backup frees space, so this adds to any other time."};
     const struct capacity_forecast *f = &answer->forecast;
     double growth = answer->rates.log_bytes * answer->rates.replicas;
     wg_html(out, "<h2>What holds the log</h2>\n<p>The log grows by %s an hour on a broker with %s. "

@@ -92,7 +92,8 @@ static struct capacity_figure catch_up_figure(const struct capacity_forecast *f)
     } else if (f->catch_up == CAPACITY_UNKNOWN && f->catch_up_with_room >= 0) {
         value = capacity_time(f->catch_up_with_room);
         wg_phrase_add(&detail, ", with large enough disks");
-    } else if (f->fills_disk && f->catch_up_with_room >= 0) {
+    } else if (f->catch_up_with_room >= 0 &&
+               (f->fills_disk || f->catch_up < f->catch_up_with_room)) {
         wg_phrase_add(&detail, ", which fills the disks; %s with large enough disks",
                       capacity_time(f->catch_up_with_room).text);
     }

@@ -272,6 +272,25 @@ static double buffered_share(const struct wg_run_result *result) {
     return most(0, unstored / most(1, (double)result->committed) - undelivered);
 }
 
+bool capacity_receives_records(const struct sim_scenario *scenario,
+                               const struct capacity_rates *rates, uint32_t exporter) {
+    return rates->exporters[exporter].records * scenario->cluster.partitions >=
+           rates->instances / 10;
+}
+
+bool capacity_has_known_service(const struct sim_scenario *scenario,
+                                const struct capacity_rates *rates) {
+    for (uint32_t e = 0; e < scenario->exporter_count; e++) {
+        const char *type = scenario->exporters[e].type;
+        if (type != NULL && capacity_receives_records(scenario, rates, e) &&
+            (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0 ||
+             strcmp(type, "rdbms") == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* With one partition, and a service that is down as soon as the exporters have set it up. */
 static void measure_buffer(struct capacity_bench *bench) {
     struct capacity_rates *rates = bench->rates;
@@ -285,7 +304,7 @@ static void measure_buffer(struct capacity_bench *bench) {
     cluster->brokers = cluster->partitions = cluster->replication_factor = 1;
     cluster->export_per_hour = cluster->write_limit.enabled = 0;
     capacity_variant_load(&variant, 60 * WG_SECOND, seconds / 60 / partitions);
-    capacity_variant_outage(&variant, 2 * WG_SECOND, 70 * WG_SECOND);
+    capacity_variant_outage(&variant, true, 2 * WG_SECOND, 70 * WG_SECOND);
     capacity_variant_step(&variant, 61 * WG_SECOND, WG_ADMIN_PAUSE_PROCESSING);
     if (capacity_variant_rate(&variant) > 0 && run_variant(bench, &variant, &probe)) {
         rates->buffered = seconds * buffered_share(&probe.result);
@@ -326,17 +345,20 @@ static void measure_sinks(struct capacity_bench *bench, const struct capacity_pr
     capacity_variant_done(&variant);
 }
 
-static double acknowledgement_wait(const struct sim_scenario *scenario,
-                                   const struct sim_exporter_options *exporter) {
+static void read_wait(const struct sim_scenario *scenario,
+                      const struct sim_exporter_options *exporter,
+                      struct capacity_exporter_rates *own) {
     if (!capacity_is_rdbms(exporter)) {
-        return 0;
+        return;
     }
     struct rdbms_options options = rdbms_options_parse(exporter->args_json);
     if (options.wait == RDBMS_WAIT_REPLICAS) {
         wg_time lag = scenario->services[exporter->service - 1].replication_lag;
-        return in_seconds(lag + options.polling_interval);
+        own->poll = in_seconds(options.polling_interval);
+        own->wait = in_seconds(lag) + own->poll;
+    } else if (options.wait == RDBMS_WAIT_DELAY) {
+        own->wait = in_seconds(options.delay);
     }
-    return options.wait == RDBMS_WAIT_DELAY ? in_seconds(options.delay) : 0;
 }
 
 static void measure(struct capacity_bench *bench, double horizon, struct capacity_probe *first,
@@ -367,7 +389,7 @@ static void measure(struct capacity_bench *bench, double horizon, struct capacit
     }
     read_state(first, ran ? second : NULL, rates);
     measure_sinks(bench, first);
-    if (rates->exported > 0 && capacity_has_known_service(bench->scenario)) {
+    if (rates->exported > 0 && capacity_has_known_service(bench->scenario, rates)) {
         measure_buffer(bench);
     }
 }
@@ -389,7 +411,7 @@ int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64
         return CLI_INTERNAL;
     }
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
-        ret_rates->exporters[e].wait = acknowledgement_wait(scenario, &scenario->exporters[e]);
+        read_wait(scenario, &scenario->exporters[e], &ret_rates->exporters[e]);
     }
     measure(&bench, (double)horizon / 1e9, &first, &second);
     if (ret_rates->known && bench.status == CLI_OK) {

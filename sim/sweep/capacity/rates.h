@@ -5,10 +5,13 @@
 #include "reports/growth.h"
 #include "sim/world/spec/scenario.h"
 
+#define CAPACITY_NOTABLE_REJECTIONS 0.01
+
 struct capacity_exporter_rates {
     double records; /* that it accepts, per partition */
     double lag;     /* the longest usual time from a commit to its sink */
     double wait;    /* from there to the acknowledgement, which waits for a database's replicas */
+    double poll;    /* the part of `wait` that is the interval between two polls */
     struct wg_growth sink; /* borrows the exporter's name from the scenario */
 };
 
@@ -39,6 +42,19 @@ struct capacity_rates {
 int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64_t budget_ns,
                      struct capacity_rates *ret_rates);
 void capacity_rates_done(struct capacity_rates *rates);
+
+/* False if the exporter's filters were measured to pass hardly any records. */
+bool capacity_receives_records(const struct sim_scenario *scenario,
+                               const struct capacity_rates *rates, uint32_t exporter);
+/* Whether an outage of the services is known to stop a built-in exporter. Other exporters may drop
+ * or buffer records. */
+bool capacity_has_known_service(const struct sim_scenario *scenario,
+                                const struct capacity_rates *rates);
+
+static inline bool capacity_is_at_write_limit(const struct sim_cluster_options *cluster,
+                                              const struct capacity_rates *rates) {
+    return cluster->write_limit.enabled != 0 && rates->rejected >= CAPACITY_NOTABLE_REJECTIONS;
+}
 
 /* Replicas are dealt to brokers in turn, and replica 0 leads. Partitions count from 0 here. */
 static inline uint32_t capacity_broker_of(const struct sim_cluster_options *cluster,

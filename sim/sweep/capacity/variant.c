@@ -116,19 +116,8 @@ bool capacity_is_rdbms(const struct sim_exporter_options *exporter) {
     return exporter->type != NULL && strcmp(exporter->type, "rdbms") == 0;
 }
 
-bool capacity_has_known_service(const struct sim_scenario *scenario) {
-    for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        const char *type = scenario->exporters[i].type;
-        if (type != NULL && (strcmp(type, "elasticsearch") == 0 || strcmp(type, "camunda") == 0 ||
-                             strcmp(type, "rdbms") == 0)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void capacity_variant_outage(struct capacity_variant *variant, wg_time at, wg_time duration) {
-    bool has_service = capacity_has_known_service(&variant->scenario);
+void capacity_variant_outage(struct capacity_variant *variant, bool has_service, wg_time at,
+                             wg_time duration) {
     uint32_t kind = (uint32_t)sim_fault_find(has_service ? "service.refused" : "exporter.error");
     variant->fault = (struct sim_fault_options){
         .kind = kind, .trigger = SIM_AT, .at = at, .duration = duration, .exporter = -1};

@@ -26,16 +26,14 @@ double capacity_variant_rate(const struct capacity_variant *variant);
 void capacity_variant_load(struct capacity_variant *variant, wg_time until, double factor);
 /* At most two. */
 void capacity_variant_step(struct capacity_variant *variant, wg_time at, enum wg_admin_kind action);
-/* An outage that stops all exporters. */
-void capacity_variant_outage(struct capacity_variant *variant, wg_time at, wg_time duration);
+/* An outage that stops all exporters: of their services, or else of their export calls. */
+void capacity_variant_outage(struct capacity_variant *variant, bool has_service, wg_time at,
+                             wg_time duration);
 /* Writes it and its BPMN files. `heading` is made of comment lines. False with errno set. */
 bool capacity_variant_write(const struct capacity_variant *variant, const char *heading,
                             const char *path);
 
 bool capacity_is_rdbms(const struct sim_exporter_options *exporter);
-/* Whether a built-in exporter is known to wait for its service. Others may drop or buffer records,
- * so an outage makes their export calls fail instead. */
-bool capacity_has_known_service(const struct sim_scenario *scenario);
 /* Not faults that only slow a sink down, or that reject only some requests or documents. */
 bool capacity_is_outage(const struct sim_fault_options *fault);
 /* The longest outage of a sink or pause of exporting in the scenario; 0 if it has none. */

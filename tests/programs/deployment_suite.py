@@ -621,6 +621,7 @@ def a_file_that_is_read_in_part_says_so_first():
         ("second cluster, at west", {"east": values, "west": values}),
         ("further values", {"kind": "Application", "spec": {"source": source}}),
         ("global values at data.a", yaml.safe_dump_all([values, config_map])),
+        ("global values at items[1]", {"kind": "List", "items": [values, config_map]}),
         ("places: zeebe.clusterSize", {**values, "orchestration": {"pvcSize": "9Gi"}}),
         ("zeebe.pvcSize", {"zeebe": {"pvcSize": "${SIZE}"}}),
         ("mounted at", {"zeebe": {"extraVolumeMounts": [{"mountPath": "/a/application.yml"}]}}),

@@ -346,13 +346,15 @@ static void visit_members(struct search *search, json_t *node, int depth) {
 /* `global` alone does not show to which chart a ConfigMap belongs, so it is only reported. */
 static void visit_text(struct search *search, const char *text, int depth) {
     bool has_brokers = mentions_brokers(text);
-    bool is_config_map = strncmp(place(search), "data.", strlen("data.")) == 0;
+    bool is_config_map = strstr(text_terminate(&search->path), ".data.") != NULL;
     if (!has_brokers && !(is_config_map && strstr(text, "global") != NULL)) {
         return;
     }
     json_t *root = parse(search, text, has_brokers && strcasestr(place(search), "values") != NULL);
+    json_t *earlier = search->found;
     visit(search, has_brokers && !is_application(root) ? root : NULL, NULL, depth + 1);
-    if (is_config_map && search->found == NULL && has_global_values(root)) {
+    if (is_config_map && has_global_values(root) && !has_broker_values(root) &&
+        search->found == earlier) {
         sim_deployment_note(search->container->deployment, SIM_NOTE_UNREAD,
                             "the global values at %.100s in %s, which may belong to another chart",
                             place(search), search->file);

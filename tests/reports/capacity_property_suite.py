@@ -4,6 +4,7 @@ A figure is within 15 %, one segment or one retry interval. A range contains the
 some run reaches half of its upper end. WAGGLE_CAPACITY_SEEDS=100-120 draws other deployments."""
 
 import json
+import math
 import os
 import re
 import statistics
@@ -78,18 +79,19 @@ class Property(CapacityCase):
         text = re.sub(r"(?m)^faults:\n( .*\n)+", f"faults: [{faults}]\n", text)
         return re.sub(r"until: \w+", f"until: {round(1000 * until)}ms", text)
 
-    def check_full_range(self, full):
-        """A run whose disks outlast its load shows only that they are not full before."""
-        limits = self.said["full_without_outage_range"]
-        end = self.said["exact_run"]["outage_at_ns"] or self.said["exact_run"]["load_ns"]
-        times = [end if full is None else min(full, end)]
-        print(f"  full without outage: estimate {limits}, run {full}")
-        self.assertGreaterEqual(times[0], limits["min_ns"])
-        if limits["max_ns"] is not None:
-            text = self.with_faults(self.exact, "", 1.1 * limits["max_ns"] / SECOND)
-            while 2 * max(times) < limits["max_ns"] and len(times) < SEEDS_TRIED:
-                times.append(self.simulate(text, "--seed", len(times))["usage"]["full"]["from_ns"])
-            self.bounds("full without outage", limits["max_ns"], times)
+    def check_full_range(self):
+        """Without an upper end, the disks may outlast a run."""
+        low, high = (self.said["full_without_outage_range"][key] for key in ("min_ns", "max_ns"))
+        estimate, times = self.said["full_without_outage_ns"], []
+        self.assertGreaterEqual(low, estimate / 4)
+        text = self.with_faults(self.exact, "", 1.1 * (high or estimate) / SECOND)
+        while not times or (high and 2 * max(times) < high and len(times) < SEEDS_TRIED):
+            full = self.simulate(text, "--seed", len(times))["usage"]["full"]
+            times.append(full["from_ns"] if full else math.inf)
+        print(f"  full without outage: estimate {low} to {high}, runs {times}")
+        self.assertGreaterEqual(min(times), low)
+        if high:
+            self.bounds("full without outage", high, times)
 
     def check_safe_outage(self):
         """It begins at another time than the exact run's, and has other snapshot times."""
@@ -138,7 +140,8 @@ class Property(CapacityCase):
         full = usage["full"] and max(0, usage["full"]["from_ns"])
         self.assertEqual(said["rejects_from_start"], full is not None and full < SECOND)
         if said["full_without_outage_range"]:
-            self.check_full_range(full)
+            self.assertGreaterEqual(full or math.inf, said["full_without_outage_range"]["min_ns"])
+            self.check_full_range()
         elif said["full_without_outage_ns"] is not None:
             self.close("full without outage", said["full_without_outage_ns"], full, self.time_unit)
         elif said["longest_outage_ns"] is not None:

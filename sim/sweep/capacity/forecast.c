@@ -10,9 +10,6 @@
 #define LONGEST_OUTAGE (36500 * DAY)
 #define AFTER_SNAPSHOT 5.0 /* at which the outage of the exact run ends */
 #define MOST_CYCLES 12.0
-#define SPEED_ERROR 0.03 /* of the measured export rate over the load */
-#define BACKPRESSURE_ERROR 0.1
-#define NOTABLE_RANGE 0.15 /* of a figure */
 #define PREDICTABLE_SEGMENTS 7.0 /* after more, it is unknown when a segment ends */
 
 /* A replica deletes its old snapshot only after it has written the new one. */
@@ -107,31 +104,6 @@ static double safe_outage(const struct capacity_model *m, const struct capacity_
 
 static bool has_slow_backups(const struct capacity_model *m) {
     return capacity_upload_time(m, 0) > m->backup_every / 2;
-}
-
-/* Under backpressure, the load that is accepted changes as unfinished instances accumulate. */
-static double speed_error(const struct capacity_model *m) {
-    return SPEED_ERROR + least(m->rates->rejected, BACKPRESSURE_ERROR);
-}
-
-/* Gives a range if chance in the load (two standard deviations), or a small error in the export
- * rate, moves the time at which the disks are full by a large step. */
-static void forecast_full_range(const struct capacity_model *m, struct capacity_forecast *f) {
-    struct capacity_model less = *m, more = *m;
-    double spread = 2 * m->period / square_root(most(1, m->period * m->rates->instances));
-    double segments = round_up(capacity_segments_in(m, spread));
-    less.room -= segments * m->rates->replicas * m->segment;
-    more.room += segments * m->rates->replicas * m->segment;
-    less.speed *= 1 - speed_error(m);
-    more.speed = m->speed * (1 + speed_error(m)) + 1 / m->rates->records; /* it was rounded down */
-    double earliest = capacity_first_full(&less, 0, f->full_without_outage);
-    double latest = capacity_first_full(&more, 0, LONGEST_OUTAGE);
-    double usual = 2 * segments / capacity_segments_in(m, 1) + m->period / 4;
-    if (latest - earliest > most(usual, NOTABLE_RANGE * f->full_without_outage)) {
-        f->is_borderline = true;
-        f->full_earliest = earliest;
-        f->full_latest = latest < LONGEST_OUTAGE ? latest : CAPACITY_NEVER;
-    }
 }
 
 /* The longest of the usual schedules with which the disks last; 0 if there is none. */
@@ -261,8 +233,8 @@ struct capacity_forecast capacity_forecast_of(const struct sim_scenario *scenari
         f.sized_at = most(rates->snapshot_growth > 0 ? in_seconds(capacity_load_end(scenario)) : 0,
                           rates->keeps_waiting ? 0 : rates->lifetime);
         forecast(&m, &f);
-        if (f.full_without_outage > 0) {
-            forecast_full_range(&m, &f);
+        if (f.full_without_outage > 0 && !f.rejects_from_start) {
+            capacity_forecast_full_range(&m, &f);
         }
         aftermath = aftermath_of(&m, f.outage);
         capacity_model_done(&m);

@@ -232,6 +232,7 @@ def without_tracing_nothing_runs_without_consent():
     done = harness.execute(
         os.environ["WITHOUT_PTRACE"],
         *(harness.WAGGLE, "run", scenario(exporter(redis().url)), "--out", harness.new_folder()),
+        variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
     )
     assert done.returncode == 2 and "without tracing" in done.stderr, done
     assert redis().is_as_before()

@@ -12,6 +12,14 @@ start_job() {
     background_jobs="$background_jobs $! "
 }
 
+# The same with the lowest priority. Where Linux schedules the job as a group of its own
+# (autogroups), nice alone has no effect.
+start_idle_job() {
+    job_log=$1
+    shift
+    start_job "$job_log" sh -c '(echo 19 >/proc/self/autogroup) 2>/dev/null; exec nice -n 19 "$@"' sh "$@"
+}
+
 # finish_job ID LOG: waits for the job, prints its log and returns its exit code.
 finish_job() {
     wait "$1" && job_status=0 || job_status=$?

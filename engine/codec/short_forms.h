@@ -71,6 +71,7 @@ static inline void short_write_name(const struct wg_property *p, struct wg_write
         return;
     }
     out->at = at + 1 + p->name_len;
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a writer with room has a pointer */
     at[0] = (uint8_t)(0xa0u | p->name_len);
     memcpy(at + 1, p->name, WG_PROPERTY_NAME_ROOM); /* a constant size is much faster */
 }

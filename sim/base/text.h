@@ -24,6 +24,7 @@ static inline text_view text_between(const char *from, const char *to) {
     return (text_view){from, (uint64_t)(to - from)};
 }
 static inline bool text_equal(text_view a, text_view b) {
+    /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): only an empty view has no pointer */
     return a.len == b.len && (a.len == 0 || memcmp(a.ptr, b.ptr, a.len) == 0);
 }
 static inline bool text_is(text_view view, const char *chars) {

@@ -46,10 +46,10 @@ struct kit_injection {
 struct kit_family {
     const char *name, *expected, *advice;
     enum kit_claim claim;
-    /* A point counts as tried only if its fault took effect, and its run also meets these. */
-    struct kit_condition conditions[KIT_CONDITIONS_MAX];
     /* Each point waits for a client's timeout in real time: only so many by default. 0 = none. */
     uint32_t slow_points;
+    /* A point counts as tried only if its fault took effect, and its run also meets these. */
+    struct kit_condition conditions[KIT_CONDITIONS_MAX];
     struct kit_injection injections[KIT_INJECTIONS_MAX]; /* up to the first without an event */
 };
 

@@ -49,7 +49,7 @@ static struct kit_entry *append(struct kit_entry *end, const char *wanted) {
         } else {
             entry.family = &kit_families[i - kit_case_count()];
         }
-        const char *name = entry.single != NULL ? entry.single->name : entry.family->name;
+        const char *name = entry.family != NULL ? entry.family->name : entry.single->name;
         if (wanted == NULL ? !kit_is_quick_case(name) : strcmp(name, wanted) == 0) {
             *end++ = entry;
         }

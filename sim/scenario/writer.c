@@ -100,6 +100,7 @@ static uint64_t number_at(const struct type *type, const void *value) {
 
 /* An unset number has all bits set, or is a zero that the key does not accept. */
 static bool is_set(const struct sim_field *field, const struct type *type, const void *value) {
+    uint64_t all_bits = type->bytes == sizeof(uint32_t) ? UINT32_MAX : UINT64_MAX;
     switch (type->form) {
     case LATENCY:
         return true;
@@ -111,7 +112,7 @@ static bool is_set(const struct sim_field *field, const struct type *type, const
     case SERVICE:
         return number_at(type, value) != 0;
     default:
-        return number_at(type, value) != UINT64_MAX >> (64 - 8 * type->bytes) &&
+        return number_at(type, value) != all_bits &&
                (number_at(type, value) != 0 || field->min == 0);
     }
 }

@@ -195,7 +195,7 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
         errno = EPERM;
         return -1;
     }
-    if (!sim_traced_files_traces(files, exporter)) {
+    if (files == NULL || !sim_traced_files_traces(files, exporter)) {
         return sim_child_start(options);
     }
     struct sim_file_owner *owner = sim_must_alloc(sizeof *owner);

@@ -159,8 +159,10 @@ void sim_db_state_add(void *self, const char *table, const struct sim_db_cell *c
         }
         text_add(state->out, separator);
         put_on_one_line(state->out, text_of(cell->name));
-        text_add(state->out, cell->value.ptr != NULL ? "=" : "");
-        put_on_one_line(state->out, cell->value);
+        if (cell->value.ptr != NULL) {
+            text_add(state->out, "=");
+            put_on_one_line(state->out, cell->value);
+        }
         separator = " | ";
     }
     text_add(state->out, "\n");

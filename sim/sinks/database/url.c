@@ -107,7 +107,7 @@ const char *sim_db_url_parse(const char *text, struct sim_db_url *ret_url) {
     if (authority != NULL) {
         find_server(text_between(text, authority), ret_url);
     }
-    if (ret_url->server == NULL) {
+    if (authority == NULL || ret_url->server == NULL) {
         return "it must start with postgresql://, redis://, mysql://, mariadb://, mongodb:// or "
                "kafka://";
     }

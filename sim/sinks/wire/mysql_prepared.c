@@ -167,6 +167,7 @@ void sim_mysql_restore_types(struct sim_wire_session *session, struct text *payl
         text_room(payload, from.types_len);
         char *types = payload->ptr + to.types_at;
         memmove(types + from.types_len, types, payload->len - to.types_at);
+        /* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): it has types, so is not empty */
         memcpy(types, earlier.ptr + from.types_at, from.types_len);
         payload->ptr[to.flag_at] = (char)(payload->ptr[to.flag_at] | to.flag);
         payload->len += from.types_len;

@@ -17,6 +17,7 @@ struct sim_pg_step {
 
 static void add_step(struct sim_pg_image *image, const char *sql, struct text rows) {
     image->steps =
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): sim_pg_image_free clears the pointer */
         sim_must_grow(image->steps, &image->capacity, image->count + 1, sizeof *image->steps);
     image->steps[image->count++] = (struct sim_pg_step){sim_must_copy(sql), rows};
 }

@@ -54,21 +54,20 @@ def the_card_finds_mistakes_in_handling_errors():
         assert marks[name]["happened"].startswith(f"{invariant} (blame: plugin)"), marks[name]
 
 
+def passes_with_all_seeds(exporter):
+    passes(exporter)
+    for seed in harness.FURTHER_SEEDS:
+        passes(exporter, "--only", DATABASE_CASES, "--seed", seed)
+
+
 @case
 def pymysql_passes_the_whole_card():
-    passes(pymysql(url()))
+    passes_with_all_seeds(pymysql(url()))
 
 
 @case
 def libmariadb_passes_the_whole_card():
-    passes(libmariadb(url()))
-
-
-@case
-def further_seeds_raise_no_false_alarm():
-    for exporter, seeds in ((pymysql(url()), 3), (libmariadb(url()), 20)):
-        for seed in range(2, seeds + 1):
-            passes(exporter, "--only", DATABASE_CASES, "--seed", seed)
+    passes_with_all_seeds(libmariadb(url()))
 
 
 if __name__ == "__main__":

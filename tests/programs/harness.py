@@ -19,6 +19,8 @@ WAGGLE = str(Path("".join(sys.argv[1:2])).resolve())  # scripts that only build 
 SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
+# For the database cases, after the whole card has run with one seed. Each takes a minute or more.
+FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_TEST_SEEDS", "0")))
 CASES: list[Callable[[], None]] = []
 
 

@@ -60,9 +60,9 @@ def card(exporter, *options):
     return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
 
-def passes(exporter, seeds=3):
+def passes(exporter):
     """The whole card, and its database cases with further seeds."""
-    for seed in range(1, seeds + 1):
+    for seed in (1, *harness.FURTHER_SEEDS):
         marks = card(exporter, "--seed", seed, *(["--only", DATABASE_CASES] if seed > 1 else []))
         failed = [mark for mark in marks.values() if mark["verdict"] not in ("passed", "skipped")]
         assert not failed, (seed, failed)
@@ -75,7 +75,7 @@ def passes(exporter, seeds=3):
 def libpq_passes():
     args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
     library = os.environ["WAGGLE_POSTGRES_EXPORTER"]
-    passes({"path": library, "isolate": "process", "args": args, "sink": postgres()}, seeds=20)
+    passes({"path": library, "isolate": "process", "args": args, "sink": postgres()})
 
 
 @case
@@ -93,7 +93,7 @@ def redis_py_passes():
     modules = f"{python_packages.install('redis==8.2.1')}:{HERE.parent / 'kit'}"
     command = [sys.executable, str(HERE / "to_redis_py.py")]
     environment = {"PYTHONPATH": modules, "PYTHONPYCACHEPREFIX": str(harness.new_folder())}
-    passes({"type": "stdio", "command": command, "environment": environment, **redis()}, seeds=20)
+    passes({"type": "stdio", "command": command, "environment": environment, **redis()})
 
 
 @case

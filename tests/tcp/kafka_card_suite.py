@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
-"""The report card for exporters that write to a real Kafka. WAGGLE_TEST_SEEDS is the number of
-further seeds for the database cases; each takes a minute or more. Each run leaves a topic, and the
+"""The report card for exporters that write to a real Kafka. Each run leaves a topic, and the
 broker's memory holds those of about 20 cards."""
 
 import json
-import os
 import shlex
 
 from kafka_runs import broker, exporter
@@ -12,7 +10,6 @@ from tcp_runs import harness
 
 case = harness.case
 DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload"
-SEEDS = int(os.environ.get("WAGGLE_TEST_SEEDS", "0"))
 LARGEST = 8 << 20  # for the case huge-record
 AT_LEAST_ONCE = {"enable.idempotence": False}
 FEW_RETRIES = {"retries": 1, "enable.idempotence": False, "linger.ms": 20}
@@ -56,7 +53,7 @@ def loses_records(program):
 def librdkafka_passes():
     program = with_own_topic("librdkafka", settings=AT_LEAST_ONCE)
     passes_whole_card(program)
-    passes_database_cases(program, range(1, SEEDS + 1))
+    passes_database_cases(program, harness.FURTHER_SEEDS)
 
 
 @case
@@ -65,7 +62,7 @@ def kafka_python_passes():
     slow_checksums = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
     huge = card(with_own_topic("kafka-python", settings=slow_checksums), "--only", "huge-record")
     assert huge["huge-record"]["verdict"] == "passed", huge
-    passes_database_cases(with_own_topic("kafka-python"), range(1, SEEDS + 1))
+    passes_database_cases(with_own_topic("kafka-python"), harness.FURTHER_SEEDS)
 
 
 @case

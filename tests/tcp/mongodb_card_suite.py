@@ -63,11 +63,7 @@ def passes(cases, required):
 def correct_exporters_pass_the_whole_card():
     for exporter in (with_libmongoc(), with_pymongo("transaction")):
         passes(card(exporter), (*DATABASE_CASES, *BROKEN_CONNECTIONS, "each-stall", "long-outage"))
-
-
-@case
-def libmongoc_passes_the_database_cases_with_20_seeds():
-    for seed in range(1, 21):
+    for seed in harness.FURTHER_SEEDS:
         passes(card(with_libmongoc(), "--seed", seed, only=DATABASE_CASES), DATABASE_CASES)
 
 

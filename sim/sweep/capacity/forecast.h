@@ -23,7 +23,7 @@ struct capacity_forecast {
     bool rejects_from_start;    /* even empty logs leave too little free space */
     bool is_overloaded;         /* exporting is slower than the load */
     bool has_slow_backups;      /* each upload enlarges the next, which is not modelled */
-    bool is_borderline;         /* a small change in the load moves `full_without_outage` far */
+    bool is_borderline;         /* chance moves `full_without_outage` far */
     double full_earliest, full_latest; /* the range of `full_without_outage` in that case */
     bool is_unguarded;          /* leaders run out of segments before they reject commands */
     double held[CAPACITY_HOLDERS]; /* the longest that each keeps a record, without an outage */

@@ -24,6 +24,14 @@ static double leaders_of(const struct capacity_model *m) {
     return round_down((double)m->rates->replicas / m->cluster->replication_factor);
 }
 
+void capacity_align_snapshots(struct capacity_model *m, double first) {
+    double leaders = leaders_of(m);
+    m->replicas[0] = (struct capacity_replica){0, true, first, leaders};
+    m->replicas[1] = (struct capacity_replica){0, false, first - ELECTION,
+                                               m->rates->replicas - leaders};
+    m->replica_count = 2;
+}
+
 /* Unless their times are known, all replicas of the fullest broker take snapshots at once. */
 static void place_replicas(struct capacity_model *m) {
     uint32_t factor = m->cluster->replication_factor, count = m->cluster->partitions * factor;
@@ -36,11 +44,7 @@ static void place_replicas(struct capacity_model *m) {
         }
         return;
     }
-    double first = least(60, m->period), leaders = leaders_of(m);
-    m->replicas[0] = (struct capacity_replica){0, true, first, leaders};
-    m->replicas[1] = (struct capacity_replica){0, false, first - ELECTION,
-                                               m->rates->replicas - leaders};
-    m->replica_count = 2;
+    capacity_align_snapshots(m, least(60, m->period));
 }
 
 struct capacity_model capacity_model_of(const struct sim_scenario *scenario,

@@ -36,6 +36,8 @@ struct capacity_model {
 struct capacity_model capacity_model_of(const struct sim_scenario *scenario,
                                         const struct capacity_rates *rates);
 void capacity_model_done(struct capacity_model *m);
+/* Lets all replicas take their first snapshot at that time. Overwrites the first two `replicas`. */
+void capacity_align_snapshots(struct capacity_model *m, double first);
 
 /* Not rounded. */
 double capacity_segments_in(const struct capacity_model *m, double time);

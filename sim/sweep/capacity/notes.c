@@ -145,9 +145,9 @@ static void add_cluster_notes(struct capacity_answer *answer) {
             "the disks can fill up while exporters catch up, which stops the load");
     }
     if (f->is_borderline && !f->is_overloaded) {
-        add(answer, "random arrivals", (effects){SAME, ANY, SAME, SAME, SAME},
-            "instances arrive at random, which decides when the disks are full, and whether a "
-            "snapshot frees space just before");
+        add(answer, "random timing", (effects){SAME, ANY, SAME, SAME, SAME},
+            "instances arrive and snapshots begin at random times, which decides when the disks "
+            "are full");
     }
     if (f->has_slow_backups) {
         add(answer, "cluster.backup.bandwidth", more_disk,

@@ -175,7 +175,10 @@ def an_endless_value_is_rejected(bench):
     for beginning in ['{"a":"', '{"a":', '{"a":"""', "{\u201ca\u201d:"]:
         command = ["sh", "-c", feed, bench.binary, beginning]
         done = subprocess.run(command, capture_output=True, check=False)
-        assert (done.returncode, done.stderr) == (2, b"waggle: -:1: a value is too large\n"), done
+        reason = b"a value is too large"
+        if beginning.endswith('"""'):  # not JSON, so the limit for input without records applies
+            reason = b"no record was found in the first 64 MiB or 5 million lines"
+        assert (done.returncode, done.stderr) == (2, b"waggle: -:1: " + reason + b"\n"), done
 
 
 CASES = [

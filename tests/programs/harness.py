@@ -20,7 +20,7 @@ SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 # For the database cases, after the whole card has run with one seed. Each takes a minute or more.
-FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_TEST_SEEDS", "0")))
+FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_CARD_SEEDS", "0")))
 CASES: list[Callable[[], None]] = []
 
 

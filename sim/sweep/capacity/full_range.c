@@ -25,7 +25,8 @@ static double first_full_with(const struct capacity_model *m, double load_factor
 
 /* Whose arrivals fill the disks: those that are still in the logs, or all if a backlog grows. */
 static double deciding_time(const struct capacity_model *m, const struct capacity_forecast *f) {
-    double full = f->full_without_outage, logs = m->room - capacity_snapshots_at(m, full);
+    double full = f->full_without_outage;
+    double logs = m->room - capacity_snapshots_at(m, full - m->period / 2);
     return f->is_overloaded ? full : least(full, logs / m->rates->replicas / m->rates->log_bytes);
 }
 

@@ -127,6 +127,7 @@ function liveBytes() {
   setFlagsFromString("--expose-gc");
   collectGarbage ??= runInNewContext("gc");
   collectGarbage();
+  collectGarbage(); // waits for the buffers that the first collection frees in the background
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
 }

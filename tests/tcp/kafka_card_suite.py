@@ -59,8 +59,8 @@ def librdkafka_passes():
 @case
 def kafka_python_passes():
     passes_whole_card(with_own_topic("kafka-python"), "--skip", "huge-record")
-    slow_checksums = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
-    huge = card(with_own_topic("kafka-python", settings=slow_checksums), "--only", "huge-record")
+    long_timeouts = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
+    huge = card(with_own_topic("kafka-python", settings=long_timeouts), "--only", "huge-record")
     assert huge["huge-record"]["verdict"] == "passed", huge
     passes_database_cases(with_own_topic("kafka-python"), harness.FURTHER_SEEDS)
 

@@ -31,7 +31,8 @@ PATIENT = {"request.timeout.ms": 1000, "delivery.timeout.ms": 1500}
 @functools.cache
 def libraries():
     """Makes them importable here, and returns the environment for an exporter."""
-    requirements = ("confluent-kafka==2.16.2", "kafka-python==3.0.13")
+    # Without crc32c, kafka-python's checksum of a large batch can take longer than SHORT_DELAYS.
+    requirements = ("confluent-kafka==2.16.2", "kafka-python==3.0.13", "crc32c==2.9.post0")
     folders = [str(python_packages.install(each)) for each in requirements]
     sys.path += folders
     return {"PYTHONPATH": os.pathsep.join(folders)}

@@ -339,13 +339,19 @@ def a_time_budget_stops_and_the_rest_is_skipped(b):
     assert re.search(r"\n1 passed, 0 failed, 29 skipped\n$", out), out
 
 
+def wait_for_a_passed_run(process, ledger):
+    while not (os.path.exists(ledger) and '"verdict":"passed"' in Path(ledger).read_text()):
+        assert process.poll() is None, process.communicate()
+        time.sleep(0.05)
+
+
 @case
 def interrupts_end_with_a_partial_result(b):
     b.write("slow")
     for number, code in ((signal.SIGINT, 130), (signal.SIGTERM, 143)):
         process = subprocess.Popen([b.binary, "run", ".", "--seeds", "40", "-j", "1", "--format", "json", "--out",
                                     f"out{code}"], cwd=b.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        time.sleep(2.5)
+        wait_for_a_passed_run(process, os.path.join(b.folder, f"out{code}", "ledger.ndjson"))
         process.send_signal(number)
         out, _ = process.communicate(timeout=30)
         assert process.returncode == code, process.returncode

@@ -185,6 +185,14 @@ add_subdirectory(sim/base) # exporters and reports use it too
 add_subdirectory(exporters)
 add_subdirectory(reports)
 add_subdirectory(sim)
+if(WG_SANITIZE AND NOT WG_FUZZ)
+  # Tests spend little time in these, and without optimisation they compile twice as fast.
+  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_kit
+                  sim_real_sink sim_shrink sim_spring sim_storage_checks sim_store sim_swarm sim_sweep
+                  sim_tcp_proxy sim_tools_backup sim_tools_formats wg_audit wg_dumps wg_html wg_import wg_reports)
+    target_compile_options(${library} PRIVATE -O0)
+  endforeach()
+endif()
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 set_property(GLOBAL PROPERTY WG_PRODUCT_LIBRARIES ${libraries})
 add_subdirectory(packaging)

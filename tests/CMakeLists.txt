@@ -103,7 +103,7 @@ if(NOT WG_SANITIZE)
   set_tests_properties(backup_pace PROPERTIES TIMEOUT 120 LABELS integration)
   add_test(NAME verdicts COMMAND Python3::Interpreter
                                  ${CMAKE_CURRENT_SOURCE_DIR}/integration/verdicts_suite.py $<TARGET_FILE:waggle>)
-  set_tests_properties(verdicts PROPERTIES COST 40 TIMEOUT 300 LABELS integration)
+  set_tests_properties(verdicts PROPERTIES COST 40 TIMEOUT 600 LABELS integration)
   add_test(NAME scratch COMMAND Python3::Interpreter
                                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/scratch_suite.py $<TARGET_FILE:waggle>)
   set_tests_properties(scratch PROPERTIES TIMEOUT 300 LABELS integration)

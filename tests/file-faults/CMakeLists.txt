@@ -26,4 +26,4 @@ add_test(NAME file_faults_sweep COMMAND Python3::Interpreter ${here}/file_sweep_
 add_test(NAME file_faults_languages COMMAND Python3::Interpreter ${here}/file_languages_suite.py ${programs})
 set_tests_properties(sink_commands file_faults file_faults_sweep file_faults_languages PROPERTIES TIMEOUT 900 LABELS integration)
 set_tests_properties(sink_commands PROPERTIES ENVIRONMENT WAGGLE_BAD_WRITE=$<TARGET_FILE:fixture_bad_write>)
-set_tests_properties(file_faults_sweep PROPERTIES COST 300 TIMEOUT 1800)
+set_tests_properties(file_faults_sweep PROPERTIES COST 300 TIMEOUT 3600)

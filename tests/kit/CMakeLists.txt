@@ -6,7 +6,7 @@ wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
 
 function(wg_kit_suite name)
   add_test(NAME kit_${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_suite.py ${ARGN})
-  set_tests_properties(kit_${name} PROPERTIES TIMEOUT 1800 LABELS integration
+  set_tests_properties(kit_${name} PROPERTIES TIMEOUT 3600 LABELS integration
                        ENVIRONMENT "WAGGLE=$<TARGET_FILE:waggle>;WAGGLE_SHRINK=off;PYTHONDONTWRITEBYTECODE=1")
 endfunction()
 

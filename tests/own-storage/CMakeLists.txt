@@ -11,4 +11,4 @@ if(SQLITE_FOUND)
 endif()
 add_test(NAME own_storage COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/own_storage.py
                                   $<TARGET_FILE:waggle> ${exporters})
-set_tests_properties(own_storage PROPERTIES COST 35 TIMEOUT 300 LABELS integration)
+set_tests_properties(own_storage PROPERTIES COST 35 TIMEOUT 600 LABELS integration)

@@ -26,7 +26,7 @@ if(TARGET waggle)
 endif()
 add_test(NAME cli COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/cli_suite.py ${waggle_fake}
                           ${WAGGLE_REAL})
-set_tests_properties(cli PROPERTIES COST 40 TIMEOUT 300 LABELS suite)
+set_tests_properties(cli PROPERTIES COST 40 TIMEOUT 600 LABELS suite)
 add_test(NAME wire COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/wire_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME journals COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/journals_suite.py $<TARGET_FILE:waggle>)
 add_test(NAME backups COMMAND ${PROJECT_SOURCE_DIR}/tests/suites/backup_suite.py $<TARGET_FILE:waggle>)

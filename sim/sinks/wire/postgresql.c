@@ -168,6 +168,9 @@ static struct statement recall(const struct named *slots, size_t count, text_vie
 }
 
 static struct statement next_statement(text_view sql, size_t *at) {
+    if (sql.len == 0) { /* a truncated message has no text to point into */
+        return (struct statement){0};
+    }
     const char *start = sql.ptr + *at;
     const struct sim_sql_verb *verb = sim_sql_next_statement(sql, at);
     return (struct statement){verb, sim_sql_shape(text_between(start, sql.ptr + *at))};

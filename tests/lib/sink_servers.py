@@ -3,9 +3,11 @@
 They end with the test process. If the server is not installed, the test is skipped."""
 
 import atexit
+import contextlib
 import functools
 import os
 import pwd
+import random
 import shutil
 import signal
 import socket
@@ -39,10 +41,16 @@ class Server:
         return done.stdout
 
 
+# Below Linux's ephemeral ports, which any connection could take before a slow server listens.
+_UNTRIED_PORTS = iter(random.Random().sample(range(10000, 32768), 2000))
+
+
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind((HOST, 0))
-        return int(probe.getsockname()[1])
+    for port in _UNTRIED_PORTS:
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind((HOST, port))
+            return port
+    raise RuntimeError("no free port was found")
 
 
 def _account() -> dict[str, Any]:

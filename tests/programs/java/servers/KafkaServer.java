@@ -39,6 +39,11 @@ final class KafkaServer {
       """;
 
   public static void main(String[] arguments) throws Exception {
+    // Kafka's threads would keep a server alive that never becomes ready.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
     String settings = SETTINGS.formatted(arguments[0], arguments[1])
         + String.join("\n", List.of(arguments).subList(3, arguments.length));
     String file = Files.writeString(Path.of("kafka.properties"), settings).toString();

@@ -340,7 +340,10 @@ def a_time_budget_stops_and_the_rest_is_skipped(b):
 
 
 def wait_for_a_passed_run(process, ledger):
+    deadline = time.monotonic() + 120
     while not (os.path.exists(ledger) and '"verdict":"passed"' in Path(ledger).read_text()):
+        if time.monotonic() > deadline:
+            process.kill()
         assert process.poll() is None, process.communicate()
         time.sleep(0.05)
 

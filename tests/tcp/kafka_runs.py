@@ -31,7 +31,7 @@ PATIENT = {"request.timeout.ms": 1000, "delivery.timeout.ms": 1500}
 @functools.cache
 def libraries():
     """Makes them importable here, and returns the environment for an exporter."""
-    # Without crc32c, kafka-python's checksum of a large batch can take longer than SHORT_DELAYS.
+    # Without crc32c, kafka-python's checksum of a large batch can outlast the timeouts above.
     requirements = ("confluent-kafka==2.16.2", "kafka-python==3.0.13", "crc32c==2.9.post0")
     folders = [str(python_packages.install(each)) for each in requirements]
     sys.path += folders

@@ -127,7 +127,7 @@ function liveBytes() {
   setFlagsFromString("--expose-gc");
   collectGarbage ??= runInNewContext("gc");
   collectGarbage();
-  collectGarbage(); // waits for the buffers that the first collection frees in the background
+  collectGarbage(); // waits until the first collection has freed its buffers in the background
   const { heapUsed, external } = process.memoryUsage();
   return heapUsed + external;
 }

@@ -10,12 +10,10 @@ import time
 
 from sweep_case import FULL, HERE, RED, ROOT, Case, cases, main
 
+# isort: split
+from sink_servers import free_port  # type: ignore
+
 DAEMONS = "/usr/sbin"
-
-
-def free_ports():
-    with socket.create_server(("127.0.0.1", 0)) as a, socket.create_server(("127.0.0.1", 0)) as b:
-        return a.getsockname()[1], b.getsockname()[1]
 
 
 class Slurm(Case):
@@ -38,7 +36,8 @@ class Slurm(Case):
         super().setUp()
         host, user = socket.gethostname().split(".")[0], getpass.getuser()
         text = (HERE / "slurm.conf.in").read_text()
-        text = text.format(host=host, user=user, ports=free_ports(), folder=self.folder)
+        ports = free_port(), free_port()
+        text = text.format(host=host, user=user, ports=ports, folder=self.folder)
         self.env["SLURM_CONF"] = str(self.write("slurm.conf", text))
         self.shell("mkdir controller node")
         self.write("munge.key-file", os.urandom(1024)).chmod(0o400)

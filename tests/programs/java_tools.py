@@ -1,5 +1,6 @@
 """The JDK, the Java host and what java/pom.xml fetches, each made ready when first needed."""
 
+import atexit
 import functools
 import os
 import shutil
@@ -79,5 +80,7 @@ def server(name, class_path, *arguments):
         process = subprocess.Popen(
             command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log
         )
+    atexit.register(process.wait)
+    atexit.register(process.kill)  # runs first, so that its folder can be removed
     assert b"ready\n" in process.stdout, (folder / "log").read_text()
     return process

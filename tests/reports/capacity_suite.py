@@ -51,6 +51,11 @@ class Capacity(CapacityCase):
         faults += "         { at: 4h, fault: service.error, probability: 5%, for: 5h }]\n"
         self.assertIn("after an outage of 3 h", self.capacity(SLOW + LOAD + SEARCH + faults))
 
+    def test_recovery_without_reserved_space_is_uncertain(self):
+        disk = "disk: { size: 64MiB, freeSpace: { processing: 0B, replication: 0B } }"
+        text = f"cluster: {{ exportRate: 150/s, {disk} }}\n" + LOAD + SEARCH
+        self.assertRegex(self.capacity(text, "--outage", "3h"), r"catch-up +possibly never after")
+
     def test_an_exporter_that_is_slower_than_the_load(self):
         text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
         answer = self.answer(text + LOAD + SEARCH)

@@ -94,6 +94,9 @@ static struct capacity_figure catch_up_figure(const struct capacity_forecast *f)
         wg_phrase_add(&detail, ", with large enough disks");
     } else if (f->catch_up_with_room >= 0 &&
                (f->fills_disk || f->catch_up < f->catch_up_with_room)) {
+        if (f->catch_up == CAPACITY_NEVER) { /* some clusters recover from a full disk */
+            value = wg_phrase("possibly never");
+        }
         wg_phrase_add(&detail, ", which fills the disks; %s with large enough disks",
                       capacity_time(f->catch_up_with_room).text);
     }

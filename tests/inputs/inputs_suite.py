@@ -172,13 +172,19 @@ def an_endless_value_is_rejected(bench):
     needs_full_tier_without_sanitizers(bench)
     limits = "ulimit -v 3500000; ulimit -t 120"
     feed = f"""{limits}; (printf %s "$1"; tr '\\0' 1 </dev/zero) | "$0" record encode"""
-    for beginning in ['{"a":"', '{"a":', '{"a":"""', "{\u201ca\u201d:"]:
+    # In the first record, a triple-quoted string reaches the limit for input without records.
+    after_a_record = json.dumps(RECORD) + '\n{"a":"""'
+    too_large = b"a value is too large"
+    for beginning, error in [
+        ('{"a":"', b"1: " + too_large),
+        ('{"a":', b"1: " + too_large),
+        ("{\u201ca\u201d:", b"1: " + too_large),
+        ('{"a":"""', b"1: no record was found in the first 64 MiB or 5 million lines"),
+        (after_a_record, b"2: " + too_large),
+    ]:
         command = ["sh", "-c", feed, bench.binary, beginning]
         done = subprocess.run(command, capture_output=True, check=False)
-        reason = b"a value is too large"
-        if beginning.endswith('"""'):  # not JSON, so the limit for input without records applies
-            reason = b"no record was found in the first 64 MiB or 5 million lines"
-        assert (done.returncode, done.stderr) == (2, b"waggle: -:1: " + reason + b"\n"), done
+        assert (done.returncode, done.stderr) == (2, b"waggle: -:" + error + b"\n"), done
 
 
 CASES = [

@@ -344,7 +344,8 @@ def wait_for_a_passed_run(process, ledger):
     while not (os.path.exists(ledger) and '"verdict":"passed"' in Path(ledger).read_text()):
         if time.monotonic() > deadline:
             process.kill()
-        assert process.poll() is None, ("no run passed in time", process.communicate(timeout=30))
+            raise AssertionError(("no run passed in time", process.communicate(timeout=30)))
+        assert process.poll() is None, ("the sweep ended early", process.communicate(timeout=30))
         time.sleep(0.05)
 
 

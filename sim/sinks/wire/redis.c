@@ -71,7 +71,7 @@ static size_t end_of_header(text_view bytes, size_t at, size_t *ret_number) {
     if (end == SIM_WIRE_INCOMPLETE) {
         return end;
     }
-    if (end - at < 4 || end - at > DIGITS_MAX + 3) {
+    if (end - at < 4 || end - at > DIGITS_MAX + 3 || bytes.ptr[end - 2] != '\r') {
         return SIM_WIRE_MALFORMED;
     }
     for (at++; at < end - 2; at++) {

@@ -280,6 +280,21 @@ static void the_types_of_a_rejected_execution_are_sent_with_the_next(void **stat
     }
 }
 
+static void an_execution_with_a_truncated_id_passes_unchanged(void **state) {
+    (void)state;
+    for (text_view execution = BYTES("\x17\7\0\0"); execution.len > 0; execution.len--) {
+        struct sim_wire_session session = {0};
+        log_in(&session, SIM_MYSQL_DEPRECATE_EOF);
+        request(&session, BYTES("\x16INSERT INTO t VALUES (1)"), SIM_WIRE_NO_FAULT);
+        deliver(&session, BYTES("\0\7\0\0\0\0\0\0\0\0\0\0"), 1, sim_wire_from_server);
+        session.to_server.len = 0;
+        request(&session, execution, SIM_WIRE_DEADLOCK);
+        expect(&session.to_server, execution, 0);
+        assert_int_equal(session.to_server.len, 0);
+        sim_wire_free(&session);
+    }
+}
+
 static void tls_and_compression_are_declined_only_on_request(void **state) {
     struct sim_wire_session declining = {.declines_tls = true}, encrypted = {0}, compressed = {0};
     (void)state;
@@ -319,6 +334,7 @@ int main(void) {
         cmocka_unit_test(a_real_error_of_an_earlier_statement_wins),
         cmocka_unit_test(the_error_for_a_long_request_continues_its_sequence),
         cmocka_unit_test(the_types_of_a_rejected_execution_are_sent_with_the_next),
+        cmocka_unit_test(an_execution_with_a_truncated_id_passes_unchanged),
         cmocka_unit_test(tls_and_compression_are_declined_only_on_request),
         cmocka_unit_test(other_servers_that_speak_first_pass_at_once),
     };

@@ -80,6 +80,9 @@ void sim_mysql_note_prepared(struct sim_mysql_state *state, struct sim_mysql_sta
 
 struct sim_mysql_statement *sim_mysql_statement_of(struct sim_mysql_state *state,
                                                    text_view payload) {
+    if (payload.len < 5) { /* the command and the ID */
+        return NULL;
+    }
     uint64_t id = sim_mysql_take_number(&payload, 5) >> 8;
     if (id == LATEST_ID) {
         return &state->latest;

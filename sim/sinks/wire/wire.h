@@ -3,7 +3,8 @@
  *
  * Invariants
  *  1. Unless an operation is rejected, TLS is declined, the server advertises its address or has
- *     lost its scripts, or there is a route, both streams pass unchanged.
+ *     lost its scripts, or there is a route, both streams pass unchanged. A MySQL connection is
+ *     closed if its pending responses need more than SIM_MYSQL_EXPECTED_MAX entries.
  *  2. A rejected operation leaves the real server in the state that the error implies.
  *  3. An operation holds nothing that the client wrote, so it cannot reveal credentials. */
 #ifndef SIM_WIRE_WIRE_H

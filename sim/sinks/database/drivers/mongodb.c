@@ -281,12 +281,33 @@ static bool list(void *self, struct sim_db_names *names, struct text *error) {
     return is_good;
 }
 
+/* Omits idle sessions: they outlive their connections, and every killed exporter leaves some. */
+static struct text command_to_list_connections(const char *application) {
+    struct text command = sim_mongodb_command("aggregate", NULL);
+    size_t pipeline = sim_bson_begin_field(&command, SIM_BSON_ARRAY, "pipeline");
+
+    size_t stage = sim_bson_begin_field(&command, SIM_BSON_DOCUMENT, "0");
+    size_t options = sim_bson_begin_field(&command, SIM_BSON_DOCUMENT, "$currentOp");
+    sim_bson_put_bool(&command, "allUsers", true);
+    sim_bson_put_bool(&command, "idleConnections", true);
+    sim_bson_put_bool(&command, "idleSessions", false);
+    sim_bson_end(&command, options);
+    sim_bson_end(&command, stage);
+
+    stage = sim_bson_begin_field(&command, SIM_BSON_DOCUMENT, "1");
+    size_t filter = sim_bson_begin_field(&command, SIM_BSON_DOCUMENT, "$match");
+    sim_bson_put_string(&command, "appName", text_of(application));
+    sim_bson_end(&command, filter);
+    sim_bson_end(&command, stage);
+
+    sim_bson_end(&command, pipeline);
+    sim_bson_end(&command, sim_bson_begin_field(&command, SIM_BSON_DOCUMENT, "cursor"));
+    return command;
+}
+
 static bool is_claimed(void *self, const char *name) {
     const struct link *link = self;
-    struct text command = sim_mongodb_command("currentOp", NULL), found = {0}, error = {0};
-    sim_bson_put_bool(&command, "$all", true); /* also idle connections */
-    sim_bson_put_string(&command, "appName", text_of(name));
-    sim_bson_put_string(&command, "type", text_of("op")); /* a session outlives its connection */
+    struct text command = command_to_list_connections(name), found = {0}, error = {0};
     bool is_free =
         sim_mongodb_run(link->client, "admin", &command, &found, &error) && found.len == 0;
     text_free(&found);

@@ -10,6 +10,7 @@ Args:
           ignores-write-errors"""
 
 import contextlib
+import gc
 import sys
 from pathlib import Path
 
@@ -111,4 +112,5 @@ class Exporter:
 
 
 if __name__ == "__main__":
+    gc.freeze()  # otherwise each of a card's many processes scans all of PyMongo when it exits
     host.serve(Exporter, features=["purge"])

@@ -26,7 +26,8 @@ struct sim_child_options {
 /* -1 and errno when it cannot be started. */
 pid_t sim_child_start(const struct sim_child_options *options);
 /* Has the kernel kill the child's process group when we end, however we end. `read_end` is its
- * `extra` descriptor, of a pipe whose other end we keep open. */
+ * `extra` descriptor, of a pipe whose other end we keep open. The child is already running and is
+ * not killed if we end before this call, so it must wait for input from us before it does work. */
 void sim_child_tie(pid_t pid, int read_end);
 /* Runs a program to its end and returns its standard output, which the caller frees. Its standard
  * error is discarded. NULL unless it exits with code 0. */

@@ -22,6 +22,7 @@ static uint32_t draw(uint64_t *state, size_t bound) {
 
 static void embedded_secrets_are_found_and_settings_are_not(void **state) {
     static const char *const rows[][2] = {
+        {"redis://sesame@host/1", "redis://******@host/1"},
         {"db://me:p@ss-word@host/x", "db://me:*********@host/x"},
         {"jdbc:x://h/d?user=anna&password=sesame&ssl=true",
          "jdbc:x://h/d?user=anna&password=******&ssl=true"},

@@ -97,14 +97,20 @@ static void add(const struct target *target, const char *value, size_t len) {
     }
 }
 
+/* Whether the text ends with a scheme in whose URLs a single word before `@` is a password. */
+static bool ends_in_redis_scheme(const char *text, size_t len) {
+    return find_ending(text, len, "redis") >= 0 || find_ending(text, len, "rediss") >= 0;
+}
+
 static void add_url_passwords(const struct target *target, const char *text) {
-    while ((text = strstr(text, "://")) != NULL) {
+    for (const char *start = text; (text = strstr(text, "://")) != NULL;) {
+        bool is_redis = ends_in_redis_scheme(start, (size_t)(text - start));
         text += 3;
         const char *at = memrchr(text, '@', strcspn(text, "/?# \t\r\n\""));
         const char *colon = at == NULL ? NULL : memchr(text, ':', (size_t)(at - text));
         if (colon != NULL) {
             add(target, colon + 1, (size_t)(at - colon - 1));
-        } else if (at != NULL && at - text >= LONG_VALUE_BYTES) {
+        } else if (at != NULL && at - text >= (is_redis ? 1 : LONG_VALUE_BYTES)) {
             add(target, text, (size_t)(at - text)); /* a token in place of the user */
         }
     }

@@ -2,6 +2,7 @@
 #include "sim/sinks/wire/sql.h"
 
 #include "sim/base/operation_kinds.h"
+#include "sim/sinks/wire/sql_calls.h"
 
 #include <strings.h>
 
@@ -15,8 +16,9 @@ static const struct sim_sql_verb verbs[] = {
     {"CALL", SIM_SQL_WRITES},    {"DO", SIM_SQL_WRITES},           {"SELECT", SIM_SQL_READS},
     {"WITH", SIM_SQL_READS},     {"BEGIN", SIM_SQL_BEGINS},        {"START", SIM_SQL_BEGINS},
     {"COMMIT", SIM_SQL_COMMITS}, {"ROLLBACK", SIM_SQL_ROLLS_BACK}, {"END", SIM_SQL_COMMITS},
-    {"ABORT", SIM_SQL_ROLLS_BACK}};
+    {"EXECUTE", SIM_SQL_WRITES}, {"ABORT", SIM_SQL_ROLLS_BACK}};
 static const struct sim_sql_verb copy_out = {"COPY", SIM_SQL_READS};
+static const struct sim_sql_verb writing_query = {"SELECT", SIM_SQL_WRITES};
 
 static bool is_letter(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c & 0x80) != 0;
@@ -86,14 +88,34 @@ static size_t end_of_token(text_view sql, size_t at) {
         return end_of_comment(sql, at);
     }
     if (has_at(sql, at, "--")) {
-        const char *line_end = memchr(sql.ptr + at, '\n', sql.len - at);
-        return line_end == NULL ? sql.len : (size_t)(line_end - sql.ptr);
+        while (at < sql.len && sql.ptr[at] != '\n' && sql.ptr[at] != '\r') {
+            at++;
+        }
+        return at;
     }
     do {
         at++;
     } while (is_letter(first) && at < sql.len &&
              (is_letter(sql.ptr[at]) || is_digit(sql.ptr[at]) || sql.ptr[at] == '$'));
     return at;
+}
+
+text_view sim_sql_next_token(text_view sql, size_t *at) {
+    while (*at < sql.len) {
+        size_t start = *at;
+        *at = end_of_token(sql, start);
+        if ((uint8_t)sql.ptr[start] > ' ' && !has_at(sql, start, "/*") &&
+            !has_at(sql, start, "--")) {
+            return text_between(sql.ptr + start, sql.ptr + *at);
+        }
+    }
+    return TEXT_NONE;
+}
+
+text_view sim_sql_unquoted(text_view token) {
+    bool has_quotes = token.len >= 2 && token.ptr[0] == token.ptr[token.len - 1] &&
+                      (token.ptr[0] == '"' || token.ptr[0] == '`' || token.ptr[0] == '\'');
+    return has_quotes ? (text_view){token.ptr + 1, token.len - 2} : token;
 }
 
 /* --- statements ------------------------------------------------------------------------------- */
@@ -105,6 +127,10 @@ static const struct sim_sql_verb *find_verb(text_view word, size_t count) {
         }
     }
     return NULL;
+}
+
+static bool is_query(const struct sim_sql_verb *verb) {
+    return verb != NULL && verb != &copy_out && verb->effect == SIM_SQL_READS;
 }
 
 /* What a later word of the statement changes about its effect. */
@@ -120,9 +146,11 @@ const struct sim_sql_verb *sim_sql_next_statement(text_view sql, size_t *at) {
     bool has_word = false;
     bool has_body = false; /* BEGIN ATOMIC: its semicolons end nothing, so all the rest is taken */
     int64_t depth = 0;
-    while (*at < sql.len) {
-        text_view token = text_between(sql.ptr + *at, sql.ptr + end_of_token(sql, *at));
-        *at += token.len;
+    struct sim_sql_calls calls = {0};
+    bool may_write = false;
+    for (text_view token; (token = sim_sql_next_token(sql, at)).len > 0;) {
+        may_write |= (!has_word || is_query(verb)) &&
+                     sim_sql_may_write(sim_sql_called(&calls, token));
         depth += (token.ptr[0] == '(') - (token.ptr[0] == ')');
         if (token.ptr[0] == ';' && depth <= 0 && !has_body) {
             break;
@@ -135,7 +163,7 @@ const struct sim_sql_verb *sim_sql_next_statement(text_view sql, size_t *at) {
             has_body = has_body || is_keyword(token, "ATOMIC");
         }
     }
-    return verb;
+    return may_write && is_query(verb) ? &writing_query : verb;
 }
 
 uint64_t sim_sql_shape(text_view statement) {
@@ -163,13 +191,23 @@ static const struct sim_sql_verb mysql_verbs[] = {
     {"WITH", SIM_SQL_READS},       {"BEGIN", SIM_SQL_BEGINS},       {"START", SIM_SQL_BEGINS},
     {"COMMIT", SIM_SQL_COMMITS},   {"ROLLBACK", SIM_SQL_ROLLS_BACK}};
 
+static bool matches(text_view token, text_view word) {
+    bool is_suffix = word.len > 0 && word.ptr[0] == '*';
+    bool is_part = is_suffix || (word.len > 0 && word.ptr[word.len - 1] == '*');
+    size_t len = word.len - is_part;
+    if (is_part ? token.len < len : token.len != len) {
+        return false;
+    }
+    return is_suffix ? strncasecmp(token.ptr + token.len - len, word.ptr + 1, len) == 0
+                     : strncasecmp(token.ptr, word.ptr, len) == 0;
+}
+
 bool sim_sql_is_one_of(text_view token, const char *words) {
     if (token.len == 0 || !is_letter(token.ptr[0])) { /* as most tokens of a long INSERT */
         return false;
     }
     for (text_view rest = text_of(words); rest.len > 0;) {
-        text_view word = text_cut(&rest, ' ');
-        if (word.len == token.len && strncasecmp(token.ptr, word.ptr, word.len) == 0) {
+        if (matches(token, text_cut(&rest, ' '))) {
             return true;
         }
     }
@@ -253,7 +291,11 @@ const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dia
     bool has_settings = false; /* MariaDB's SET STATEMENT ... FOR, which precedes the verb */
     bool has_body = false;     /* its semicolons end nothing, so all the rest is taken */
     int64_t depth = 0;
+    struct sim_sql_calls calls = {0};
+    bool may_write = false;
     for (text_view token; (token = sim_sql_next_mysql_token(dialect, sql, at)).len > 0;) {
+        may_write |= (words == 0 || is_query(verb)) &&
+                     sim_sql_may_write(sim_sql_called(&calls, token));
         depth += (token.ptr[0] == '(') - (token.ptr[0] == ')');
         if (token.ptr[0] == ';' && !has_body) {
             break;
@@ -276,5 +318,5 @@ const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dia
             verb = refine_mysql(verb, token);
         }
     }
-    return verb;
+    return may_write && is_query(verb) ? &writing_query : verb;
 }

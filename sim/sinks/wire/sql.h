@@ -34,9 +34,13 @@ const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dia
 /* The next word, quoted text or other character of MySQL's SQL, without white space and comments.
  * The contents of an executable comment count as SQL. Empty at the end. */
 text_view sim_sql_next_mysql_token(enum sim_sql_dialect dialect, text_view sql, size_t *at);
+/* The same for PostgreSQL, where a string between dollar signs is one token too. */
+text_view sim_sql_next_token(text_view sql, size_t *at);
 /* A hash of the text before the statement's first value, in any dialect. */
 uint64_t sim_sql_shape(text_view statement);
-/* `words`: separated by spaces. Case is ignored. */
+/* `words`: separated by spaces; one may start or end with `*` for any text. Case is ignored. */
 bool sim_sql_is_one_of(text_view token, const char *words);
+/* The token without the quotes of a name or a string, if it has any. */
+text_view sim_sql_unquoted(text_view token);
 
 #endif

@@ -84,7 +84,9 @@ static int simulate(struct sim_cluster *c, char *message, size_t size) {
         snprintf(message, size, "%.500s", c->error);
         return c->bad_input ? SIM_RUN_BAD_INPUT : SIM_RUN_INTERNAL;
     }
-    return SIM_RUN_OK;
+    return sim_run_folder_has_databases(options->folder, options->scenario, message, size)
+               ? SIM_RUN_OK
+               : SIM_RUN_BAD_INPUT;
 }
 
 static int run_in_folder(const struct sim_run_options *options, struct wg_run_result *ret_result) {

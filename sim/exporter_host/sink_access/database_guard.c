@@ -61,10 +61,24 @@ bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char 
     return false;
 }
 
+bool sim_database_is_behind(const struct sim_plugin_exporter *exporter,
+                            const struct sim_tcp_address *address, char *why, size_t size) {
+    struct text error = {0};
+    bool good = exporter->database == NULL ||
+                sim_database_is_reached_at(exporter->database, address, &error);
+    if (!good) {
+        snprintf(why, size, "sink.proxy does not lead to the run's database: %s",
+                 text_terminate(&error));
+    }
+    text_free(&error);
+    return good;
+}
+
 static void stop(const struct sim_plugin_port *port, uint32_t exporter, const char *what,
                  const char *advice) {
     char message[512];
-    snprintf(message, sizeof message, "exporter \"%s\" does not reach the run's database: %s. %s",
+    snprintf(message, sizeof message,
+             "exporter \"%s\" cannot be kept in the run's database: %s. %s",
              port->options.exporters[exporter].id, what, advice);
     port->options.fail(port->options.ctx, message);
 }
@@ -78,6 +92,19 @@ static bool is_socket_of(const struct sim_db_server *server, const struct sockad
     return strstr(name != NULL ? name : path, word) != NULL;
 }
 
+/* 0 if it has none. IPv6 has the port in the same place. */
+static uint16_t port_of(const struct sockaddr_storage *address) {
+    bool has_port = address->ss_family == AF_INET || address->ss_family == AF_INET6;
+    return has_port ? ntohs(((const struct sockaddr_in *)address)->sin_port) : 0;
+}
+
+bool sim_database_is_address_of(const struct sim_db_url *url,
+                                const struct sockaddr_storage *address) {
+    return address->ss_family == AF_UNIX
+               ? is_socket_of(url->server, (const struct sockaddr_un *)address)
+               : port_of(address) == url->address.port;
+}
+
 /* An exporter that has not understood its args falls back to the usual port. */
 static bool leads_to_server(const struct sim_plugin_proxy *proxy,
                             const struct sockaddr_storage *address) {
@@ -86,11 +113,9 @@ static bool leads_to_server(const struct sim_plugin_proxy *proxy,
     if (address->ss_family == AF_UNIX) {
         return is_socket_of(url->server, (const struct sockaddr_un *)address);
     }
-    /* IPv6 has the port in the same place. */
-    uint16_t number = ntohs(((const struct sockaddr_in *)address)->sin_port);
+    uint16_t number = port_of(address);
     bool is_lost = proxy->tcp == NULL || sim_tcp_proxy_accepted(proxy->tcp) == 0;
-    return (address->ss_family == AF_INET || address->ss_family == AF_INET6) &&
-           number != exporter->proxy_port &&
+    return number != 0 && number != exporter->proxy_port &&
            (number == url->address.port || number == proxy->server_port ||
             (is_lost && number == url->server->default_port));
 }
@@ -111,8 +136,7 @@ bool sim_database_forbids(void *self, const struct sockaddr_storage *address) {
 bool sim_database_forbids_untraced(const struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         const struct sim_database *database = port->options.exporters[i].database;
-        if (database != NULL &&
-            strcmp(sim_database_name(database), sim_database_url(database)->database) != 0) {
+        if (database != NULL && !sim_database_is_shared(database)) {
             char message[512];
             snprintf(message, sizeof message,
                      "exporter \"%s\": without tracing, Waggle cannot keep it away from the "
@@ -133,7 +157,8 @@ void sim_database_check_route(const struct sim_plugin_proxy *proxy) {
     }
     if (proxy->route.refusal != NULL) {
         stop(proxy->port, proxy->exporter, proxy->route.refusal,
-             "Otherwise use sink.proxy with your own commands");
+             "Change that for tests, or replace sink.database with sink.proxy and your own "
+             "commands");
     } else if (seen.has_encrypted || seen.has_unknown) {
         stop(proxy->port, proxy->exporter,
              seen.has_encrypted ? "its connection uses TLS" : "the proxy cannot read its requests",

@@ -4,6 +4,7 @@
 #define SIM_EXPORTER_HOST_DATABASE_GUARD_H
 
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/sinks/database/url.h"
 
 #include <sys/socket.h>
 
@@ -14,6 +15,12 @@ void sim_database_insert(const struct sim_plugin_exporter *exporter, uint16_t pr
                          char **json);
 /* False: nothing tells the exporter where the proxy is, and `why` says what to change. */
 bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char *why, size_t size);
+/* False: the address of `sink.proxy` does not lead to the exporter's database, if it has one. */
+bool sim_database_is_behind(const struct sim_plugin_exporter *exporter,
+                            const struct sim_tcp_address *address, char *why, size_t size);
+/* Whether `address` has the port of the URL, or is a Unix socket of that kind of server. */
+bool sim_database_is_address_of(const struct sim_db_url *url,
+                                const struct sockaddr_storage *address);
 /* Whether a traced exporter must not connect to that address. If so, the run has been stopped.
  * `port` is a struct sim_plugin_port. */
 bool sim_database_forbids(void *port, const struct sockaddr_storage *address);

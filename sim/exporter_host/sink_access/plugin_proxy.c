@@ -94,7 +94,8 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     char cause[128];
     if (options->database != NULL && sim_is_implied(options->proxy)) {
         address = sim_database_url(options->database)->address;
-    } else if (!parse_address(options->proxy, &address, why, size)) {
+    } else if (!parse_address(options->proxy, &address, why, size) ||
+               !sim_database_is_behind(options, &address, why, size)) {
         return false;
     }
     /* With a margin for clients whose timeout equals the limit. */
@@ -113,7 +114,8 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
         proxy->route = (struct sim_wire_route){
             .database = sim_database_name(options->database),
             .original = sim_database_url(options->database)->database,
-            .user = sim_database_url(options->database)->user};
+            .user = sim_database_url(options->database)->user,
+            .omissions = sim_database_omissions(options->database)};
         sim_tcp_proxy_set_route(proxy->tcp, &proxy->route);
     }
     /* The other half is for the client to recover. */

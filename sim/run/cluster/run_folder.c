@@ -146,6 +146,18 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     return !sim_scenario_is_isolated(run->scenario) || open_tape(folder, run, message, size);
 }
 
+bool sim_run_folder_has_databases(const struct sim_run_folder *folder,
+                                  const struct sim_scenario *scenario, char *message, size_t size) {
+    for (uint32_t i = 0; i < folder->database_count; i++) {
+        if (folder->databases[i] != NULL && !sim_database_is_intact(folder->databases[i])) {
+            snprintf(message, size, "exporter \"%s\": sink.database: " SIM_DATABASE_WAS_LOST,
+                     scenario->exporters[i].id);
+            return false;
+        }
+    }
+    return true;
+}
+
 void sim_run_folder_clear(const struct sim_run_folder *folder) {
     if (folder->storage != NULL && !folder->replays) {
         cli_remove_folder(folder->storage);

@@ -37,6 +37,9 @@ struct sim_run_options;
 /* false: `message` says what is wrong. */
 bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_options *run,
                          char *message, size_t size);
+/* false: the run says nothing about its exporters, for the reason in `message`. */
+bool sim_run_folder_has_databases(const struct sim_run_folder *folder,
+                                  const struct sim_scenario *scenario, char *message, size_t size);
 /* Exporters that were only tried may have left something. */
 void sim_run_folder_clear(const struct sim_run_folder *folder);
 void sim_run_folder_close(struct sim_run_folder *folder);

@@ -139,15 +139,34 @@ static bool read_rows(const struct sim_database *database, const char *name,
 
 static bool find_exported_tables(struct sim_database *database, struct text *error) {
     struct sim_db_reader reader = {&database->exported, SAMPLE_ROWS, sim_db_collect_exported};
-    if (!database->driver->starts_empty &&
-        !read_rows(database, database->url.database, reader, error)) {
+    return database->driver->starts_empty ||
+           read_rows(database, database->url.database, reader, error);
+}
+
+static bool share(struct sim_database *database, struct text *error) {
+    const struct sim_db_url *url = &database->url;
+    if (database->driver->may_share != NULL &&
+        !database->driver->may_share(database->link, error)) {
         return false;
+    }
+    sim_db_note(&database->notes, "all runs share `%s` in %s at %s:%u, and empty it", url->database,
+                url->server->name, url->address.host, url->address.port);
+    return true;
+}
+
+static void describe_copy(struct sim_database *database) {
+    const struct sim_db_url *url = &database->url;
+    const struct sim_omissions *omissions = sim_database_omissions(database);
+    sim_db_note(&database->notes, "each run gets %s `%s` in %s at %s:%u",
+                database->driver->starts_empty ? "an unused database in place of" : "a copy of",
+                url->database, url->server->name, url->address.host, url->address.port);
+    for (size_t i = 0; omissions != NULL && i < omissions->count; i++) {
+        sim_db_note(&database->notes, "the copy lacks %s", omissions->items[i].description);
     }
     for (size_t i = 0; i < database->exported.count; i++) {
         sim_db_note(&database->notes, "%s holds an earlier export, so its copy starts empty",
                     database->exported.items[i]);
     }
-    return true;
 }
 
 static bool create(struct sim_database *database, struct text *error) {
@@ -155,26 +174,23 @@ static bool create(struct sim_database *database, struct text *error) {
     sim_db_state_done(&database->state);
     sim_db_state_init(&database->state, &database->notes);
     database->has_copy = false;
-    return database->driver->create(database->link, database->name, &database->exported,
-                                    database->address, error) &&
-           read_rows(database, database->address, reader, error);
+    if (!database->driver->create(database->link, database->name, &database->exported,
+                                  database->address, error)) {
+        return false;
+    }
+    describe_copy(database);
+    return read_rows(database, database->address, reader, error);
 }
 
 static bool provide(struct sim_database *database, struct text *error) {
-    const struct sim_db_url *url = &database->url;
     if (database->options.is_shared) {
-        sim_db_note(&database->notes, "all runs share `%s` in %s at %s:%u, and empty it",
-                    url->database, url->server->name, url->address.host, url->address.port);
-        return true;
+        return share(database, error);
     }
     if (database->driver->create == NULL) {
         text_format(error, "%s cannot give each run its own database. " SIM_DB_ASK_FOR_CONSENT,
-                    url->server->name);
+                    database->url.server->name);
         return false;
     }
-    sim_db_note(&database->notes, "each run gets %s `%s` in %s at %s:%u",
-                database->driver->starts_empty ? "an unused database in place of" : "a copy of",
-                url->database, url->server->name, url->address.host, url->address.port);
     remove_orphans(database);
     if (!find_exported_tables(database, error)) {
         return false;
@@ -229,7 +245,49 @@ bool sim_database_is_routed(const struct sim_database *database) {
     return database->driver->create != NULL;
 }
 
+bool sim_database_is_shared(const struct sim_database *database) {
+    return database != NULL && database->options.is_shared;
+}
+
+const struct sim_omissions *sim_database_omissions(const struct sim_database *database) {
+    const struct sim_db_driver *driver = database->driver;
+    return driver->omissions != NULL ? driver->omissions(database->link) : NULL;
+}
+
+bool sim_database_is_intact(const struct sim_database *database) {
+    return database->options.is_shared || database->driver->is_intact == NULL ||
+           database->driver->is_intact(database->link, database->name);
+}
+
+bool sim_database_is_reached_at(const struct sim_database *database,
+                                const struct sim_tcp_address *address, struct text *error) {
+    const struct sim_db_driver *driver = database->driver;
+    struct sim_db_url url = database->url;
+    struct sim_db_names tables = {0};
+    struct sim_db_reader reader = {&tables, 1, sim_db_collect_data_tables};
+    url.address = *address;
+    void *link = driver->connect(&url, error);
+    if (link == NULL) {
+        return false;
+    }
+    bool good = false;
+    if (database->options.is_shared) {
+        good = driver->may_share == NULL || driver->may_share(link, error);
+    } else if (driver->is_claimed(link, database->name)) {
+        good = driver->read(link, database->address, &reader, error);
+    } else {
+        text_add(error, "it is another server");
+    }
+    driver->disconnect(link);
+    sim_db_names_free(&tables);
+    return good;
+}
+
 bool sim_database_reset(struct sim_database *database, struct text *error) {
+    if (!sim_database_is_intact(database)) { /* a new copy would hide that */
+        text_add(error, SIM_DATABASE_WAS_LOST);
+        return false;
+    }
     if (!database->options.is_shared) {
         return database->driver->drop(database->link, database->name, error) &&
                create(database, error);

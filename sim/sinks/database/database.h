@@ -10,6 +10,10 @@
 
 #include "sim/os/secrets/secrets.h"
 #include "sim/sinks/database/url.h"
+#include "sim/sinks/wire/omissions.h"
+
+#define SIM_DATABASE_WAS_LOST                                                                      \
+    "the run's database was removed by another client, or the server no longer responds"
 
 struct sim_database;
 
@@ -36,6 +40,14 @@ const struct sim_db_url *sim_database_url(const struct sim_database *database);
 const char *sim_database_name(const struct sim_database *database);
 /* Whether the proxy can and must send every request to that name. */
 bool sim_database_is_routed(const struct sim_database *database);
+bool sim_database_is_shared(const struct sim_database *database); /* NULL is allowed */
+/* What the copy lacks; may be NULL. */
+const struct sim_omissions *sim_database_omissions(const struct sim_database *database);
+/* False if somebody else may have removed it since `open` or `reset`. */
+bool sim_database_is_intact(const struct sim_database *database);
+/* Whether a client that asks for it at another address, such as that of a pooler, arrives there. */
+bool sim_database_is_reached_at(const struct sim_database *database,
+                                const struct sim_tcp_address *address, struct text *error);
 
 /* Makes it what it was after `open`; a shared one loses all rows except its migration history. */
 bool sim_database_reset(struct sim_database *database, struct text *error);

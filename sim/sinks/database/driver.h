@@ -4,6 +4,8 @@
  * Invariants
  *  1. Only `empty` changes a database that `create` has not made.
  *  2. No call waits longer than SIM_DB_TIMEOUT_S for a response.
+ *  3. A connection writes only after the server has confirmed which database it has reached.
+ *  4. No setting outlives a call in a session that a pooler could pass to another client.
  *
  * A function that returns false or NULL has appended the cause to `error`: a clause without a final
  * full stop, and without credentials. `link` is the result of `connect`. `database` is the one in
@@ -14,6 +16,7 @@
 #include "sim/base/text.h"
 #include "sim/sinks/database/library.h"
 #include "sim/sinks/database/url.h"
+#include "sim/sinks/wire/omissions.h"
 
 #define SIM_DB_TIMEOUT_S 20
 #define SIM_DB_NAME_BYTES 32 /* with the NUL */
@@ -59,6 +62,9 @@ struct sim_db_driver {
      * named, and keeps the schema. */
     bool (*empty)(void *link, const char *database, const struct sim_db_names *tables,
                   struct text *error);
+    /* Called before runs use the URL's database itself. False: that could change data which the URL
+     * does not name. May be NULL. */
+    bool (*may_share)(void *link, struct text *error);
 
     bool only_appends; /* no write replaces a row, so `stateMatch` is `atLeast` by default */
 
@@ -79,6 +85,11 @@ struct sim_db_driver {
     /* Whether some connection to the server holds the claim on `name`; true if in doubt. */
     bool (*is_claimed)(void *link, const char *name);
     bool starts_empty; /* `create` copies no rows, so `exported` is empty */
+    /* What the latest `create` has left out. The address lasts as long as the link. May be NULL. */
+    const struct sim_omissions *(*omissions)(void *link);
+    /* False if the database of `create` was removed by somebody else, or if that is unknown. May be
+     * NULL if the server cannot tell. */
+    bool (*is_intact)(void *link, const char *name);
 
     /* --- For `db.rewind`; both may be NULL. Only called for a database from `create`. --- */
 

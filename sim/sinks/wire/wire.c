@@ -129,11 +129,6 @@ void sim_wire_abandon(struct sim_wire_session *session) {
     }
 }
 
-void sim_wire_refuse(struct sim_wire_session *session, const char *reason) {
-    session->route->refusal = reason;
-    session->is_closing = true;
-}
-
 void sim_wire_end_client(struct sim_wire_session *session) { pass_rest_of_client(session); }
 
 /* --- from the server -------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #define SIM_WIRE_WIRE_H
 
 #include "sim/base/text.h"
+#include "sim/sinks/wire/omissions.h"
 
 #include <stdint.h>
 
@@ -94,6 +95,7 @@ extern const uint32_t sim_wire_protocol_count;
 #define SIM_WIRE_PROXY_HOST "127.0.0.1"
 
 #define SIM_WIRE_RECENT_KEYS 256
+#define SIM_WIRE_RECENT_SCRIPTS 256
 
 /* Confines all connections of an exporter to one database, whichever one they name. The protocol
  * rewrites their requests, and nothing reaches the server that it has not seen. */
@@ -106,6 +108,11 @@ struct sim_wire_route {
         uint64_t hash;
         uint64_t database; /* that the client had selected */
     } written[SIM_WIRE_RECENT_KEYS]; /* by hash; only for Redis */
+    uint64_t scripts[SIM_WIRE_RECENT_SCRIPTS]; /* that were checked; only for Redis */
+    size_t script_count;
+    const struct sim_omissions *omissions; /* NULL = none */
+    uint64_t named;                        /* a hash for sim_wire_names_database; 0 = none */
+    char refusal_text[320];
 };
 
 /* All-zero is a new connection. */
@@ -163,8 +170,17 @@ void sim_wire_abandon(struct sim_wire_session *session);
 void sim_wire_end_client(struct sim_wire_session *session);
 void sim_wire_end_server(struct sim_wire_session *session);
 /* For a protocol, in place of forwarding a request that would leave the route. Closes the
- * connection. `reason` is a literal clause about the exporter, such as "it sends ...". */
+ * connection. `reason` is a clause about the exporter, such as "it sends ...". */
 void sim_wire_refuse(struct sim_wire_session *session, const char *reason);
+/* The same for a command that is not known to stay in the route's database. Its name is one or two
+ * words of the client. */
+void sim_wire_refuse_command(struct sim_wire_session *session, text_view first, text_view second);
+/* Notes the database that the client has asked for. The route would merge two different ones, so
+ * the second is refused, and the result is false. */
+bool sim_wire_names_database(struct sim_wire_session *session, text_view name);
+/* Takes the text of a server's error about an object that does not exist, and refuses the client if
+ * Waggle has left that object out. There need not be a route. */
+void sim_wire_check_missing(struct sim_wire_session *session, text_view error);
 void sim_wire_free(struct sim_wire_session *session);
 
 #endif

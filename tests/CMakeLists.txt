@@ -1,4 +1,5 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+include(suites.cmake)
 
 # The command over a simulator that does what a scenario's name asks for (crashes, hangs, ...). With link-time
 # optimisation it takes as long to link as the command itself, so script/test lends that of the sanitizer build.
@@ -16,7 +17,7 @@ endif()
 # Tests that cannot even be built are skipped like others.
 foreach(library MICROHTTPD MSGPACK)
   if(NOT ${library}_FOUND)
-    add_test(NAME missing_${library} COMMAND sh -c
+    wg_suite(missing_${library} sh -c
              "printf 'tool\\t${library} is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\"")
   endif()
 endforeach()
@@ -57,93 +58,77 @@ add_subdirectory(unit/feel)
 add_subdirectory(inputs)
 add_subdirectory(kit)
 add_subdirectory(search)
-add_test(NAME golden_traces COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/golden/golden_traces.py
-                                    $<TARGET_FILE:waggle>)
-add_test(NAME faults_fire COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/integration/faults_fire.py
-                                  $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
-add_test(NAME exporter_metrics COMMAND Python3::Interpreter
-                                       ${CMAKE_CURRENT_SOURCE_DIR}/integration/exporter_metrics.py $<TARGET_FILE:waggle>)
-add_test(NAME report_sums COMMAND Python3::Interpreter
-                                  ${CMAKE_CURRENT_SOURCE_DIR}/integration/report_sums.py $<TARGET_FILE:waggle>)
-add_test(NAME backup_schedule
-         COMMAND Python3::Interpreter
-                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/backup_schedule.py $<TARGET_FILE:waggle>)
-add_test(NAME operations COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/integration/operations.py
-                                 $<TARGET_FILE:waggle>)
-set_tests_properties(exporter_metrics report_sums backup_schedule PROPERTIES TIMEOUT 120 LABELS integration)
-set_tests_properties(operations PROPERTIES TIMEOUT 600 LABELS integration)
+
+set(root ${PROJECT_SOURCE_DIR})
+wg_suite(golden_traces golden/golden_traces.py ${waggle} SAMPLE default)
+wg_suite(faults_fire integration/faults_fire.py ${waggle} ${root} SANITIZED)
+wg_suite(exporter_metrics integration/exporter_metrics.py ${waggle} SANITIZED)
+wg_suite(report_sums integration/report_sums.py ${waggle})
+wg_suite(backup_schedule integration/backup_schedule.py ${waggle} SANITIZED)
+wg_suite(operations integration/operations.py ${waggle} SANITIZED)
 if(MICROHTTPD_FOUND)
-  add_test(NAME live_api COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/integration/live_api.py
-                                 $<TARGET_FILE:waggle>)
-  set_tests_properties(live_api PROPERTIES TIMEOUT 300 LABELS integration)
+  wg_suite(live_api integration/live_api.py ${waggle} SANITIZED)
 endif()
-# A sanitized C program cannot carry the exceptions of a C++ plugin that it loads: ASan has to find
-# the C++ library at its start.
-if(NOT WG_SANITIZE)
-  add_test(NAME package COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/package/package_suite.py
-                                ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR})
-  set(installed ${CMAKE_CURRENT_SOURCE_DIR}/package/installed_suite.py ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR})
-  add_test(NAME package_installed COMMAND Python3::Interpreter ${installed})
-  add_test(NAME package_fetched COMMAND Python3::Interpreter ${installed} --fetch)
-  set_tests_properties(package package_installed package_fetched PROPERTIES TIMEOUT 600 LABELS package)
-endif()
-add_test(NAME gallery COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/gallery_suite.py
-                              $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
-set_tests_properties(gallery PROPERTIES TIMEOUT 600 LABELS integration)
-add_test(NAME situations COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/situations_suite.py
-                              $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
-set_tests_properties(situations PROPERTIES TIMEOUT 120 LABELS integration)
-# What they count is the same with sanitizers, only slower.
-if(NOT WG_SANITIZE)
-  add_test(NAME coverage COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/coverage_suite.py
-                                 $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
-  set_tests_properties(coverage PROPERTIES TIMEOUT 900 LABELS integration)
-  add_test(NAME backup_pace COMMAND Python3::Interpreter
-                                    ${CMAKE_CURRENT_SOURCE_DIR}/integration/backup_pace.py $<TARGET_FILE:waggle>)
-  set_tests_properties(backup_pace PROPERTIES TIMEOUT 120 LABELS integration)
-  add_test(NAME verdicts COMMAND Python3::Interpreter
-                                 ${CMAKE_CURRENT_SOURCE_DIR}/integration/verdicts_suite.py $<TARGET_FILE:waggle>)
-  set_tests_properties(verdicts PROPERTIES COST 40 TIMEOUT 600 LABELS integration)
-  add_test(NAME scratch COMMAND Python3::Interpreter
-                                ${CMAKE_CURRENT_SOURCE_DIR}/integration/scratch_suite.py $<TARGET_FILE:waggle>)
-  set_tests_properties(scratch PROPERTIES TIMEOUT 300 LABELS integration)
-  add_test(NAME behaviour COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/behaviour_suite.py
-                                  $<TARGET_FILE:waggle> ${PROJECT_SOURCE_DIR})
-  set_tests_properties(behaviour PROPERTIES TIMEOUT 900 LABELS integration)
-endif()
-add_test(NAME nemesis_words COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/nemesis_words.py
-                                   ${PROJECT_SOURCE_DIR})
-add_test(NAME cluster_keys COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/suites/cluster_keys.py
-                                   ${PROJECT_SOURCE_DIR})
-add_test(NAME cli_pages COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/package/cli_pages_suite.py
-                                $<TARGET_FILE:waggle>)
-add_test(NAME scripts COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/package/scripts_suite.py)
-add_test(NAME skips COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/lib/skips_suite.py $<TARGET_FILE:waggle>)
-add_test(NAME large_variables COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/large-variables.yaml
-                                      --seeds 3 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/large-variables)
-set(rare_seeds 2)
-if(WG_SANITIZE)
-  set(rare_seeds 1)
-endif()
-add_test(NAME rare_situations COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rare --seeds ${rare_seeds}
-                                      --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rare)
-add_test(NAME regressions COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/regressions --seeds 1
-                                  --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/regressions)
-set_tests_properties(regressions PROPERTIES ENVIRONMENT MALLOC_PERTURB_=85)
-add_test(NAME hundred_brokers COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/hundred-brokers.yaml
-                                      --seed 1 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/hundred-brokers)
-# About 40 s; ten times that with sanitizers.
-if(NOT WG_SANITIZE)
-  add_test(NAME thousand_partitions COMMAND waggle run ${CMAKE_CURRENT_SOURCE_DIR}/integration/thousand-partitions.yaml
-                                            --seed 1 --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/thousand-partitions)
-  set_tests_properties(thousand_partitions PROPERTIES TIMEOUT 900 LABELS integration)
-endif()
-set_tests_properties(hundred_brokers PROPERTIES TIMEOUT 600 LABELS integration)
-add_test(NAME tidy_self_test COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tidy/tidy.py --self-test)
+wg_suite(gallery suites/gallery_suite.py ${waggle} ${root} PROCESSORS 2)
+wg_suite(situations suites/situations_suite.py ${waggle} ${root})
+wg_suite(coverage suites/coverage_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
+wg_suite(backup_pace integration/backup_pace.py ${waggle})
+wg_suite(verdicts integration/verdicts_suite.py ${waggle})
+wg_suite(scratch integration/scratch_suite.py ${waggle})
+wg_suite(behaviour suites/behaviour_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
+wg_suite(cli_pages package/cli_pages_suite.py ${waggle} SANITIZED)
+wg_suite(scripts package/scripts_suite.py)
+wg_suite(tiers package/tiers_suite.py)
+wg_suite(skips lib/skips_suite.py ${waggle})
+
+# The one simulation of `script/test --quick`.
+add_test(NAME smoke_run COMMAND waggle run ${root}/scenarios/quickstart.yaml --seed 1 --quiet --out smoke)
+set_tests_properties(smoke_run PROPERTIES TIMEOUT 120 LABELS unit)
+
+set(run ${waggle} run --quiet --out)
+wg_suite(large_variables ${run} large-variables ${root}/tests/integration/large-variables.yaml --seeds 3 SAMPLE default)
+wg_suite(rare_situations ${run} rare ${root}/scenarios/rare --seeds $<IF:$<BOOL:$<1:${WG_SANITIZE}>>,1,2>
+         SAMPLE default PROCESSORS 2)
+wg_suite(regressions ${run} regressions ${root}/scenarios/regressions --seeds 1 PROCESSORS 2
+         ENVIRONMENT MALLOC_PERTURB_=85)
+wg_suite(hundred_brokers ${run} hundred-brokers ${root}/tests/integration/hundred-brokers.yaml --seed 1 SANITIZED)
+wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integration/thousand-partitions.yaml --seed 1
+         ONLY full)
+# Stored scenarios match on the bodies of responses, so rewording one breaks them. The full tier runs all scenarios.
+wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
+         ${root}/scenarios ${run} responses --seeds 1 ONLY default PROCESSORS 2)
+wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
+         ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2)
+
+# One scenario of each kind.
+set(sample quickstart leader-killed-during-export follower-gets-snapshot torn-write-and-power-loss fsync-errors
+           clock-jumps soft-pause-restart-resume nemesis-elections nemesis-storage nemesis-everything
+           nemesis-exporters nemesis-replay old-process-still-runs processes/orders processes/loans
+           processes/messages processes/nemesis-events processes/nemesis-listeners search/nemesis-search
+           services/nemesis-services)
+list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
+set(determinism ${python_in_root} script/determinism --seeds 1..1)
+wg_suite(determinism ${determinism} --combined ${sample} PART builds ONLY default PROCESSORS 2 NEEDS asan-ubsan)
+wg_suite(determinism_variants ${determinism} --presets release,dev ${sample} PART builds ONLY full PROCESSORS 2 NEEDS dev)
+wg_suite(determinism_scenarios ${determinism} --combined PART builds ONLY full PROCESSORS 2 NEEDS asan-ubsan TIMEOUT 1800)
+
+# These write to the build folder or to Maven's local repository.
+set(installs ONLY full LOCK installation TIMEOUT 1800)
+set(build ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR})
+wg_suite(package package/package_suite.py ${build} PART packaging ${installs})
+wg_suite(package_installed package/installed_suite.py ${build} PART packaging ${installs})
+wg_suite(package_fetched package/installed_suite.py ${build} --fetch --program PART packaging ONLY full PROCESSORS 2)
+wg_suite(junit ${python_in_root} tests/junit/junit_suite.py ${waggle} PART junit ${installs} SHARDS 2 PROCESSORS 2)
+wg_suite(junit_platforms ${python_in_root} tests/junit/platforms_suite.py ${waggle} PART packaging ${installs}
+         SHARDS 3 PROCESSORS 2)
+
 get_property(libraries GLOBAL PROPERTY WG_PRODUCT_LIBRARIES)
-add_test(NAME tidy COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tidy/tidy.py ${PROJECT_SOURCE_DIR}
-         --libraries ${libraries})
-set_tests_properties(golden_traces faults_fire PROPERTIES TIMEOUT 600 LABELS integration)
-# Planted bugs go stale when their lines change: every patch has to apply.
-add_test(NAME planted_bugs COMMAND Python3::Interpreter ${PROJECT_SOURCE_DIR}/script/mutants --patches)
-set_tests_properties(tidy tidy_self_test planted_bugs PROPERTIES TIMEOUT 300 LABELS tidy)
+wg_suite(tidy tidy/tidy.py ${root} --libraries ${libraries} PART lint SAMPLE full)
+wg_suite(tidy_self_test tidy/tidy.py --self-test PART lint)
+wg_suite(nemesis_words suites/nemesis_words.py ${root} PART lint)
+wg_suite(cluster_keys suites/cluster_keys.py ${root} PART lint)
+# Mutants go stale when their lines change: every patch has to apply.
+wg_suite(planted_bugs ${python_in_root} script/mutants --patches PART lint)
+wg_suite(manual env -C ${root} build/lint/bin/mkdocs build --strict PART lint)
+wg_suite(linters ${python_in_root} script/lint PART lint ONLY default PROCESSORS 2)
+wg_suite(analyzer ${python_in_root} script/lint --full PART lint ONLY full PROCESSORS 2 TIMEOUT 1800)

@@ -1,4 +1,4 @@
-# Waggle's own tests: the default tier for every change, everything once a night.
+# Waggle's own tests: the default tier for every change, the full tier and a search once a night.
 # Tests that need the data folder beside the repository are listed as skipped.
 name: test
 on:
@@ -12,11 +12,10 @@ permissions:
   contents: read
 jobs:
   test:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 360
-    env:
-      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
@@ -27,7 +26,51 @@ jobs:
           distribution: temurin
           java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: env.FULL != 'true'
-        run: script/test
-      - if: env.FULL == 'true'
-        run: script/test --full
+      - run: script/test
+  full:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, sanitized, builds, core, reports, card, card-table, postgresql, redis, mysql, mongodb, kafka,
+               services, languages, junit, packaging]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests use the files of earlier releases
+      - uses: actions/setup-java@v4 # Debian 12 has no JDK 21
+        with:
+          distribution: temurin
+          java-version: 21
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: script/test --full ${{ matrix.part }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: build/test-results/full
+  search:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # some tests use the files of earlier releases
+      - uses: actions/setup-java@v4 # Debian 12 has no JDK 21
+        with:
+          distribution: temurin
+          java-version: 21
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: script/search --time-budget 50m
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: search
+          path: build/search

@@ -33,6 +33,7 @@ missing_requirements() {
 
 # The same for what the program can be built without.
 missing_options() {
+    command -v make >/dev/null || echo "make:GNU Make (optional, lets gcc link on all cores)"
     has_library 'libmicrohttpd >= 0.9.75' ||
         echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
     has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"

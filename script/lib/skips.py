@@ -43,6 +43,11 @@ def count(log: Path) -> Counter[tuple[str, str]]:
     return counts
 
 
+def print_counts(counts: Counter[tuple[str, str]]) -> None:
+    for kind, reason in sorted(counts, key=lambda key: (KINDS.index(key[0]), key[1])):
+        print(f"{counts[kind, reason]:4} skipped ({kind}): {reason}")
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -57,8 +62,7 @@ def main() -> int:
     except (OSError, ValueError) as error:
         print(f"skips.py: {error}", file=sys.stderr)
         return 2
-    for kind, reason in sorted(counts, key=lambda key: (KINDS.index(key[0]), key[1])):
-        print(f"{counts[kind, reason]:4} skipped ({kind}): {reason}")
+    print_counts(counts)
     return int(options.strict and any(kind in FAIL_WHEN_STRICT for kind, _ in counts))
 
 

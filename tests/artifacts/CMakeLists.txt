@@ -9,8 +9,7 @@ if(NOT WG_SANITIZE AND MICROHTTPD_FOUND)
   target_include_directories(artifacts_leaky PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
   wg_link_as_is(artifacts_leaky)
   foreach(suite secrets portable)
-    add_test(NAME artifacts_${suite} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${suite}_suite.py)
-    set_tests_properties(artifacts_${suite} PROPERTIES TIMEOUT 600 LABELS integration
-                         ENVIRONMENT "WAGGLE=$<TARGET_FILE:waggle>;LEAKY=$<TARGET_FILE:artifacts_leaky>")
+    wg_suite(artifacts_${suite} ${suite}_suite.py PART reports
+             ENVIRONMENT WAGGLE=${waggle} LEAKY=$<TARGET_FILE:artifacts_leaky>)
   endforeach()
 endif()

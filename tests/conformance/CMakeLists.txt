@@ -44,8 +44,5 @@ target_compile_definitions(test_conf_port PRIVATE
 add_dependencies(test_conf_port fixture_context fixture_recorder)
 
 # rows.txt and promises.txt name tests that exist.
-add_test(NAME named_tests COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.py
-                                  ${PROJECT_SOURCE_DIR})
-add_test(NAME named_tests_self_test
-         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.py --self-test)
-set_tests_properties(named_tests named_tests_self_test PROPERTIES TIMEOUT 300 LABELS tidy)
+wg_suite(named_tests named_tests.py ${PROJECT_SOURCE_DIR} PART lint)
+wg_suite(named_tests_self_test named_tests.py --self-test PART lint)

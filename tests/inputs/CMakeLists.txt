@@ -1,3 +1,1 @@
-add_test(NAME inputs COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/inputs_suite.py
-                             $<TARGET_FILE:waggle>)
-set_tests_properties(inputs PROPERTIES TIMEOUT 900 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/suites)
+wg_suite(inputs inputs_suite.py ${waggle} SAMPLE full ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/suites)

@@ -19,6 +19,8 @@ if not __debug__:
 DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
 SUITE = os.path.relpath(Path(sys.argv[0]).resolve(), ROOT)
 ONLY_FULL = "tier: only with --full"
+# Removed from the environment, because a suite may start other suites.
+SHARD, SHARDS = map(int, os.environ.pop("WAGGLE_TEST_SHARD", "1/1").split("/"))
 
 
 def missing_data(name):
@@ -40,8 +42,17 @@ class RecordingResult(unittest.TextTestResult):
         skips.record(kind, phrase, f"{SUITE} {test.id().removeprefix('__main__.')}")
 
 
+def flatten(test):
+    if isinstance(test, unittest.TestSuite):
+        return [case for member in test for case in flatten(member)]
+    return [test]
+
+
 class RecordingRunner(unittest.TextTestRunner):
     resultclass = RecordingResult  # type: ignore[assignment]
+
+    def run(self, test):
+        return super().run(unittest.TestSuite(flatten(test)[SHARD - 1 :: SHARDS]))
 
 
 def main(arguments=None, skip=""):

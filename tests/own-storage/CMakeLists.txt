@@ -9,6 +9,4 @@ endforeach()
 if(SQLITE_FOUND)
   list(APPEND exporters $<TARGET_FILE:sqlite-exporter>)
 endif()
-add_test(NAME own_storage COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/own_storage.py
-                                  $<TARGET_FILE:waggle> ${exporters})
-set_tests_properties(own_storage PROPERTIES COST 35 TIMEOUT 600 LABELS integration)
+wg_suite(own_storage own_storage.py ${waggle} ${exporters} SANITIZED)

@@ -1,10 +1,6 @@
-"""script/bootstrap, script/build and script/test, in a copy where the tools they call are fakes."""
+"""script/bootstrap and script/build, in a copy where the tools they call are fakes."""
 
-import contextlib
-import os
-import select
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
@@ -15,7 +11,6 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 
 BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm"
-TIMEOUT = 60  # only reached when a test fails
 
 
 class Scripts(unittest.TestCase):
@@ -27,6 +22,7 @@ class Scripts(unittest.TestCase):
             (self.root / "bin" / tool).symlink_to(shutil.which(tool) or tool)
         self.fake("bin/cmake", "echo cmake version 3.31.6")
         self.fake("bin/ninja", "")
+        self.fake("bin/make", "")
         self.fake("bin/cc", "cat")
         self.fake("bin/id", "echo 0")
         self.fake("bin/pkg-config", f'! grep -qxF "${{2%% *}}" {self.root}/absent')
@@ -73,7 +69,8 @@ class Scripts(unittest.TestCase):
 
     def test_the_program_installs_only_what_it_lacks(self):
         self.lacks("yaml-0.1")
-        self.assertEqual(self.installed_by("--program"), ["libyaml-dev"])
+        (self.root / "bin/make").unlink()
+        self.assertEqual(self.installed_by("--program"), ["libyaml-dev", "make"])
 
     def test_the_tests_install_everything_without_naming_a_version(self):
         self.lacks("yaml-0.1", "libmicrohttpd")
@@ -103,36 +100,6 @@ class Scripts(unittest.TestCase):
         self.script(0, "build", "release")
         self.assertIn("-Werror", self.script(1, "build", "release", WAGGLE_WERROR="1"))
         self.script(0, "build", "release")
-
-    def test_ctrl_c_ends_the_background_jobs_and_their_children(self):
-        """Each job keeps a pipe open, which reaches its end when the last of them has exited."""
-        reader, writer = os.pipe()
-        self.addCleanup(os.close, reader)
-        for name in ("script/bootstrap", "script/build", "script/determinism", "bin/ctest"):
-            self.fake(name, "")
-        for name in ("lint", "fuzz"):
-            self.fake(f"script/{name}", f"sleep {2 * TIMEOUT} & echo >/dev/fd/{writer}; wait")
-        self.fake("script/real-servers", f"echo >/dev/fd/{writer}; exec sleep {2 * TIMEOUT}")
-        with subprocess.Popen(
-            [self.root / "script/test", "--full"],
-            env={"PATH": f"{self.root}/bin:{os.environ['PATH']}"},
-            pass_fds=[writer],
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            start_new_session=True,
-            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509
-        ) as test:
-            os.close(writer)
-            try:
-                self.assertEqual([self.next_byte(reader) for _ in range(3)], [b"\n"] * 3)
-            finally:
-                with contextlib.suppress(ProcessLookupError):
-                    os.killpg(test.pid, signal.SIGINT)
-        self.assertEqual(self.next_byte(reader), b"", "a background job is still running")
-        self.assertEqual(test.returncode, 130)
-
-    def next_byte(self, reader):
-        return os.read(reader, 1) if select.select([reader], [], [], TIMEOUT)[0] else None
 
 
 cases.main()

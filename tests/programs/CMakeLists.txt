@@ -1,16 +1,15 @@
-# Exporters that are programs or JARs. Most of what needs Node.js, Go or Java is run by script/test-languages.
+# Exporters that are programs or JARs.
 wg_test(spring SOURCES test_spring.c DEPS sim_scenario)
-set(here ${CMAKE_CURRENT_SOURCE_DIR})
-if(WG_SANITIZE)
-  set(cases in_an_entry in_a_brokers_file metadata) # parts of their names
-else()
-  add_test(NAME programs_template COMMAND Python3::Interpreter ${here}/templates_suite.py $<TARGET_FILE:waggle> python)
-  add_test(NAME programs_init COMMAND Python3::Interpreter ${here}/init_suite.py $<TARGET_FILE:waggle> overwritten)
-  # One JAR in the default tier; it fails instead of being skipped if the variable CI is set.
-  add_test(NAME programs_jar COMMAND Python3::Interpreter ${here}/java_api_suite.py $<TARGET_FILE:waggle> a_jar_runs)
-  set_tests_properties(programs_template programs_init programs_jar PROPERTIES TIMEOUT 300 LABELS integration)
-endif()
-add_test(NAME programs_keys COMMAND Python3::Interpreter ${here}/keys_suite.py $<TARGET_FILE:waggle> ${cases})
-add_test(NAME programs_protocol COMMAND Python3::Interpreter ${here}/protocol_suite.py $<TARGET_FILE:waggle> ${cases})
-add_test(NAME deployments COMMAND Python3::Interpreter ${here}/deployment_suite.py $<TARGET_FILE:waggle>)
-set_tests_properties(programs_keys programs_protocol deployments PROPERTIES TIMEOUT 300 LABELS integration)
+set(sample SAMPLE full in_an_entry in_a_brokers_file metadata)
+wg_suite(programs_keys keys_suite.py ${waggle} ${sample})
+wg_suite(programs_protocol protocol_suite.py ${waggle} ${sample})
+wg_suite(deployments deployment_suite.py ${waggle} SANITIZED)
+
+foreach(suite lint templates init java java_api community)
+  wg_suite(languages_${suite} ${python_in_root} tests/programs/${suite}_suite.py ${waggle}
+           PART languages ONLY full PROCESSORS 2 TIMEOUT 1800)
+endforeach()
+# The default tier runs a few of their cases. The JAR fails instead of being skipped if the variable CI is set.
+wg_suite(programs_template templates_suite.py ${waggle} python PART languages ONLY default)
+wg_suite(programs_init init_suite.py ${waggle} overwritten PART languages ONLY default)
+wg_suite(programs_jar java_api_suite.py ${waggle} a_jar_runs PART languages ONLY default)

@@ -1,6 +1,7 @@
 """The JDK, the Java host and what java/pom.xml fetches, each made ready when first needed."""
 
 import atexit
+import fcntl
 import functools
 import os
 import shutil
@@ -61,12 +62,14 @@ def fetch(profile):
     pom, folder = HERE / "java" / "pom.xml", ROOT / "build" / "java-tests" / profile
     jdk()
     variables = {"MAVEN_OPTS": " ".join(QUICK)}
-    if not is_fresh(folder / "fetched", pom):
-        shutil.rmtree(folder, ignore_errors=True)
-        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
-        options = ["-B", "-q", "-f", pom, "-P", profile, f"-DoutputDirectory={folder}"]
-        must("mvn", *options, goal, variables=variables)
-        (folder / "fetched").touch()
+    with pom.open() as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # suites run in parallel
+        if not is_fresh(folder / "fetched", pom):
+            shutil.rmtree(folder, ignore_errors=True)
+            goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
+            options = ["-B", "-q", "-f", pom, "-P", profile, f"-DoutputDirectory={folder}"]
+            must("mvn", *options, goal, variables=variables)
+            (folder / "fetched").touch()
     return folder
 
 

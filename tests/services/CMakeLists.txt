@@ -12,20 +12,14 @@ if(NOT WG_SANITIZE)
          Silence.test_the_clients_timeout_ends_the_first_silence_only)
   endif()
 endif()
-add_test(NAME services COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/services_suite.py
-                               $<TARGET_FILE:waggle> $<TARGET_FILE:services_poster> ${groups})
-set_tests_properties(services PROPERTIES TIMEOUT 600 LABELS integration)
-if(MICROHTTPD_FOUND AND NOT WG_SANITIZE)
+set(suite services_suite.py ${waggle} $<TARGET_FILE:services_poster>)
+wg_suite(services ${suite} ${groups} PART services SAMPLE default)
+if(MICROHTTPD_FOUND)
   # Waits for 40 s in real time.
-  add_test(NAME services_no_timeout
-           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/services_suite.py $<TARGET_FILE:waggle>
-                   $<TARGET_FILE:services_poster> Silence.test_a_client_without_a_timeout_fails_and_is_no_hang
-                   Silence.test_the_limit_can_be_raised_for_a_long_timeout)
-  set_tests_properties(services_no_timeout PROPERTIES TIMEOUT 600 LABELS integration)
+  wg_suite(services_no_timeout ${suite} Silence.test_a_client_without_a_timeout_fails_and_is_no_hang
+           Silence.test_the_limit_can_be_raised_for_a_long_timeout PART services ONLY full)
 endif()
 
-add_test(NAME rdbms COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/rdbms_suite.py
-                            $<TARGET_FILE:waggle>)
-set_tests_properties(rdbms PROPERTIES TIMEOUT 600 LABELS integration)
-add_test(NAME rdbms_scenarios COMMAND waggle run ${PROJECT_SOURCE_DIR}/scenarios/rdbms --seeds 1
-                                      --quiet --out ${CMAKE_CURRENT_BINARY_DIR}/rdbms-scenarios)
+wg_suite(rdbms rdbms_suite.py ${waggle} PART services)
+wg_suite(rdbms_scenarios ${waggle} run ${PROJECT_SOURCE_DIR}/scenarios/rdbms --seeds 1 --quiet --out rdbms-scenarios
+         PART services PROCESSORS 2)

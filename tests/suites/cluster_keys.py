@@ -45,7 +45,7 @@ def tests_in(source: Path) -> set[str]:
         )
     for path in source.glob("tests/**/CMakeLists.txt"):
         names |= set(
-            re.findall(r"(?:add_test\(NAME |wg_test\()(\w+)", path.read_text(encoding="utf-8"))
+            re.findall(r"(?:wg_suite\(|wg_test\()(\w+)", path.read_text(encoding="utf-8"))
         )
     return names
 

@@ -181,7 +181,7 @@ int32_t sim_contract_request_replay(struct wg_exporter_ctx *ctx, int64_t positio
     position = position < 0 ? 0 : position;
     if (position < ctx->call->compacted_to) {
         ctx->port->contract.refused_replays++;
-        ctx->port->replay_refused |= UINT32_C(1) << ctx->exporter;
+        ctx->port->exporters[ctx->exporter].replay.was_rejected = true;
         tell(ctx, SIM_CONTRACT_REPLAY_REFUSED, position, NULL, 0);
         return WG_EXPORTER_RETRY;
     }
@@ -191,7 +191,7 @@ int32_t sim_contract_request_replay(struct wg_exporter_ctx *ctx, int64_t positio
     }
     action->position = position;
     ctx->port->contract.replays++;
-    ctx->port->replayed |= UINT32_C(1) << ctx->exporter;
+    ctx->port->exporters[ctx->exporter].replay.was_granted = true;
     tell(ctx, SIM_CONTRACT_REPLAY_GRANTED, position, NULL, 0);
     return WG_EXPORTER_OK;
 }

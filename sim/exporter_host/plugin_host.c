@@ -182,7 +182,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     ctx->port->options.fact(ctx->port->options.ctx, &fact);
     if (ctx->process != NULL) {
         sim_crash_contents_note_ack(ctx->port->options.files, ctx);
-        ctx->port->acknowledged[ctx->exporter] = true;
+        ctx->port->exporters[ctx->exporter].has_acknowledged = true;
         sim_sink_acknowledgement(ctx, position);
     }
     return WG_EXPORTER_OK;

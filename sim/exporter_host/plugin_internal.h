@@ -1,4 +1,4 @@
-/* What plugin_port.c (who calls) and plugin_host.c (who is called back) share. */
+/* The state that the files of the port share. */
 #ifndef SIM_WORLD_PLUGIN_INTERNAL_H
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
@@ -36,25 +36,34 @@ struct sim_plugin_broker {
     struct wg_exporter_ctx *doomed; /* those to be destroyed once nobody has it */
 };
 
+/* The state of one exporter, across all brokers. */
+struct sim_hosted_exporter {
+    struct wg_exporter_spec spec;
+    struct sim_sink *sink;
+    bool is_absent;        /* from the configuration of processes that start now */
+    bool injects_errors;   /* the fault exporter.error is active */
+    bool has_accepted;     /* a record */
+    bool has_acknowledged; /* only set for an isolated one */
+    bool is_timeout_known; /* silence.c has found out whether it has one */
+    bool is_unlisted;      /* see sim_plugin_port_saw_no_records */
+    struct {
+        bool has_copy, is_done;
+    } rewind; /* of its database */
+    struct {
+        bool was_granted, was_rejected;
+    } replay; /* its requests for one */
+    struct sim_growth_finding growth;
+};
+
 struct sim_plugin_port {
     struct sim_plugin_port_options options;
-    struct wg_exporter_spec *specs; /* by exporter */
-    struct sim_sink **sinks;        /* by exporter */
-    bool closes_tried;              /* see sim_plugin_port_close_tried */
-    bool *errors;                   /* by exporter: fault exporter.error */
-    bool *accepted;                 /* by exporter: it has taken a record over */
-    uint32_t cuts_silences;         /* bit per exporter: it is known whether it has a timeout */
-    bool *acknowledged;             /* by exporter: an isolated one has acknowledged something */
-    uint32_t unlisted;              /* bit per exporter: see sim_plugin_port_saw_no_records */
-    /* Bits per exporter, for database_rewind.c. */
-    uint32_t copied, rewound, replayed, replay_refused;
-    bool over;                      /* nobody wants to know any more what exporters have stored */
-    uint32_t absent; /* bit per exporter: not in the configuration of processes that start now */
+    struct sim_hosted_exporter *exporters;
+    bool closes_tried; /* see sim_plugin_port_close_tried */
+    bool over;         /* nobody wants to know any more what exporters have stored */
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
     bool has_real_clocks;
-    struct sim_growth_finding growth[32]; /* by exporter; as many as `absent` has bits */
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
     struct wg_text json;    /* answer of record_json, reused */

@@ -53,7 +53,7 @@ void sim_program_memory_check(struct sim_program_memory *memory, struct wg_expor
     struct sim_growth_finding finding =
         sim_growth_judge(growth, instances * (limit == 0 ? SIM_GROWTH_DEFAULT_KEPT : limit));
     if (finding.verdict != SIM_GROWTH_UNMEASURED) {
-        ctx->port->growth[ctx->exporter] = finding;
+        ctx->port->exporters[ctx->exporter].growth = finding;
     }
     if (finding.verdict == SIM_GROWTH_LEAKS) {
         memory->is_over = true;

@@ -31,7 +31,7 @@ void sim_rewind_begin(struct sim_plugin_port *port, uint32_t exporter) {
     struct sim_database *database = port->options.exporters[exporter].database;
     struct text error = {0};
     bool has_copy = exchange(port, database != NULL && sim_database_save(database, &error));
-    port->copied = (port->copied & ~(UINT32_C(1) << exporter)) | (uint32_t)has_copy << exporter;
+    port->exporters[exporter].rewind.has_copy = has_copy;
     if (!has_copy) {
         port->options.proxy_hooks->not_checked(
             port->options.ctx, "db-faults", exporter,
@@ -60,17 +60,18 @@ static bool restore(struct sim_plugin_port *port, uint32_t exporter) {
 }
 
 bool sim_rewind_end(struct sim_plugin_port *port, uint32_t exporter) {
-    uint32_t bit = UINT32_C(1) << exporter;
+    struct sim_hosted_exporter *hosted = &port->exporters[exporter];
     bool is_live = port->options.exporters[exporter].database != NULL;
-    if ((port->copied & bit) == 0 || !exchange(port, is_live && restore(port, exporter))) {
+    if (!hosted->rewind.has_copy || !exchange(port, is_live && restore(port, exporter))) {
         return false;
     }
-    port->rewound |= bit;
-    port->accepted[exporter] = false; /* it can notice the gap only once it gets a record */
+    hosted->rewind.is_done = true;
+    hosted->has_accepted = false; /* it can notice the gap only once it gets a record */
     return true;
 }
 
 bool sim_rewind_left_gap(const struct sim_plugin_port *port, uint32_t exporter) {
-    bool can_repair = ((port->replayed & ~port->replay_refused) >> exporter & 1) != 0;
-    return (port->rewound >> exporter & 1) != 0 && !(can_repair && port->accepted[exporter]);
+    const struct sim_hosted_exporter *hosted = &port->exporters[exporter];
+    bool can_repair = hosted->replay.was_granted && !hosted->replay.was_rejected;
+    return hosted->rewind.is_done && !(can_repair && hosted->has_accepted);
 }

@@ -33,11 +33,11 @@ static bool is_unlisted(const struct sim_plugin_exporter *exporter) {
 }
 
 static void note_unlisted(struct sim_plugin_port *port, uint32_t index, bool is_so) {
-    port->unlisted = (port->unlisted & ~(UINT32_C(1) << index)) | (uint32_t)is_so << index;
+    port->exporters[index].is_unlisted = is_so;
 }
 
 bool sim_plugin_port_saw_no_records(const struct sim_plugin_port *port, uint32_t exporter) {
-    return (port->unlisted >> exporter & 1) != 0 || sim_rewind_left_gap(port, exporter);
+    return port->exporters[exporter].is_unlisted || sim_rewind_left_gap(port, exporter);
 }
 
 static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_last,
@@ -59,7 +59,8 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
                                             ret_count, message, size);
         /* At the end, a missing table after an acknowledgement is more likely a wrong command. */
-        if (!good && sim_sink_is_absent(message) && (!is_last || !port->acknowledged[index])) {
+        if (!good && sim_sink_is_absent(message) &&
+            (!is_last || !port->exporters[index].has_acknowledged)) {
             *ret_list = sim_must_alloc(1);
             *ret_count = 0;
             good = true;
@@ -129,11 +130,11 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         struct sim_stored *list = NULL;
         size_t count = 0;
         /* After a rewind, records may be missing until the exporter has repaired the gap. */
-        if ((port->rewound >> i & 1) != 0 && node != WG_NODE_NONE) {
+        if (port->exporters[i].rewind.is_done && node != WG_NODE_NONE) {
             continue;
         }
         /* Before its first record there may be no storage to look at. */
-        if (exporter->contents == NULL || !port->accepted[i] || port->over ||
+        if (exporter->contents == NULL || !port->exporters[i].has_accepted || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;
         }

@@ -15,16 +15,12 @@
 #define VIRTUAL_GRACE (30 * WG_SECOND)
 #define CHECK_EVERY_MS 20
 
-static uint32_t bit_of(const struct wg_exporter_ctx *ctx) {
-    return 1u << ctx->exporter;
-}
-
 static wg_time limit_of(const struct wg_exporter_ctx *ctx) {
     return ctx->port->options.exporters[ctx->exporter].stall_limit;
 }
 
 static bool is_decided(const struct wg_exporter_ctx *ctx) {
-    return (ctx->port->cuts_silences & bit_of(ctx)) != 0;
+    return ctx->port->exporters[ctx->exporter].is_timeout_known;
 }
 
 bool sim_silence_begin(struct wg_exporter_ctx *ctx) {
@@ -84,7 +80,7 @@ static void check(struct wg_exporter_ctx *ctx, struct sim_plugin_door *door) {
         sim_plugin_tape_put(port->tape, SIM_TAPE_NO_TIMEOUT, "", 0);
         report(ctx);
     }
-    ctx->port->cuts_silences |= bit_of(ctx);
+    ctx->port->exporters[ctx->exporter].is_timeout_known = true;
     end(door);
 }
 

@@ -1,6 +1,6 @@
 /* Starts programs without copying the simulator's memory first: that would take longer than many of
  * them run. */
-#define _GNU_SOURCE /* addclosefrom_np, environ */
+#define _GNU_SOURCE /* clone, closefrom, environ */
 #include "sim/os/child_process.h"
 
 #include "sim/base/memory.h"
@@ -10,7 +10,6 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,52 +45,7 @@ static char **environment(char *const *given, const char *folder, char **ret_own
     return list;
 }
 
-static void place_descriptors(const struct sim_child_options *options,
-                              posix_spawn_file_actions_t *actions) {
-    int out = options->out >= 0 ? options->out : STDERR_FILENO;
-    int err = options->err >= 0 ? options->err : STDERR_FILENO;
-    posix_spawn_file_actions_init(actions);
-    posix_spawn_file_actions_adddup2(actions, out, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(actions, err, STDERR_FILENO);
-    if (options->in > 0) {
-        posix_spawn_file_actions_adddup2(actions, options->in, STDIN_FILENO);
-    } else {
-        posix_spawn_file_actions_addopen(actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    }
-    if (options->extra >= 0) {
-        posix_spawn_file_actions_adddup2(actions, options->extra, EXTRA_FD);
-    }
-    if (options->place != NULL) {
-        posix_spawn_file_actions_addchdir_np(actions, options->place);
-    }
-    posix_spawn_file_actions_addclosefrom_np(actions,
-                                             options->extra >= 0 ? EXTRA_FD + 1 : EXTRA_FD);
-}
-
-/* These two return 0 or an error number. */
-static int spawn(const struct sim_child_options *options, char **list, pid_t *ret_pid) {
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    sigset_t usual, blocked;
-    place_descriptors(options, &actions);
-    posix_spawnattr_init(&attributes);
-    sigemptyset(&usual);
-    sigaddset(&usual, SIGPIPE);
-    sigaddset(&usual, SIGINT);
-    sigemptyset(&blocked); /* a tracer blocks SIGCHLD here */
-    posix_spawnattr_setsigdefault(&attributes, &usual);
-    posix_spawnattr_setsigmask(&attributes, &blocked);
-    posix_spawnattr_setpgroup(&attributes, 0);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF |
-                                              POSIX_SPAWN_SETSIGMASK);
-    int error = posix_spawnp(ret_pid, options->program, &actions, &attributes,
-                             (char *const *)(uintptr_t)options->argv, list);
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    return error;
-}
-
-struct traced_start {
+struct child_start {
     const struct sim_child_options *options;
     char **list;
     int error;
@@ -101,22 +55,43 @@ static bool move_descriptor(int from, int to) {
     return from == to ? fcntl(to, F_SETFD, 0) == 0 : dup2(from, to) == to;
 }
 
-/* What posix_spawn does in the child, which has no place for a call of our own. */
-__attribute__((no_sanitize_address)) static int run_traced(void *argument) {
-    struct traced_start *start = argument;
-    const struct sim_child_options *options = start->options;
+/* The kernel signals the owner of a pipe whose last writer is gone. That also works behind a shell
+ * script, which PR_SET_PDEATHSIG would not reach. The child still has a copy of the write end here,
+ * so the signal also comes if the parent has already ended. */
+static bool tie_own_group(int read_end) {
+    return fcntl(read_end, F_SETOWN, -getpid()) == 0 && fcntl(read_end, F_SETSIG, SIGKILL) == 0 &&
+           fcntl(read_end, F_SETFL, O_ASYNC) == 0;
+}
+
+/* The parent's handlers must not run in the child, which shares its memory. */
+__attribute__((no_sanitize_address)) static void reset_signals(void) {
     const struct sigaction usual = {.sa_handler = SIG_DFL};
-    sigaction(SIGPIPE, &usual, NULL);
-    sigaction(SIGINT, &usual, NULL);
+    for (int number = 1; number < NSIG; number++) {
+        struct sigaction old;
+        if (sigaction(number, NULL, &old) == 0 && old.sa_handler != SIG_DFL &&
+            (old.sa_handler != SIG_IGN || number == SIGPIPE || number == SIGINT)) {
+            sigaction(number, &usual, NULL);
+        }
+    }
+}
+
+/* What posix_spawn does in the child, which has no place for a call of our own. */
+__attribute__((no_sanitize_address)) static int run_child(void *argument) {
+    struct child_start *start = argument;
+    const struct sim_child_options *options = start->options;
+    sigset_t none;
+    sigemptyset(&none);
+    reset_signals();
     int in = options->in > 0 ? options->in : open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (setpgid(0, 0) == 0 &&
+    if (setpgid(0, 0) == 0 && (!options->is_tied || tie_own_group(options->extra)) &&
         move_descriptor(options->out >= 0 ? options->out : STDERR_FILENO, STDOUT_FILENO) &&
         move_descriptor(options->err >= 0 ? options->err : STDERR_FILENO, STDERR_FILENO) &&
         move_descriptor(in, STDIN_FILENO) &&
         (options->extra < 0 || move_descriptor(options->extra, EXTRA_FD)) &&
         (options->place == NULL || chdir(options->place) == 0)) {
         closefrom(options->extra >= 0 ? EXTRA_FD + 1 : EXTRA_FD);
-        if (options->become_traced()) {
+        if (options->become_traced != NULL ? options->become_traced()
+                                           : sigprocmask(SIG_SETMASK, &none, NULL) == 0) {
             execvpe(options->program, (char *const *)(uintptr_t)options->argv, start->list);
         }
     }
@@ -134,16 +109,18 @@ static char *switch_off_leak_checks(char **list) {
     return *list;
 }
 
-static int spawn_traced(const struct sim_child_options *options, char **list, pid_t *ret_pid) {
-    struct traced_start start = {.options = options, .list = list};
-    char *leak_options = switch_off_leak_checks(list), *stack = sim_must_alloc(CHILD_STACK_BYTES);
+/* Returns 0 or an error number. */
+static int spawn(const struct sim_child_options *options, char **list, pid_t *ret_pid) {
+    struct child_start start = {.options = options, .list = list};
+    char *leak_options = options->become_traced != NULL ? switch_off_leak_checks(list) : NULL;
+    char *stack = sim_must_alloc(CHILD_STACK_BYTES);
     sigset_t blocked, before;
     /* A signal would stop the child for its tracer, which waits for the exec. */
     sigfillset(&blocked);
     sigdelset(&blocked, SIGTRAP);
     sigprocmask(SIG_SETMASK, &blocked, &before);
     int flags = CLONE_VM | CLONE_VFORK | SIGCHLD;
-    *ret_pid = clone(run_traced, stack + CHILD_STACK_BYTES, flags, &start);
+    *ret_pid = clone(run_child, stack + CHILD_STACK_BYTES, flags, &start);
     int error = *ret_pid < 0 ? errno : start.error;
     if (*ret_pid > 0 && error != 0) {
         waitpid(*ret_pid, NULL, 0);
@@ -159,19 +136,11 @@ pid_t sim_child_start(const struct sim_child_options *options) {
     pid_t pid;
     char *const *given = options->variables != NULL ? options->variables : environ;
     char **list = environment(given, options->folder, &own);
-    int error = (options->become_traced != NULL ? spawn_traced : spawn)(options, list, &pid);
+    int error = spawn(options, list, &pid);
     free(own);
     free(list);
     errno = error;
     return error == 0 ? pid : -1;
-}
-
-/* The kernel signals the owner of a pipe whose last writer is gone. That also works behind a shell
- * script, which PR_SET_PDEATHSIG would not reach. */
-void sim_child_tie(pid_t pid, int read_end) {
-    fcntl(read_end, F_SETOWN, -pid);
-    fcntl(read_end, F_SETSIG, SIGKILL);
-    fcntl(read_end, F_SETFL, O_ASYNC);
 }
 
 char *sim_child_output(const char *program, const char *const *argv) {

@@ -18,6 +18,9 @@ struct sim_child_options {
     const char *place;       /* folder in which it starts; NULL = ours */
     const char *folder;      /* value of SIM_CHILD_FOLDER; NULL = not set */
     char *const *variables;  /* its environment besides that; NULL = ours */
+    /* `extra` is the read end of a pipe whose other end we keep open. The kernel kills the child's
+     * process group when that is closed, and so whenever and however we end. */
+    bool is_tied;
     /* Makes the child a tracee of ours just before its exec, in our memory, so it may only make
      * system calls. The program starts with all signals but SIGTRAP blocked. NULL = not traced. */
     bool (*become_traced)(void);
@@ -25,10 +28,6 @@ struct sim_child_options {
 
 /* -1 and errno when it cannot be started. */
 pid_t sim_child_start(const struct sim_child_options *options);
-/* Has the kernel kill the child's process group when we end, however we end. `read_end` is its
- * `extra` descriptor, of a pipe whose other end we keep open. The child is already running and is
- * not killed if we end before this call, so it must wait for input from us before it does work. */
-void sim_child_tie(pid_t pid, int read_end);
 /* Runs a program to its end and returns its standard output, which the caller frees. Its standard
  * error is discarded. NULL unless it exits with code 0. */
 char *sim_child_output(const char *program, const char *const *argv);

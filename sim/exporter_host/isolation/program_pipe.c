@@ -1,6 +1,6 @@
 /* See program_pipe.h. Nothing here gives up on a silent program: virtual time stands still, and
  * whoever runs the simulator calls that a hang. */
-#define _GNU_SOURCE /* pipe2, prlimit, F_SETSIG */
+#define _GNU_SOURCE /* pipe2, prlimit */
 #include "sim/exporter_host/isolation/program_pipe.h"
 
 #include "exporters/stdio/protocol.h"
@@ -51,10 +51,10 @@ bool sim_program_pipe_start(struct sim_program_pipe *pipe, struct sim_child_opti
         options.in = in[READ_END];
         options.out = out[WRITE_END];
         options.extra = life[READ_END];
+        options.is_tied = true;
         pid = start_with_room(pipe, &options);
     }
     if (pid > 0) {
-        sim_child_tie(pid, life[READ_END]);
         signal(SIGPIPE, SIG_IGN);
         fcntl(in[WRITE_END], F_SETFL, O_NONBLOCK);
         pipe->pid = pid;

@@ -98,7 +98,6 @@ static char *script_of(const struct sim_sink_command *options) {
         named, SIM_SINK_DATABASE,
         options->database != NULL ? sim_database_name(options->database) : "");
     char *expanded = sim_env_expand(placed, SIM_ENV_SHELL);
-    text_format(&script, "read -r _ || exit; exec </dev/null; "); /* see start_shell */
     text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; ", options->run_id);
     sim_shell_expand_folder(&script, expanded, options->folder);
     free(expanded);
@@ -107,49 +106,30 @@ static char *script_of(const struct sim_sink_command *options) {
     return text_terminate(&script);
 }
 
-/* The shell waits for a line from us, which we send once it is tied to this process. If we are
- * killed before that, it exits without running the command. Returns -1 and sets errno on failure.
- */
+/* Returns -1 and sets errno on failure. */
 static pid_t start_shell(const struct sim_sink_command *options, int out, int err, int lifeline) {
-    int gate[2];
-    if (pipe2(gate, O_CLOEXEC) != 0) {
-        return -1;
-    }
     char *script = script_of(options);
     const char *const argv[] = {"sh", "-c", script, NULL};
     pid_t pid = sim_child_start(&(struct sim_child_options){.program = "sh",
                                                             .argv = argv,
                                                             .extra = lifeline,
-                                                            .in = gate[0],
+                                                            .is_tied = true,
                                                             .out = out,
                                                             .err = err,
                                                             .place = options->place,
                                                             .folder = options->folder});
     int error = errno;
-    if (pid > 0) {
-        sim_child_tie(pid, lifeline);
-        if (write(gate[1], "\n", 1) != 1) {
-            error = errno;
-            sim_child_end(pid);
-            pid = -1;
-        }
-    }
     free(script);
-    close(gate[0]);
-    close(gate[1]);
     errno = error;
     return pid;
 }
 
 static bool run(const struct sim_sink_command *options, struct text *out, char *why, size_t size) {
-    int to_us[2], complaints[2], life[2];
+    int to_us[2] = {-1, -1}, complaints[2] = {-1, -1}, life[2] = {-1, -1};
     struct text err = {0};
-    if (pipe2(to_us, O_CLOEXEC) != 0 || pipe2(complaints, O_CLOEXEC) != 0 ||
-        pipe2(life, O_CLOEXEC) != 0) {
-        snprintf(why, size, "cannot be started: %s", strerror(errno));
-        return false;
-    }
-    pid_t pid = start_shell(options, to_us[1], complaints[1], life[0]);
+    bool has_pipes = pipe2(to_us, O_CLOEXEC) == 0 && pipe2(complaints, O_CLOEXEC) == 0 &&
+                     pipe2(life, O_CLOEXEC) == 0;
+    pid_t pid = has_pipes ? start_shell(options, to_us[1], complaints[1], life[0]) : -1;
     int error = errno;
     close(life[0]);
     close(to_us[1]);

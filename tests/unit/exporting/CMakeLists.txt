@@ -48,3 +48,4 @@ foreach(name loader plugin_port plugin_contract host_director)
                    fixture_configure_fails fixture_prober fixture_no_symbol fixture_torn
                    fixture_abi_0_2 fixture_skips fixture_scripted)
 endforeach()
+wg_test(exporting_children SOURCES test_children.c DEPS sim_exporter_host)

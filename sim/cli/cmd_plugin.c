@@ -94,7 +94,8 @@ static const struct cli_option options[] = {
     [DEFAULT_VERSION] = {"default-zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                          "The version if neither --zeebe-version nor a target scenario names one",
                          CLI_ON_EXPORTER},
-    [FORMAT] = {"format", 0, "human|json", "Format of the standard output (default: human)",
+    [FORMAT] = {"format", 0, "human|json|ndjson",
+                "Format of the standard output; ndjson only for test (default: human)",
                 CLI_ON_OUTPUT},
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
@@ -220,7 +221,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
     case DEFAULT_VERSION:
         return take_version(&bench->given, value, option == DEFAULT_VERSION);
     case FORMAT:
-        return take_either(value, "human", "json", &bench->json);
+        bench->ndjson = strcmp(value, "ndjson") == 0;
+        return take_either(value, "human", "json", &bench->json) || bench->ndjson;
     case LEAKS:
         return take_either(value, "check", "ignore", &bench->ignores_leaks);
     case RECORDS:
@@ -364,6 +366,9 @@ static int run_verb(struct arguments *arguments) {
             return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
                                    options[i].name);
         }
+    }
+    if (arguments->bench.ndjson && verb->run != cli_plugin_test) {
+        return cli_usage_error("--format of plugin %s takes human|json, not 'ndjson'", verb->name);
     }
     if (choose_coverage(arguments) != CLI_OK) {
         return CLI_USAGE;

@@ -29,11 +29,31 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
     return totals;
 }
 
-void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady) {
+/* NULL if `steady` has passed, or the card shows its failure. */
+static char *describe_unchecked_sink(const struct kit_card *card, const struct kit_mark *steady) {
+    bool has_failed = steady->verdict == WG_FAILED;
+    if (steady->verdict == WG_PASSED || (has_failed && steady == card->marks)) {
+        return NULL;
+    }
+    char *line = cli_text("%s: %s%s%s",
+                          has_failed ? "`steady`, which checks the sink, is not selected but fails"
+                                     : "`steady` could not check the sink",
+                          steady->happened, steady->option == NULL ? "" : "; use ",
+                          steady->option == NULL ? "" : steady->option);
+    char *worded = kit_word_options(line, card->is_scenario);
+    free(line);
+    return worded;
+}
+
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+                          const struct kit_target *target) {
     const struct wg_result_violation *violation = kit_mark_violation(steady);
     card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
     snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
              violation == NULL ? "" : violation->invariant);
+    if (kit_target_names_sink(target)) {
+        card->unchecked_sink = describe_unchecked_sink(card, steady);
+    }
 }
 
 bool kit_card_sees_sink(const struct kit_card *card) {
@@ -191,6 +211,13 @@ static void print_failure(const struct kit_mark *mark, FILE *out) {
     print_labelled("repeat:", mark->repeat, out);
 }
 
+void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out) {
+    if (card->unchecked_sink != NULL) {
+        fputs("This card cannot pass: ", out);
+        print_line(card->unchecked_sink, out);
+    }
+}
+
 void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
     fprintf(out, "%-*s", INDENT, kit_mark_word(mark));
     if (mark->verdict == WG_PASSED) {
@@ -206,7 +233,6 @@ void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mar
     } else {
         print_failure(mark, out);
     }
-    fflush(out);
 }
 
 void kit_card_print_end(const struct kit_card *card, FILE *out) {
@@ -214,6 +240,7 @@ void kit_card_print_end(const struct kit_card *card, FILE *out) {
     fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
     kit_card_limits(card, print_line, out);
     kit_coverage_print(card->coverage, out);
+    kit_card_print_unchecked_sink(card, out);
     fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed,
             totals.skipped);
 }
@@ -234,7 +261,7 @@ static json_t *logged_json(const struct wg_run_result *run) {
     return lines;
 }
 
-static json_t *mark_json(const struct kit_mark *mark) {
+json_t *kit_mark_json(const struct kit_mark *mark) {
     const struct wg_run_result *run = &mark->job.result;
     json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
                             wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
@@ -260,12 +287,13 @@ static json_t *mark_json(const struct kit_mark *mark) {
 json_t *kit_card_json(const struct kit_card *card) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < card->count; i++) {
-        json_array_append_new(list, mark_json(&card->marks[i]));
+        json_array_append_new(list, kit_mark_json(&card->marks[i]));
     }
-    return json_pack("{sssssbsbso?soso*}", "schema", "waggle.plugin-test/1", "zeebe_version",
-                     card->zeebe_version, "sink_seen", kit_card_sees_sink(card), "complete",
-                     kit_card_totals(card).not_tested == 0 && card->left_out.len == 0,
-                     "fault_points",
+    bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
+                       card->unchecked_sink == NULL;
+    return json_pack("{sssosssbsbso?soso*}", "schema", "waggle.plugin-test/1", "unchecked_sink",
+                     wg_json_text(card->unchecked_sink), "zeebe_version", card->zeebe_version,
+                     "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
                      "situations", list, "code_coverage", kit_coverage_json(card->coverage));
 }

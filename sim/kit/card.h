@@ -17,6 +17,7 @@ struct kit_card {
     bool has_state;            /* it has a `state` command */
     bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
     char steady_invariant[64]; /* that it violates, or "" */
+    char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     bool is_exhaustive;
     struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */
@@ -29,7 +30,8 @@ struct kit_card_totals {
     uint32_t not_tested; /* those of the skipped that apply to the exporter */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
-void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady);
+void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
+                          const struct kit_target *target);
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);
@@ -37,8 +39,10 @@ const char *kit_mark_word(const struct kit_mark *mark);
 void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
                      FILE *out);
 
+void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
 void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mark, FILE *out);
 void kit_card_print_end(const struct kit_card *card, FILE *out);
+json_t *kit_mark_json(const struct kit_mark *mark);
 json_t *kit_card_json(const struct kit_card *card);
 void kit_card_html(const struct kit_card *card, FILE *out);
 

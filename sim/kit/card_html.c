@@ -15,6 +15,8 @@ static void put_head(const struct kit_card *card, FILE *out) {
     if (totals.failed > 0) {
         wg_html(out, "<h1><span class=\"bad\">%u of %u test cases failed</span></h1>\n",
                 totals.failed, card->count);
+    } else if (card->unchecked_sink != NULL) {
+        fputs("<h1><span class=\"bad\">The sink was not checked</span></h1>\n", out);
     } else if (totals.not_tested > 0) {
         wg_html(out, "<h1>No failures, but %u of %u cases were not tested</h1>\n",
                 totals.not_tested, card->count);
@@ -22,6 +24,9 @@ static void put_head(const struct kit_card *card, FILE *out) {
         wg_html(out, "<h1>The %u test cases of --quick passed</h1>\n", totals.passed);
     } else {
         wg_html(out, "<h1>All %u test cases that apply passed</h1>\n", totals.passed);
+    }
+    if (card->unchecked_sink != NULL) {
+        wg_html(out, "<p>This card cannot pass: %s</p>\n", card->unchecked_sink);
     }
     fputs("<dl class=\"figures\">\n", out);
     wg_html_figure(out, "Passed", wg_phrase("%u", totals.passed).text, "");

@@ -21,6 +21,7 @@
 struct logs {
     struct cli_job jobs[2 * KIT_LOG_COUNT]; /* the second half only behind a proxy */
     uint32_t passed;
+    bool is_in_doubt; /* one of them passed only when it was repeated */
 };
 
 struct family_run {
@@ -71,7 +72,12 @@ static bool take_log(struct kit_test *test, const struct kit_trials *trials,
                      struct kit_trial *trial) {
     struct logs *logs = trials->ctx;
     (void)test;
-    if (take_failure(trials->mark, trial) || kit_mark_too_slow(trials->mark, &trial->job)) {
+    bool has_failed = take_failure(trials->mark, trial);
+    if (trial->is_in_doubt) { /* the repetition has the same fault points */
+        logs->is_in_doubt = true;
+        trial->job.result = trial->repetition;
+        trial->repetition = (struct wg_run_result){0};
+    } else if (has_failed || kit_mark_too_slow(trials->mark, &trial->job)) {
         return false;
     }
     logs->jobs[logs->passed++] = trial->job;
@@ -96,6 +102,9 @@ static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     for (uint32_t i = KIT_LOG_COUNT; i < logs->passed; i++) {
         keep_common_counts(&logs->jobs[i - KIT_LOG_COUNT].result, &logs->jobs[i].result);
     }
+    if (logs->is_in_doubt) {
+        return;
+    }
     kit_mark_passed(trials->mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
                                            logs->jobs[KIT_LOG_SHORT].result.exported,
                                            logs->jobs[KIT_LOG_FULL].result.exported));
@@ -110,7 +119,7 @@ static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *
                                 .end = end_logs,
                                 .ctx = logs};
     kit_run_trials(test, &trials, 1);
-    return mark->verdict == WG_PASSED;
+    return logs->passed == trials.count;
 }
 
 /* --- one family ------------------------------------------------------------------------------- */
@@ -275,20 +284,35 @@ static void prepare_families(struct kit_enumeration *all, const struct wg_run_re
     free(obstacle);
 }
 
-static struct kit_enumeration *choose_points(struct kit_test *test, const struct logs *logs) {
+static void choose_points(struct kit_enumeration *all, const struct logs *logs) {
+    struct kit_test *test = all->test;
     const struct wg_run_result *runs[KIT_LOG_COUNT];
     for (uint32_t i = 0; i < KIT_LOG_COUNT; i++) {
         runs[i] = &logs->jobs[i].result;
     }
-    struct kit_enumeration *all =
-        sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);
-    all->test = test;
     all->points = kit_points_of(&test->bench->target, runs);
     test->card.is_enumerated = true;
     prepare_families(all, runs[KIT_LOG_SHORT]);
     kit_points_choose(&all->points, budget_of(test->bench),
                       kit_target_is_jar(&test->bench->target));
-    return all;
+}
+
+/* Without fault points, the card still lists each family that the exporter might have. */
+static void list_families(struct kit_enumeration *all, const struct kit_mark *logs) {
+    struct kit_test *test = all->test;
+    for (uint32_t i = 0; i < kit_family_count; i++) {
+        const struct kit_family *family = &kit_families[i];
+        struct kit_mark *mark = &all->families[i].first_mark;
+        if (kit_test_wants(test, family->name) &&
+            (test->bench->only != NULL || kit_family_may_apply(family, &test->bench->target)) &&
+            !kit_test_leaves_out(test, family->name)) {
+            *mark = kit_new_mark(family->name, family->expected, family->advice);
+            if (!kit_test_is_over(test)) {
+                kit_mark_not_tested(mark, "not run, because `" KIT_LOGS_CASE "` did not pass",
+                                    logs->option);
+            }
+        }
+    }
 }
 
 static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
@@ -315,9 +339,14 @@ struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
         test, KIT_LOGS_CASE, "stores, without faults, the logs that the each-... cases use",
         "Fix this case first: the each-... cases build on it.");
     struct logs logs = {0};
-    struct kit_enumeration *all = can_enumerate(test, mark, steady) && run_logs(test, mark, &logs)
-                                      ? choose_points(test, &logs)
-                                      : NULL;
+    struct kit_enumeration *all =
+        sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);
+    all->test = test;
+    if (can_enumerate(test, mark, steady) && run_logs(test, mark, &logs)) {
+        choose_points(all, &logs);
+    } else {
+        list_families(all, mark);
+    }
     for (uint32_t i = 0; i < logs.passed; i++) {
         cli_bench_job_done(&logs.jobs[i], true);
     }

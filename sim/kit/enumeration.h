@@ -9,8 +9,7 @@
 
 struct kit_enumeration;
 
-/* Adds and runs KIT_LOGS_CASE, and chooses the fault points. `steady`: the fault-free run.
- * NULL: no family can be run; the card says why. */
+/* Adds and runs KIT_LOGS_CASE, and chooses the fault points. `steady`: the fault-free run. */
 struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady);
 /* Adds the family to the card, unless it is left out. Returns whether it has runs. */

@@ -89,6 +89,25 @@ bool kit_family_needs_database(const struct kit_family *family) {
     return strncmp(family->injections[0].event, "db.", strlen("db.")) == 0;
 }
 
+static bool may_occur(const char *event, const struct kit_target *target) {
+    text_view source = {event, strcspn(event, ".")};
+    if (text_is(source, "file")) {
+        return target->writes_files || kit_target_has_files(target);
+    }
+    if (text_is(source, "http")) {
+        return target->exporter->service != 0 || target->exporter->url != NULL;
+    }
+    return text_is(source, "exporter") || target->exporter->proxy != NULL;
+}
+
+bool kit_family_may_apply(const struct kit_family *family, const struct kit_target *target) {
+    bool any = false;
+    for (const struct kit_injection *each = family->injections; each->event != NULL; each++) {
+        any |= may_occur(each->event, target) && fits(each, target);
+    }
+    return any;
+}
+
 static bool fits_protocol(const struct kit_injection *injection, const struct wg_run_result *run) {
     bool any = false;
     for (uint32_t i = 0; i < sim_wire_protocol_count; i++) {

@@ -57,6 +57,8 @@ extern const struct kit_family kit_families[];
 extern const uint32_t kit_family_count;
 
 bool kit_family_needs_database(const struct kit_family *family);
+/* Whether the exporter's kind of sink can have such fault points. Only the logs show if it does. */
+bool kit_family_may_apply(const struct kit_family *family, const struct kit_target *target);
 
 /* All points of one injection on one log. */
 struct kit_point_group {

@@ -10,6 +10,7 @@
 struct kit_mark {
     const char *name, *expected, *advice;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
+    struct wg_run_result repetition; /* of that run, if it failed only once; else all-zero */
     enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
     bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
     bool claims_no_storage;  /* so what its run could not check about the sink is no limit */

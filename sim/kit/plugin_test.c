@@ -8,6 +8,7 @@
 #include "sim/kit/bypass.h"
 #include "sim/kit/enumeration.h"
 #include "sim/kit/order.h"
+#include "sim/kit/output.h"
 #include "sim/kit/single_runs.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -128,33 +129,55 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
     kit_enumeration_free(enumeration);
 }
 
+static void end_steady(struct kit_test *test, const struct kit_trials *trials) {
+    kit_card_note_steady(&test->card, trials->mark, &test->bench->target);
+    kit_output_unchecked_sink(test->bench, &test->card);
+}
+
+/* `steady` runs even if it is not selected, and is then shown only if it ends the card. */
 static void run_cases(struct kit_test *test) {
     const struct kit_case *first = kit_case_at(0);
-    struct kit_mark hidden = {0};
+    struct kit_mark hidden = kit_new_mark(first->name, first->expected, first->advice);
     bool is_shown = kit_test_wants(test, first->name);
     struct kit_mark *steady =
         is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
     struct kit_trials trials = kit_single_trials(first, steady);
+    trials.end = end_steady;
     kit_run_trials(test, &trials, 1);
-    learn_from(&steady->job.result, test->bench);
-    kit_card_note_steady(&test->card, steady);
-    if (steady->job.time_verdict == CLI_STUCK && is_shown) {
+    if (steady->job.status == SIM_RUN_BAD_INPUT) {
+        kit_test_reject_input(test);
+        if (!is_shown) {
+            steady = &test->card.marks[test->card.count++];
+            *steady = hidden;
+            hidden = (struct kit_mark){0};
+        }
+    } else if (steady->job.time_verdict == CLI_STUCK && is_shown) {
         kit_test_give_up(test);
     }
-    kit_find_bypass(test, &steady->job.result);
-    run_other_cases(test, &steady->job.result);
-    cli_bench_job_done(&hidden.job, true);
-    free(hidden.happened);
+    const struct wg_run_result *run =
+        steady->repetition.scenario != NULL ? &steady->repetition : &steady->job.result;
+    learn_from(run, test->bench);
+    kit_find_bypass(test, run);
+    run_other_cases(test, run);
+    kit_mark_done(&hidden);
 }
 
 /* --- reports ---------------------------------------------------------------------------------- */
 
 static void put_junit(const struct kit_test *test, FILE *out) {
-    struct cli_sweep sweep = {.job_count = test->card.count, .workers = 1};
-    sweep.jobs = sim_must_zeros((sweep.job_count + 1) * sizeof *sweep.jobs);
-    for (uint32_t i = 0; i < sweep.job_count; i++) {
+    static char unchecked[] = "unchecked-sink";
+    struct cli_sweep sweep = {.workers = 1};
+    sweep.jobs = sim_must_zeros((test->card.count + 1) * sizeof *sweep.jobs);
+    if (test->card.unchecked_sink != NULL) {
+        sweep.jobs[sweep.job_count++].result =
+            (struct wg_run_result){.scenario = unchecked,
+                                   .seed = test->bench->seed,
+                                   .verdict = WG_ERROR,
+                                   .error = test->card.unchecked_sink};
+    }
+    for (uint32_t i = 0; i < test->card.count; i++) {
         const struct kit_mark *mark = &test->card.marks[i];
-        struct wg_run_result *run = &sweep.jobs[i].result;
+        struct wg_run_result *run = &sweep.jobs[sweep.job_count++].result;
         *run = mark->job.result;
         run->scenario = (char *)(uintptr_t)mark->name;
         run->seed = test->bench->seed;
@@ -199,20 +222,22 @@ static bool misses_required_handlers(const struct cli_bench *bench) {
     return is_missed || is_unknown;
 }
 
+static int exit_of_case(struct kit_mark *mark) {
+    if (mark->verdict != WG_ERROR) {
+        return mark->verdict == WG_FAILED ? CLI_FAILED : CLI_OK;
+    }
+    int status = cli_sweep_exit(&(struct cli_sweep){.jobs = &mark->job, .job_count = 1});
+    return status == CLI_USAGE ? status : cli_worse(status, CLI_FAILED);
+}
+
 static int exit_of(const struct kit_test *test) {
     struct kit_card_totals totals = kit_card_totals(&test->card);
-    int status = totals.failed > 0 || (test->bench->requires_complete && totals.not_tested > 0)
-                     ? CLI_FAILED
-                 : totals.passed == 0 ? CLI_NOTHING
-                                      : CLI_OK;
+    int status = totals.passed == 0 || test->card.unchecked_sink != NULL ? CLI_NOTHING : CLI_OK;
     for (uint32_t i = 0; i < test->card.count; i++) {
-        struct kit_mark *mark = &test->card.marks[i];
-        if (mark->verdict == WG_ERROR) {
-            status = cli_worse(status, cli_sweep_exit(&(struct cli_sweep){.jobs = &mark->job,
-                                                                          .job_count = 1}));
-        }
+        status = cli_worse(status, exit_of_case(&test->card.marks[i]));
     }
-    return status;
+    bool is_incomplete = test->bench->requires_complete && totals.not_tested > 0;
+    return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
 static int report(struct kit_test *test) {
@@ -226,12 +251,7 @@ static int report(struct kit_test *test) {
     kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
     int status = cli_worse(exit_of(test), write_report(test, html, put_html));
     fprintf(stderr, "waggle: the report card in HTML: %s\n", html);
-    if (bench->json) {
-        cli_bench_print_json(kit_card_json(&test->card));
-    } else {
-        kit_card_print_end(&test->card, stdout);
-    }
-    fflush(stdout);
+    kit_output_summary(bench, &test->card);
     status = misses_required_handlers(bench) ? cli_worse(status, CLI_FAILED) : status;
     return bench->junit == NULL ? status
                                 : cli_worse(status, write_report(test, bench->junit, put_junit));
@@ -271,13 +291,9 @@ int cli_plugin_test(struct cli_bench *bench) {
     bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
     int status = is_broken ? bench->stopped : report(&test);
     for (uint32_t i = 0; i < test.card.count; i++) {
-        struct kit_mark *mark = &test.card.marks[i];
-        cli_bench_job_done(&mark->job, true);
-        free(mark->happened);
-        free(mark->printed);
-        free(mark->remedy);
-        free(mark->repeat);
+        kit_mark_done(&test.card.marks[i]);
     }
+    free(test.card.unchecked_sink);
     free(test.card.marks);
     text_free(&test.card.left_out);
     free(test.bypass);

@@ -119,6 +119,9 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
     kit_mark_keep(mark, &trial->job);
     if (trial->is_in_doubt) {
         kit_mark_unconfirmed(mark);
+        wg_run_result_done(&mark->repetition);
+        mark->repetition = trial->repetition;
+        trial->repetition = (struct wg_run_result){0};
     } else if (!kit_mark_too_slow(mark, &mark->job)) {
         kit_mark_case(mark, single, target);
         kit_mark_bypassed_case(test, mark);

@@ -442,6 +442,12 @@ bool kit_target_is_jar(const struct kit_target *target) {
     return target->exporter->bound_args_json != NULL;
 }
 
+bool kit_target_names_sink(const struct kit_target *target) {
+    const struct sim_exporter_options *exporter = target->exporter;
+    return exporter->database != NULL || exporter->contents != NULL || exporter->state != NULL ||
+           exporter->proxy != NULL || exporter->url != NULL || exporter->service != 0;
+}
+
 bool kit_target_can_repeat(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
     bool is_visible = exporter->contents != NULL || exporter->state != NULL;

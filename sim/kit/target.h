@@ -57,6 +57,8 @@ const char *kit_target_version(const struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);
+/* Whether the user has said where it stores, or how to read that. */
+bool kit_target_names_sink(const struct kit_target *target);
 /* Whether a run can be repeated on an empty sink, as far as Waggle would notice. */
 bool kit_target_can_repeat(const struct kit_target *target);
 /* Whether it stores in files, as far as its configuration tells. */

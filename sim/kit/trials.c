@@ -7,6 +7,7 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
 #include "sim/kit/order.h"
+#include "sim/kit/output.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
 
@@ -14,6 +15,7 @@
 #include <unistd.h>
 
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
+#define BAD_INPUTS_MAX 3u
 #define CONFIRMATIONS 3u
 #define CONFIRMING "confirming the failure of"
 #define NOT_RUN "not run"
@@ -43,9 +45,15 @@ static bool has_failed_fast(const struct kit_test *test) {
     return test->bench->fails_fast && test->has_failure;
 }
 
-bool kit_test_is_over(const struct kit_test *test) {
-    return test->bench->stopped != 0 || test->hangs >= HANGS_MAX || has_failed_fast(test);
+static bool is_cut_short(const struct kit_test *test) {
+    return test->bench->stopped != 0 || has_failed_fast(test) || test->bad_inputs >= BAD_INPUTS_MAX;
 }
+
+bool kit_test_is_over(const struct kit_test *test) {
+    return is_cut_short(test) || test->hangs >= HANGS_MAX;
+}
+
+void kit_test_reject_input(struct kit_test *test) { test->bad_inputs = BAD_INPUTS_MAX; }
 
 void kit_test_give_up(struct kit_test *test) { test->hangs = HANGS_MAX; }
 
@@ -97,8 +105,6 @@ static bool is_on_card(const struct kit_card *card, const struct kit_mark *mark)
 }
 
 static void show(struct kit_test *test, struct kit_mark *mark) {
-    /* The last lines list what has not run because the card was cut short. */
-    bool is_cut_short = test->bench->stopped != 0 || has_failed_fast(test);
     if (has_failed_fast(test) && strcmp(mark->happened, NOT_RUN) == 0) {
         kit_mark_not_tested(mark, NOT_RUN ", because of --fail-fast", NULL);
     }
@@ -109,9 +115,9 @@ static void show(struct kit_test *test, struct kit_mark *mark) {
     if (test->progress.terminal) {
         dprintf(test->messages, "\r\033[K");
     }
-    if (!test->bench->json && (mark->verdict != WG_SKIPPED || !is_cut_short)) {
-        kit_card_print_mark(&test->card, mark, stdout);
-    }
+    /* The last lines list what has not run because the card was cut short. */
+    kit_output_case(test->bench, &test->card, mark,
+                    mark->verdict != WG_SKIPPED || !is_cut_short(test));
     test->has_failure |= mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
 }
 
@@ -119,6 +125,15 @@ void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
     while (is_on_card(&test->card, mark) && &test->card.marks[test->printed] <= mark) {
         show(test, &test->card.marks[test->printed++]);
     }
+}
+
+void kit_mark_done(struct kit_mark *mark) {
+    cli_bench_job_done(&mark->job, true);
+    wg_run_result_done(&mark->repetition);
+    free(mark->happened);
+    free(mark->printed);
+    free(mark->remedy);
+    free(mark->repeat);
 }
 
 void kit_mark_keep(struct kit_mark *mark, struct cli_job *job) {
@@ -220,7 +235,8 @@ static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
 }
 
 /* Whether the job has failed although it passes in new processes. */
-static bool is_in_doubt(struct state *state, struct cli_job *job) {
+static bool is_in_doubt(struct state *state, struct kit_trial *trial) {
+    struct cli_job *job = &trial->job;
     struct kit_test *test = state->test;
     for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
         struct cli_job again = repeat(test, job);
@@ -231,9 +247,10 @@ static bool is_in_doubt(struct state *state, struct cli_job *job) {
             replace_result(job, &again);
             return false;
         }
-        wg_run_result_done(&again.result);
+        wg_run_result_done(&trial->repetition);
+        trial->repetition = again.result;
     }
-    return true;
+    return job->status != SIM_RUN_BAD_INPUT; /* a command that fails once is an error too */
 }
 
 /* --- running ---------------------------------------------------------------------------------- */
@@ -301,12 +318,13 @@ static void drop_oldest(struct state *state) {
     struct started *run = state->oldest;
     state->oldest = run->next;
     cli_bench_job_done(&run->trial.job, false);
+    wg_run_result_done(&run->trial.repetition);
     free(run);
 }
 
 /* Ends the cases that have no runs left. Returns the run that is to be taken now, or NULL. */
 static struct kit_trial *due_trial(struct state *state) {
-    while (!has_failed_fast(state->test)) {
+    while (!has_failed_fast(state->test) && state->test->bad_inputs < BAD_INPUTS_MAX) {
         struct started *run = state->oldest;
         if (state->ended < (run == NULL ? state->making : run->of_case)) {
             end_case(state);
@@ -323,7 +341,9 @@ static struct kit_trial *due_trial(struct state *state) {
 
 static void take(struct state *state, struct kit_trial *trial) {
     const struct kit_trials *trials = &state->list[state->ended];
-    bool continues = trials->take(state->test, trials, trial);
+    struct kit_test *test = state->test;
+    test->bad_inputs = trial->job.status == SIM_RUN_BAD_INPUT ? test->bad_inputs + 1 : 0;
+    bool continues = trials->take(test, trials, trial);
     state->taken++;
     drop_oldest(state);
     if (!continues) {
@@ -366,14 +386,13 @@ static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
     for (struct kit_trial *due = due_trial(state); due != NULL; due = due_trial(state)) {
         struct cli_job *job = &due->job;
-        due->is_in_doubt = needs_confirmation(state, job) && is_in_doubt(state, job);
+        due->is_in_doubt = needs_confirmation(state, job) && is_in_doubt(state, due);
         if ((due->is_in_doubt && test->bench->stopped != 0) ||
             test->bench->stopped == CLI_INTERNAL) {
             return; /* interrupted before it was confirmed, or the machine is at fault */
         }
         if (job->status == SIM_RUN_BAD_INPUT) {
-            test->bench->stopped = cli_usage_error("%s", job->result.error);
-            return;
+            cli_usage_error("%s", job->result.error);
         }
         test->hangs += timed_out(test, job) || job->time_verdict == CLI_STUCK;
         take(state, due);

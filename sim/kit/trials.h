@@ -12,6 +12,7 @@ struct kit_test {
     struct kit_card card;
     uint32_t printed; /* marks so far */
     uint32_t hangs;
+    uint32_t bad_inputs; /* consecutive runs that a user's command or setting has ended */
     bool saw_no_timeout; /* of a TCP client; each further stall would cost the whole limit */
     char *bypass;        /* how the exporter bypasses its TCP proxy, or NULL */
     bool has_failure;    /* among the marks that were shown */
@@ -25,6 +26,7 @@ struct kit_trial {
     struct cli_job job;
     uint64_t index;   /* among the runs of its case */
     bool is_in_doubt; /* it failed once, but not again; its result is that of the failure */
+    struct wg_run_result repetition; /* then the result of one that passed */
 };
 
 /* The runs of one case. */
@@ -59,6 +61,7 @@ struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const cha
                               const char *advice);
 /* The mark is final, and so are those before it. Does nothing for one that is not on the card. */
 void kit_test_show(struct kit_test *test, struct kit_mark *mark);
+void kit_mark_done(struct kit_mark *mark);
 /* Moves the job into the mark. */
 void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
 void kit_mark_unconfirmed(struct kit_mark *mark);
@@ -66,5 +69,7 @@ void kit_mark_unconfirmed(struct kit_mark *mark);
 bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job);
 /* Ends the card: every further case would only wait as long again. */
 void kit_test_give_up(struct kit_test *test);
+/* Ends the card: every further case would only report the same invalid input. */
+void kit_test_reject_input(struct kit_test *test);
 
 #endif

@@ -30,6 +30,8 @@ class Exporter:
         marker = call["args"].get("once")
         if marker and self.partition == 2 and not os.path.exists(marker):
             os.mkdir(marker)
+            if self.bug == "starts-slowly":
+                threading.Event().wait()
             os._exit(3)
         return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
 

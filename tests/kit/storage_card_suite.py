@@ -207,7 +207,8 @@ class Honesty(Card):
             child.terminate()
             card = json.loads(child.communicate()[0])
         self.assertFalse(card["complete"])
-        self.assertEqual([one["name"] for one in card["situations"]], ["short-logs", "burst"])
+        names = [one["name"] for one in card["situations"]]
+        self.assertEqual(names, ["short-logs", "burst", "each-restart"])
         self.assertNotIn("s3cret", (self.folder / "out/card.html").read_text())
 
     def test_a_shared_sink_needs_clear(self):
@@ -218,7 +219,7 @@ class Honesty(Card):
         self.card(0, *words, "--clear", f'rm -f "{shared}/sink.db"')
         said = self.waggle(2, "plugin", "test", "--out", "out", *words, *PROGRAM).stderr
         self.assertIn("not empty", said)
-        self.assertFalse((self.folder / "out/card.html").exists())
+        self.assertIn("not empty", (self.folder / "out/card.html").read_text())
 
     def test_a_failure_that_only_a_reused_process_has_is_no_finding(self):
         words = [*planted(folder=""), *CONTENTS, "--only", "gaps,pause,restart", "-j1"]

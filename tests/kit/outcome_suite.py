@@ -1,0 +1,112 @@
+"""A card never passes on an unchecked sink, keeps its results after an error, and is streamed."""
+
+import json
+import subprocess
+from xml.etree import ElementTree
+
+from storage_card_suite import CONTENTS, PROGRAM, QUERY, Card, planted
+
+from bench import WAGGLE, cases
+
+BLIND = [*planted(), "--state", "echo always the same"]
+TEST = ["plugin", "test", "--out", "out"]
+
+
+def verdicts(marks):
+    return {name: mark["verdict"] for name, mark in marks.items()}
+
+
+def listing_that(action):
+    """Runs a shell command before it lists the records of the second partition."""
+    rows = f"rows=$({CONTENTS[1]}); "
+    found = """printf %s "$rows" | grep -q '"partitionId": 2'"""
+    return ["--contents", f'{rows}if {found}; then {action}; fi; printf "%s\\n" "$rows"']
+
+
+class UncheckedSink(Card):
+    def test_every_format_says_so_first(self):
+        words = [*TEST, *BLIND, "--only", "steady,close-without-open", "--junit", "j.xml"]
+        text = self.waggle(4, *words, *PROGRAM).stdout
+        self.assertRegex(text, r"\AThis card cannot pass: `steady` could not check the sink: ")
+        self.assertIn("1 passed, 0 failed, 1 skipped", text)
+        page = (self.folder / "out/card.html").read_text()
+        self.assertRegex(page, "<h1>.*The sink was not checked")
+        first = ElementTree.parse(self.folder / "j.xml").find(".//testcase")
+        self.assertIn("could not check the sink", first.find("error").get("message"))
+        stream = self.waggle(4, *words, "--format", "ndjson", *PROGRAM).stdout
+        lines = [json.loads(line) for line in stream.splitlines()]
+        self.assertEqual([x["type"] for x in lines], ["unchecked_sink", "case", "case", "summary"])
+        self.assertEqual("".join(line["text"] for line in lines), text)
+
+    def test_leaving_steady_out_does_not_help(self):
+        only = ["--only", "close-without-open"]
+        for words in (
+            [*BLIND, *only],
+            [*BLIND, "--only", "steady,close-without-open", "--skip", "steady"],
+        ):
+            card, marks = self.card(4, *words)
+            self.assertEqual(verdicts(marks), {"close-without-open": "passed"})
+            self.assertIn("same output", card["unchecked_sink"])
+            self.assertFalse(card["complete"])
+        for sink in (CONTENTS, []):
+            self.assertIsNone(self.card(0, *planted(), *sink, *only)[0]["unchecked_sink"])
+
+    def test_a_failure_of_steady_counts_although_it_is_not_selected(self):
+        late_damage = QUERY % "iif(position > 500, json_set(json, '$.key', 7), json) FROM seen"
+        words = [*planted(), "--contents", late_damage, "--only", "close-without-open"]
+        self.assertIn("not selected but fails", self.card(4, *words)[0]["unchecked_sink"])
+
+    def test_a_failed_case_decides_the_exit_code(self):
+        words = [*planted("close-needs-open"), *BLIND[2:], "--only", "close-without-open"]
+        self.assertIsNotNone(self.card(1, *words)[0]["unchecked_sink"])
+
+
+class Errors(Card):
+    def test_a_listing_that_always_fails(self):
+        for names in ("steady,kill,each-restart", "kill,each-restart"):
+            words = [*TEST, *planted(), "--contents", "exit 1", "--only", names]
+            text = self.waggle(2, *words, *PROGRAM).stdout
+            self.assertRegex(text, "ERROR +steady")
+            self.assertIn("not tested: short-logs, kill, each-restart; not run", text)
+            self.assertIn("ERROR", (self.folder / "out/card.html").read_text())
+
+    def test_a_listing_that_fails_in_later_cases(self):
+        names = "steady,two-partitions,gaps,each-restart"
+        marks = self.card(2, *planted(), *listing_that("exit 1"), "--only", names)[1]
+        expected = dict.fromkeys(["steady", "gaps"], "passed") | {"each-restart": "skipped"}
+        expected |= dict.fromkeys(["short-logs", "two-partitions"], "error")
+        self.assertEqual(verdicts(marks), expected)
+
+    def test_a_card_that_ends_early_lists_the_enumerated_cases_of_its_sink(self):
+        marks = self.card(2, *planted(), "--contents", "exit 1")[1]
+        self.assertLessEqual({"each-restart", "each-file-error"}, set(marks))
+        self.assertNotIn("each-db-error", marks)
+
+    def test_the_enumerated_cases_run_after_one_slow_start(self):
+        words = [*planted("starts-slowly", once=str(self.folder / "once")), *CONTENTS, "--quick"]
+        marks = self.card(0, *words, "--only", "each-acknowledgement", "--run-timeout", "5s")[1]
+        self.assertIn("3 repetitions did not", marks["short-logs"]["happened"])
+        self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
+
+
+class Stream(Card):
+    def test_a_failure_arrives_with_its_details_while_the_next_case_runs(self):
+        waits = listing_that(f'until [ -e "{self.folder}/read" ]; do sleep 0.1; done')
+        words = [*TEST, *planted("no-sync"), *waits, "--only", "power-loss,many-partitions", "-j1"]
+        command = [WAGGLE, *words, "--format", "ndjson", *PROGRAM]
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE) as child:
+            first = json.loads(child.stdout.readline())
+            (self.folder / "read").touch()
+            second, summary = map(json.loads, child.stdout)
+        self.assertEqual((first["name"], first["invariant"]), ("power-loss", "ack-soundness"))
+        self.assertIn(first["advice"], first["text"])
+        self.assertEqual(second["verdict"], "passed")
+        self.assertEqual((summary["passed"], summary["failed"], child.returncode), (1, 1, 1))
+
+    def test_only_the_card_is_streamed(self):
+        done = self.waggle(2, "plugin", "info", "recorder", "--format", "ndjson")
+        self.assertIn("takes human|json", done.stderr)
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -2,6 +2,8 @@
 #ifndef WG_REPORTS_RESULT_H
 #define WG_REPORTS_RESULT_H
 
+#include "sim/base/unchecked.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -46,6 +48,7 @@ struct wg_result_violation {
 
 struct wg_result_not_checked { /* a check that was not made, or a failure that was excused */
     char *check, *reason;
+    enum sim_unchecked code;
     char *exporter; /* id or NULL */
     uint64_t count;
     uint64_t evaluations; /* of the invariant, if it was excused; 0 = unknown */

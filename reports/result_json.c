@@ -105,6 +105,9 @@ json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
     set(object, "check", wg_json_text(entry->check));
     set(object, "exporter", wg_json_text(entry->exporter));
     set(object, "reason", wg_json_text(entry->reason));
+    if (entry->code != SIM_UNCHECKED_OTHER) {
+        set(object, "code", wg_json_text(sim_unchecked_name(entry->code)));
+    }
     set(object, "count", number(entry->count));
     if (entry->evaluations > 0) {
         set(object, "evaluations", number(entry->evaluations));

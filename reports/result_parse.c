@@ -73,6 +73,7 @@ static struct wg_result_not_checked *parse_not_checked(const json_t *list, uint3
         const json_t *object = json_array_get(list, i);
         entries[i] = (struct wg_result_not_checked){
             .check = text_of(object, "check"),
+            .code = sim_unchecked_find(json_string_value(json_object_get(object, "code"))),
             .reason = text_of(object, "reason"),
             .exporter = text_of(object, "exporter"),
             .count = number_of(object, "count"),

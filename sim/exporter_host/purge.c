@@ -103,10 +103,14 @@ enum sim_purge_outcome sim_plugin_purge(struct sim_plugin_port *port, wg_node_id
     return SIM_PURGE_EMPTIED;
 }
 
+enum sim_unchecked sim_purge_excuse_code(enum sim_purge_outcome outcome) {
+    return outcome == SIM_PURGE_UNSEEN ? SIM_UNCHECKED_PURGE_UNSEEN : SIM_UNCHECKED_NOT_PURGED;
+}
+
 const char *sim_purge_excuse(enum sim_purge_outcome outcome) {
     switch (outcome) {
     case SIM_PURGE_UNSEEN:
-        return SIM_PURGE_SINK_UNSEEN;
+        return "no stored record was visible before the purge";
     case SIM_PURGE_NOT_IN_VERSION:
         return "this version of Zeebe never calls purge";
     case SIM_PURGE_NOT_OFFERED:

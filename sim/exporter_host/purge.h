@@ -3,6 +3,7 @@
 #ifndef SIM_EXPORTER_HOST_PURGE_H
 #define SIM_EXPORTER_HOST_PURGE_H
 
+#include "sim/base/unchecked.h"
 #include "sim/exporter_host/plugin_port.h"
 
 enum sim_purge_outcome {
@@ -23,7 +24,6 @@ enum sim_purge_outcome sim_plugin_purge(struct sim_plugin_port *port, wg_node_id
                                         uint32_t exporter, int64_t wall_ms);
 /* Why that outcome leaves exporter-purge unchecked, as a clause; NULL = it was checked. */
 const char *sim_purge_excuse(enum sim_purge_outcome outcome);
-
-#define SIM_PURGE_SINK_UNSEEN "no stored record was visible before the purge"
+enum sim_unchecked sim_purge_excuse_code(enum sim_purge_outcome outcome);
 
 #endif

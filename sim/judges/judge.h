@@ -4,6 +4,7 @@
 #define SIM_JUDGES_JUDGE_H
 
 #include "sim/base/facts.h"
+#include "sim/base/unchecked.h"
 #include "sim/judges/cause.h"
 #include "sim/judges/reason.h"
 #include "waggle/node.h"
@@ -287,12 +288,16 @@ struct sim_not_checked {
     const char *reason; /* a clause without a full stop: "the exporter was disabled" */
     uint64_t count;     /* how many times, such as once per record */
     bool excused;       /* from sim_judges_excused */
+    enum sim_unchecked code;
 };
 #define SIM_BUDGET_EXCEEDED "the scenario may exceed the fault budget"
 /* Adds `count` to the entry with this check, exporter and reason; a count of 0 adds no entry. Both
  * strings are borrowed for the life of the judges. */
 void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
                             const char *reason, uint64_t count);
+/* The same with a reason code, which implies the check. The report card needs it to decide. */
+void sim_judges_not_checked_because(struct sim_judges *judges, enum sim_unchecked code,
+                                    int32_t exporter, const char *reason, uint64_t count);
 /* A fault or a limit explains what would otherwise violate `check`, or suspends it while it lasts.
  * Reports count these, but their headlines do not change. Arguments as above. */
 void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,

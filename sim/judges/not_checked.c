@@ -15,7 +15,7 @@ __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_
     }
     for (uint32_t i = 0; i < judges->not_checked.count; i++) {
         struct sim_not_checked *entry = judge_deque_at(&judges->not_checked, i);
-        if (entry->exporter == new.exporter &&
+        if (entry->exporter == new.exporter && entry->code == new.code &&
             entry->excused == new.excused && is_same(entry->check, new.check) &&
             is_same(entry->reason, new.reason)) {
             entry->count += new.count;
@@ -29,12 +29,20 @@ __attribute__((noinline)) static void add(struct sim_judges *judges, struct sim_
 void sim_judges_not_checked(struct sim_judges *judges, const char *check, int32_t exporter,
                             const char *reason, uint64_t count) {
     assert(exporter >= -1 && exporter < (int32_t)judges->exporter_count);
-    add(judges, (struct sim_not_checked){check, exporter, reason, count, false});
+    add(judges,
+        (struct sim_not_checked){check, exporter, reason, count, false, SIM_UNCHECKED_OTHER});
+}
+
+void sim_judges_not_checked_because(struct sim_judges *judges, enum sim_unchecked code,
+                                    int32_t exporter, const char *reason, uint64_t count) {
+    const char *check = sim_unchecked_check(code);
+    assert(check != NULL && exporter >= -1 && exporter < (int32_t)judges->exporter_count);
+    add(judges, (struct sim_not_checked){check, exporter, reason, count, false, code});
 }
 
 void sim_judges_excused(struct sim_judges *judges, const char *check, const char *reason,
                         uint64_t count) {
-    add(judges, (struct sim_not_checked){check, -1, reason, count, true});
+    add(judges, (struct sim_not_checked){check, -1, reason, count, true, SIM_UNCHECKED_OTHER});
 }
 
 const struct sim_not_checked *sim_judges_not_checked_at(const struct sim_judges *judges,

@@ -42,12 +42,25 @@ bool kit_sink_is_seen(const struct wg_run_result *run) {
 }
 
 const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,
-                                                    const char *check, const char *prefix) {
+                                                    enum sim_unchecked code) {
     for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        const struct wg_result_not_checked *entry = &run->not_checked[i];
-        if (strcmp(entry->check, check) == 0 &&
-            strncmp(entry->reason, prefix, strlen(prefix)) == 0) {
-            return entry;
+        if (run->not_checked[i].code == code) {
+            return &run->not_checked[i];
+        }
+    }
+    return NULL;
+}
+
+const char *kit_excuse(const struct wg_run_result *run, enum sim_unchecked code) {
+    const struct wg_result_not_checked *entry = kit_not_checked(run, code);
+    return entry == NULL ? NULL : entry->reason;
+}
+
+const char *kit_excuse_like(const struct wg_run_result *run, enum sim_unchecked code) {
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        const char *check = sim_unchecked_check(run->not_checked[i].code);
+        if (check != NULL && strcmp(check, sim_unchecked_check(code)) == 0) {
+            return run->not_checked[i].reason;
         }
     }
     return NULL;

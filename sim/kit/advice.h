@@ -14,9 +14,13 @@ bool kit_sink_is_unseen(const struct wg_run_result *run);
 /* Whether it has stored where they could. One such run shows that the sink is visible: in others,
  * nothing may reach a service, or the state may be undefined. */
 bool kit_sink_is_seen(const struct wg_run_result *run);
-/* The first `not_checked` entry of that check whose reason begins with `prefix`, or NULL. */
+/* The first `not_checked` entry with that code, or NULL. */
 const struct wg_result_not_checked *kit_not_checked(const struct wg_run_result *run,
-                                                    const char *check, const char *prefix);
+                                                    enum sim_unchecked code);
+/* The sentence of that entry, or NULL. */
+const char *kit_excuse(const struct wg_run_result *run, enum sim_unchecked code);
+/* The same for any code that belongs to the same check as `code`. */
+const char *kit_excuse_like(const struct wg_run_result *run, enum sim_unchecked code);
 /* A TCP client did not give up within the limit. That is no finding on a card: its timeout, or that
  * of the operating system, may be longer. */
 bool kit_is_unended_stall(const struct wg_result_violation *violation);

@@ -10,8 +10,7 @@ static const struct kit_case outage = {
     .name = "proxy-check", .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n"};
 
 static const char *bypass_in(const struct wg_run_result *run) {
-    const struct wg_result_not_checked *entry = kit_not_checked(run, "tcp-faults", "");
-    return entry == NULL ? NULL : entry->reason;
+    return kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
 }
 
 void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) {

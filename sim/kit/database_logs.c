@@ -23,8 +23,8 @@ static bool has_some(const struct kit_points *points) {
 }
 
 static const char *obstacle_in(const struct wg_run_result *run) {
-    const struct wg_result_not_checked *entry = kit_not_checked(run, "db-faults", "");
-    return entry != NULL ? entry->reason
+    const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE);
+    return excuse != NULL ? excuse
            : run->verdict == WG_PASSED
                ? NULL
                : "a run without faults did not pass once the proxy declined TLS; turn TLS off for "

@@ -3,7 +3,6 @@
 #include "sim/kit/enumeration.h"
 
 #include "sim/base/memory.h"
-#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
@@ -192,7 +191,7 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
     const struct kit_condition *unmet =
         kit_first_unmet(group->family->conditions, &test->bench->target, result);
     const struct wg_result_not_checked *hidden =
-        kit_not_checked(result, "db-faults", SIM_PROXY_HIDES_ERROR);
+        kit_not_checked(result, SIM_UNCHECKED_DB_ERROR_HIDDEN);
     bool counts = unmet == NULL && was_injected(group->injection, result);
     run->unmet = unmet != NULL ? unmet->otherwise : run->unmet;
     if (take_failure(mark, trial)) {

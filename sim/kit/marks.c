@@ -2,11 +2,6 @@
 #include "sim/kit/marks.h"
 
 #include "reports/figures.h"
-#include "sim/exporter_host/sink_access/database_rewind.h"
-#include "sim/exporter_host/purge.h"
-#include "sim/exporter_host/storage_checks/reference.h"
-#include "sim/exporter_host/storage_checks/storage_checks.h"
-#include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
@@ -95,15 +90,8 @@ static struct totals totals_of(const struct wg_run_result *run, const struct kit
     return totals;
 }
 
-/* Why the run did not make that check; NULL = it does not say. */
-static const char *excuse_for(const struct wg_run_result *run, const char *check,
-                              const char *prefix) {
-    const struct wg_result_not_checked *entry = kit_not_checked(run, check, prefix);
-    return entry == NULL ? NULL : entry->reason;
-}
-
 static const char *file_excuse(const struct wg_run_result *run) {
-    return excuse_for(run, "ack-soundness", SIM_FILES_NOT_TESTED);
+    return kit_excuse(run, SIM_UNCHECKED_FILE_FAULTS);
 }
 
 static bool is_untraced(const struct wg_run_result *run) {
@@ -117,7 +105,7 @@ static bool reject(struct kit_mark *mark, const char *reason, const char *option
 
 static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
                             const struct wg_run_result *run, const char *option) {
-    const char *excuse = excuse_for(run, "sink-state", "");
+    const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     if (target->exporter->state == NULL) {
         return reject(mark,
                       target->exporter->contents == NULL
@@ -127,7 +115,7 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
     }
     if (excuse != NULL || kit_counter(run, "sink.statesCompared") == 0) {
         bool is_shared = sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED;
-        bool varies = excuse_for(run, "sink-state", SIM_STATE_VARIES) != NULL;
+        bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         return reject(mark, excuse != NULL ? excuse : "there was no fault-free run to compare with",
                       is_shared ? "--clear COMMAND" : varies ? "--state-ignore REGEX" : NULL);
     }
@@ -147,9 +135,9 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
                                const struct wg_run_result *run) {
     const struct sim_exporter_options *exporter = target->exporter;
     uint64_t twice = totals_of(run, target).stored_twice;
-    const char *excuse = excuse_for(run, "sink-state", "");
+    const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     if (exporter->state == NULL && excuse != NULL) { /* listings were to be compared */
-        bool varies = excuse_for(run, "sink-state", SIM_STATE_VARIES) != NULL;
+        bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         return reject(mark, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
     }
     mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
@@ -175,8 +163,9 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
 /* A server keeps its data when the broker loses power, so there the kill is the whole test. */
 static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target *target,
                                  const struct wg_run_result *run) {
-    const char *excuse = target->exporter->proxy != NULL ? excuse_for(run, "tcp-faults", "")
-                                                         : file_excuse(run);
+    const char *excuse = target->exporter->proxy != NULL
+                             ? kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED)
+                             : file_excuse(run);
     if (kit_counter(run, "file.powerLosses") > 0 ||
         (target->exporter->proxy != NULL && kit_counter(run, "reached.tcp.connect") > 0)) {
         return true;
@@ -193,7 +182,7 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
 
 static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
                                        const struct wg_run_result *run) {
-    const char *excuse = excuse_for(run, "ack-soundness", SIM_CRASH_NOT_READ);
+    const char *excuse = kit_excuse(run, SIM_UNCHECKED_CRASH_NOT_READ);
     if (!totals_of(run, target).is_listed) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS);
     }
@@ -217,18 +206,18 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.largeKeysCompared") == 0) {
         return reject(mark, "the exporter stored none of the generated records", NULL);
     }
-    const char *variation = excuse_for(run, "sink-state", SIM_DOCUMENTS_VARY);
+    const char *variation = kit_excuse(run, SIM_UNCHECKED_DOCUMENTS_VARY);
     if (variation == NULL) {
-        variation = excuse_for(run, "sink-state", SIM_MAY_DEPEND_ON_TIMESTAMPS);
+        variation = kit_excuse(run, SIM_UNCHECKED_TIMESTAMP_ORDER);
     }
     if (variation != NULL) {
         return reject(mark, variation, NULL);
     }
     /* With a gap that it need not repair, the exporter only has to continue. */
-    if (!totals_of(run, target).is_external || excuse_for(run, "sink-state", SIM_REWOUND) != NULL) {
+    if (!totals_of(run, target).is_external || kit_excuse(run, SIM_UNCHECKED_REWOUND) != NULL) {
         return true;
     }
-    const char *no_reference = excuse_for(run, "ack-soundness", SIM_REFERENCE_FAILED);
+    const char *no_reference = kit_excuse(run, SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE);
     if (no_reference != NULL && claim != KIT_CLAIM_CALLS && claim != KIT_CLAIM_RESOURCES) {
         return reject(mark, no_reference, NULL);
     }
@@ -250,11 +239,11 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
 static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condition,
                        const struct kit_target *target, bool is_external) {
     const struct wg_run_result *run = &mark->job.result;
-    const char *bypass = excuse_for(run, "tcp-faults", "");
-    const char *not_purged = excuse_for(run, "exporter-purge", "");
+    const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
+    const char *not_purged = kit_excuse_like(run, SIM_UNCHECKED_NOT_PURGED);
     if (not_purged != NULL) {
         bool is_unseen = is_external && !totals_of(run, target).is_listed &&
-                         strcmp(not_purged, SIM_PURGE_SINK_UNSEEN) == 0;
+                         kit_excuse(run, SIM_UNCHECKED_PURGE_UNSEEN) != NULL;
         kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS : NULL);
     } else if (condition->is_optional) {
         kit_mark_not_applicable(mark, condition->otherwise);
@@ -274,7 +263,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
 
 void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
                         const struct wg_run_result *run) {
-    const char *bypass = excuse_for(run, "tcp-faults", "");
+    const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
     bool is_reached = target->writes_files || target->exporter->proxy != NULL ||
                       target->exporter->url != NULL;
     if (bypass != NULL) {
@@ -366,8 +355,9 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
     struct totals totals = totals_of(run, target);
     const struct kit_condition *unmet = kit_first_unmet(test->conditions, target, run);
     mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
-    if (excuse_for(run, "sink-state", SIM_SENDER_UNKNOWN) != NULL) {
-        kit_mark_not_tested(mark, SIM_SENDER_UNKNOWN, NULL);
+    const char *unknown_sender = kit_excuse(run, SIM_UNCHECKED_SENDER_UNKNOWN);
+    if (unknown_sender != NULL) { /* the service's own checks are then void too */
+        kit_mark_not_tested(mark, unknown_sender, NULL);
         return;
     }
     if (kit_mark_failure(mark)) {

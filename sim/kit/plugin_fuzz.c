@@ -9,7 +9,6 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
-#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/marks.h"
 #include "sim/run/run.h"
@@ -116,9 +115,9 @@ static struct cli_job *due_job(struct search *search) {
 
 static void note_if_unchecked(struct fuzz *fuzz, const struct cli_job *job) {
     const struct wg_result_not_checked *entry =
-        kit_not_checked(&job->result, "ack-soundness", SIM_REFERENCE_FAILED);
+        kit_not_checked(&job->result, SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE);
     if (entry == NULL) {
-        entry = kit_not_checked(&job->result, "sink-state", SIM_REFERENCE_FAILED);
+        entry = kit_not_checked(&job->result, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE);
     }
     if ((entry != NULL || job->time_verdict == CLI_TOO_SLOW) && fuzz->unchecked_runs++ == 0) {
         fuzz->why_unchecked = sim_must_copy(entry != NULL ? entry->reason : job->result.error);

@@ -78,7 +78,7 @@ static bool wants_enumeration(const struct kit_test *test) {
 static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
     struct kit_target *target = &bench->target;
     const struct wg_result_not_checked *unselected =
-        kit_not_checked(steady, "ack-soundness", SIM_NOT_SELECTED);
+        kit_not_checked(steady, SIM_UNCHECKED_NOT_SELECTED);
     target->steady_records = steady->exported;
     target->steady_instances = kit_counter(steady, KIT_INSTANCES);
     target->steady_skipped =

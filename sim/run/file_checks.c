@@ -10,7 +10,7 @@
 #define NOT_TESTED SIM_FILES_NOT_TESTED
 
 static void note(struct sim_cluster *c, const char *reason, uint64_t count) {
-    sim_judges_not_checked(c->judges, "ack-soundness", -1, reason, count);
+    sim_judges_not_checked_because(c->judges, SIM_UNCHECKED_FILE_FAULTS, -1, reason, count);
 }
 
 static bool is_untraced(const struct sim_files_report *report) {
@@ -60,7 +60,10 @@ static void note_power_losses(struct sim_cluster *c, const struct sim_files_repo
     note(c, NOT_TESTED "a power loss dropped nothing, because the exporter of another broker "
                        "was still running (use cluster.powerLoss)",
          report->under_living);
-    note(c, SIM_CRASH_NOT_READ ", although the exporter had been opened again", report->unread);
+    sim_judges_not_checked_because(
+        c->judges, SIM_UNCHECKED_CRASH_NOT_READ, -1,
+        "sink.contents failed after a crash, although the exporter had been opened again",
+        report->unread);
     if (report->operations == 0 && !has_proxy(c->scenario)) {
         note(c, NOT_TESTED "a power loss dropped nothing, because no file was written under "
                            "${run.folder}",

@@ -115,6 +115,7 @@ static void fill_not_checked(const struct sim_cluster *c, struct wg_run_result *
         *list = sim_must_realloc(*list, (*count + 1) * sizeof **list);
         (*list)[(*count)++] = (struct wg_result_not_checked){
             .check = copy_text(from->check),
+            .code = from->code,
             .reason = copy_text(from->reason),
             .exporter = from->exporter < 0 ? NULL : copy_text(c->exporters[from->exporter].id),
             .count = from->count,

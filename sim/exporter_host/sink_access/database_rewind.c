@@ -34,7 +34,7 @@ void sim_rewind_begin(struct sim_plugin_port *port, uint32_t exporter) {
     port->exporters[exporter].rewind.has_copy = has_copy;
     if (!has_copy) {
         port->options.proxy_hooks->not_checked(
-            port->options.ctx, "db-faults", exporter,
+            port->options.ctx, SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE, exporter,
             "db.rewind needs a database that Waggle has created and can copy");
     }
     text_free(&error);

@@ -6,6 +6,7 @@
 #ifndef SIM_EXPORTER_HOST_PLUGIN_PROXY_H
 #define SIM_EXPORTER_HOST_PLUGIN_PROXY_H
 
+#include "sim/base/unchecked.h"
 #include "sim/exporter_host/plugin_port.h"
 
 /* The faults that act through a proxy, by their numbers (sim/run/faults/fault.h). */
@@ -25,9 +26,6 @@ enum sim_proxy_fault {
     SIM_PROXY_DB_REWIND
 };
 
-/* How the reason begins if `db-faults` was not checked because of the client's retries. */
-#define SIM_PROXY_HIDES_ERROR "the client library kept retrying after an injected error"
-
 /* What the proxies need of the run. Their context is that of the port. */
 struct sim_proxy_hooks {
     /* While it is true, a virtual clock that stands still is no hang. */
@@ -35,7 +33,7 @@ struct sim_proxy_hooks {
     /* The exporter has not given up on a silent connection. `call` may be NULL. */
     void (*no_timeout)(void *ctx, uint32_t exporter, const struct wg_plugin_call *call);
     /* `check` and `reason` are literals. */
-    void (*not_checked)(void *ctx, const char *check, uint32_t exporter, const char *reason);
+    void (*not_checked)(void *ctx, enum sim_unchecked code, uint32_t exporter, const char *reason);
     /* These two are NULL for a run without faults. The first: whether the scenario has a `db.*`
      * fault for the exporter, or a fault that waits for a `db.*` event. */
     bool (*has_database_faults)(void *ctx, uint32_t exporter);

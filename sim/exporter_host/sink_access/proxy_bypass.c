@@ -128,7 +128,8 @@ void sim_proxies_check_use(struct sim_plugin_port *port) {
         sim_proxy_exchange_note(port, &note);
         sim_database_check_arrival(proxy, (note.flags & SIM_PROXY_BYPASSED) != 0);
         if (reason_for(note.flags) != NULL) {
-            run->proxy_hooks->not_checked(run->ctx, "tcp-faults", i, reason_for(note.flags));
+            run->proxy_hooks->not_checked(run->ctx, SIM_UNCHECKED_PROXY_BYPASSED, i,
+                                          reason_for(note.flags));
         }
         sim_proxy_report_database(proxy, note.flags);
     }

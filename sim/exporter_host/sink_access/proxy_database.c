@@ -50,7 +50,7 @@ void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t fl
     }
     if ((flags & (SIM_PROXY_ENCRYPTED | SIM_PROXY_UNKNOWN_PROTOCOL)) != 0) {
         run->proxy_hooks->not_checked(
-            run->ctx, "db-faults", proxy->exporter,
+            run->ctx, SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE, proxy->exporter,
             (flags & SIM_PROXY_ENCRYPTED) != 0
                 ? "the exporter's connection uses TLS, so the proxy cannot inject database errors; "
                   "turn TLS off for tests"
@@ -59,8 +59,9 @@ void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t fl
     }
     if ((flags & SIM_PROXY_ERROR_HIDDEN) != 0) {
         run->proxy_hooks->not_checked(
-            run->ctx, "db-faults", proxy->exporter,
-            SIM_PROXY_HIDES_ERROR ", so the exporter never saw it; set delivery.timeout.ms below "
-                                  "half of sink.reconnectLimit (by default, below 5 s)");
+            run->ctx, SIM_UNCHECKED_DB_ERROR_HIDDEN, proxy->exporter,
+            "the client library kept retrying after an injected error, so the exporter never saw "
+            "it; set delivery.timeout.ms below half of sink.reconnectLimit (by default, below "
+            "5 s)");
     }
 }

@@ -4,6 +4,7 @@
 #define SIM_STORAGE_CHECKS_FINDINGS_H
 
 #include "sim/base/text.h"
+#include "sim/base/unchecked.h"
 #include "waggle/record.h"
 
 /* Recordings hold these numbers: add new ones at the end. */
@@ -12,7 +13,7 @@ enum sim_finding_kind {
     SIM_FOUND_WRONG_CONTENT,      /* at position `number` */
     SIM_FOUND_REFERENCE_RUNS,     /* `number` of them */
     SIM_FOUND_STATE_COMPARED,
-    SIM_FOUND_STATE_NOT_CHECKED,
+    SIM_FOUND_STATE_NOT_CHECKED,  /* `number` is an enum sim_unchecked, or 0 */
     SIM_FOUND_LINES_MISSING,
     SIM_FOUND_LINES_EXTRA,
     SIM_FOUND_COLLISION,

@@ -17,6 +17,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#define SIM_REFERENCE_FAILED "the fault-free reference run failed: "
+
 struct cached {
     uint64_t key; /* 0 = not to be used again */
     uint64_t last_used;
@@ -100,6 +102,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     free(args);
     free(program);
     if (end != SIM_FEED_ACKNOWLEDGED) {
+        reference->has_failed = true;
         snprintf(reference->problem, sizeof reference->problem,
                  SIM_REFERENCE_FAILED "the exporter %s%s%s", problems[end],
                  error[0] == '\0' ? "" : ": ", error);
@@ -144,6 +147,7 @@ static bool read_state(const struct sim_subject *subject, struct sim_run_names n
         return true;
     }
     reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, why);
+    reference->has_failed = !reference->is_misconfigured;
     snprintf(reference->problem, sizeof reference->problem, "%s%s",
              reference->is_misconfigured ? "sink.state must succeed after a fault-free run, but "
                                          : SIM_REFERENCE_FAILED,
@@ -158,6 +162,7 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
     if (subject->options->contents != NULL &&
         !sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
                            sizeof why)) {
+        reference->has_failed = true;
         snprintf(reference->problem, sizeof reference->problem, SIM_REFERENCE_FAILED "%s", why);
     }
 }

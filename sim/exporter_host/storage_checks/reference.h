@@ -10,10 +10,9 @@
     "a reference run needs an empty sink: give sink.clear (--clear), or name the storage after "   \
     "${run.id} or ${run.folder}"
 
-#define SIM_REFERENCE_FAILED "the fault-free reference run failed: "
-
 struct sim_reference {
     char problem[512];    /* why there is no result; "" = there is one */
+    bool has_failed;       /* the problem is that the exporter or a listing failed in it */
     bool is_misconfigured; /* the problem is an error in the scenario */
     struct sim_lines state;
     bool state_changed; /* it is not that of the empty sink */

@@ -206,8 +206,9 @@ static void note_no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin
 }
 
 /* The run itself has reported whether the exporter uses its proxy. */
-static void drop_not_checked(void *ctx, const char *check, uint32_t exporter, const char *reason) {
-    (void)check;
+static void drop_not_checked(void *ctx, enum sim_unchecked code, uint32_t exporter,
+                             const char *reason) {
+    (void)code;
     (void)ctx;
     (void)exporter;
     (void)reason;

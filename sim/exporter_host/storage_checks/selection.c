@@ -173,7 +173,7 @@ static void report(struct sim_subject *subject, const struct census *census) {
     json_t *named = sim_must(json_object());
     int64_t count = 0;
     size_t unnamed = 0;
-    text_add(&text, SIM_NOT_SELECTED);
+    text_add(&text, "the exporter does not store these records in a fault-free run either: ");
     size_t start = text.len;
     for (size_t i = 0; i < census->count; i++) {
         const struct candidate *candidate = &census->candidates[i];
@@ -317,7 +317,7 @@ bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *j
     }
     if (last->is_misconfigured) {
         snprintf(message, size, "%s", last->problem);
-    } else if (strncmp(last->problem, SIM_REFERENCE_FAILED, strlen(SIM_REFERENCE_FAILED)) == 0) {
+    } else if (last->has_failed) {
         doubt_losses(subject, judges, feed, last->problem);
     }
     return !last->is_misconfigured;

@@ -28,6 +28,21 @@ static void find(const struct comparison *c, enum sim_finding_kind kind, const c
                      (struct sim_finding){.kind = kind, .exporter = c->subject->index}, text);
 }
 
+static void report_unchecked(const struct sim_subject *subject, enum sim_unchecked code,
+                             const char *text) {
+    struct sim_finding finding = {
+        .kind = SIM_FOUND_STATE_NOT_CHECKED, .exporter = subject->index, .number = code};
+    sim_findings_add(subject->findings, finding, text);
+}
+
+static void report_problem(const struct sim_subject *subject,
+                           const struct sim_reference *reference) {
+    report_unchecked(subject,
+                     reference->has_failed ? SIM_UNCHECKED_STATE_WITHOUT_REFERENCE
+                                           : SIM_UNCHECKED_STATE_NOT_COMPARED,
+                     reference->problem);
+}
+
 static const struct sim_reference *run(struct comparison *c, const struct sim_feed *feed,
                                        enum sim_reference_variant variant) {
     const struct sim_reference *reference = sim_reference_run(c->subject, feed, variant, &c->state);
@@ -142,20 +157,20 @@ static void put_example(struct text *out, const struct sim_lines *first,
 }
 
 static void report_instability(const struct comparison *c, const struct sim_lines *first,
-                               const struct sim_lines *second, const char *finding,
-                               const char *advice) {
+                               const struct sim_lines *second, enum sim_unchecked code,
+                               const char *finding, const char *advice) {
     struct text text = {0};
     text_format(&text, "%s, ", finding);
     put_example(&text, first, second);
     text_format(&text, "; %s", advice);
-    find(c, SIM_FOUND_STATE_NOT_CHECKED, text_terminate(&text));
+    report_unchecked(c->subject, code, text_terminate(&text));
     text_free(&text);
 }
 
 static bool has_result_or_says_why(const struct comparison *c,
                                    const struct sim_reference *reference) {
     if (!has_result(reference)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, reference->problem);
+        report_problem(c->subject, reference);
     }
     return has_result(reference);
 }
@@ -167,7 +182,8 @@ static bool has_result_or_says_why(const struct comparison *c,
 static bool is_repeatable(struct comparison *c, const struct sim_lines *plain) {
     const struct sim_reference *control = run(c, c->check->settled, SIM_REFERENCE_OTHER_CLOCK);
     if (has_result_or_says_why(c, control) && !sim_lines_equal(plain, &control->state)) {
-        report_instability(c, plain, &control->state, SIM_STATE_VARIES,
+        report_instability(c, plain, &control->state, SIM_UNCHECKED_STATE_VARIES,
+                           "two fault-free runs leave different states",
                            "this may be a bug, unless the value is a generated ID or time, which "
                            "sink.stateIgnore can exclude");
         return false;
@@ -177,7 +193,8 @@ static bool is_repeatable(struct comparison *c, const struct sim_lines *plain) {
 
 static void doubt_batches(const struct comparison *c, const struct sim_lines *plain,
                           const struct sim_lines *other) {
-    report_instability(c, plain, other, "the state depends on where batches end",
+    report_instability(c, plain, other, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                       "the state depends on where batches end",
                        "this may be a bug in the exporter: the grouping into files may differ, "
                        "but the stored entities may not");
 }
@@ -185,10 +202,13 @@ static void doubt_batches(const struct comparison *c, const struct sim_lines *pl
 static void doubt_order(const struct comparison *c, const struct sim_lines *plain,
                         const struct sim_lines *reversed) {
     if (sim_rows_differ(plain, reversed)) {
-        report_instability(c, plain, reversed, "the state depends on the order of the partitions",
+        report_instability(c, plain, reversed, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                           "the state depends on the order of the partitions",
                            "this may be a bug: a late partition must not undo newer data");
     } else {
-        report_instability(c, plain, reversed, SIM_STATE_VARIES " if the partitions change order",
+        report_instability(c, plain, reversed, SIM_UNCHECKED_STATE_VARIES,
+                           "two fault-free runs leave different states if the partitions change "
+                           "order",
                            "this may be a bug, unless the value is a generated ID or names the "
                            "last writer, which sink.stateIgnore can exclude");
     }
@@ -280,9 +300,7 @@ void sim_check_listings(struct sim_subject *subject, const struct sim_feed *feed
     const struct sim_reference *other =
         has_result(plain) ? sim_reference_run(subject, feed, variant, NULL) : plain;
     if (!has_result(other)) {
-        struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED,
-                                      .exporter = subject->index};
-        sim_findings_add(subject->findings, finding, other->problem);
+        report_problem(subject, other);
         return;
     }
     const struct sim_stored *odd = only_in(plain, other);
@@ -355,7 +373,7 @@ static void compare_unsettled(struct comparison *c) {
     if (has_result(all) && all->state_changed && matches(c, &all->state)) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
     } else if (!has_result(all)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, all->problem);
+        report_problem(c->subject, all);
     } else {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
              "the exporter received records that it never acknowledged, so its state is not "
@@ -366,7 +384,7 @@ static void compare_unsettled(struct comparison *c) {
 static void explain_difference(struct comparison *c, const struct sim_reference *plain) {
     const struct sim_reference *varied = run(c, c->check->settled, SIM_REFERENCE_VARIED);
     if (!has_result(varied)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, varied->problem);
+        report_problem(c->subject, varied);
     } else if (!sim_lines_equal(&plain->state, &varied->state)) {
         explain_instability(c, &plain->state, &varied->state);
     } else {
@@ -388,7 +406,7 @@ static void compare(struct comparison *c) {
     if (!is_match && c->check->settled->count < c->check->offered->count) {
         compare_unsettled(c);
     } else if (!has_result(plain)) {
-        find(c, SIM_FOUND_STATE_NOT_CHECKED, plain->problem);
+        report_problem(c->subject, plain);
     } else if (!plain->state_changed) {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
              "sink.state prints the same output after the reference run as for an empty sink: the "

@@ -25,6 +25,7 @@ struct sim_storage_checks {
     struct sim_findings findings;
     struct sim_findings changes; /* between the documents that a service got for one record */
     uint32_t change_count;
+    bool has_doubt; /* about the omissions that the next SIM_FOUND_SELECTION ends */
     struct sim_storage_counters counters;
     struct text json, description; /* reused */
 };
@@ -225,7 +226,8 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     const char *why_not = subject->has_gap ? SIM_REWOUND : hindrance;
     bool has_state = subject->options->state != NULL, good = true;
     if (why_not != NULL && (has_state || sim_compares_references(subject))) {
-        find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, why_not);
+        find(subject, SIM_FOUND_STATE_NOT_CHECKED, subject->has_gap ? SIM_UNCHECKED_REWOUND : 0,
+             why_not);
     } else if (has_state) {
         good = sim_check_state(subject, &check, message, size);
     }
@@ -265,9 +267,10 @@ static void doubt_changes(const struct sim_storage_checks *checks, struct sim_su
     for (size_t at = 0; (change = sim_findings_next(&checks->changes, &at, &f)) != NULL;) {
         if (f.exporter == subject->index) {
             struct text text = {0};
-            text_format(&text, SIM_DOCUMENTS_VARY ": %s; this may be a race, unless the value is a "
-                               "generated ID or time", change);
-            find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, text_terminate(&text));
+            text_format(&text, "a document was sent again with other content: %s; this may be a "
+                               "race, unless the value is a generated ID or time", change);
+            find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_DOCUMENTS_VARY,
+                 text_terminate(&text));
             text_free(&text);
             return;
         }
@@ -282,7 +285,9 @@ static bool check_all(struct sim_storage_checks *checks, const struct sim_judges
             return false;
         }
         if (subject->lacks_partition_ids) {
-            find(subject, SIM_FOUND_STATE_NOT_CHECKED, 0, SIM_SENDER_UNKNOWN);
+            find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_SENDER_UNKNOWN,
+                 "a document has no partitionId, and the service cannot tell which of the "
+                 "concurrent instances has sent it");
         } else if (sim_subject_is_concurrent(subject)) {
             doubt_changes(checks, subject);
         }
@@ -297,6 +302,11 @@ static bool check_all(struct sim_storage_checks *checks, const struct sim_judges
         }
     }
     return true;
+}
+
+static enum sim_unchecked code_of(const struct sim_finding *f) {
+    return f->number > 0 && f->number < SIM_UNCHECKED_COUNT ? (enum sim_unchecked)f->number
+                                                            : SIM_UNCHECKED_STATE_NOT_COMPARED;
 }
 
 static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
@@ -321,7 +331,7 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         sim_judges_state_compared(judges);
         break;
     case SIM_FOUND_STATE_NOT_CHECKED:
-        sim_judges_not_checked(judges, "sink-state", (int32_t)f->exporter, text, 1);
+        sim_judges_not_checked_because(judges, code_of(f), (int32_t)f->exporter, text, 1);
         break;
     case SIM_FOUND_LINES_MISSING:
     case SIM_FOUND_LINES_EXTRA:
@@ -339,12 +349,16 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);
         break;
     case SIM_FOUND_DOUBTFUL_LOSS:
+        checks->has_doubt = true;
         sim_judges_doubt_loss(judges, f->exporter, f->partition, f->number);
         break;
     case SIM_FOUND_SELECTION:
         sim_judges_review_losses(judges, f->exporter);
-        sim_judges_not_checked(judges, "ack-soundness", (int32_t)f->exporter, text,
-                               (uint64_t)f->number);
+        sim_judges_not_checked_because(
+            judges,
+            checks->has_doubt ? SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE : SIM_UNCHECKED_NOT_SELECTED,
+            (int32_t)f->exporter, text, (uint64_t)f->number);
+        checks->has_doubt = false;
         break;
     default:
         break;

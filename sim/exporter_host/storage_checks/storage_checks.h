@@ -8,13 +8,6 @@
 #include "sim/judges/judge.h"
 #include "sim/world/spec/scenario.h"
 
-/* Why `sink-state` was not checked. The service's own checks are then void too. */
-#define SIM_SENDER_UNKNOWN                                                                         \
-    "a document has no partitionId, and the service cannot tell which of the concurrent "          \
-    "instances has sent it"
-/* Likewise, but violations stand. */
-#define SIM_DOCUMENTS_VARY "a document was sent again with other content"
-
 /* Everything is borrowed. */
 struct sim_storage_checks_options {
     const struct sim_scenario *scenario;

@@ -40,9 +40,11 @@ static bool entities_differ(const struct sim_lines *plain, const struct sim_line
 }
 
 static void report_doubt(const struct sim_subject *subject, const char *reason) {
-    struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED, .exporter = subject->index};
+    struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED,
+                                  .exporter = subject->index,
+                                  .number = SIM_UNCHECKED_TIMESTAMP_ORDER};
     struct text text = {0};
-    text_format(&text, SIM_MAY_DEPEND_ON_TIMESTAMPS ": %s", reason);
+    text_format(&text, "the state may depend on the order of timestamps: %s", reason);
     sim_findings_add(subject->findings, finding, text_terminate(&text));
     text_free(&text);
 }

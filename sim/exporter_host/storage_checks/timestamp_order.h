@@ -5,8 +5,6 @@
 
 #include "sim/exporter_host/storage_checks/reference.h"
 
-#define SIM_MAY_DEPEND_ON_TIMESTAMPS "the state may depend on the order of timestamps"
-
 /* NULL if that reference run fails, which is then reported. */
 const struct sim_reference *sim_run_with_rising_times(struct sim_subject *subject,
                                                       const struct sim_feed *feed);

@@ -7,11 +7,15 @@
 
 static void check_exporter(struct sim_cluster *c, uint32_t exporter) {
     int64_t wall_ms = sim_cluster_wall_ms(c);
-    bool purges = c->scenario->contract_check == SIM_CHECK_PURGE;
-    const char *excuse = purges ? sim_purge_excuse(sim_plugin_purge(c->port, 0, exporter, wall_ms))
-                                : sim_plugin_check_strict_args(c->port, 0, exporter, wall_ms);
-    sim_judges_not_checked(c->judges, purges ? "exporter-purge" : "plugin-contract",
-                           (int32_t)exporter, excuse, excuse != NULL);
+    if (c->scenario->contract_check == SIM_CHECK_PURGE) {
+        enum sim_purge_outcome outcome = sim_plugin_purge(c->port, 0, exporter, wall_ms);
+        const char *excuse = sim_purge_excuse(outcome);
+        sim_judges_not_checked_because(c->judges, sim_purge_excuse_code(outcome), (int32_t)exporter,
+                                       excuse, excuse != NULL);
+        return;
+    }
+    const char *excuse = sim_plugin_check_strict_args(c->port, 0, exporter, wall_ms);
+    sim_judges_not_checked(c->judges, "plugin-contract", (int32_t)exporter, excuse, excuse != NULL);
 }
 
 static void note_unknown_growth(struct sim_cluster *c) {

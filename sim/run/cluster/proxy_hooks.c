@@ -31,9 +31,9 @@ static void no_timeout(void *ctx, uint32_t exporter, const struct wg_plugin_call
     sim_judges_report(c->judges, sim_reason(WG_REASON_NO_TIMEOUT), &violation);
 }
 
-static void not_checked(void *ctx, const char *check, uint32_t exporter, const char *reason) {
+static void not_checked(void *ctx, enum sim_unchecked code, uint32_t exporter, const char *reason) {
     struct sim_cluster *c = ctx;
-    sim_judges_not_checked(c->judges, check, (int32_t)exporter, reason, 1);
+    sim_judges_not_checked_because(c->judges, code, (int32_t)exporter, reason, 1);
 }
 
 static bool is_database_fault(uint32_t kind) {

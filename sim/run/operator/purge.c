@@ -69,10 +69,12 @@ static uint32_t purge_sinks(struct sim_cluster *c) {
     for (uint32_t e = 0; e < c->scenario->exporter_count && !c->failed_start; e++) {
         enum sim_purge_outcome outcome =
             sim_plugin_purge(c->port, broker->process, e, sim_broker_wall_ms(broker));
-        const char *excuse = (broker->unconfigured >> e & 1) != 0
-                                 ? "the exporter was not in the configuration"
-                                 : sim_purge_excuse(outcome);
-        sim_judges_not_checked(c->judges, "exporter-purge", (int32_t)e, excuse, excuse != NULL);
+        bool is_absent = (broker->unconfigured >> e & 1) != 0;
+        const char *excuse =
+            is_absent ? "the exporter was not in the configuration" : sim_purge_excuse(outcome);
+        sim_judges_not_checked_because(
+            c->judges, is_absent ? SIM_UNCHECKED_NOT_PURGED : sim_purge_excuse_code(outcome),
+            (int32_t)e, excuse, excuse != NULL);
         emptied |= outcome == SIM_PURGE_EMPTIED ? 1u << e : 0;
     }
     return emptied;

@@ -22,11 +22,8 @@
 #define SIM_IMPLIED_CONTENTS "the records in sink.database"
 #define SIM_IMPLIED_STATE "the state of sink.database"
 
-/* How the reasons of some `not_checked` entries begin; the report card depends on them. */
+/* Begins a message of both a run and the report card. */
 #define SIM_FILES_NOT_TESTED "file faults not tested: "
-#define SIM_CRASH_NOT_READ "sink.contents failed after a crash"
-#define SIM_NOT_SELECTED "the exporter does not store these records in a fault-free run either: "
-#define SIM_STATE_VARIES "two fault-free runs leave different states"
 
 /* How a run gets an empty sink. */
 enum sim_storage_kind {

@@ -1,0 +1,33 @@
+/* Why a check was not made. Code decides by these values, never by the sentence beside them. */
+#ifndef SIM_BASE_UNCHECKED_H
+#define SIM_BASE_UNCHECKED_H
+
+/* Recordings hold these numbers: add new ones at the end. */
+enum sim_unchecked {
+    SIM_UNCHECKED_OTHER, /* no decision depends on it */
+    SIM_UNCHECKED_STATE_NOT_COMPARED,      /* for a reason without a code of its own */
+    SIM_UNCHECKED_STATE_VARIES,            /* between fault-free runs */
+    SIM_UNCHECKED_STATE_WITHOUT_REFERENCE, /* the reference run failed */
+    SIM_UNCHECKED_DOCUMENTS_VARY,          /* when they are sent again */
+    SIM_UNCHECKED_TIMESTAMP_ORDER,         /* the state may depend on it */
+    SIM_UNCHECKED_REWOUND,                 /* by db.rewind */
+    SIM_UNCHECKED_SENDER_UNKNOWN,          /* of a document, among concurrent instances */
+    SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE,  /* missing records may be omitted on purpose */
+    SIM_UNCHECKED_NOT_SELECTED,            /* they are omitted on purpose */
+    SIM_UNCHECKED_FILE_FAULTS,             /* they had no effect, or not on all files */
+    SIM_UNCHECKED_CRASH_NOT_READ,          /* the sink could not be listed after a crash */
+    SIM_UNCHECKED_PROXY_BYPASSED,          /* the exporter has another way to its server */
+    SIM_UNCHECKED_DB_FAULT_IMPOSSIBLE,     /* for example, because of TLS */
+    SIM_UNCHECKED_DB_ERROR_HIDDEN,         /* by the client library's retries */
+    SIM_UNCHECKED_NOT_PURGED,              /* purge was not called */
+    SIM_UNCHECKED_PURGE_UNSEEN,            /* no record was visible before it */
+    SIM_UNCHECKED_COUNT
+};
+
+/* Its name in results, and the check that it belongs to. Both are NULL for SIM_UNCHECKED_OTHER. */
+const char *sim_unchecked_name(enum sim_unchecked code);
+const char *sim_unchecked_check(enum sim_unchecked code);
+/* SIM_UNCHECKED_OTHER if `name` is NULL or unknown. */
+enum sim_unchecked sim_unchecked_find(const char *name);
+
+#endif

@@ -1,4 +1,4 @@
-"""script/bootstrap and script/build, in a copy where the tools they call are fakes."""
+"""script/bootstrap, build and search, in a copy where the tools they call are fakes."""
 
 import shutil
 import subprocess
@@ -9,6 +9,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
+from searches import Findings  # type: ignore
 
 BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm"
 
@@ -100,6 +101,38 @@ class Scripts(unittest.TestCase):
         self.script(0, "build", "release")
         self.assertIn("-Werror", self.script(1, "build", "release", WAGGLE_WERROR="1"))
         self.script(0, "build", "release")
+
+    def search(self, status, name):
+        command = [sys.executable, self.root / "script/search", name, "--time-budget", "1s"]
+        command += ["--waggle", self.root / "bin/waggle"]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout
+
+    def test_a_search_uses_new_seeds_and_prints_a_rate_and_commands(self):
+        runs = '{"verdict":"passed"},{"verdict":"skipped"},{"verdict":"failed","replay":"do %s"}'
+        self.fake("bin/waggle", f"""sleep 1; printf '{{"runs":[{runs}]}}' $3; exit 1""")
+        first, second = (self.search(1, "swarm").splitlines() for _ in range(2))
+        self.assertEqual(first[0], "swarm: 1 of 2 failed (50.00%)")
+        self.assertRegex(first[1], r"do \d+")
+        self.assertNotEqual(first[1], second[1])
+
+    def test_a_search_keeps_the_input_that_a_fuzzer_found(self):
+        (self.root / "fuzz").mkdir()
+        for name in ("main", "canary", "lcov"):
+            (self.root / f"fuzz/fuzz_{name}.c").touch()
+        (self.root / "build/fuzz/fuzz").mkdir(parents=True)
+        for name in ("script/build", "build/fuzz/fuzz/fuzz_canary", "build/fuzz/fuzz/fuzz_lcov"):
+            self.fake(name, "")
+        self.assertIn("not tested", self.search(1, "fuzzers"))
+        self.fake("build/fuzz/fuzz/fuzz_canary", "exit 1")
+        self.assertIn("0 of 1 failed", self.search(0, "fuzzers"))
+        self.fake("build/fuzz/fuzz/fuzz_lcov", "echo Test unit written to crash; : >crash; exit 1")
+        self.assertRegex(self.search(1, "fuzzers"), r"fuzz_lcov \S*build/search/.*/crash\n")
+
+    def test_a_known_failure_rate_is_accepted_but_not_a_higher_one(self):
+        rates = [Findings(30, 0, [""] * failed, expected_rate=0.2) for failed in (0, 6, 11, 12)]
+        self.assertEqual([each.is_acceptable() for each in rates], [True, True, True, False])
 
 
 cases.main()

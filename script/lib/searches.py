@@ -1,0 +1,184 @@
+"""The searches of script/search. Commands run in the root of the repository."""
+
+import itertools
+import json
+import math
+import os
+import random
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parents[2]
+PYTHON = shutil.which("/usr/bin/python3") or sys.executable  # the suites need Debian's packages
+CAPACITY_FAILURE_RATE = 0.2  # the accuracy that the manual states for `waggle capacity`
+SIGNIFICANCE = 0.01
+SWARM_BATCH = 100
+FUZZ_SECONDS = 20
+
+
+class Context(NamedTuple):
+    waggle: str
+    out: Path
+    seconds: int
+    first_seed: int
+
+    def seeds(self, step: int = 1) -> Iterator[int]:
+        """At least one, and more until the time is up."""
+        deadline = time.monotonic() + self.seconds
+        for seed in itertools.count(self.first_seed, step):
+            yield seed
+            if time.monotonic() >= deadline:
+                return
+
+
+@dataclass
+class Findings:
+    tried: int = 0
+    untested: int = 0
+    failures: list[str] = field(default_factory=list)  # the commands that reproduce them
+    expected_rate: float = 0.0
+
+    def is_acceptable(self) -> bool:
+        """A one-sided binomial test against the expected rate."""
+        n, p = self.tried, self.expected_rate
+        if n == 0 or p == 0:
+            return n > 0 and not self.failures
+        fewer = sum(
+            math.exp(math.log(math.comb(n, k)) + k * math.log(p) + (n - k) * math.log(1 - p))
+            for k in range(len(self.failures))
+        )
+        return 1 - fewer >= SIGNIFICANCE
+
+    def __str__(self) -> str:
+        if self.tried == 0:
+            return "not tested"
+        failed = len(self.failures)
+        line = f"{failed} of {self.tried} failed ({failed / self.tried:.2%})"
+        line += f"; about {self.expected_rate:.0%} are expected to" if self.expected_rate else ""
+        line += f"; {self.untested} more were not tested" if self.untested else ""
+        return "\n  ".join([line, *self.failures])
+
+
+def run_logged(command: list[str], log: Path) -> int:
+    environment = os.environ | {"WAGGLE_SKIP_LOG": str(log.with_suffix(".skips").resolve())}
+    with log.open("w") as out:
+        done = subprocess.run(command, env=environment, stdout=out, stderr=out, check=False)
+    return done.returncode
+
+
+def trials(context: Context, command_for: Callable[[int], list[str]]) -> Findings:
+    findings = Findings()
+    for seed in context.seeds():
+        command, log = command_for(seed), context.out / f"{seed}.log"
+        code = run_logged(command, log)
+        if log.with_suffix(".skips").exists():
+            findings.untested += 1
+            continue
+        findings.tried += 1
+        if code != 0:
+            findings.failures.append(f"{shlex.join(command)}  # {log}")
+    return findings
+
+
+def swarm(context: Context) -> Findings:
+    findings = Findings()
+    for first in context.seeds(SWARM_BATCH):
+        out = context.out / str(first)
+        command = [context.waggle, "swarm", "--seeds", f"{first}..{first + SWARM_BATCH - 1}"]
+        command += ["--time-budget", f"{context.seconds}s", "--shrink", "off"]
+        command += ["--quiet", "--format", "json", "--out", str(out)]
+        done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+        runs = json.loads(done.stdout or "{}").get("runs", [])
+        failed = [run["replay"] for run in runs if run["verdict"] not in ("passed", "skipped")]
+        if done.returncode == 0:
+            shutil.rmtree(out)
+        elif not failed:
+            failed = [shlex.join(command)]
+        findings.tried += len(failed) + sum(run["verdict"] == "passed" for run in runs)
+        findings.failures += failed
+    return findings
+
+
+def fuzzers(context: Context) -> Findings:
+    names = {path.stem.removeprefix("fuzz_") for path in ROOT.glob("fuzz/fuzz_*.c")}
+    targets = sorted(names - {"main", "canary"})
+    targets = random.sample(targets, min(len(targets), math.ceil(context.seconds / FUZZ_SECONDS)))
+    seconds, log = context.seconds // len(targets), context.out / "log"
+    run_logged(["script/fuzz", *targets, "--time", f"{seconds}s"], log)
+    results = re.findall(r"^(\w+): \S+ executions, (\d)", log.read_text(errors="replace"), re.M)
+    findings = Findings(len(results), len(names) - 2 - len(results))
+    for target in (target for target, count in results if count != "0"):
+        report = Path(shutil.copy(f"build/fuzz/{target}.log", context.out))
+        inputs = re.findall(r"Test unit written to (\S+)", report.read_text(errors="replace"))
+        copies = [str(shutil.copy(path, context.out)) for path in inputs]
+        findings.failures.append(shlex.join([f"build/fuzz/fuzz/fuzz_{target}", *copies]))
+    return findings
+
+
+def mutants(context: Context) -> Findings:
+    log = context.out / "log"
+    run_logged([PYTHON, "script/mutants", "--check", "--time-budget", f"{context.seconds}s"], log)
+    totals = re.search(r"^(\d+) mutants checked, \d+ failed; (\d+) not", log.read_text(), re.M)
+    if totals is None:
+        raise ValueError(f"see {log}")
+    failures = re.findall(r"^FAILED: (script/mutants .*)", log.read_text(), re.M)
+    return Findings(int(totals[1]), int(totals[2]), failures)
+
+
+def false_alarms(context: Context) -> Findings:
+    def command(seed: int) -> list[str]:
+        language = ("c", "python", "go", "java")[seed % 4]
+        seconds = min(FUZZ_SECONDS, context.seconds)
+        options = ["--first-seed", str(seed), "--seeds", "1", "--fuzz-seconds", str(seconds)]
+        options += ["--waggle", context.waggle, "--out", str(context.out / str(seed))]
+        return [PYTHON, "script/false-alarms", language, *options]
+
+    return trials(context, command)
+
+
+def card_table(context: Context) -> Findings:
+    lines = (ROOT / "tests/kit/table/cases.tsv").read_text().splitlines()
+    names = [line.split("\t")[0] for line in lines if not line.startswith("#")]
+    random.shuffle(names)
+
+    def command(seed: int) -> list[str]:
+        variables = [f"WAGGLE={context.waggle}", "WAGGLE_TEST_FULL=1", f"WAGGLE_TABLE_SEED={seed}"]
+        row = f"test_{names[seed % len(names)]}_"
+        return ["env", *variables, PYTHON, "tests/kit/table_suite.py", "-k", row]
+
+    return trials(context, command)
+
+
+def capacity(context: Context) -> Findings:
+    suite = [PYTHON, "tests/reports/capacity_property_suite.py", context.waggle, "none"]
+    findings = trials(context, lambda seed: ["env", f"WAGGLE_CAPACITY_SEEDS={seed}", *suite])
+    findings.expected_rate = CAPACITY_FAILURE_RATE
+    return findings
+
+
+def analyzer(context: Context) -> Findings:
+    old = (ROOT / "tests/tidy/old_files.txt").read_text().splitlines()
+    folders = ("engine", "reports", "sim")
+    files = [str(path) for top in folders for path in Path(top).rglob("*.c")]
+    files = [name for name in files if name not in old]
+    random.shuffle(files)
+    return trials(context, lambda seed: ["script/lint", "--full", files[seed % len(files)]])
+
+
+SEARCHES = {
+    "swarm": swarm,
+    "fuzzers": fuzzers,
+    "mutants": mutants,
+    "false-alarms": false_alarms,
+    "card-table": card_table,
+    "capacity": capacity,
+    "analyzer": analyzer,
+}

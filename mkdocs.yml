@@ -43,6 +43,7 @@ nav:
       - reference/results.md
       - reference/reports.md
       - reference/invariants.md
+      - reference/blind-spots.md
       - reference/secrets.md
       - reference/stability.md
   - "Reference: scenarios":

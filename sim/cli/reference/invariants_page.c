@@ -14,7 +14,8 @@ static const char opening[] =
     "simulated environment. They share no code with the engine, and use engine-reported events "
     "only as a cross-check. Each checker's source file explains why a correct engine passes.\n\n"
     "If you test an exporter, the first section concerns you; its blame `plugin` means the "
-    "exporter. The sections named Engine check Waggle's own model of Zeebe.\n";
+    "exporter. The sections named Engine check Waggle's own model of Zeebe. See also the "
+    "[limits of the checkers](blind-spots.md).\n";
 
 static const char full_disks[] =
     "\n"

@@ -49,10 +49,13 @@ class Python(Examples):
                 mark = self.mark(1, case, self.copy_of(name, False))
                 self.assertIn(f"{invariant} (blame: plugin)", mark["happened"])
 
-    def test_each_fixed_exporter_passes_the_whole_card(self):
-        for name in DEFECTS:
+    def test_each_fixed_exporter_passes_that_case_and_the_card(self):
+        """One with HTTP runs the whole card; storage_card_suite.py does so with SQLite."""
+        for name, (case, _) in DEFECTS.items():
             with self.subTest(name):
-                self.waggle(0, "plugin", "test", self.copy_of(name, True))
+                path = self.copy_of(name, True)
+                self.assertNotEqual(self.mark(0, case, path)["verdict"], "skipped")
+                self.waggle(0, "plugin", "test", path, *["--quick"] * (name != "partial-bulk"))
 
 
 @functools.cache

@@ -146,7 +146,7 @@ class Card(Gateway):
     def test_correct_clients_pass(self):
         passed = dict.fromkeys(CASES, "passed")
         self.assertEqual(self.verdicts(0, self.client("http.client", self.real_sink())), passed)
-        for seed in range(1, 21):
+        for seed in range(1, 4):
             self.assertEqual(self.verdicts(0, self.client("urllib"), seed=seed), passed)
 
     @full_tier

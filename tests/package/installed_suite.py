@@ -221,7 +221,8 @@ def fetched(suite: Suite, cmake: str, scratch: Path, with_program: bool) -> None
     (folder / "CMakeLists.txt").write_text(
         project.replace("find_package(waggle REQUIRED)\n", fetch)
     )
-    build_by_cmake(suite, "FetchContent", cmake, folder)
+    # This build type has no optimisation, which halves the time of the build.
+    build_by_cmake(suite, "FetchContent", cmake, folder, "-DCMAKE_BUILD_TYPE=None")
     ours = [str(path) for path in (folder / "build" / "_deps").rglob("*.o")]
     suite.check("the project's own build compiles nothing of Waggle", not ours, "\n".join(ours[:5]))
     if with_program:

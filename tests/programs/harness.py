@@ -110,5 +110,10 @@ def main(skip=""):
             raise SkipTest(skip)
         function()
 
-    parts = sys.argv[2:] or [""]
-    cases.run_functions([c for c in CASES if any(part in c.__name__ for part in parts)], call)
+    def is_selected(name):
+        """A part that starts with a hyphen excludes cases."""
+        wanted = [part for part in sys.argv[2:] if not part.startswith("-")] or [""]
+        excluded = [part[1:] for part in sys.argv[2:] if part.startswith("-")]
+        return any(part in name for part in wanted) and not any(part in name for part in excluded)
+
+    cases.run_functions([c for c in CASES if is_selected(c.__name__)], call)

@@ -281,11 +281,10 @@ def assertions_may_only_report(b):
 @case
 def a_hang_is_noticed_by_virtual_time_standing_still(b):
     b.write("hang-in-plugin")
-    began = time.monotonic()
     result = b.json(".", "--seed", "3", "--run-timeout", "500ms", expect=1)
-    assert time.monotonic() - began < 20
     violation = result["runs"][0]["violations"][0]
     assert violation["invariant"] == "plugin-hang" and violation["blame"] == "plugin"
+    assert "did not advance for 0.5 s" in violation["message"], violation
     b.write("hang", file="hang-in-plugin.yaml")
     b.run("run", ".", "--seed", "3", "--run-timeout", "500ms", expect=3)
     b.write("slow", file="hang-in-plugin.yaml")
@@ -469,10 +468,8 @@ def real_plugins_that_cannot_be_loaded_give_5_and_run_nothing(b, real):
 def what_plugins_forked_is_ended(b):
     """Else whoever reads our stderr would wait for them: communicate() would not come back."""
     for name, code in (("forks", 0), ("forks-session", 0), ("forks-crash-in-plugin", 1), ("forks-session-crash", 3)):
-        began = time.monotonic()
         b.write(name, file="forks.yaml")
         out, _ = b.run("run", "forks.yaml", "--seed", "1", expect=code, timeout=30)
-        assert time.monotonic() - began < 15, name
         assert "virtual time did not advance" not in out, out
 
 

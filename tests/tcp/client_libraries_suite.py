@@ -2,10 +2,11 @@
 """The report card on exporters that use the usual client libraries of PostgreSQL and Redis."""
 
 import functools
-import json
 import os
 import sys
+from unittest import SkipTest
 
+from cards import passes_client_cases, passes_whole_card, run_card
 from tcp_runs import HERE, harness, sink_servers
 
 # isort: split
@@ -14,7 +15,6 @@ from java_tools import fetch, host, javac  # type: ignore
 
 case = harness.case
 ADDRESS = {"host": "${sink.host}", "port": "${sink.port}"}
-DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload,db-rewind"
 
 
 @functools.cache
@@ -52,40 +52,29 @@ def position_table(bug="NONE", pool=False):
     return compiled("PositionTableExporter", "jdbc") | {"args": args, "sink": postgres()}
 
 
-def card(exporter, *options):
+def card(exporter, *options, only=()):
     path = harness.scenario({"id": "mine", **exporter}, cluster={"version": "8.10"})
-    options = [*options, "--format", "json", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
-    assert done.returncode in (0, 1), done.stderr
-    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
-
-
-def passes(exporter):
-    """The whole card, and its database cases with further seeds."""
-    for seed in (1, *harness.FURTHER_SEEDS):
-        marks = card(exporter, "--seed", seed, *(["--only", DATABASE_CASES] if seed > 1 else []))
-        failed = [mark for mark in marks.values() if mark["verdict"] not in ("passed", "skipped")]
-        assert not failed, (seed, failed)
-        needed = ["each-db-error", "db-failover", "each-db-shutdown", "sink-down-for-long"]
-        untested = [marks[n] for n in needed if n in marks and marks[n]["verdict"] != "passed"]
-        assert "db-failover" in marks and not untested, (seed, untested)
+    return run_card(path, *options, only=only)
 
 
 @case
 def libpq_passes():
+    if "WAGGLE_POSTGRES_EXPORTER" not in os.environ:
+        raise SkipTest("tool: libpq is missing")
     args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
     library = os.environ["WAGGLE_POSTGRES_EXPORTER"]
-    passes({"path": library, "isolate": "process", "args": args, "sink": postgres()})
+    exporter = {"path": library, "isolate": "process", "args": args, "sink": postgres()}
+    passes_client_cases(card, exporter)
 
 
 @case
 def jdbc_without_a_pool_passes():
-    passes(position_table())
+    passes_whole_card(card, position_table())
 
 
 @case
 def jdbc_with_a_pool_passes():
-    passes(position_table(pool=True))
+    passes_client_cases(card, position_table(pool=True))
 
 
 @case
@@ -93,12 +82,13 @@ def redis_py_passes():
     modules = f"{python_packages.install('redis==8.2.1')}:{HERE.parent / 'kit'}"
     command = [sys.executable, str(HERE / "to_redis_py.py")]
     environment = {"PYTHONPATH": modules, "PYTHONPYCACHEPREFIX": str(harness.new_folder())}
-    passes({"type": "stdio", "command": command, "environment": environment, **redis()})
+    exporter = {"type": "stdio", "command": command, "environment": environment, **redis()}
+    passes_whole_card(card, exporter)
 
 
 @case
-def jedis_passes():
-    passes(compiled("JedisExporter", "jedis") | redis())
+def redis_with_jedis_passes():
+    passes_client_cases(card, compiled("JedisExporter", "jedis") | redis())
 
 
 @case
@@ -111,11 +101,10 @@ def java_exporters_pass_on_parallel_threads():
         {"className": "example.MyExporter", "classPath": [str(classes)]}
         | {"args": {"location": "${run.folder}"}, "sink": {"contents": listing, "state": listing}},
         jdbc | {"sink": postgres_with_bodies()},
-        position_table(),
         position_table(pool=True),
         compiled("JedisExporter", "jedis") | redis(),
     ]
-    for seed in (1, 2, 3):
+    for seed in (1, *harness.FURTHER_SEEDS):
         for exporter in exporters:
             mark = card(exporter, "--only", "concurrency", "--seed", seed)["concurrency"]
             assert mark["verdict"] == "passed", (exporter["className"], seed, mark)

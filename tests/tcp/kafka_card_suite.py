@@ -2,14 +2,13 @@
 """The report card for exporters that write to a real Kafka. Each run leaves a topic, and the
 broker's memory holds those of about 20 cards."""
 
-import json
 import shlex
 
+from cards import DATABASE_CASES, expect_passes, passes_client_cases, passes_whole_card, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
 case = harness.case
-DATABASE_CASES = "each-db-error,db-failover,each-db-shutdown,each-db-overload"
 LARGEST = 8 << 20  # for the case huge-record
 AT_LEAST_ONCE = {"enable.idempotence": False}
 FEW_RETRIES = {"retries": 1, "enable.idempotence": False, "linger.ms": 20}
@@ -23,25 +22,8 @@ def with_own_topic(library, sink=None, settings=None, **keys):
     return exporter(library, usual | (sink or {}), "${run.id}", **keys)
 
 
-def card(program, *options):
-    """The cases by name."""
-    path = harness.scenario({"id": "mine", **program})
-    usual = ["--format", "json", "--quiet", "-j", 4, "--out", harness.new_folder() / "out"]
-    done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)
-    assert done.stdout, done.stderr
-    return {each["name"]: each for each in json.loads(done.stdout)["situations"]}
-
-
-def passes_whole_card(program, *options):
-    cases = card(program, *options)
-    assert not [each for each in cases.values() if each["verdict"] in ("failed", "error")], cases
-    assert all(cases[name]["verdict"] == "passed" for name in DATABASE_CASES.split(",")), cases
-
-
-def passes_database_cases(program, seeds):
-    for seed in seeds:
-        cases = card(program, "--only", DATABASE_CASES, "--seed", seed)
-        assert {each["verdict"] for each in cases.values()} == {"passed"}, (seed, cases)
+def card(program, *options, only=()):
+    return run_card(harness.scenario({"id": "mine", **program}), "-j", 4, *options, only=only)
 
 
 def loses_records(program):
@@ -52,23 +34,21 @@ def loses_records(program):
 @case
 def librdkafka_passes():
     program = with_own_topic("librdkafka", settings=AT_LEAST_ONCE)
-    passes_whole_card(program)
-    passes_database_cases(program, harness.FURTHER_SEEDS)
+    passes_whole_card(card, program)
 
 
 @case
 def kafka_python_passes():
-    passes_whole_card(with_own_topic("kafka-python"), "--skip", "huge-record")
+    passes_client_cases(card, with_own_topic("kafka-python"))
     long_timeouts = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
     huge = card(with_own_topic("kafka-python", settings=long_timeouts), "--only", "huge-record")
     assert huge["huge-record"]["verdict"] == "passed", huge
-    passes_database_cases(with_own_topic("kafka-python"), harness.FURTHER_SEEDS)
 
 
 @case
 def a_streaming_exporter_passes():
     program = with_own_topic("librdkafka", design=["streaming"], settings=AT_LEAST_ONCE)
-    passes_database_cases(program, [1])
+    expect_passes(card(program, "--quick", only=DATABASE_CASES), DATABASE_CASES)
 
 
 @case

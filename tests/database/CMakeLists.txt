@@ -1,5 +1,6 @@
 # `sink.database`: its parts alone, and against real servers.
 wg_test(database_url SOURCES test_url.c DEPS sim_database)
+wg_test(mysql_statements SOURCES test_mysql_statements.c DEPS sim_wire)
 wg_test(mysql_names SOURCES test_mysql_names.c DEPS sim_wire)
 pkg_check_modules(LIBMARIADB QUIET IMPORTED_TARGET libmariadb)
 if(LIBMARIADB_FOUND)

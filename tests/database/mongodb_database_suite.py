@@ -3,6 +3,7 @@
 
 import contextlib
 import functools
+import re
 import shlex
 import subprocess
 import sys
@@ -15,6 +16,7 @@ from tcp_runs import Run, harness, scenario  # type: ignore  # noqa: E402
 
 # isort: split
 import mongodb_server  # type: ignore  # noqa: E402
+from relay import relay  # type: ignore  # noqa: E402
 
 case = harness.case
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
@@ -56,7 +58,14 @@ class Shop:
         self.original = self.data()
 
     def data(self):
-        return [describe(self.client[name]) for name in ("shop", "other", LOOKS_LIKE_OURS)]
+        names, admin = ("shop", "other", LOOKS_LIKE_OURS), self.client.admin
+        settings = admin.command("getParameter", "*") | admin.command("profile", -1)
+        return [
+            *(describe(self.client[name]) for name in names),
+            [self.client[name].command("dbHash")["md5"] for name in names],
+            admin.command("usersInfo", {"forAllDBs": True})["users"],
+            settings | {"$clusterTime": None, "operationTime": None},
+        ]
 
     def created(self):
         return set(self.client.list_database_names()) - THEIRS
@@ -91,20 +100,19 @@ def verified(done):
 
 
 @contextlib.contextmanager
-def waiting_waggle():
+def waiting_waggle(url=None):
     """A command whose run has its database, and waits. Gives the process and that name."""
-    before, flag = shop().created(), harness.new_folder() / "waits"
-    wait = f": ${{sink.database}}; touch {shlex.quote(str(flag))}; sleep 19"
-    target = scenario(exporter(sink={"clear": wait}))
+    flag = harness.new_folder() / "waits"
+    wait = f"echo ${{sink.database}} >{shlex.quote(str(flag))}; sleep 19"
+    target = scenario(exporter(url, sink={"clear": wait}))
     command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1"]
     command += ["--out", harness.new_folder()]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
         try:
-            while not flag.exists():
+            while not flag.exists() or not flag.read_text():
                 assert process.poll() is None
                 time.sleep(0.05)
-            (name,) = shop().created() - before
-            yield process, name
+            yield process, flag.read_text().strip()
         finally:
             process.terminate()
 
@@ -141,21 +149,28 @@ def no_command_reaches_another_database():
     insertion = {"op": "i", "ns": "other.records", "o": {"_id": 1}}
     commands = [
         ["other", {"delete": "records", "deletes": [{"q": {}, "limit": 0}]}],
-        ["shop", {"aggregate": "statuses", "pipeline": [{"$out": target}], "cursor": {}}],
-        ["shop", {"aggregate": "first", "pipeline": [{"$merge": {"into": target}}], "cursor": {}}],
+        ["other", {"aggregate": "statuses", "pipeline": [{"$out": target}], "cursor": {}}],
+        ["other", {"aggregate": "first", "pipeline": [{"$merge": {"into": target}}], "cursor": {}}],
         ["other", {"drop": "records"}],
-        ["admin", {"renameCollection": "shop.changelog", "to": "other.moved"}],
-        ["admin", {"insert": "mine", "documents": [{"_id": 1}]}],
+        ["admin", {"renameCollection": "other.changelog", "to": "other.moved"}],
+        ["other", {"insert": "mine", "documents": [{"_id": 1}]}],
     ]
     operations = {"ops": [{"insert": 0, "document": {"_id": 1}}], "nsInfo": [{"ns": "other.bulk"}]}
     commands.append(["admin", {"bulkWrite": 1, **operations}])
     first = [[database, list(command.items())] for database, command in commands]
-    done = verified(run(exporter(first=first, url="mongodb://${sink.host}:${sink.port}/shop")))
+    done = verified(run(exporter(first=first, url="mongodb://${sink.host}:${sink.port}/other")))
     for name in ("mine", "bulk"):
         assert f"the state includes {name}" in done.errors, done.errors
-    unroutable = exporter(first=[["shop", [["applyOps", [insertion]]]]])
-    run(unroutable).refuses(2, "applyOps", "can reach other databases")
-    assert shop().is_as_before() and "mine" not in shop().client.admin.list_collection_names()
+    for database, command, words in [
+        ("shop", {"applyOps": [insertion]}, "`applyOps`"),
+        ("shop", {"createUser": "another", "pwd": "any", "roles": []}, "`createUser`"),
+        ("shop", {"profile": 0, "slowms": 7}, "`profile`"),
+        ("admin", {"setParameter": 1, "notablescan": True}, "`setParameter`"),
+        ("other", {"find": "records"}, "second database"),
+        ("shop", commands[1][1], "second database"),
+    ]:
+        run(exporter(first=[[database, list(command.items())]])).refuses(2, words, "sink.proxy")
+    assert shop().is_as_before()
 
 
 @case
@@ -173,6 +188,37 @@ def orphans_are_removed_and_the_databases_of_others_stay():
         assert shop().created() == {living, orphan}
         verified(run(exporter()))
         assert shop().created() == {living}
+    assert shop().is_as_before()
+
+
+@case
+def behind_mongos_a_run_leaves_the_database_of_another_one():
+    router = mongodb_server.router()
+    router.admin.shop.statuses.insert_one({"name": "open"})
+    url = f"mongodb://{router.address}/shop"
+    with waiting_waggle(url) as (_, living):
+        verified(run(exporter(url)))
+        assert set(router.admin.list_database_names()) - THEIRS == {living}
+
+
+@case
+def a_gateway_that_changes_names_causes_no_deletion():
+    def hide_application(data):
+        return data.replace(b"waggle", b"pooler") if b"application" in data else data
+
+    def use_one_database(data):
+        return re.sub(rb"waggle_[0-9a-f]{24}", LOOKS_LIKE_OURS.encode(), data)
+
+    port = mongodb_server.replica_set().port
+    assert shop().is_as_before()
+    with relay(port, use_one_database) as address:
+        run(exporter(f"mongodb://{address}/shop")).refuses(2, f"arrive in `{LOOKS_LIKE_OURS}`")
+    with relay(port, hide_application) as address:
+        url = f"mongodb://{address}/shop"
+        with waiting_waggle(url) as (_, living):
+            verified(run(exporter(url)))
+            assert shop().created() == {living}
+    shop().client.drop_database(living)
     assert shop().is_as_before()
 
 

@@ -6,6 +6,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -20,6 +21,7 @@ from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noq
 import mysql_client as client  # type: ignore  # noqa: E402
 from mysql_exporters import PASSWORD, pymysql  # type: ignore  # noqa: E402
 from mysql_servers import MYSQLD, mariadb  # type: ignore  # noqa: E402
+from relay import relay  # type: ignore  # noqa: E402
 
 case = harness.case
 SCHEMA = r"""
@@ -65,7 +67,9 @@ def databases():
 
 def snapshot():
     tables = "bank.accounts, shop.zones, shop.records, shop.audit, shop.schema_migrations"
-    return databases(), server().query(f"CHECKSUM TABLE {tables}; SHOW TABLES FROM shop")
+    accounts = "mysql.db, mysql.user" if MYSQLD else "mysql.db, mysql.global_priv, mysql.proc"
+    questions = f"CHECKSUM TABLE {tables}, {accounts}; SHOW TABLES FROM shop; SHOW GLOBAL VARIABLES"
+    return databases() | set(server().query(questions).splitlines())
 
 
 @contextlib.contextmanager
@@ -77,14 +81,14 @@ def nothing_changes():
         other.run("BEGIN; UPDATE zones SET name = 'uncommitted' WHERE id = 5")
         yield
         other.run("ROLLBACK")
-    assert snapshot() == before, (snapshot(), before)
+    assert snapshot() == before, snapshot() ^ before
 
 
 def url(database="shop"):
     return f"mysql://app:{PASSWORD}@{server().address}/{database}"
 
 
-def conversation(*requests, login=None):
+def conversation(*requests, login=None, **sink):
     folder = harness.new_folder()
     everything = [login or client.login("plain", "shop"), *requests]
     (folder / "requests").write_text("\n".join(request.hex() for request in everything))
@@ -93,7 +97,7 @@ def conversation(*requests, login=None):
         "type": "stdio",
         "command": [sys.executable, "-BS", str(HERE.parent / "tcp" / "conversation.py")],
         "args": args | {"requests": str(folder / "requests"), "out": str(folder / "out")},
-        "sink": {"database": url()},
+        "sink": {"database": url(), **sink},
     }
     return exporter, folder / "out"
 
@@ -101,7 +105,9 @@ def conversation(*requests, login=None):
 def converse(*requests, **options):
     exporter, out = conversation(*requests, **options)
     with nothing_changes():
-        return Run(exporter, options=["--repeat", 0]), out
+        run = Run(exporter, options=["--repeat", 0])
+    run.errors += run.result.get("error") or ""
+    return run, out
 
 
 def rows_of(*requests, **options):
@@ -150,18 +156,104 @@ def sql_that_could_reach_other_data_is_refused():
         ("DELETE FROM bank.accounts", "names a database other than"),
         ("DROP DATABASE bank", "names a database other than"),
         ("PREPARE s FROM 'DELETE FROM shop.audit'; EXECUTE s", "PREPARE"),
+        ("USE bank", "second database, `bank`"),
+        ("SET GLOBAL max_connections = 77", "`SET GLOBAL`"),
+        ("CREATE USER another", "`CREATE USER`"),
+        ("GRANT SELECT ON * TO plain", "`GRANT`"),
+        ("SELECT 1 INTO OUTFILE 'rows'", "`INTO OUTFILE`"),
+        ("CREATE PROCEDURE p() SET @@global.max_connections = 77; CALL p()", "`SET global`"),
+        ("UPDATE performance_schema.setup_consumers SET enabled = 'NO'", "names a database"),
+        ("KILL 1", "`KILL`"),
     ]:
-        run, _ = converse(client.query(sql))
-        assert run.code == 2 and words in run.result["error"], run
+        run, _ = converse(client.query(sql), login=client.login("root", "shop"))
+        run.refuses(2, words, "sink.proxy")
+    shutdown = client.packets(b"\x08\0")
+    converse(shutdown, login=client.login("root", "shop"))[0].refuses(2, "`command 0x08`")
+    converse(client.packets(b"\2bank"))[0].refuses(2, "second database, `bank`")
 
 
 @case
-def a_view_of_another_database_is_not_copied():
-    server().query("CREATE VIEW shop.outside AS SELECT id FROM bank.accounts")
-    try:
-        converse()[0].refuses(2, "VIEW `outside`", "names another database")
-    finally:
-        server().query("DROP VIEW shop.outside")
+def compression_that_was_not_offered_is_explained():
+    login = client.login("plain", "shop", 1 << 5)
+    converse(client.query("DO 0"), login=login)[0].refuses(2, "Turn off TLS and compression")
+
+
+def new_database(name, definitions):
+    grant = f"GRANT ALL ON {name}.* TO app, plain"
+    server().query(f"CREATE DATABASE {name}; {grant}; USE {name}; {definitions}")
+    return url(name)
+
+
+@case
+def objects_that_reach_further_are_left_out_until_they_are_needed():
+    database = new_database(
+        "reports",
+        """CREATE VIEW outside AS SELECT id FROM bank.accounts;
+        CREATE VIEW above AS SELECT id FROM outside;
+        CREATE PROCEDURE built() PREPARE s FROM @text;
+        CREATE PROCEDURE tune() SET GLOBAL max_connections = 77;
+        CREATE PROCEDURE indirect() CALL tune(); CREATE TABLE t (a int);
+        CREATE TRIGGER mirror AFTER INSERT ON t FOR EACH ROW DELETE FROM bank.accounts""",
+    )
+    needs = {
+        "view `outside`": "DELETE FROM outside",
+        "view `above`": "SELECT * FROM above",
+        "procedure `built`": "CALL built()",
+        "procedure `tune`": "CALL indirect()",
+        "trigger `mirror`": "INSERT IGNORE INTO t VALUES (1)",
+    }
+    unused = converse(client.query("DELETE FROM t; DELETE FROM typo"), database=database)[0]
+    for name, sql in needs.items():
+        assert f"the copy lacks the {name}" in unused.passes().errors, unused
+        converse(client.query(sql), database=database)[0].refuses(2, f"copy lacks: the {name}")
+    converse(database=database, disposable=True)[0].refuses(2, "could reach other data")
+
+
+@case
+def counters_keep_their_values():
+    table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, position bigint); INSERT t VALUES (700, 9)"
+    sequence = "CREATE SEQUENCE s NOCACHE; ALTER SEQUENCE s RESTART WITH 5000; DO nextval(s)"
+    database = new_database("counters", table if MYSQLD else f"{table}; {sequence}")
+    assert rows_of(client.query("INSERT t VALUES (); SELECT id FROM t"), database=database) == [
+        "701"
+    ]
+    assert MYSQLD or rows_of(client.query("SELECT nextval(s)"), database=database) == ["5001"]
+
+
+@case
+def the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
+    manual = (harness.ROOT / "docs" / "reference" / "databases.md").read_text()
+    sql = manual.split("\n## MySQL")[1].split("```sql\n")[1].split("```")[0]
+    sql = sql.replace("SELECT ON mysql.proc", "SHOW_ROUTINE ON *.*") if MYSQLD else sql
+    *reading, copying = sql.replace("orders", "shop").replace("PASSWORD", PASSWORD).splitlines()
+    exporter = pymysql(url().replace("app:", "waggle:"))
+    server().query("".join(reading))
+    Run(exporter).refuses(2, r"GRANT ALL ON `waggle\_%`.*", "disposable")
+    server().query(copying)
+    with nothing_changes():
+        assert "the copy lacks" not in Run(exporter).passes().errors
+
+
+@case
+def nothing_is_written_through_a_pooler_or_to_a_wrong_database():
+    sent = []
+
+    def record(data):
+        sent.append(data)
+        return data
+
+    def greet_with_own_id(data):
+        return re.sub(rb"(?s)^(...\0\n[^\0]+\0)....", rb"\1pool", data)
+
+    def always_use_shop(data):
+        return client.query("USE shop") if b"USE `waggle_" in data else data
+
+    with relay(server().port, record, greet_with_own_id) as address:
+        converse(database=url().replace(server().address, address))[0].refuses(2, "pooler")
+    assert sent and b"SET " not in b"".join(sent), sent
+    with nothing_changes(), relay(server().port, always_use_shop) as address:
+        Run(pymysql(url().replace(server().address, address))).refuses(2, "arrives in `shop`")
+        Run(pymysql(url())).passes()  # it removes the empty database
 
 
 @case
@@ -205,6 +297,10 @@ def a_killed_run_is_cleaned_up_but_a_living_one_is_not():
             living.wait()
         while server().query(f"SELECT is_free_lock('{min(own)}')") != "1\n":
             time.sleep(0.05)
+        if not MYSQLD:  # on a replica, the owner could be connected to the source
+            server().query("SET GLOBAL gtid_slave_pos = '0-2-1'")
+            Run(pymysql(url())).passes()
+            server().query("SET GLOBAL gtid_slave_pos = ''")
         assert databases() - before == own
         Run(pymysql(url())).passes()
 

@@ -78,6 +78,30 @@ def replica_set() -> Server:
     return Server(server.port, pymongo().MongoClient(server.address, directConnection=True))
 
 
+@functools.cache
+def router() -> Server:
+    """A mongos, whose only shard is also its configuration server."""
+    mongos = Path(_program()).with_name("mongos")
+    if not mongos.exists():
+        raise SkipTest("optional: mongos is missing")
+    quick = "--setParameter=shutdownTimeoutMillisForSignaledShutdown=0"
+    shard = _start("--configsvr", "--replSet", "c", quick)
+    members = [{"_id": 0, "host": shard.address}]
+    shard.admin.admin.command("replSetInitiate", {"_id": "c", "members": members})
+    await_primary(shard)
+    program = [str(mongos), "--configdb", f"c/{shard.address}", "--bind_ip", sink_servers.HOST]
+    program += ["--nounixsocket", "--setParameter=mongosShutdownTimeoutMillisForSignaledShutdown=0"]
+    port = sink_servers._start(
+        sink_servers._new_folder(),
+        lambda port: [*program, "--port", str(port)],
+        "Waiting for connections",
+        as_caller=True,
+    )
+    client = pymongo().MongoClient(sink_servers.HOST, port)
+    client.admin.command("transitionFromDedicatedConfigServer")
+    return Server(port, client)
+
+
 def await_primary(server: Server) -> None:
     deadline = time.monotonic() + sink_servers.START_SECONDS
     while not server.admin.admin.command("hello")["isWritablePrimary"]:

@@ -1,13 +1,25 @@
 #!/usr/bin/env python3
 """`sink.database` with a real Kafka that holds other topics."""
 
+import functools
 import socket
+import sys
 
+import kafka_runs
 from kafka_producers import Librdkafka
-from kafka_runs import PASSWORD, PATIENT, broker, exporter
-from tcp_runs import NAMES, Run, harness, sink_servers
+from kafka_runs import PASSWORD, PATIENT, PROXY, exporter, libraries
+from tcp_runs import HERE, NAMES, Run, harness, sink_servers
+
+# isort: split
+from relay import relay  # type: ignore
 
 case = harness.case
+AUTHORIZER = (
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users=User:ANONYMOUS",
+    "group.initial.rebalance.delay.ms=0",
+)
+broker = functools.partial(kafka_runs.broker, *AUTHORIZER)
 KILL = {"after": {"event": "db.write", "nth": 5}, "fault": "broker.kill", "for": "1s"}
 
 
@@ -74,14 +86,70 @@ def copies_after_a_restart_fail_only_on_request():
 
 
 @case
-def a_login_works_with_sasl():
-    topic = broker().new_topic()
+def a_login_works_with_sasl_and_the_permissions_in_the_manual():
+    topic = broker().new_topic(name="restricted-records")
+    from confluent_kafka.admin import AclBinding  # type: ignore  # noqa: PLC0415
+
+    for operation in ("READ", "WRITE", "DELETE"):
+        rule = AclBinding("TOPIC", "restricted", "PREFIXED", "User:me", "*", operation, "ALLOW")
+        broker().admin.create_acls([rule])[rule].result()
+    write(topic, b"earlier")
     login = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "PLAIN"}
     login |= {"sasl.username": "${sink.user}", "sasl.password": "${sink.password}"}
     url = f"kafka://me:{PASSWORD}@{sink_servers.HOST}:{broker().sasl_port}/{topic}"
     done = run(topic, url=url, settings=login)
     stores_each_record_once(done)
     assert PASSWORD not in done.errors + str(done.result)
+
+
+def administer(topic, *steps):
+    command = [sys.executable, "-B", str(HERE / "kafka_steps.py"), PROXY, topic, *steps]
+    program = {
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(HERE / "command_exporter.py"), *command],
+        "environment": libraries(),
+        "sink": {"database": f"kafka://{broker().address}/own-*", "disposable": True},
+    }
+    return Run(program, options=["--repeat", 0])
+
+
+def everything_else(topic):
+    from confluent_kafka.admin import ConfigResource  # type: ignore  # noqa: PLC0415
+
+    admin = broker().admin
+    found = admin.describe_configs([ConfigResource("BROKER", "1"), ConfigResource("TOPIC", topic)])
+    topics = admin.list_topics().topics.items()
+    return (
+        [{name: entry.value for name, entry in each.result().items()} for each in found.values()],
+        {name: len(each.partitions) for name, each in topics if not name.startswith(("own", "__"))},
+        broker().values(topic),
+    )
+
+
+@case
+def an_exporter_changes_only_the_listed_topics():
+    theirs = broker().new_topic()
+    write(theirs, b"earlier")
+    before = everything_else(theirs)
+    steps = ["CreateTopics", "Produce", "JoinGroup", "OffsetCommit", "CreatePartitions"]
+    steps += ["IncrementalAlterConfigs", "DeleteRecords", "DeleteTopics"]
+    administer("own-topic", *steps).passes()
+    for step in steps:
+        rejects(administer(theirs, step), f"its {step} request could create or change the topic")
+    rejects(administer("any", "ConfigureBroker"), "IncrementalAlterConfigs request is not known")
+    rejects(run("unlisted", url=f"kafka://{broker().address}/own-*"), '"unlisted"')
+    assert everything_else(theirs) == before
+
+
+@case
+def nothing_is_deleted_if_the_advertised_address_belongs_to_another_cluster():
+    topic = broker().new_topic()
+    write(topic, b"earlier")
+    cluster = broker().admin.list_topics().cluster_id.encode()
+    with relay(broker().port, responses=lambda data: data.replace(cluster, cluster[::-1])) as other:
+        rejects(run(topic, url=f"kafka://{other}/{topic}"), "another cluster")
+    assert broker().values(topic) == ["earlier"] * 2
+    stores_each_record_once(run(topic, url=f"kafka://localhost:{broker().port}/{topic}"))
 
 
 @case

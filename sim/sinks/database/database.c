@@ -241,10 +241,6 @@ const char *sim_database_name(const struct sim_database *database) {
     return database->options.is_shared ? database->url.database : database->address;
 }
 
-bool sim_database_is_routed(const struct sim_database *database) {
-    return database->driver->create != NULL;
-}
-
 bool sim_database_is_shared(const struct sim_database *database) {
     return database != NULL && database->options.is_shared;
 }

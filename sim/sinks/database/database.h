@@ -38,8 +38,6 @@ bool sim_database_remove_orphans(const char *url);
 const struct sim_db_url *sim_database_url(const struct sim_database *database);
 /* The name by which clients address it. */
 const char *sim_database_name(const struct sim_database *database);
-/* Whether the proxy can and must send every request to that name. */
-bool sim_database_is_routed(const struct sim_database *database);
 bool sim_database_is_shared(const struct sim_database *database); /* NULL is allowed */
 /* What the copy lacks; may be NULL. */
 const struct sim_omissions *sim_database_omissions(const struct sim_database *database);

@@ -2,6 +2,7 @@
  * the requests, and cannot be read without the header of theirs. */
 #include "sim/sinks/wire/kafka_addresses.h"
 #include "sim/sinks/wire/kafka_produce.h"
+#include "sim/sinks/wire/kafka_route.h"
 
 #define BIT(fault) SIM_WIRE_BIT(SIM_WIRE_##fault)
 #define OF_COMMIT (BIT(NO_REPLICAS) | BIT(READ_ONLY) | BIT(SHUTDOWN))
@@ -96,7 +97,7 @@ static void send_batches(struct sim_wire_session *session, struct kafka_header h
     struct kafka_produce produce;
     if (!kafka_produce_inspect(body, &produce)) { /* a future version */
         session->view = SIM_WIRE_UNKNOWN;
-        text_put(&session->to_server, body.message);
+        text_put(&session->to_server, session->route == NULL ? body.message : TEXT_NONE);
         return;
     }
     uint32_t choice = produce.batches == 0 ? 0 : header.correlation % produce.batches;
@@ -114,6 +115,10 @@ static void send_request(struct sim_wire_session *session, text_view message,
     struct kafka_header header;
     struct kafka_reader body = kafka_read_request(message, &header);
     size_t start = session->to_server.len;
+    bool is_credential = body.has_failed && session->awaits_credentials;
+    if (session->route != NULL && !is_credential && !kafka_route_request(session, message)) {
+        return;
+    }
     if (body.has_failed) {
         text_put(&session->to_server, message);
         return;
@@ -174,6 +179,9 @@ static void respond(struct sim_wire_session *session, text_view message) {
     if (!take_awaited(&session->notes, message, &awaited)) {
         text_put(&session->to_client, message);
         return;
+    }
+    if (session->route != NULL) {
+        kafka_route_response(session->route, awaited.request, message);
     }
     kafka_pass_with_own_address(session, awaited.request, message);
     char *copy = session->to_client.ptr + start;

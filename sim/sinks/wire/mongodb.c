@@ -243,11 +243,8 @@ static void send_request(struct sim_wire_session *session, text_view message) {
     } else if (request.body.len == 0 || (request.is_legacy && !is_hello(request.body))) {
         sim_wire_refuse(session, "it sends a request that is not a valid OP_MSG; use a driver for "
                                  "MongoDB 3.6 or later");
-    } else if (!sim_mongodb_can_route(&request)) {
-        sim_wire_refuse(session, "it sends applyOps or an internal command, which can reach other "
-                                 "databases");
     } else {
-        sim_mongodb_put_routed(&session->to_server, &request, route->database, route->original);
+        sim_mongodb_route(session, &request);
     }
 }
 

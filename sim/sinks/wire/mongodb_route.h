@@ -3,12 +3,10 @@
 #define SIM_WIRE_MONGODB_ROUTE_H
 
 #include "sim/sinks/wire/mongodb_message.h"
+#include "sim/sinks/wire/wire.h"
 
-/* False for commands that name their targets in ways of their own. */
-bool sim_mongodb_can_route(const struct sim_mongodb_message *request);
-/* `request` has a body, and is an OP_MSG or a handshake. A login to `database` goes to `original`,
- * because that is where the user is defined. */
-void sim_mongodb_put_routed(struct text *out, const struct sim_mongodb_message *request,
-                            const char *database, const char *original);
+/* Adds the request to `to_server`, or refuses it. It has a body, and is an OP_MSG or a handshake.
+ * A login to the run's database goes to the original, because that is where the user is defined. */
+void sim_mongodb_route(struct sim_wire_session *session, const struct sim_mongodb_message *request);
 
 #endif

@@ -63,7 +63,7 @@ static bool take_login(struct sim_wire_session *session, struct sim_wire_operati
     state->capabilities &= wanted;
     if ((wanted & SIM_MYSQL_TLS) != 0) {
         session->view = SIM_WIRE_ENCRYPTED;
-    } else if ((state->capabilities & SIM_MYSQL_COMPRESSION) != 0 ||
+    } else if ((wanted & SIM_MYSQL_COMPRESSION) != 0 || /* some clients ignore the offer */
                (state->capabilities & SIM_MYSQL_PROTOCOL_41) == 0) {
         session->view = SIM_WIRE_UNKNOWN;
     }
@@ -80,9 +80,7 @@ static bool take_request(struct sim_wire_session *session, text_view message,
     session->cursor = SIZE_MAX;
     bool is_routed =
         session->route != NULL && (!state->has_sent_login || is_command(state, message));
-    const char *refusal = is_routed ? sim_mysql_route(session) : NULL;
-    if (refusal != NULL) {
-        sim_wire_refuse(session, refusal);
+    if (is_routed && !sim_mysql_route(session)) {
         return false;
     }
     if (!state->has_sent_login) {
@@ -181,7 +179,8 @@ static void send_request(struct sim_wire_session *session, text_view message,
 static void forward(struct sim_wire_session *session, text_view message) {
     struct sim_mysql_state *state = session->state;
     if (!state->has_sent_login || is_command(state, message)) {
-        if (!state->is_login_rejected && !session->is_closing) {
+        bool is_unreadable = session->route != NULL && session->view != SIM_WIRE_FOLLOWED;
+        if (!state->is_login_rejected && !session->is_closing && !is_unreadable) {
             send_request(session, message, SIM_WIRE_NO_FAULT);
         }
         return;

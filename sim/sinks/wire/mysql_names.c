@@ -82,7 +82,8 @@ static void take_database(struct scan *scan, text_view token) {
     bool only_reads = sim_sql_is_one_of(scan->statement.verb, "SELECT SHOW DESCRIBE DESC");
     if (is_original(scan, name)) {
         replace(scan, token, '`');
-    } else if (sim_sql_is_one_of(name, "information_schema performance_schema")) {
+    } else if (sim_sql_is_one_of(name, "information_schema") ||
+               (only_reads && sim_sql_is_one_of(name, "performance_schema"))) {
         scan->statement.reads_catalogue = true;
     } else if (!text_is(name, scan->copy) &&
                !(only_reads && sim_sql_is_one_of(name, "mysql sys"))) {

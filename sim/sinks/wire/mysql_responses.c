@@ -84,6 +84,7 @@ static void greet(struct sim_wire_session *session, text_view message) {
     if (greeting.ptr[0] != PROTOCOL_VERSION) {
         return;
     }
+    sim_mysql_route_greeting(session, greeting);
     uint8_t *bits = (uint8_t *)session->to_client.ptr + session->to_client.len - message.len +
                     SIM_MYSQL_HEADER + capabilities_offset(greeting);
     uint32_t offered = (uint32_t)(bits[0] | bits[1] << 8 | bits[5] << 16) | (uint32_t)bits[6] << 24;
@@ -232,6 +233,9 @@ void sim_mysql_respond(struct sim_wire_session *session, text_view message) {
     text_view head = sim_mysql_head(message);
     bool has_ended = follow(state, head), is_ok = has_ended && head.ptr[0] == OK;
     bool is_login = expected.response == SIM_MYSQL_LOGIN_RESULT;
+    if (has_ended && (uint8_t)head.ptr[0] == ERROR) {
+        sim_mysql_route_error(session, head);
+    }
     if (has_ended) {
         end_response(state);
     }

@@ -13,12 +13,14 @@ enum sim_mysql_command {
     SIM_MYSQL_QUERY = 0x03,
     SIM_MYSQL_FIELD_LIST = 0x04,
     SIM_MYSQL_STATISTICS = 0x09,
+    SIM_MYSQL_PING = 0x0e,
     SIM_MYSQL_CHANGE_USER = 0x11,
     SIM_MYSQL_PREPARE = 0x16,
     SIM_MYSQL_EXECUTE = 0x17,
     SIM_MYSQL_SEND_LONG_DATA = 0x18,
     SIM_MYSQL_CLOSE = 0x19,
     SIM_MYSQL_RESET = 0x1a,
+    SIM_MYSQL_SET_OPTION = 0x1b,
     SIM_MYSQL_FETCH = 0x1c,
     SIM_MYSQL_RESET_CONNECTION = 0x1f,
     SIM_MYSQL_BULK_EXECUTE = 0xfa
@@ -102,8 +104,11 @@ void sim_mysql_quit(struct sim_wire_session *session);
 
 /* --- mysql_route.c ---------------------------------------------------------------------------- */
 
-/* Rewrites the login or command in `scratch`. Returns NULL, or why it must not be sent. */
-const char *sim_mysql_route(struct sim_wire_session *session);
+/* Rewrites the login or command in `scratch`. False: it has been refused. */
+bool sim_mysql_route(struct sim_wire_session *session);
+/* These take the payload of a message of the server. There need not be a route. */
+void sim_mysql_route_greeting(struct sim_wire_session *session, text_view greeting);
+void sim_mysql_route_error(struct sim_wire_session *session, text_view error);
 
 /* --- mysql_prepared.c ------------------------------------------------------------------------- */
 

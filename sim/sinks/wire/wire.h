@@ -11,6 +11,7 @@
 #define SIM_WIRE_WIRE_H
 
 #include "sim/base/text.h"
+#include "sim/sinks/wire/ids.h"
 #include "sim/sinks/wire/omissions.h"
 
 #include <stdint.h>
@@ -112,6 +113,7 @@ struct sim_wire_route {
     size_t script_count;
     const struct sim_omissions *omissions; /* NULL = none */
     uint64_t named;                        /* a hash for sim_wire_names_database; 0 = none */
+    struct sim_wire_ids own; /* MySQL's connections of the exporter, or Kafka's listed topics */
     char refusal_text[320];
 };
 

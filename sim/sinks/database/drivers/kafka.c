@@ -5,9 +5,10 @@
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/drivers/kafka_transactions.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
+#include "sim/sinks/wire/kafka_route.h"
 
-#include <fnmatch.h>
 #include <librdkafka/rdkafka.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define FUNCTIONS(X)                                                                               \
@@ -19,6 +20,7 @@
     X(rd_kafka_topic_partition_list_add) X(rd_kafka_topic_partition_list_destroy)                  \
     X(rd_kafka_DeleteRecords_new) X(rd_kafka_DeleteRecords) X(rd_kafka_DeleteRecords_destroy)      \
     X(rd_kafka_DeleteRecords_result_offsets) X(rd_kafka_queue_new) X(rd_kafka_queue_poll)          \
+    X(rd_kafka_clusterid) X(rd_kafka_mem_free)                                                     \
     X(rd_kafka_queue_destroy) X(rd_kafka_event_error) X(rd_kafka_event_destroy)
 SIM_DB_LIBRARY(rd, FUNCTIONS, "librdkafka.so.1", "librdkafka1");
 
@@ -131,6 +133,44 @@ static bool is_listening(const struct sim_tcp_address *address, struct text *err
     return is_found;
 }
 
+static bool is_same_cluster(const struct client *one, const struct client *other) {
+    char *first = rd.rd_kafka_clusterid(one->all, TIMEOUT_MS);
+    char *second = rd.rd_kafka_clusterid(other->all, TIMEOUT_MS);
+    bool is_same = first != NULL && second != NULL && strcmp(first, second) == 0;
+    rd.rd_kafka_mem_free(one->all, first);
+    rd.rd_kafka_mem_free(other->all, second);
+    text_add(one->error, is_same ? "" : "it belongs to another cluster");
+    return is_same;
+}
+
+/* librdkafka reads and deletes at the address that the broker advertises. With a mapped port, such
+ * as a container's, another broker may be listening there. */
+static bool has_arrived(const struct client *client) {
+    if (client->metadata->broker_cnt != 1) {
+        text_format(client->error,
+                    "the cluster has %d brokers, and the proxy can guard only one; use a single "
+                    "broker, or your own commands in place of sink.database",
+                    client->metadata->broker_cnt);
+        return false;
+    }
+    const struct rd_kafka_metadata_broker *broker = client->metadata->brokers;
+    struct sim_db_url url = *client->url;
+    if (broker->port == url.address.port && strcmp(broker->host, url.address.host) == 0) {
+        return true;
+    }
+    struct client advertised = {.url = &url, .error = client->error};
+    size_t error_len = client->error->len;
+    snprintf(url.address.host, sizeof url.address.host, "%s", broker->host);
+    url.address.port = (uint16_t)broker->port;
+    text_format(client->error, "the address %s:%d in its advertised.listeners is wrong: ",
+                broker->host, broker->port);
+    bool is_same = is_listening(&url.address, client->error) && open_client(&advertised) &&
+                   is_same_cluster(client, &advertised);
+    close_client(&advertised);
+    client->error->len = is_same ? error_len : client->error->len;
+    return is_same;
+}
+
 static void *connect_to(const struct sim_db_url *url, struct text *error) {
     struct client client = {.url = url, .error = error};
     if (!is_supported(url->query)) {
@@ -138,25 +178,14 @@ static void *connect_to(const struct sim_db_url *url, struct text *error) {
                         "or SCRAM-SHA-512");
         return NULL;
     }
-    bool is_open = is_listening(&url->address, error) && open_client(&client);
+    bool is_open =
+        is_listening(&url->address, error) && open_client(&client) && has_arrived(&client);
     close_client(&client);
     struct link *link = is_open ? sim_must_alloc(sizeof *link) : NULL;
     if (link != NULL) {
         link->url = url;
     }
     return link;
-}
-
-/* Kafka's own topics start with two underscores. */
-static bool is_listed(const char *list, const char *topic) {
-    bool any = false;
-    for (text_view rest = text_of(list); rest.len > 0 && !any;) {
-        struct text pattern = {0};
-        text_put(&pattern, text_cut(&rest, ','));
-        any = fnmatch(text_terminate(&pattern), topic, 0) == 0;
-        text_free(&pattern);
-    }
-    return any && strncmp(topic, "__", 2) != 0;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -238,7 +267,8 @@ static bool read_topics(void *link, const char *database, const struct sim_db_re
                    open_client(&client);
     for (int i = 0; is_read && i < client.metadata->topic_cnt; i++) {
         const struct rd_kafka_metadata_topic *topic = &client.metadata->topics[i];
-        int partitions = is_listed(database, topic->topic) ? topic->partition_cnt : 0;
+        int partitions =
+            kafka_is_listed(database, text_of(topic->topic)) ? topic->partition_cnt : 0;
         for (int j = 0; is_read && j < partitions; j++) {
             struct kafka_range range = {topic->topic, topic->partitions[j].id, 0, 0};
             is_read = read_partition(&client, range, reader);
@@ -287,10 +317,11 @@ static bool delete_records(const struct client *client,
 static bool empty_topics(void *link, const char *database, const struct sim_db_names *tables,
                          struct text *error) {
     struct client client = {.url = ((struct link *)link)->url, .error = error};
-    bool is_empty = open_client(&client);
+    bool is_empty = open_client(&client) && has_arrived(&client);
     for (int i = 0; is_empty && i < client.metadata->topic_cnt; i++) {
         const struct rd_kafka_metadata_topic *topic = &client.metadata->topics[i];
-        if (is_listed(database, topic->topic) && sim_db_names_have(tables, topic->topic)) {
+        if (kafka_is_listed(database, text_of(topic->topic)) &&
+            sim_db_names_have(tables, topic->topic)) {
             is_empty = delete_records(&client, topic);
         }
     }

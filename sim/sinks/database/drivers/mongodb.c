@@ -33,6 +33,8 @@ struct sim_mongodb_client {
     mongoc_client_t *client;
     mongoc_client_session_t *session; /* a cursor belongs to the session that has opened it */
     bson_t *options;
+    char application[SIM_DB_NAME_BYTES];
+    bool sees_all_clients; /* false in a sharded cluster, which can have several routers */
 };
 
 struct link {
@@ -61,6 +63,23 @@ static mongoc_uri_t *uri_of(const struct sim_db_url *url, const char *applicatio
     return uri;
 }
 
+static bool ask(struct sim_mongodb_client *client, const char *database, struct text *command,
+                struct text *result, struct text *error);
+
+static bool is_primary(struct sim_mongodb_client *client, struct text *error) {
+    struct text command = sim_mongodb_command("isMaster", NULL), result = {0};
+    bool is_good = ask(client, "admin", &command, &result, error);
+    text_view hello = text_all(&result);
+    if (is_good && sim_bson_number(sim_bson_find(hello, "ismaster"), 0) == 0) {
+        text_add(error, "it is not the primary of its replica set; name the primary in the URL");
+        is_good = false;
+    }
+    client->sees_all_clients = !text_is(sim_bson_string(sim_bson_find(hello, "msg")), "isdbgrid") &&
+                               !sim_bson_has(hello, "configsvr");
+    text_free(&result);
+    return is_good;
+}
+
 static bool start_session(struct sim_mongodb_client *client, struct text *error) {
     bson_error_t cause;
     client->session = mongoc.mongoc_client_start_session(client->client, NULL, &cause);
@@ -69,8 +88,7 @@ static bool start_session(struct sim_mongodb_client *client, struct text *error)
         text_add(error, cause.message);
         return false;
     }
-    struct text ping = sim_mongodb_command("ping", NULL);
-    return sim_mongodb_run(client, "admin", &ping, NULL, error);
+    return is_primary(client, error);
 }
 
 static void close_client(struct sim_mongodb_client *client) {
@@ -83,6 +101,7 @@ static void close_client(struct sim_mongodb_client *client) {
 static struct sim_mongodb_client *open_client(const struct sim_db_url *url,
                                               const char *application, struct text *error) {
     struct sim_mongodb_client *client = sim_must_zeros(sizeof *client);
+    snprintf(client->application, sizeof client->application, "%s", application);
     mongoc.mongoc_init();
     mongoc.mongoc_log_set_handler(NULL, NULL);
     mongoc_uri_t *uri = uri_of(url, application);
@@ -139,26 +158,51 @@ static void take_batch(text_view result, struct text *documents, struct text *ne
     }
 }
 
+/* Ends, sends and frees `command`. The response replaces `result`. */
+static bool ask(struct sim_mongodb_client *client, const char *database, struct text *command,
+                struct text *result, struct text *error) {
+    bson_t request, reply;
+    bson_error_t cause;
+    sim_bson_end(command, 0);
+    mongoc.bson_init_static(&request, (const uint8_t *)command->ptr, command->len);
+    bool is_good = mongoc.mongoc_client_command_with_opts(client->client, database, &request, NULL,
+                                                          client->options, &reply, &cause);
+    result->len = 0;
+    text_put(result, (text_view){(const char *)mongoc.bson_get_data(&reply), reply.len});
+    text_add(error, is_good ? "" : cause.message);
+    mongoc.bson_destroy(&reply);
+    text_free(command);
+    return is_good && has_no_write_error(text_all(result), error);
+}
+
 bool sim_mongodb_run(struct sim_mongodb_client *client, const char *database, struct text *command,
                      struct text *documents, struct text *error) {
+    struct text result = {0};
     bool is_good = true;
     while (is_good && command->len > 0) {
-        bson_t request, reply;
-        bson_error_t cause;
-        sim_bson_end(command, 0);
-        mongoc.bson_init_static(&request, (const uint8_t *)command->ptr, command->len);
-        is_good = mongoc.mongoc_client_command_with_opts(client->client, database, &request, NULL,
-                                                         client->options, &reply, &cause);
-        text_view result = {(const char *)mongoc.bson_get_data(&reply), reply.len};
-        text_add(error, is_good ? "" : cause.message);
-        is_good = is_good && has_no_write_error(result, error);
-        command->len = 0;
+        is_good = ask(client, database, command, &result, error);
         if (is_good && documents != NULL) {
-            take_batch(result, documents, command);
+            take_batch(text_all(&result), documents, command);
         }
-        mongoc.bson_destroy(&reply);
     }
-    text_free(command);
+    text_free(&result);
+    return is_good;
+}
+
+/* A gateway may map names to other databases. The server puts the real one in a cursor's name. */
+static bool arrives_in(struct sim_mongodb_client *client, const char *database,
+                       struct text *error) {
+    struct text command = sim_mongodb_command("listCollections", NULL), result = {0};
+    sim_bson_put_bool(&command, "nameOnly", true);
+    bool is_good = ask(client, database, &command, &result, error);
+    text_view cursor = sim_bson_string(sim_bson_find(nested(text_all(&result), "cursor"), "ns"));
+    text_view reached = text_cut(&cursor, '.');
+    if (is_good && !text_is(reached, database)) {
+        text_format(error, "requests for `%s` arrive in `%.*s`; name the server itself in the URL",
+                    database, TEXT_ARG(reached));
+        is_good = false;
+    }
+    text_free(&result);
     return is_good;
 }
 
@@ -206,6 +250,11 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
     return sim_mongodb_read(link->client, database, reader, error);
 }
 
+static bool may_share(void *self, struct text *error) {
+    const struct link *link = self;
+    return arrives_in(link->client, link->url->database, error);
+}
+
 static bool empty(void *self, const char *database, const struct sim_db_names *tables,
                   struct text *error) {
     const struct link *link = self;
@@ -235,6 +284,9 @@ static bool claim(struct link *link, const char *name, struct text *error) {
 
 static bool drop(void *self, const char *name, struct text *error) {
     const struct link *link = self;
+    if (!arrives_in(link->client, name, error)) {
+        return false;
+    }
     struct text command = sim_mongodb_command("dropDatabase", NULL);
     return sim_mongodb_run(link->client, name, &command, NULL, error);
 }
@@ -305,14 +357,21 @@ static struct text command_to_list_connections(const char *application) {
     return command;
 }
 
-static bool is_claimed(void *self, const char *name) {
-    const struct link *link = self;
-    struct text command = command_to_list_connections(name), found = {0}, error = {0};
-    bool is_free =
-        sim_mongodb_run(link->client, "admin", &command, &found, &error) && found.len == 0;
+static bool has_connection(struct sim_mongodb_client *client, const char *application,
+                           bool if_unknown) {
+    struct text command = command_to_list_connections(application), found = {0}, error = {0};
+    bool is_known = sim_mongodb_run(client, "admin", &command, &found, &error);
+    bool result = is_known ? found.len > 0 : if_unknown;
     text_free(&found);
     text_free(&error);
-    return !is_free;
+    return result;
+}
+
+/* A pooler hides the application names of its clients, and so also that of this link. */
+static bool is_claimed(void *self, const char *name) {
+    struct sim_mongodb_client *client = ((const struct link *)self)->client;
+    return !client->sees_all_clients || has_connection(client, name, true) ||
+           !has_connection(client, client->application, false);
 }
 
 static bool save(void *self, const char *database, struct text *error) {
@@ -333,6 +392,7 @@ const struct sim_db_driver sim_db_mongodb = {.library = &mongoc_library,
                                              .disconnect = disconnect_link,
                                              .read = read_all,
                                              .empty = empty,
+                                             .may_share = may_share,
                                              .create = create,
                                              .drop = drop,
                                              .list = list,

@@ -2,6 +2,7 @@
 #include "sim/sinks/database/drivers/mysql_dump.h"
 
 #include "sim/sinks/wire/mysql_names.h"
+#include "sim/sinks/wire/mysql_statements.h"
 
 #include <stdlib.h>
 
@@ -9,7 +10,7 @@ enum { INSERT_BYTES = 256 << 10 };
 
 struct sim_mysql_step {
     struct text sql;
-    bool is_view; /* it may need a view that comes later */
+    char *view; /* the name of the view that it creates, which may need a later one; or NULL */
 };
 
 struct job {
@@ -17,11 +18,12 @@ struct job {
     const char *source, *target;
     struct sim_mysql_dump *dump;
     struct text *error;
+    size_t omitted_tables; /* they are the first omissions */
 };
 
 static struct text *add_step(struct sim_mysql_dump *dump) {
     dump->steps = sim_must_grow(dump->steps, &dump->capacity, dump->count + 1, sizeof *dump->steps);
-    dump->steps[dump->count] = (struct sim_mysql_step){.is_view = false};
+    dump->steps[dump->count] = (struct sim_mysql_step){.view = NULL};
     return &dump->steps[dump->count++].sql;
 }
 
@@ -46,53 +48,97 @@ static void put_without_definer(struct text *out, text_view sql) {
     text_put(out, token.len == 0 ? TEXT_NONE : text_between(token.ptr, sql.ptr + sql.len));
 }
 
-static bool cannot_copy(const struct job *job, const char *kind, const char *name,
-                        const char *reason) {
-    text_format(job->error, "%s `%s` cannot be copied safely, because %s", kind, name, reason);
-    return false;
-}
-
-/* `mode`: the sql_mode in which it was written, or NULL. */
-static bool add_renamed(const struct job *job, const char *kind, const char *name, text_view sql,
-                        const char *mode) {
-    struct text plain = {0};
-    bool has_escapes = mode == NULL || strstr(mode, "NO_BACKSLASH_ESCAPES") == NULL;
-    if (mode != NULL) {
-        sim_mysql_format(add_step(job->dump), "SET sql_mode = $t", mode);
+/* Without a trigger, writes would silently do less. So one that fails takes its place, with the
+ * error for a missing routine, which the proxy recognises. */
+static bool add_failing_trigger(const struct job *job, const char *name) {
+    struct sim_mysql_rows found;
+    bool is_done = sim_mysql_select(
+        job->link, &found, job->error,
+        "SELECT action_timing, replace(event_manipulation, ',', ' OR '), event_object_table "
+        "FROM information_schema.triggers WHERE trigger_schema = $t AND trigger_name = $t",
+        job->source, name);
+    if (found.count > 0) {
+        sim_mysql_format(add_step(job->dump),
+                         "CREATE TRIGGER $n $s $s ON $n FOR EACH ROW "
+                         "SIGNAL SQLSTATE '42000' SET MYSQL_ERRNO = 1305, MESSAGE_TEXT = $t",
+                         name, found.values[0].ptr, found.values[1].ptr, found.values[2].ptr, name);
     }
-    put_without_definer(&plain, sql);
-    enum sim_mysql_reach reach =
-        sim_mysql_rename(has_escapes ? SIM_SQL_MYSQL : SIM_SQL_MYSQL_WITHOUT_ESCAPES,
-                         text_all(&plain), job->source, job->target, add_step(job->dump));
-    job->dump->steps[job->dump->count - 1].is_view = strcmp(kind, "VIEW") == 0;
-    text_free(&plain);
-    return reach == SIM_MYSQL_ONLY_THE_COPY ||
-           cannot_copy(job, kind, name,
-                       reach == SIM_MYSQL_DYNAMIC_SQL ? "it builds SQL while it runs"
-                                                      : "it names another database");
-}
-
-static bool add_definition(const struct job *job, const char *kind, const char *name) {
-    struct sim_mysql_rows shown;
-    bool has_mode = !sim_sql_is_one_of(text_of(kind), "TABLE VIEW");
-    bool is_done = sim_mysql_select(job->link, &shown, job->error, "SHOW CREATE $s $n", kind, name);
-    if (is_done && (shown.count == 0 || shown.width < 2u + has_mode ||
-                    shown.values[1 + has_mode].ptr == NULL)) {
-        is_done = cannot_copy(job, kind, name, "the user may not read its definition");
-    }
-    is_done = is_done && add_renamed(job, kind, name, shown.values[1 + has_mode],
-                                     has_mode ? shown.values[1].ptr : NULL);
-    sim_mysql_rows_free(&shown);
+    sim_mysql_rows_free(&found);
     return is_done;
 }
 
-/* `query` gets the source, and lists kinds and names. */
+static bool leave_out(const struct job *job, const char *kind, const char *name,
+                      const char *reason) {
+    sim_omissions_add(&job->dump->omissions, name, "the %s `%s`, which %s", kind, name, reason);
+    return strcmp(kind, "trigger") != 0 || add_failing_trigger(job, name);
+}
+
+/* `mode`: the sql_mode in which it was written, or NULL. Appends to `obstacle` if it is unsafe. */
+static void add_renamed(const struct job *job, text_view sql, const char *mode,
+                        struct text *obstacle) {
+    struct text plain = {0}, renamed = {0};
+    text_view keywords[2];
+    bool has_escapes = mode == NULL || strstr(mode, "NO_BACKSLASH_ESCAPES") == NULL;
+    enum sim_sql_dialect dialect = has_escapes ? SIM_SQL_MYSQL : SIM_SQL_MYSQL_WITHOUT_ESCAPES;
+    put_without_definer(&plain, sql);
+    enum sim_mysql_reach reach =
+        sim_mysql_rename(dialect, text_all(&plain), job->source, job->target, &renamed);
+    if (reach != SIM_MYSQL_ONLY_THE_COPY) {
+        text_add(obstacle, reach == SIM_MYSQL_DYNAMIC_SQL ? "builds SQL while it runs"
+                                                          : "names another database");
+    } else if (!sim_mysql_is_allowed(dialect, text_all(&plain), keywords)) {
+        text_format(obstacle, "uses `%.*s%s%.*s`", TEXT_ARG(keywords[0]),
+                    keywords[1].len > 0 ? " " : "", TEXT_ARG(keywords[1]));
+    } else {
+        if (mode != NULL) {
+            sim_mysql_format(add_step(job->dump), "SET sql_mode = $t", mode);
+        }
+        text_put(add_step(job->dump), text_all(&renamed));
+    }
+    text_free(&plain);
+    text_free(&renamed);
+}
+
+/* If the connection is lost here, the next statement reports that. */
+static bool add_definition(const struct job *job, const char *kind, const char *name) {
+    struct sim_mysql_rows shown;
+    struct text obstacle = {0}, cause = {0};
+    bool has_mode = !sim_sql_is_one_of(text_of(kind), "table view");
+    if (!sim_mysql_select(job->link, &shown, &cause, "SHOW CREATE $s $n", kind, name)) {
+        text_format(&obstacle, "cannot be read: %s", text_terminate(&cause));
+    } else if (shown.count == 0 || shown.width < 2u + has_mode ||
+               shown.values[1 + has_mode].ptr == NULL) {
+        text_add(&obstacle, "has a definition that the user may not read");
+    } else {
+        add_renamed(job, shown.values[1 + has_mode], has_mode ? shown.values[1].ptr : NULL,
+                    &obstacle);
+    }
+    if (obstacle.len == 0 && strcmp(kind, "view") == 0) {
+        job->dump->steps[job->dump->count - 1].view = sim_must_copy(name);
+    }
+    bool is_done = obstacle.len == 0 || leave_out(job, kind, name, text_terminate(&obstacle));
+    sim_mysql_rows_free(&shown);
+    text_free(&obstacle);
+    text_free(&cause);
+    return is_done;
+}
+
+static bool lacks_table(const struct job *job, const char *name) {
+    for (size_t i = 0; i < job->omitted_tables; i++) {
+        if (strcmp(job->dump->omissions.items[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `query` gets the source, and lists kinds, names, and the table that each belongs to or ''. */
 static bool add_definitions(const struct job *job, const char *query) {
     struct sim_mysql_rows found;
     bool is_done = sim_mysql_select(job->link, &found, job->error, query, job->source);
     for (size_t i = 0; is_done && i < found.count; i++) {
         const text_view *row = sim_mysql_row(&found, i);
-        is_done = add_definition(job, row[0].ptr, row[1].ptr);
+        is_done = lacks_table(job, row[2].ptr) || add_definition(job, row[0].ptr, row[1].ptr);
     }
     sim_mysql_rows_free(&found);
     return is_done;
@@ -149,8 +195,11 @@ static bool add_rows(const struct job *job, const char *table) {
     is_done = is_done && sim_mysql_select(job->link, &rows, job->error, "SELECT $s FROM $n",
                                           text_terminate(&literals), table);
     for (size_t i = 0; is_done && i < rows.count * rows.width; i++) {
-        is_done = rows.values[i].ptr != NULL ||
-                  cannot_copy(job, "TABLE", table, "a value is too large for max_allowed_packet");
+        if (rows.values[i].ptr == NULL) {
+            text_format(job->error, "a value in TABLE `%s` is too large for max_allowed_packet",
+                        table);
+            is_done = false;
+        }
     }
     add_inserts(job->dump, table, text_terminate(&names), &rows);
     sim_mysql_rows_free(&columns);
@@ -162,16 +211,16 @@ static bool add_rows(const struct job *job, const char *table) {
 
 /* --- the whole database ----------------------------------------------------------------------- */
 
-static bool add_table(const struct job *job, const text_view *table, bool has_rows) {
+static bool add_table(struct job *job, const text_view *table, bool has_rows) {
     const char *name = table[SIM_MYSQL_TABLE_NAME].ptr;
     if (text_is(table[SIM_MYSQL_TABLE_TYPE], "VIEW")) {
         return true;
     }
-    if (!sim_sql_is_one_of(table[SIM_MYSQL_TABLE_ENGINE],
-                           "InnoDB MyISAM Aria MEMORY CSV ARCHIVE BLACKHOLE ROCKSDB")) {
-        return cannot_copy(job, "TABLE", name, "its engine may store the rows elsewhere");
-    }
-    return add_definition(job, "TABLE", name) && (!has_rows || add_rows(job, name));
+    bool is_done = sim_sql_is_one_of(table[SIM_MYSQL_TABLE_ENGINE], SIM_MYSQL_LOCAL_ENGINES)
+                       ? add_definition(job, "table", name)
+                       : leave_out(job, "table", name, "may store its rows elsewhere");
+    job->omitted_tables = job->dump->omissions.count;
+    return is_done && (!has_rows || lacks_table(job, name) || add_rows(job, name));
 }
 
 static bool add_database(const struct job *job) {
@@ -181,39 +230,40 @@ static bool add_database(const struct job *job) {
     if (is_done) {
         sim_mysql_format(add_step(job->dump), "CREATE DATABASE $n CHARACTER SET $t COLLATE $t",
                          job->target, found.values[0].ptr, found.values[1].ptr);
-        sim_mysql_format(add_step(job->dump), "USE $n", job->target);
     }
     sim_mysql_rows_free(&found);
     return is_done;
 }
 
 /* Triggers come after the rows, so that copying does not fire them. */
-static bool add_all(const struct job *job, const struct sim_db_names *without_rows) {
+static bool add_all(struct job *job, const struct sim_db_names *without_rows) {
     struct sim_mysql_rows tables = {0};
     bool is_done =
         add_database(job) && sim_mysql_tables(job->link, job->source, &tables, job->error);
     for (size_t i = 0; is_done && i < tables.count; i++) {
         const text_view *table = sim_mysql_row(&tables, i);
-        is_done = add_table(job, table,
-                            !sim_db_names_have(without_rows, table[SIM_MYSQL_TABLE_NAME].ptr));
+        bool has_rows = without_rows != NULL &&
+                        !sim_db_names_have(without_rows, table[SIM_MYSQL_TABLE_NAME].ptr);
+        is_done = add_table(job, table, has_rows);
     }
     sim_mysql_rows_free(&tables);
     return is_done &&
-           add_definitions(job, "SELECT routine_type, routine_name FROM "
+           add_definitions(job, "SELECT lower(routine_type), routine_name, '' FROM "
                                 "information_schema.routines WHERE routine_schema = $t") &&
-           add_definitions(job, "SELECT 'TRIGGER', trigger_name FROM information_schema.triggers "
+           add_definitions(job, "SELECT 'trigger', trigger_name, event_object_table "
+                                "FROM information_schema.triggers "
                                 "WHERE trigger_schema = $t ORDER BY action_order") &&
-           add_definitions(job, "SELECT 'VIEW', table_name FROM information_schema.tables "
+           add_definitions(job, "SELECT 'view', table_name, '' FROM information_schema.tables "
                                 "WHERE table_schema = $t AND table_type = 'VIEW' ORDER BY 2");
 }
 
 bool sim_mysql_dump_take(struct sim_mysql_link *link, const char *source, const char *target,
                          const struct sim_db_names *without_rows, struct sim_mysql_dump *dump,
                          struct text *error) {
-    struct job job = {link, source, target, dump, error};
+    struct job job = {link, source, target, dump, error, 0};
     struct text ignored = {0};
     sim_mysql_dump_free(dump);
-    bool is_done = sim_mysql_run(link, error, "USE $n", source) &&
+    bool is_done = sim_mysql_use(link, source, error) &&
                    sim_mysql_run(link, error, "START TRANSACTION READ ONLY") &&
                    add_all(&job, without_rows);
     is_done = sim_mysql_run(link, is_done ? error : &ignored, "ROLLBACK") && is_done;
@@ -222,41 +272,61 @@ bool sim_mysql_dump_take(struct sim_mysql_link *link, const char *source, const 
 }
 
 /* In rounds, for as long as one more view can be created. */
-static bool load_views(struct sim_mysql_link *link, const struct sim_mysql_dump *dump, size_t first,
-                       struct text *error) {
+static void load_views(struct sim_mysql_link *link, struct sim_mysql_dump *dump, size_t first) {
     bool *exists = sim_must_zeros(dump->count + 1);
-    size_t left = dump->count - first, error_len = error->len;
-    for (size_t before = SIZE_MAX; left > 0 && left < before;) {
-        before = left;
+    struct text ignored = {0};
+    for (bool has_created = true; has_created;) {
+        has_created = false;
         for (size_t i = first; i < dump->count; i++) {
-            if (!exists[i]) {
-                error->len = error_len;
-                exists[i] = sim_mysql_send(link, text_all(&dump->steps[i].sql), error);
-                left -= exists[i];
+            if (!exists[i] && sim_mysql_send(link, text_all(&dump->steps[i].sql), &ignored)) {
+                exists[i] = has_created = true;
             }
         }
     }
+    for (size_t i = first; i < dump->count; i++) {
+        if (!exists[i]) {
+            sim_omissions_add(&dump->omissions, dump->steps[i].view,
+                              "the view `%s`, which needs a missing object or privilege",
+                              dump->steps[i].view);
+        }
+    }
+    text_free(&ignored);
     free(exists);
-    return left == 0;
 }
 
-bool sim_mysql_dump_load(struct sim_mysql_link *link, const struct sim_mysql_dump *dump,
-                         struct text *error) {
+/* This is the first step. */
+static bool create_database(struct sim_mysql_link *link, const struct sim_mysql_dump *dump,
+                            struct text *error) {
+    bool is_done = sim_mysql_send(link, text_all(&dump->steps[0].sql), error);
+    if (!is_done && sim_mysql_was_denied(link)) {
+        text_add(error, "; the user needs GRANT ALL ON `waggle\\_%`.* to create a database for "
+                        "each run. " SIM_DB_ASK_FOR_CONSENT);
+    }
+    return is_done;
+}
+
+bool sim_mysql_dump_load(struct sim_mysql_link *link, const char *target,
+                         struct sim_mysql_dump *dump, struct text *error) {
     struct text ignored = {0};
-    bool is_done = true;
-    size_t at = 0;
-    for (; is_done && at < dump->count && !dump->steps[at].is_view; at++) {
+    bool is_done = create_database(link, dump, error) && sim_mysql_use(link, target, error);
+    size_t at = 1;
+    for (; is_done && at < dump->count && dump->steps[at].view == NULL; at++) {
         is_done = sim_mysql_send(link, text_all(&dump->steps[at].sql), error);
     }
     is_done = sim_mysql_reset_mode(link, is_done ? error : &ignored) && is_done;
     text_free(&ignored);
-    return is_done && load_views(link, dump, at, error);
+    if (is_done) {
+        load_views(link, dump, at);
+    }
+    return is_done;
 }
 
 void sim_mysql_dump_free(struct sim_mysql_dump *dump) {
     for (size_t i = 0; i < dump->count; i++) {
         text_free(&dump->steps[i].sql);
+        free(dump->steps[i].view);
     }
+    sim_omissions_free(&dump->omissions);
     free(dump->steps);
     *dump = (struct sim_mysql_dump){0};
 }

@@ -3,14 +3,16 @@
 
 #include <fcntl.h>
 #include <mysql.h>
+#include <mysqld_error.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #define FUNCTIONS(X)                                                                               \
     X(mysql_init)                                                                                  \
     X(mysql_options)                                                                               \
     X(mysql_real_connect) X(mysql_close) X(mysql_error) X(mysql_errno) X(mysql_get_socket)         \
         X(mysql_real_query) X(mysql_store_result) X(mysql_num_rows) X(mysql_num_fields)            \
-            X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result)
+            X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result) X(mysql_thread_id)
 SIM_DB_FUNCTIONS(client, FUNCTIONS);
 
 const struct sim_db_library sim_mysql_library = {"libmariadb.so.3", "libmariadb3", client_names,
@@ -121,6 +123,33 @@ void sim_mysql_rows_free(struct sim_mysql_rows *rows) {
 
 /* --- the connection --------------------------------------------------------------------------- */
 
+/* A pooler greets its clients with IDs of its own. It could pass the link's settings on to other
+ * clients, and would not release a lock when its owner is gone. */
+static bool has_arrived(struct sim_mysql_link *link, const char *database, struct text *error) {
+    struct sim_mysql_rows found;
+    bool is_good = sim_mysql_select(link, &found, error,
+                                    "SELECT coalesce(database(), ''), connection_id() + 0");
+    if (is_good && ((uint32_t)strtoull(found.values[1].ptr, NULL, 10) !=
+                        (uint32_t)client.mysql_thread_id(handle_of(link)) ||
+                    strcasecmp(found.values[0].ptr, database) != 0)) {
+        text_format(error,
+                    "the connection for `%s` passes through a pooler or router, and arrives in "
+                    "`%s`; name the server itself in the URL",
+                    database, found.values[0].ptr);
+        is_good = false;
+    }
+    sim_mysql_rows_free(&found);
+    return is_good;
+}
+
+bool sim_mysql_use(struct sim_mysql_link *link, const char *database, struct text *error) {
+    return sim_mysql_run(link, error, "USE $n", database) && has_arrived(link, database, error);
+}
+
+bool sim_mysql_was_denied(struct sim_mysql_link *link) {
+    return client.mysql_errno(handle_of(link)) == ER_DBACCESS_DENIED_ERROR;
+}
+
 /* Rows are copied as they are, in any order. A lock is given up before the library gives up, and an
  * idle link keeps its claim. */
 bool sim_mysql_reset_mode(struct sim_mysql_link *link, struct text *error) {
@@ -148,7 +177,7 @@ struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct te
     if (client.mysql_real_connect(handle, url->address.host, url->user, url->password,
                                   url->database, url->address.port, NULL, 0) == NULL) {
         fail(link, error);
-    } else if (sim_mysql_reset_mode(link, error) &&
+    } else if (has_arrived(link, url->database, error) && sim_mysql_reset_mode(link, error) &&
                sim_mysql_run(link, error,
                              "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ")) {
         fcntl(client.mysql_get_socket(handle), F_SETFD, FD_CLOEXEC);

@@ -31,6 +31,10 @@ bool sim_mysql_run(struct sim_mysql_link *link, struct text *error, const char *
 bool sim_mysql_select(struct sim_mysql_link *link, struct sim_mysql_rows *ret_rows,
                       struct text *error, const char *pattern, ...);
 void sim_mysql_rows_free(struct sim_mysql_rows *rows);
+/* Selects the database, and asks the server whether the connection has arrived there. */
+bool sim_mysql_use(struct sim_mysql_link *link, const char *database, struct text *error);
+/* Whether the latest statement failed for lack of a privilege on a database. */
+bool sim_mysql_was_denied(struct sim_mysql_link *link);
 /* Returns to the settings with which the link started. */
 bool sim_mysql_reset_mode(struct sim_mysql_link *link, struct text *error);
 

@@ -27,9 +27,11 @@ static inline bool fuzz_wire_client_starts_with(text_view first) {
 /* The input is a list of chunks: a byte for the sender (its lowest bit) and the fault, a byte for
  * the length, and the data. Without faults, both streams must pass unchanged. With them, nothing is
  * added for the server once the connection is closing. */
-static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool has_faults) {
+static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool has_faults,
+                                 struct sim_wire_route *route) {
     struct sim_wire_session session = {
         .declines_tls = has_faults, .proxy_port = has_faults ? 40000 : 0, .repeat_limit = 1};
+    session.route = route;
     struct text sent[2] = {{0}};
     bool is_from_server = !fuzz_wire_client_starts_with(greeting);
     text_put(&sent[is_from_server], greeting);
@@ -46,6 +48,7 @@ static inline void fuzz_wire_run(text_view greeting, struct wg_bytes input, bool
         (control % 2 == 0 ? sim_wire_from_client : sim_wire_from_server)(&session, chunk);
         fuzz_wire_decide_all(&session, (enum sim_wire_fault)fault);
         FUZZ_CHECK(session.to_server.len <= limit);
+        FUZZ_CHECK(route == NULL || route->refusal == NULL || session.is_closing);
     }
     sim_wire_end_client(&session);
     sim_wire_end_server(&session);
@@ -63,8 +66,10 @@ static inline void fuzz_wire(text_view greeting, const uint8_t *data, size_t siz
     sim_wire_from_server(&fresh, (text_view){(const char *)data, size});
     FUZZ_CHECK(fresh.state != NULL || fresh.to_client.len == size);
     sim_wire_free(&fresh);
-    fuzz_wire_run(greeting, wg_bytes_of(data, size), false);
-    fuzz_wire_run(greeting, wg_bytes_of(data, size), true);
+    fuzz_wire_run(greeting, wg_bytes_of(data, size), false, NULL);
+    fuzz_wire_run(greeting, wg_bytes_of(data, size), true, NULL);
+    fuzz_wire_run(greeting, wg_bytes_of(data, size), true,
+                  &(struct sim_wire_route){.database = "7", .original = "0"});
 }
 
 #endif

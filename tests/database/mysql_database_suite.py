@@ -18,6 +18,7 @@ sys.path.append(str(HERE.parent / "tcp"))
 from tcp_runs import Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
 # isort: split
+import java_tools  # type: ignore  # noqa: E402
 import mysql_client as client  # type: ignore  # noqa: E402
 from mysql_exporters import PASSWORD, pymysql  # type: ignore  # noqa: E402
 from mysql_servers import MYSQLD, mariadb  # type: ignore  # noqa: E402
@@ -210,13 +211,29 @@ def objects_that_reach_further_are_left_out_until_they_are_needed():
 
 
 @case
+def jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
+    jars, folder = java_tools.fetch("mysql-clients"), harness.new_folder()
+    libraries = ":".join(map(str, jars.glob("*.jar")))
+    java_tools.javac(libraries, folder, HERE / "MysqlClients.java")
+    command = [sys.executable, "-BS", HERE.parent / "tcp" / "command_exporter.py"]
+    command += [*java_tools.java(jars / "*", folder), "MysqlClients", folder]
+    sink = {"database": new_database("fresh", "")}
+    for scheme in ("mysql", "mariadb"):
+        jdbc = f"jdbc:{scheme}://${{sink.host}}:${{sink.port}}/${{sink.database}}?user=plain"
+        exporter = {"type": "stdio", "command": [*map(str, command), jdbc], "sink": sink}
+        with nothing_changes():
+            run = Run(exporter, options=["--repeat", 0, "--run-timeout", "10m"])
+        assert "the state includes migrated" in run.passes().errors, run
+
+
+@case
 def counters_keep_their_values():
-    table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, position bigint); INSERT t VALUES (700, 9)"
+    table = "CREATE TABLE t (id int AUTO_INCREMENT KEY, partition_id int, position bigint);"
+    table += "INSERT t VALUES (70, 1, 9)"
     sequence = "CREATE SEQUENCE s NOCACHE; ALTER SEQUENCE s RESTART WITH 5000; DO nextval(s)"
     database = new_database("counters", table if MYSQLD else f"{table}; {sequence}")
-    assert rows_of(client.query("INSERT t VALUES (); SELECT id FROM t"), database=database) == [
-        "701"
-    ]
+    ids = rows_of(client.query("INSERT t VALUES (); SELECT id FROM t"), database=database)
+    assert ids == ["71"], ids
     assert MYSQLD or rows_of(client.query("SELECT nextval(s)"), database=database) == ["5001"]
 
 

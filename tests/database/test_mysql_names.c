@@ -29,6 +29,9 @@ static const char *const with_databases[] = {
     "CREATE TABLE shop (bank text CHARACTER SET utf8mb4, a int DEFAULT nextval(~.s))",
     "UPDATE t JOIN u ON IF(t.a, 1, 0), ~.v SET shop = bank",
     "UPDATE t JOIN u ON CASE t.a WHEN u.a THEN 1 END, ~.v SET shop = bank",
+    "UPDATE shop USE INDEX FOR ORDER BY (bank), ~.u SET b = 1",
+    "IF shop = bank THEN ALTER SEQUENCE ~.s RESTART",
+    "SET STATEMENT a = 1 FOR LOCK TABLES shop READ, ~.bank WRITE",
     "CREATE DATABASE IF NOT EXISTS ~",
     "DROP SCHEMA ~"};
 

@@ -167,8 +167,7 @@ def a_lock_timeout_rolls_back_the_statement():
 def a_query_that_writes_through_a_function_gets_the_errors_of_writes():
     with session(server()) as root:
         root.run(f"CREATE FUNCTION put(n int) RETURNS int BEGIN {insert('n')}; RETURN n; END")
-    scripts = [script(query("SELECT put(2)")), script(query("DO put(2)"))]
-    scripts.append(script(execute(2, has_type=True)))
+    scripts = [script(query("SELECT put(2)")), script(execute(2, has_type=True))]
     scripts[-1][scripts[-1].index(PREPARE)] = prepare("SELECT put(?)")
     compare(1213, SECOND_WRITE, deadlocked, scripts, error="deadlock")
     compare(1205, SECOND_WRITE, LOCKED, scripts[:1], error="lockTimeout")

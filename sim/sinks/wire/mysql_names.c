@@ -141,7 +141,9 @@ static enum clause next_clause(const struct statement *statement, text_view toke
     text_view previous = statement->previous;
     bool is_condition = clause != JOIN_CONDITION && !sim_sql_is_one_of(previous, "END") &&
                         sim_sql_is_one_of(token, "IF ELSEIF CASE WHEN");
-    if (sim_sql_is_one_of(token, "SELECT SET WHERE VALUES BY HAVING RETURN RETURNING WHILE") ||
+    bool is_in_hint = sim_sql_is_one_of(statement->before_previous, "FOR"); /* FOR ORDER BY (i) */
+    if (sim_sql_is_one_of(token, "SELECT SET WHERE VALUES HAVING RETURN RETURNING WHILE") ||
+        (sim_sql_is_one_of(token, "BY") && !is_in_hint) ||
         (sim_sql_is_one_of(token, "UPDATE") && sim_sql_is_one_of(previous, "KEY")) ||
         (sim_sql_is_one_of(token, "DEFAULT") && sim_sql_is_one_of(next, "NEW OLD")) ||
         is_condition) {
@@ -158,6 +160,7 @@ static enum clause next_clause(const struct statement *statement, text_view toke
     }
     bool starts_tables =
         sim_sql_is_one_of(token, "INTO UPDATE DELETE TABLE REFERENCES RENAME CALL CREATE DROP") ||
+        sim_sql_is_one_of(token, "ALTER LOCK OPTIMIZE ANALYZE") ||
         (sim_sql_is_one_of(token, "FROM") && clause != ARGUMENTS_WITH_FROM) ||
         (sim_sql_is_one_of(token, "INSERT REPLACE TRUNCATE EXISTS") && !text_is(next, "("));
     return starts_tables ? TABLES : clause;

@@ -189,7 +189,7 @@ static const struct sim_sql_verb mysql_verbs[] = {
     {"CREATE", SIM_SQL_DEFINES},   {"ALTER", SIM_SQL_DEFINES},      {"DROP", SIM_SQL_DEFINES},
     {"TRUNCATE", SIM_SQL_DEFINES}, {"RENAME", SIM_SQL_DEFINES},     {"SELECT", SIM_SQL_READS},
     {"WITH", SIM_SQL_READS},       {"BEGIN", SIM_SQL_BEGINS},       {"START", SIM_SQL_BEGINS},
-    {"COMMIT", SIM_SQL_COMMITS},   {"ROLLBACK", SIM_SQL_ROLLS_BACK}, {"DO", SIM_SQL_READS}};
+    {"COMMIT", SIM_SQL_COMMITS},   {"ROLLBACK", SIM_SQL_ROLLS_BACK}};
 
 static bool matches(text_view token, text_view word) {
     bool is_suffix = word.len > 0 && word.ptr[0] == '*';
@@ -317,9 +317,6 @@ const struct sim_sql_verb *sim_sql_next_mysql_statement(enum sim_sql_dialect dia
                         sim_sql_is_one_of(token, "PROCEDURE FUNCTION TRIGGER EVENT PACKAGE"));
             verb = refine_mysql(verb, token);
         }
-    }
-    if (verb != NULL && !may_write && strcmp(verb->name, "DO") == 0) { /* it returns no rows */
-        return NULL;
     }
     return may_write && is_query(verb) ? &writing_query : verb;
 }

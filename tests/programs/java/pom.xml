@@ -131,6 +131,37 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- Only run, never shipped: the drivers are GPL-2.0 and LGPL-2.1, Hibernate is LGPL-2.1. -->
+      <id>mysql-clients</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.mysql</groupId>
+          <artifactId>mysql-connector-j</artifactId>
+          <version>9.1.0</version>
+        </dependency>
+        <dependency>
+          <groupId>org.mariadb.jdbc</groupId>
+          <artifactId>mariadb-java-client</artifactId>
+          <version>3.5.1</version>
+        </dependency>
+        <dependency>
+          <groupId>com.zaxxer</groupId>
+          <artifactId>HikariCP</artifactId>
+          <version>7.1.0</version>
+        </dependency>
+        <dependency>
+          <groupId>org.flywaydb</groupId>
+          <artifactId>flyway-mysql</artifactId>
+          <version>10.20.1</version>
+        </dependency>
+        <dependency>
+          <groupId>org.hibernate.orm</groupId>
+          <artifactId>hibernate-core</artifactId>
+          <version>6.6.4.Final</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- The JSON APIs behind both clients are EPL-2.0. -->
       <id>search-clients</id>
       <dependencies>

@@ -4,6 +4,7 @@
  * transaction and skips what follows by itself, and only its error has to be replaced. A real
  * COMMIT that fails also ends the transaction, so a ROLLBACK follows that the client does not see.
  */
+#include "sim/sinks/wire/postgresql_route.h"
 #include "sim/sinks/wire/sql.h"
 #include "sim/sinks/wire/wire.h"
 
@@ -223,6 +224,10 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
         return session->cursor++ == 0 && is_startup(message);
     }
     text_view body = body_of(message);
+    if (session->route != NULL && session->cursor == 0 &&
+        !sim_pg_route_allows(session, message.ptr[0], body)) {
+        return false;
+    }
     if (message.ptr[0] == 'E' && session->cursor++ == 0) {
         return take_statement(session, recall(state->portals, PORTALS, text_cut(&body, '\0')),
                               ret_operation);
@@ -253,30 +258,11 @@ static void note_sent(struct sim_wire_session *session, char type) {
     }
 }
 
-/* A session can reach only the database that its startup message names. */
-static void put_first_message(struct sim_wire_session *session, text_view message) {
-    struct text *out = &session->to_server;
-    size_t start = out->len;
-    if (session->route == NULL || number_at(message, 4) >> 16 != MAJOR_VERSION) {
-        text_put(out, message);
-        return;
-    }
-    text_put(out, (text_view){message.ptr, FIRST_HEADER});
-    text_view rest = {message.ptr + FIRST_HEADER, message.len - FIRST_HEADER};
-    for (text_view name; (name = text_cut(&rest, '\0')).len > 0;) {
-        text_view value = text_cut(&rest, '\0');
-        if (!text_is(name, "database")) {
-            text_format(out, "%.*s%c%.*s%c", TEXT_ARG(name), 0, TEXT_ARG(value), 0);
-        }
-    }
-    text_format(out, "database%c%s%c%c", 0, session->route->database, 0, 0);
-    for (size_t i = 0; i < 4; i++) {
-        out->ptr[start + i] = (char)((out->len - start) >> (24 - 8 * i));
-    }
-}
-
 static void forward(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
+    if (session->is_closing) { /* the route has refused it */
+        return;
+    }
     if (state->phase == STARTED) {
         text_put(&session->to_server, message);
         note_names(state, message);
@@ -285,7 +271,13 @@ static void forward(struct sim_wire_session *session, text_view message) {
         text_add(&session->to_client, "N");
         session->awaits_login_without_tls = true;
     } else {
-        put_first_message(session, message);
+        if (session->route != NULL && number_at(message, 4) >> 16 == MAJOR_VERSION) {
+            sim_pg_route_startup(session, message);
+        } else if (session->route == NULL || number_at(message, 4) == CANCEL_REQUEST) {
+            text_put(&session->to_server, message);
+        } else {
+            sim_wire_refuse(session, "it does not use version 3 of the protocol without TLS");
+        }
         state->phase = asks_for_tls(message) ? ASKED_FOR_TLS : STARTED;
         state->unanswered = 1;
         session->awaits_login_without_tls &= is_startup(message);
@@ -365,6 +357,8 @@ static void respond(struct sim_wire_session *session, text_view message) {
                contains(message, SIM_WIRE_MARKER, strlen(SIM_WIRE_MARKER))) {
         put_injected_error(state, &session->to_client);
         return;
+    } else if (type == 'E' && session->route != NULL) {
+        sim_pg_route_check_error(session, body_of(message));
     }
     if (!state->hides_rollback || (type != 'Z' && type != 'C' && type != 'N')) {
         text_put(&session->to_client, message);

@@ -5,6 +5,7 @@
  * so replies need not be counted, and only their lines and strings are told apart. */
 #include "sim/base/operation_kinds.h"
 #include "sim/sinks/wire/redis_route.h"
+#include "sim/sinks/wire/redis_scope.h"
 #include "sim/sinks/wire/wire.h"
 
 #include <strings.h>
@@ -191,10 +192,12 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
 }
 
 /* A server that has restarted knows no script until one is loaded. Returns the message with digests
- * that the real server does not know either. Older connections have not seen the restart. */
+ * that the real server does not know either. Older connections have not seen the restart. With a
+ * route, the scripts that the proxy has not checked are lost too. */
 static text_view hide_lost_scripts(struct sim_wire_session *session, text_view message) {
     const struct state *state = session->state;
-    if (state->earlier_shutdowns <= session->reloaded_after || name_of(message).len == 0) {
+    bool has_restarted = state->earlier_shutdowns > session->reloaded_after;
+    if ((!has_restarted && session->route == NULL) || name_of(message).len == 0) {
         return message;
     }
     session->scratch.len = 0;
@@ -203,7 +206,8 @@ static text_view hide_lost_scripts(struct sim_wire_session *session, text_view m
     text_cut(&rest, '\n');
     text_view name = sim_redis_next_word(&rest);
     text_view verb = is_named(name, "SCRIPT") ? sim_redis_next_word(&rest) : TEXT_NONE;
-    if (is_named(name, "EVAL") || is_named(name, "EVAL_RO") || is_named(verb, "LOAD")) {
+    if (has_restarted &&
+        (is_named(name, "EVAL") || is_named(name, "EVAL_RO") || is_named(verb, "LOAD"))) {
         session->reloaded_after = session->shutdowns;
     }
     size_t digests = is_named(verb, "EXISTS")
@@ -211,7 +215,9 @@ static text_view hide_lost_scripts(struct sim_wire_session *session, text_view m
                          : (size_t)(is_named(name, "EVALSHA") || is_named(name, "EVALSHA_RO"));
     for (; digests > 0 && rest.len > 0; digests--) {
         text_view digest = sim_redis_next_word(&rest);
-        memset(session->scratch.ptr + (digest.ptr - message.ptr), '0', digest.len);
+        if (has_restarted || !sim_redis_knows_script(session->route, digest)) {
+            memset(session->scratch.ptr + (digest.ptr - message.ptr), '0', digest.len);
+        }
     }
     return text_all(&session->scratch);
 }

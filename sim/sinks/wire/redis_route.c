@@ -2,12 +2,14 @@
  * precedes that SELECT, so that its reply can be found without counting the others. */
 #include "sim/sinks/wire/redis_route.h"
 
+#include "sim/sinks/wire/redis_scope.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
 #include <strings.h>
 
 #define MARKER "waggle-selects-database"
+#define CHANNEL_PREFIX "waggle:"
 
 text_view sim_redis_next_word(text_view *rest) {
     if (rest->len == 0) {
@@ -21,41 +23,6 @@ text_view sim_redis_next_word(text_view *rest) {
 
 static bool is(text_view word, const char *name) {
     return word.len == strlen(name) && strncasecmp(word.ptr, name, word.len) == 0;
-}
-
-static bool reaches_other_database(text_view name) {
-    return is(name, "SWAPDB") || is(name, "MOVE") || is(name, "MIGRATE");
-}
-
-/* Looks for the name of such a command as the first argument of a call. */
-static bool script_leaves(text_view script) {
-    for (text_cut(&script, '('); script.len > 0; text_cut(&script, '(')) {
-        text_view rest = script;
-        while (rest.len > 0 && (unsigned char)rest.ptr[0] <= ' ') {
-            rest = (text_view){rest.ptr + 1, rest.len - 1};
-        }
-        if (rest.len > 0 && (rest.ptr[0] == '\'' || rest.ptr[0] == '"')) {
-            text_view quoted = {rest.ptr + 1, rest.len - 1};
-            text_view name = text_cut(&quoted, rest.ptr[0]);
-            if (reaches_other_database(name) || is(name, "SELECT") || is(name, "FLUSHALL")) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool leaves_database(text_view name, text_view arguments) {
-    bool leaves = reaches_other_database(name);
-    if (is(name, "EVAL")) {
-        return script_leaves(sim_redis_next_word(&arguments));
-    }
-    bool loads = is(name, "SCRIPT") || is(name, "FUNCTION");
-    for (size_t i = 0; (loads || is(name, "COPY")) && arguments.len > 0; i++) {
-        text_view word = sim_redis_next_word(&arguments);
-        leaves |= loads ? script_leaves(word) : i >= 2 && is(word, "DB");
-    }
-    return leaves;
 }
 
 /* AUTH [USER] PASSWORD, HELLO VERSION AUTH USER PASSWORD, or RESET. */
@@ -90,7 +57,7 @@ static bool may_select(const struct sim_wire_route *route, const struct sim_redi
 /* Empty if the write has none, or not in a fixed place. */
 static text_view first_key(text_view name, text_view arguments) {
     text_view first = sim_redis_next_word(&arguments);
-    if (is(name, "EVAL") || is(name, "EVALSHA") || is(name, "FCALL")) {
+    if (is(name, "EVAL") || is(name, "EVALSHA")) {
         bool has_keys = !is(sim_redis_next_word(&arguments), "0");
         return has_keys ? sim_redis_next_word(&arguments) : TEXT_NONE;
     }
@@ -127,6 +94,29 @@ static void put_select(struct sim_wire_session *session) {
                 number);
 }
 
+static bool publishes(text_view name) { return is(name, "PUBLISH") || is(name, "SPUBLISH"); }
+
+/* Channels belong to the server, so the user's subscribers would receive simulated records. */
+static void put_with_own_channel(struct sim_wire_session *session, text_view message,
+                                 text_view arguments) {
+    struct text *out = &session->to_server;
+    text_put(out, text_between(message.ptr, arguments.ptr));
+    text_view channel = sim_redis_next_word(&arguments);
+    text_format(out, "$%zu\r\n" CHANNEL_PREFIX, strlen(CHANNEL_PREFIX) + (size_t)channel.len);
+    text_put(out, text_between(channel.ptr, message.ptr + message.len));
+}
+
+static bool allows_channels(struct sim_wire_session *session, text_view name) {
+    struct sim_wire_route *route = session->route;
+    route->publishes |= publishes(name);
+    route->subscribes |= is(name, "SUBSCRIBE") || is(name, "PSUBSCRIBE") || is(name, "SSUBSCRIBE");
+    if (route->publishes && route->subscribes) {
+        sim_wire_refuse(session, "it both publishes and subscribes, but would not receive its own "
+                                 "messages, whose channels the proxy renames");
+    }
+    return !session->is_closing;
+}
+
 void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_route *state,
                              text_view message, bool is_in_multi, bool is_write) {
     text_view arguments = message;
@@ -138,8 +128,7 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
     }
     text_cut(&arguments, '\n');
     text_view name = sim_redis_next_word(&arguments);
-    if (leaves_database(name, arguments)) {
-        sim_wire_refuse(session, "it sends a command or a script that can reach other databases");
+    if (!sim_redis_allows(session, name, arguments) || !allows_channels(session, name)) {
         return;
     }
     note_choice(state, name, arguments);
@@ -164,6 +153,8 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
         put_select(session);
     } else if (is(name, "FLUSHALL")) {
         text_add(&session->to_server, "*1\r\n$7\r\nFLUSHDB\r\n");
+    } else if (publishes(name) && arguments.len > 0) {
+        put_with_own_channel(session, message, arguments);
     } else {
         text_put(&session->to_server, message);
     }

@@ -111,6 +111,7 @@ struct sim_wire_route {
     } written[SIM_WIRE_RECENT_KEYS]; /* by hash; only for Redis */
     uint64_t scripts[SIM_WIRE_RECENT_SCRIPTS]; /* that were checked; only for Redis */
     size_t script_count;
+    bool publishes, subscribes;            /* only for Redis */
     const struct sim_omissions *omissions; /* NULL = none */
     uint64_t named;                        /* a hash for sim_wire_names_database; 0 = none */
     struct sim_wire_ids own; /* MySQL's connections of the exporter, or Kafka's listed topics */

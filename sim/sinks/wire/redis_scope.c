@@ -1,0 +1,148 @@
+/* See redis_scope.h. Only the listed commands pass. */
+#include "sim/sinks/wire/redis_scope.h"
+
+#include "sim/sinks/wire/redis_route.h"
+#include "sim/sinks/wire/sha1.h"
+#include "sim/sinks/wire/sql.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+/* Scripts may use these too. */
+static const char on_keys[] =
+    "SET HSET XADD GET DEL APPEND DECR DECRBY DELEX GETDEL GETEX GETRANGE GETSET INCR INCRBY "
+    "INCRBYFLOAT LCS MGET MSET MSETEX MSETNX PSETEX SETEX SETNX SETRANGE STRLEN SUBSTR BITCOUNT "
+    "BITFIELD* BITOP BITPOS GETBIT SETBIT DBSIZE DUMP EXISTS EXPIRE* FLUSHDB KEYS OBJECT PERSIST "
+    "PEXPIRE* PTTL RANDOMKEY RENAME RENAMENX RESTORE SCAN SORT SORT_RO TOUCH TTL TYPE UNLINK HDEL "
+    "HEXISTS HEXPIRE* HGET* HINCRBY* HKEYS HLEN HMGET HMSET HPERSIST HPEXPIRE* HPTTL HRANDFIELD "
+    "HSCAN HSETEX HSETNX HSTRLEN HTTL HVALS BLMOVE BLMPOP BLPOP BRPOP* LINDEX LINSERT LLEN LMOVE "
+    "LMPOP LPOP LPOS LPUSH* LRANGE LREM LSET LTRIM RPOP* RPUSH* SADD SCARD SDIFF* SINTER* "
+    "SISMEMBER SMEMBERS SMISMEMBER SMOVE SPOP SRANDMEMBER SREM SSCAN SUNION* BZMPOP BZPOP* ZADD "
+    "ZCARD ZCOUNT ZDIFF* ZINCRBY ZINTER* ZLEXCOUNT ZMPOP ZMSCORE ZPOP* ZRANDMEMBER ZRANGE* ZRANK "
+    "ZREM* ZREV* ZSCAN ZSCORE ZUNION* XACK* XAUTOCLAIM XCLAIM XDEL* XGROUP XINFO XLEN XPENDING "
+    "XRANGE XREAD XREADGROUP XREVRANGE XSETID XTRIM GEO* PFADD PFCOUNT PFMERGE JSON.* TS.* BF.* "
+    "CF.* CMS.* TOPK.* TDIGEST.* ECHO INFO PING TIME";
+static const char on_connection[] =
+    "MULTI EXEC DISCARD WATCH UNWATCH AUTH HELLO QUIT RESET WAIT WAITAOF COMMAND ROLE LASTSAVE "
+    "READONLY READWRITE EVALSHA EVALSHA_RO SELECT FLUSHALL PUBLISH SPUBLISH PUBSUB "
+    "*SUBSCRIBE";
+
+static const struct {
+    const char *name, *allowed;
+} subcommands[] = {
+    {"CLIENT", "SETNAME GETNAME SETINFO ID INFO LIST REPLY TRACKING* CACHING GETREDIR NO-EVICT "
+               "NO-TOUCH CAPA MAINT_NOTIFICATIONS"},
+    {"SCRIPT", "EXISTS"},
+    {"CONFIG", "GET"},
+    {"ACL", "WHOAMI"},
+    {"MEMORY", "USAGE STATS"},
+    {"FUNCTION MODULE", "LIST"},
+    {"CLUSTER", "INFO NODES SLOTS SHARDS"},
+    {"SENTINEL", "MASTERS"}};
+
+static bool is(text_view word, const char *names) { return sim_sql_is_one_of(word, names); }
+
+/* --- scripts ---------------------------------------------------------------------------------- */
+
+static bool is_in_word(char byte) { return isalnum((unsigned char)byte) || byte == '_'; }
+
+/* A word or another character. Comments and strings are read as code, so nothing hides in them. */
+static text_view next_token(text_view *rest) {
+    const char *at = rest->ptr, *end = rest->ptr + rest->len;
+    while (at < end && (unsigned char)*at <= ' ') {
+        at++;
+    }
+    const char *start = at;
+    for (at += at < end; at < end && is_in_word(*start) && is_in_word(*at);) {
+        at++;
+    }
+    *rest = text_between(at, end);
+    return text_between(start, at);
+}
+
+/* The literal first argument of the call whose parenthesis follows; empty if there is none. */
+static text_view called_command(text_view rest) {
+    text_view quote = text_is(next_token(&rest), "(") ? next_token(&rest) : TEXT_NONE;
+    if (!text_is(quote, "'") && !text_is(quote, "\"")) {
+        return TEXT_NONE;
+    }
+    text_view name = text_cut(&rest, quote.ptr[0]);
+    text_view after = rest.len > 0 ? next_token(&rest) : TEXT_NONE;
+    return text_is(after, ",") || text_is(after, ")") ? name : TEXT_NONE;
+}
+
+static bool allows_call(struct sim_wire_session *session, text_view command) {
+    if (command.len == 0) {
+        sim_wire_refuse(session, "one of its scripts calls a command whose name is no literal in "
+                                 "`redis.call(...)`, and so may reach other databases");
+    } else if (!is(command, on_keys)) {
+        sim_wire_refuse_command(session, command, text_of("in a script"));
+    }
+    return !session->is_closing;
+}
+
+static bool knows(const struct sim_wire_route *route, uint64_t digest) {
+    for (size_t i = 0; i < route->script_count && i < SIM_WIRE_RECENT_SCRIPTS; i++) {
+        if (route->scripts[i] == digest) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool allows_script(struct sim_wire_session *session, text_view script) {
+    struct sim_wire_route *route = session->route;
+    uint64_t digest = sim_sha1_start(script);
+    for (text_view last = TEXT_NONE; script.len > 0;) {
+        text_view token = next_token(&script);
+        bool is_call = (text_is(last, ".") && is(token, "call pcall")) ||
+                       (is(last, "redis server") && text_is(token, "["));
+        if (is_call && !allows_call(session, called_command(script))) {
+            return false;
+        }
+        last = token;
+    }
+    if (!knows(route, digest)) {
+        route->scripts[route->script_count++ % SIM_WIRE_RECENT_SCRIPTS] = digest;
+    }
+    return true;
+}
+
+bool sim_redis_knows_script(const struct sim_wire_route *route, text_view digest) {
+    char start[2 * sizeof(uint64_t) + 1] = "";
+    if (digest.len < sizeof start) {
+        return false;
+    }
+    memcpy(start, digest.ptr, sizeof start - 1);
+    return knows(route, strtoull(start, NULL, 16));
+}
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+/* `options` follow the source key. */
+static bool copies_locally(text_view options) {
+    sim_redis_next_word(&options);
+    return options.len == 0 || (is(sim_redis_next_word(&options), "REPLACE") && options.len == 0);
+}
+
+bool sim_redis_allows(struct sim_wire_session *session, text_view name, text_view arguments) {
+    text_view first = sim_redis_next_word(&arguments), shown = TEXT_NONE;
+    if (is(name, "EVAL EVAL_RO")) {
+        return allows_script(session, first);
+    }
+    if (is(name, "SCRIPT") && is(first, "LOAD")) {
+        return allows_script(session, sim_redis_next_word(&arguments));
+    }
+    bool good = is(name, on_keys) || is(name, on_connection) ||
+                (is(name, "COPY") && copies_locally(arguments));
+    for (size_t i = 0; !good && i < sizeof subcommands / sizeof subcommands[0]; i++) {
+        if (is(name, subcommands[i].name)) {
+            good = is(first, subcommands[i].allowed);
+            shown = first;
+        }
+    }
+    if (!good) {
+        sim_wire_refuse_command(session, name, shown);
+    }
+    return good;
+}

@@ -5,19 +5,23 @@
 #include <stddef.h>
 
 /* Objects that the user has created have numbers from 16384. */
-#define OWN(catalog, oid)                                                                          \
+#define OF_USER(catalog, oid)                                                                      \
     " " oid " >= 16384 AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = '" catalog            \
     "'::regclass AND objid = " oid " AND deptype = 'e') "
+#define KEPT(oid) " " oid " <> ALL (string_to_array($1, ' ')::oid[]) "
+#define OWN(catalog, oid) OF_USER(catalog, oid) "AND" KEPT(oid)
 #define OWN_SCHEMA "n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'"
 /* `r`: tables, views, sequences and composite types. */
-#define RELATIONS                                                                                  \
+#define RELATIONS_WITH(condition)                                                                  \
     "WITH RECURSIVE r AS (SELECT c.*, format('%I.%I', nspname, relname) AS name,"                  \
     " (SELECT CASE WHEN rn.nspname = 'public' THEN '' ELSE rn.nspname || '.' END || rc.relname"    \
     "  FROM pg_class rc JOIN pg_namespace rn ON rn.oid = rc.relnamespace"                          \
     "  WHERE rc.oid = coalesce(pg_partition_root(c.oid), c.oid)) AS label"                         \
     " FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"                                 \
     " WHERE relkind IN ('r', 'p', 'v', 'm', 'S', 'c') AND " OWN_SCHEMA " AND"                      \
-    OWN("pg_class", "c.oid") ") "
+    condition ") "
+#define RELATIONS RELATIONS_WITH(OWN("pg_class", "c.oid"))
+#define ALL_RELATIONS RELATIONS_WITH(OF_USER("pg_class", "c.oid"))
 #define LIVE_COLUMN " a.attnum > 0 AND NOT a.attisdropped "
 #define COLUMN_TYPE                                                                                \
     "quote_ident(attname), ' ', format_type(atttypid, atttypmod),"                                 \
@@ -30,7 +34,7 @@
 #define IS_SUPERUSER "current_setting('is_superuser') = 'on'"
 
 /* `g`: columns whose values the server chooses, and the columns that refer to those. */
-const char sim_pg_columns[] = RELATIONS
+const char sim_pg_columns[] = ALL_RELATIONS
     ", chosen AS (SELECT attrelid, attnum, CASE"
     "  WHEN attidentity <> '' OR e ~* 'nextval\\(' THEN 'a sequence'"
     "  WHEN e ~* 'now\\(|_timestamp\\(|current_(time|date)|localtime|timeofday' THEN 'a clock'"
@@ -46,27 +50,46 @@ const char sim_pg_columns[] = RELATIONS
     "  EXISTS (SELECT FROM pg_index WHERE indrelid = r.oid AND indisunique"
     "   AND a.attnum = ANY (indkey)),"
     "  (SELECT min(kind) FROM g WHERE g.attnum = a.attnum AND g.attrelid = r.oid),"
-    "  atttypid = 'bytea'::regtype"
+    "  atttypid = 'bytea'::regtype,"
+    "  has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')"
     " FROM r JOIN pg_attribute a ON attrelid = r.oid WHERE relkind = 'r' AND" LIVE_COLUMN
     " ORDER BY r.oid, attnum";
 
-const char sim_pg_tables[] = RELATIONS
+const char sim_pg_tables[] = ALL_RELATIONS
     ", chosen AS (SELECT oid FROM r WHERE label = ANY (string_to_array($1, chr(10))) UNION"
     "  SELECT conrelid FROM chosen JOIN pg_constraint ON confrelid = chosen.oid)"
-    " SELECT name, oid IN (SELECT oid FROM chosen) FROM r WHERE relkind = 'r' ORDER BY oid";
+    " SELECT name, oid IN (SELECT oid FROM chosen), oid FROM r WHERE relkind = 'r' ORDER BY oid";
 
 const char sim_pg_uncopyable[] =
-    "SELECT * FROM (SELECT pg_describe_object(classid, objid, 0) AS what FROM pg_depend d"
-    " WHERE objid >= 16384"
+    "SELECT pg_describe_object(classid, objid, 0) FROM pg_depend d"
+    " WHERE objid >= 16384 AND" KEPT("objid")
     " AND NOT EXISTS (SELECT FROM pg_depend e WHERE e.classid = d.classid AND e.objid = d.objid"
     "  AND e.deptype IN ('e', 'i')) AND CASE classid::regclass::text"
     "  WHEN 'pg_class' THEN (SELECT relkind = 'f' FROM pg_class WHERE oid = objid)"
     "  WHEN 'pg_type' THEN (SELECT typtype NOT IN ('e', 'd', 'c') FROM pg_type WHERE oid = objid)"
     "  WHEN 'pg_proc' THEN (SELECT prokind = 'a' FROM pg_proc WHERE oid = objid)"
     "  ELSE classid::regclass::text !~ '^pg_(constraint|attrdef|trigger|rewrite|namespace|"
-    "extension|policy|default_acl|statistic_ext|publication.*)$' END"
-    " UNION SELECT 'large object ' || min(oid) FROM pg_largeobject_metadata HAVING count(*) > 0"
-    ") objects ORDER BY what !~ '^foreign table', what";
+    "extension|policy|default_acl|statistic_ext|publication.*)$' END ORDER BY 1";
+
+const char sim_pg_other_schemas[] = ALL_RELATIONS
+    "SELECT nspname FROM r JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'r'"
+    " AND nspname NOT IN (SELECT CASE WHEN s ~ '\"' THEN btrim(s, '\"') ELSE lower(s) END"
+    "  FROM regexp_split_to_table($1, '[,=+ ]') s)";
+
+/* After RESTART, only the sequence itself shows its value, and reading it needs SELECT. */
+const char sim_pg_sequence_queries[] = RELATIONS
+    "SELECT format('SELECT format(''SELECT setval(%%L, %%s, %%L)'', %L, last_value, is_called)"
+    " FROM %s WHERE last_value IS NOT NULL', name, CASE WHEN has_table_privilege(oid, 'SELECT')"
+    "  THEN name ELSE format('(SELECT pg_sequence_last_value(%s), true) s (last_value, is_called)',"
+    "  oid) END) FROM r WHERE relkind = 'S'";
+
+const char sim_pg_large_objects[] =
+    "SELECT string_agg(concat(format('SELECT lo_from_bytea(%s, %L);', m.oid, lo_get(m.oid)),"
+    " CASE WHEN " IS_SUPERUSER " THEN"
+    "  format('ALTER LARGE OBJECT %s OWNER TO %s;', m.oid, lomowner::regrole) END,"
+    " (SELECT string_agg(format('GRANT %s ON LARGE OBJECT %s TO %s;', privilege_type, m.oid, "
+    ROLE("grantee") "), '') FROM aclexplode(lomacl))), '')"
+    " FROM pg_largeobject_metadata m GROUP BY m.oid::bigint / 64";
 
 /* The columns for the provider of the locale differ between versions. */
 const char sim_pg_database_options[] =
@@ -96,7 +119,8 @@ static const char schemas[] =
 
 static const char extensions[] =
     "SELECT format('CREATE EXTENSION IF NOT EXISTS %I SCHEMA %s CASCADE', extname,"
-    " extnamespace::regnamespace) FROM pg_extension WHERE oid >= 16384 ORDER BY oid";
+    " extnamespace::regnamespace) FROM pg_extension WHERE oid >= 16384 AND" KEPT("oid")
+    "ORDER BY oid";
 
 static const char types[] =
     "SELECT CASE typtype WHEN 'e' THEN format('CREATE TYPE %s AS ENUM (%s)', t.oid::regtype,"
@@ -146,7 +170,7 @@ const char *const sim_pg_before_rows[] = {schemas,   extensions, types, sequence
 #define CONSTRAINTS(condition)                                                                     \
     RELATIONS "SELECT format('ALTER TABLE %s ADD CONSTRAINT %I %s', name, conname,"                \
               " pg_get_constraintdef(c.oid)) FROM r JOIN pg_constraint c ON conrelid = r.oid"      \
-              " WHERE " condition " ORDER BY c.oid"
+              " WHERE " condition " AND" KEPT("c.oid") "ORDER BY c.oid"
 
 static const char constraints[] = CONSTRAINTS("contype IN ('p', 'u', 'c', 'x')");
 static const char foreign_keys[] = CONSTRAINTS("contype = 'f' AND conparentid = 0");
@@ -175,11 +199,8 @@ static const char behaviour[] = RELATIONS
     " UNION ALL SELECT 'REFRESH MATERIALIZED VIEW ' || name FROM r"
     "  WHERE relkind = 'm' AND relispopulated";
 
-static const char sequence_values[] = RELATIONS
-    "SELECT format('SELECT setval(%L, %s)', name, value) FROM r,"
-    "  LATERAL (SELECT CASE relkind WHEN 'S' THEN pg_sequence_last_value(oid) END AS value) v"
-    "  WHERE value IS NOT NULL"
-    " UNION ALL SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', name, attrelid::regclass,"
+static const char sequence_owners[] = RELATIONS
+    "SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', name, attrelid::regclass,"
     "  attname) FROM r JOIN pg_depend ON classid = 'pg_class'::regclass AND objid = r.oid"
     "  JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid"
     "  WHERE relkind = 'S' AND deptype = 'a'";
@@ -207,8 +228,9 @@ static const char privileges[] = RELATIONS
     "  WHERE" LIVE_COLUMN
     " UNION ALL SELECT format('GRANT %s ON SCHEMA %I TO %s', privilege_type, nspname, "
     ROLE("grantee") ") FROM pg_namespace n,"
-    "  aclexplode(coalesce(nspacl, acldefault('n', nspowner))) WHERE " OWN_SCHEMA;
+    "  aclexplode(coalesce(nspacl, acldefault('n', nspowner))) WHERE " OWN_SCHEMA
+    " AND" KEPT("n.oid");
 
 const char *const sim_pg_after_rows[] = {constraints,     indexes,  parents,    foreign_keys,
-                                         behaviour,       sequence_values, policies, privileges,
+                                         behaviour,       sequence_owners, policies, privileges,
                                          NULL};

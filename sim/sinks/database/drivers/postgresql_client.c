@@ -1,17 +1,21 @@
 /* See postgresql_client.h. */
 #include "sim/sinks/database/drivers/postgresql_client.h"
 
+#include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 
 #define FUNCTIONS(X)                                                                               \
     X(PQconnectdbParams) X(PQstatus) X(PQserverVersion) X(PQfinish) X(PQerrorMessage) X(PQexec)    \
     X(PQexecParams) X(PQresultStatus) X(PQclear) X(PQntuples) X(PQnfields) X(PQgetvalue)           \
-    X(PQgetisnull) X(PQgetResult) X(PQgetCopyData) X(PQputCopyData) X(PQputCopyEnd) X(PQfreemem)
+    X(PQgetisnull) X(PQgetResult) X(PQgetCopyData) X(PQputCopyData) X(PQputCopyEnd) X(PQfreemem) \
+    X(PQsendQuery) X(PQisBusy) X(PQconsumeInput) X(PQsocket) X(PQdb) X(PQsetNoticeProcessor)
 SIM_DB_FUNCTIONS(pq, FUNCTIONS);
 const struct sim_db_library sim_pg_library = {"libpq.so.5", "libpq5", pq_names, &pq};
 
-enum { OLDEST_VERSION = 130000, WITH_IDLE_TIMEOUT = 140000, COPY_BYTES = 1 << 20 };
+enum { OLDEST_VERSION = 130000, WITH_TRANSACTION_TIMEOUT = 170000, COPY_BYTES = 1 << 20 };
 
 /* The first line; further ones quote the statement. */
 static bool fail(const PGconn *connection, struct text *error) {
@@ -29,25 +33,50 @@ static bool finish(PGconn *connection, PGresult *result, ExecStatusType expected
            fail(connection, error);
 }
 
-static bool prepare_session(PGconn *connection, struct text *error) {
-    if (pq.PQserverVersion(connection) < OLDEST_VERSION) {
-        text_add(error, "version 13 or later is needed");
-        return false;
+static bool has_input(const PGconn *connection, int timeout_ms) {
+    struct pollfd input = {.fd = pq.PQsocket(connection), .events = POLLIN};
+    int count;
+    while ((count = poll(&input, 1, timeout_ms)) < 0 && errno == EINTR) {
     }
-    return sim_pg_run(connection, error,
-                      "SET statement_timeout = '%ds'; SET client_min_messages = error;"
-                      "SET DateStyle = ISO; SET IntervalStyle = postgres; SET TimeZone = UTC;"
-                      "SET extra_float_digits = 3; SET bytea_output = hex; SET row_security = off;"
-                      "SET check_function_bodies = off; SET synchronous_commit = off;"
-                      "SET jit = off; %s",
-                      SIM_DB_TIMEOUT_S,
-                      pq.PQserverVersion(connection) >= WITH_IDLE_TIMEOUT
-                          ? "SET idle_session_timeout = 0"
-                          : "");
+    return count > 0;
 }
 
-PGconn *sim_pg_connect(const struct sim_db_url *url, const char *database, struct text *error) {
+static PGresult *next_result(PGconn *connection, struct text *error) {
+    while (pq.PQisBusy(connection)) {
+        if (!has_input(connection, (SIM_DB_TIMEOUT_S + 1) * 1000)) {
+            text_format(error, "no response within %d s: ", SIM_DB_TIMEOUT_S);
+            shutdown(pq.PQsocket(connection), SHUT_RDWR);
+        }
+        if (!pq.PQconsumeInput(connection)) {
+            break;
+        }
+    }
+    return pq.PQgetResult(connection);
+}
+
+/* As PQexec, with a time limit: outside a transaction, the server's would be a session's state. */
+static PGresult *execute(PGconn *connection, const char *sql, struct text *error) {
+    PGresult *last = NULL, *next;
+    bool is_sent = pq.PQsendQuery(connection, sql);
+    while (is_sent && (next = next_result(connection, error)) != NULL) {
+        pq.PQclear(last);
+        last = next;
+    }
+    return last;
+}
+
+static void ignore_notice(void *ctx, const char *message) {
+    (void)ctx;
+    (void)message;
+}
+
+static PGconn *log_in(const struct sim_db_url *url, const char *database, struct text *error) {
     char port[8], timeout[8];
+    const char *address = getenv("PGHOSTADDR");
+    if (address != NULL && address[0] != '\0' && strcmp(address, url->address.host) != 0) {
+        text_add(error, "the variable PGHOSTADDR would replace the URL's host; unset it");
+        return NULL;
+    }
     snprintf(port, sizeof port, "%u", url->address.port);
     snprintf(timeout, sizeof timeout, "%d", SIM_DB_TIMEOUT_S);
     const char *const keys[] = {"host",   "port",            "user",            "password",
@@ -55,16 +84,69 @@ PGconn *sim_pg_connect(const struct sim_db_url *url, const char *database, struc
     const char *const values[] = {url->address.host, port,    url->user, url->password,
                                   database,          timeout, "UTF8",    NULL};
     PGconn *connection = sim_must(pq.PQconnectdbParams(keys, values, 0));
-    if (sim_pg_is_connected(connection) ? prepare_session(connection, error)
-                                        : fail(connection, error)) {
+    if (pq.PQstatus(connection) != CONNECTION_OK) {
+        fail(connection, error);
+    } else if (pq.PQserverVersion(connection) < OLDEST_VERSION) {
+        text_add(error, "version 13 or later is needed");
+    } else {
+        pq.PQsetNoticeProcessor(connection, ignore_notice, NULL);
         return connection;
     }
     pq.PQfinish(connection);
     return NULL;
 }
 
-bool sim_pg_is_connected(const PGconn *connection) {
-    return pq.PQstatus(connection) == CONNECTION_OK;
+/* An idle connection has input when the server or a pooler has ended it. */
+bool sim_pg_connect(PGconn **connection, const struct sim_db_url *url, const char *database,
+                    struct text *error) {
+    if (pq.PQstatus(*connection) != CONNECTION_OK || has_input(*connection, 0) ||
+        strcmp(pq.PQdb(*connection), database) != 0) {
+        pq.PQfinish(*connection);
+        *connection = log_in(url, database, error);
+    }
+    return *connection != NULL;
+}
+
+static bool confirm(PGconn *connection, struct text *error) {
+    struct sim_pg_rows reached;
+    bool good =
+        sim_pg_query(connection, "SELECT pg_catalog.current_database()", NULL, &reached, error);
+    const char *name = reached.count > 0 ? reached.values[0] : "";
+    if (good && strcmp(name, pq.PQdb(connection)) != 0) {
+        text_format(error,
+                    "a connection for `%s` arrives in `%s`. Connect to the server directly, or "
+                    "let the pooler pass on the names of databases",
+                    pq.PQdb(connection), name);
+        good = false;
+    }
+    sim_pg_rows_free(&reached);
+    return good;
+}
+
+bool sim_pg_begin(PGconn *connection, enum sim_pg_access access, struct text *error) {
+    return sim_pg_run(connection, error,
+                      "BEGIN %s; SET LOCAL statement_timeout = '%ds'; SET LOCAL jit = off;"
+                      "SET LOCAL DateStyle = ISO; SET LOCAL IntervalStyle = postgres;"
+                      "SET LOCAL TimeZone = UTC; SET LOCAL extra_float_digits = 3;"
+                      "SET LOCAL bytea_output = hex; SET LOCAL row_security = off;"
+                      "SET LOCAL check_function_bodies = off; SET LOCAL synchronous_commit = off;"
+                      "SET LOCAL idle_in_transaction_session_timeout = 0; %s",
+                      access == SIM_PG_WRITE ? "" : "ISOLATION LEVEL REPEATABLE READ READ ONLY",
+                      SIM_DB_TIMEOUT_S,
+                      pq.PQserverVersion(connection) >= WITH_TRANSACTION_TIMEOUT
+                          ? "SET LOCAL transaction_timeout = 0"
+                          : "") &&
+           (access == SIM_PG_READ_ANY || confirm(connection, error));
+}
+
+bool sim_pg_end(PGconn *connection, bool is_good, struct text *error) {
+    struct text ignored = {0};
+    if (is_good) {
+        return sim_pg_run(connection, error, "COMMIT");
+    }
+    sim_pg_run(connection, &ignored, "ROLLBACK");
+    text_free(&ignored);
+    return false;
 }
 
 void sim_pg_disconnect(PGconn *connection) { pq.PQfinish(connection); }
@@ -75,7 +157,7 @@ bool sim_pg_run(PGconn *connection, struct text *error, const char *format, ...)
     va_start(arguments, format);
     text_vformat(&sql, format, arguments);
     va_end(arguments);
-    PGresult *result = pq.PQexec(connection, text_terminate(&sql));
+    PGresult *result = execute(connection, text_terminate(&sql), error);
     text_free(&sql);
     return finish(connection, result, PGRES_COMMAND_OK, error);
 }

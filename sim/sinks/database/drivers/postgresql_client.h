@@ -15,8 +15,20 @@ struct sim_pg_rows {
 
 extern const struct sim_db_library sim_pg_library;
 
-PGconn *sim_pg_connect(const struct sim_db_url *url, const char *database, struct text *error);
-bool sim_pg_is_connected(const PGconn *connection);
+enum sim_pg_access {
+    SIM_PG_READ_ANY, /* wherever the database's name has led */
+    SIM_PG_READ,
+    SIM_PG_WRITE
+};
+
+/* Replaces `*connection`, which may be NULL, unless it is still open and for that database. */
+bool sim_pg_connect(PGconn **connection, const struct sim_db_url *url, const char *database,
+                    struct text *error);
+/* Begins a transaction with Waggle's settings, and confirms that it is in the database that the
+ * connection has asked for. A pooler keeps neither between transactions. */
+bool sim_pg_begin(PGconn *connection, enum sim_pg_access access, struct text *error);
+/* Follows each sim_pg_begin. Commits if `is_good`; otherwise rolls back and returns false. */
+bool sim_pg_end(PGconn *connection, bool is_good, struct text *error);
 void sim_pg_disconnect(PGconn *connection); /* NULL is allowed */
 bool sim_pg_run(PGconn *connection, struct text *error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

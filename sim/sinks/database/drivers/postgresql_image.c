@@ -34,11 +34,30 @@ static bool add_statements(struct sim_pg_image *image, PGconn *source, const cha
 }
 
 static bool add_all(struct sim_pg_image *image, PGconn *source, const char *const *queries,
-                    struct text *error) {
-    while (*queries != NULL && add_statements(image, source, *queries, NULL, error)) {
+                    const char *omitted, struct text *error) {
+    while (*queries != NULL && add_statements(image, source, *queries, omitted, error)) {
         queries++;
     }
     return *queries == NULL;
+}
+
+static bool add_sequence_values(struct sim_pg_image *image, PGconn *source, const char *omitted,
+                                struct text *error) {
+    struct sim_pg_rows queries;
+    bool good = sim_pg_query(source, sim_pg_sequence_queries, omitted, &queries, error);
+    for (size_t i = 0; good && i < queries.count; i++) {
+        good = add_statements(image, source, queries.values[i], NULL, error);
+    }
+    sim_pg_rows_free(&queries);
+    return good;
+}
+
+static bool is_among(const char *oid, text_view oids) {
+    bool is_found = false;
+    while (oids.len > 0 && !is_found) {
+        is_found = text_is(text_cut(&oids, ' '), oid);
+    }
+    return is_found;
 }
 
 static bool add_table(struct sim_pg_image *image, PGconn *source, const char *table,
@@ -56,21 +75,22 @@ static bool add_table(struct sim_pg_image *image, PGconn *source, const char *ta
 }
 
 static bool add_rows(struct sim_pg_image *image, PGconn *source, const char *without_rows,
-                     struct text *error) {
+                     const char *omitted, struct text *error) {
     struct sim_pg_rows tables;
     bool good = sim_pg_query(source, sim_pg_tables, without_rows, &tables, error);
     image->first_rows = image->count;
     for (size_t i = 0; good && i < tables.count; i++) {
         const char *const *table = sim_pg_row(&tables, i);
-        good = table[1][0] == 't' || add_table(image, source, table[0], error);
+        good = table[1][0] == 't' || is_among(table[2], text_of(omitted)) ||
+               add_table(image, source, table[0], error);
     }
     sim_pg_rows_free(&tables);
     return good;
 }
 
-static bool can_copy_all(PGconn *source, struct text *error) {
+static bool can_copy_all(PGconn *source, const char *omitted, struct text *error) {
     struct sim_pg_rows objects;
-    bool good = sim_pg_query(source, sim_pg_uncopyable, NULL, &objects, error);
+    bool good = sim_pg_query(source, sim_pg_uncopyable, omitted, &objects, error);
     if (objects.count > 0) {
         text_format(error, "Waggle cannot recreate the %s", objects.values[0]);
         good = false;
@@ -88,20 +108,16 @@ static bool take_options(struct sim_pg_image *image, PGconn *source, struct text
 }
 
 bool sim_pg_image_take(struct sim_pg_image *image, PGconn *source, const char *name,
-                       const char *without_rows, struct text *error) {
-    struct text ignored = {0};
+                       const char *without_rows, const char *omitted, struct text *error) {
     sim_pg_image_free(image);
-    bool good = sim_pg_run(source, error,
-                           "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;"
-                           "SET LOCAL search_path = ''") &&
-                can_copy_all(source, error) && take_options(image, source, error) &&
-                add_all(image, source, sim_pg_before_rows, error) &&
-                add_rows(image, source, without_rows, error) &&
-                add_all(image, source, sim_pg_after_rows, error) &&
-                add_statements(image, source, sim_pg_database_settings, name, error);
-    sim_pg_run(source, &ignored, "ROLLBACK");
-    text_free(&ignored);
-    return good;
+    return sim_pg_run(source, error, "SET LOCAL search_path = ''") &&
+           can_copy_all(source, omitted, error) && take_options(image, source, error) &&
+           add_all(image, source, sim_pg_before_rows, omitted, error) &&
+           add_rows(image, source, without_rows, omitted, error) &&
+           add_statements(image, source, sim_pg_large_objects, NULL, error) &&
+           add_sequence_values(image, source, omitted, error) &&
+           add_all(image, source, sim_pg_after_rows, omitted, error) &&
+           add_statements(image, source, sim_pg_database_settings, name, error);
 }
 
 void sim_pg_image_free(struct sim_pg_image *image) {
@@ -120,8 +136,11 @@ static bool perform(const struct sim_pg_step *step, PGconn *target, struct text 
     int len = (int)strcspn(step->sql, "(\n");
     error->len = 0;
     text_format(error, "`%.*s` failed: ", len < SHOWN ? len : SHOWN, step->sql);
-    return step->rows.len > 0 ? sim_pg_copy_in(target, step->sql, text_all(&step->rows), error)
-                              : sim_pg_run(target, error, "%s", step->sql);
+    bool good =
+        sim_pg_begin(target, SIM_PG_WRITE, error) &&
+        (step->rows.len > 0 ? sim_pg_copy_in(target, step->sql, text_all(&step->rows), error)
+                            : sim_pg_run(target, error, "%s", step->sql));
+    return sim_pg_end(target, good, error);
 }
 
 /* Performs the steps below `end` that are not done. Returns the first that fails, or `end`. */

@@ -13,9 +13,10 @@ struct sim_pg_image {
     size_t first_rows; /* the index of the first step after the tables */
 };
 
-/* For a database called `name`. `without_rows`: labels of tables, one on each line. */
+/* For a database called `name`. `without_rows`: labels of tables, one on each line. `omitted`:
+ * the OIDs of objects to leave out, separated by spaces. Needs an open transaction. */
 bool sim_pg_image_take(struct sim_pg_image *image, PGconn *source, const char *name,
-                       const char *without_rows, struct text *error);
+                       const char *without_rows, const char *omitted, struct text *error);
 /* Into a database that was created with its options. */
 bool sim_pg_image_load(const struct sim_pg_image *image, PGconn *target, struct text *error);
 void sim_pg_image_free(struct sim_pg_image *image);

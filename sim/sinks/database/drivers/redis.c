@@ -103,6 +103,39 @@ static void *connect_to(const struct sim_db_url *url, struct text *error) {
     return NULL;
 }
 
+/* A proxy may accept SELECT and ignore it. Before version 6.2, the connection is the one in the
+ * list whose last command is CLIENT. A server that has neither command has only database 0. */
+static bool is_in(const struct link *link, long number) {
+    redisReply *clients;
+    char selection[32];
+    bool is_found = false;
+    if (!ask(link, &clients, NULL, "CLIENT INFO") && !ask(link, &clients, NULL, "CLIENT LIST")) {
+        return number == 0;
+    }
+    size_t len = (size_t)snprintf(selection, sizeof selection, " db=%ld ", number);
+    for (text_view rest = {clients->str, clients->len}; rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        is_found |= memmem(line.ptr, line.len, selection, len) != NULL &&
+                    memmem(line.ptr, line.len, " cmd=client", strlen(" cmd=client")) != NULL;
+    }
+    hiredis.freeReplyObject(clients);
+    return is_found;
+}
+
+static bool enter(const struct link *link, long number, struct text *error) {
+    if (!ask(link, NULL, error, "SELECT %ld", number)) {
+        return false;
+    }
+    bool good = is_in(link, number);
+    if (!good) {
+        text_format(error,
+                    "CLIENT INFO does not confirm that the connection has reached database %ld. "
+                    "Connect to the server directly, with a user who may use that command",
+                    number);
+    }
+    return good;
+}
+
 /* --- keys as rows ----------------------------------------------------------------------------- */
 
 static text_view view_of(const redisReply *reply) { return (text_view){reply->str, reply->len}; }
@@ -192,7 +225,7 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
     struct link *link = self;
     struct text table = {0};
     redisReply *all;
-    if (!ask(link, NULL, error, "SELECT %s", database) ||
+    if (!enter(link, strtol(database, NULL, 10), error) ||
         (link->number != 0 && !ask(link, NULL, error, "SET " MARKER " %s", link->name)) ||
         !ask(link, &all, error, "EVAL %s 0", read_script)) {
         return false;
@@ -213,7 +246,12 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
 static bool empty(void *self, const char *database, const struct sim_db_names *tables,
                   struct text *error) {
     (void)tables;
-    return ask(self, NULL, error, "SELECT %s", database) && ask(self, NULL, error, "FLUSHDB");
+    return enter(self, strtol(database, NULL, 10), error) && ask(self, NULL, error, "FLUSHDB");
+}
+
+static bool may_share(void *self, struct text *error) {
+    const struct link *link = self;
+    return enter(link, strtol(link->url->database, NULL, 10), error);
 }
 
 /* --- the databases of runs -------------------------------------------------------------------- */
@@ -237,7 +275,7 @@ static bool is_alone(const struct link *link, int number, int own_claims) {
     char selection[32], claim[32];
     snprintf(selection, sizeof selection, " db=%d ", number);
     snprintf(claim, sizeof claim, "/waggle-db-%d ", number);
-    return count_in_clients(link, selection, NULL) == 1 &&
+    return is_in(link, number) && count_in_clients(link, selection, NULL) == 1 &&
            count_in_clients(link, claim, NULL) == own_claims;
 }
 
@@ -290,8 +328,7 @@ static bool create(void *self, const char *name, const struct sim_db_names *expo
         poll(NULL, 0, RETRY_MS + name[SIM_DB_NAME_BYTES - 2] % 16); /* so that rivals part */
     }
     snprintf(ret_database, SIM_DB_NAME_BYTES, "%d", link->number);
-    return ask(link, NULL, error, "SELECT %d", link->number) &&
-           ask(link, NULL, error, "SET " MARKER " %s", name);
+    return enter(link, link->number, error) && ask(link, NULL, error, "SET " MARKER " %s", name);
 }
 
 static bool list(void *self, struct sim_db_names *names, struct text *error) {
@@ -311,12 +348,16 @@ static bool is_claimed(void *self, const char *name) {
     return count_in_clients(self, name, NULL) != 0;
 }
 
+/* Other runs leave it alone for as long as the claim lasts. */
+static bool is_intact(void *self, const char *name) {
+    return count_in_clients(self, name, NULL) > 0;
+}
+
 /* An orphan that a client has selected meanwhile may hold that client's data, and stays. */
 static bool drop(void *self, const char *name, struct text *error) {
     struct link *link = self;
     if (link->number != 0 && strcmp(name, link->name) == 0) {
-        return ask(link, NULL, error, "SELECT %d", link->number) &&
-               ask(link, NULL, error, "FLUSHDB");
+        return enter(link, link->number, error) && ask(link, NULL, error, "FLUSHDB");
     }
     for (int number = 1; number < NUMBERS_MAX && ask(link, NULL, NULL, "SELECT %d", number);
          number++) {
@@ -351,10 +392,12 @@ const struct sim_db_driver sim_db_redis = {.library = &hiredis_library,
                                            .disconnect = disconnect,
                                            .read = read_all,
                                            .empty = empty,
+                                           .may_share = may_share,
                                            .create = create,
                                            .drop = drop,
                                            .list = list,
                                            .is_claimed = is_claimed,
                                            .starts_empty = true,
+                                           .is_intact = is_intact,
                                            .save = save,
                                            .restore = restore};

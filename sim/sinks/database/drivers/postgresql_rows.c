@@ -1,0 +1,98 @@
+/* See postgresql_rows.h. */
+#include "sim/sinks/database/drivers/postgresql_rows.h"
+
+#include "sim/sinks/database/drivers/postgresql_catalog.h"
+
+#include <stdlib.h>
+
+enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE }; /* of sim_pg_columns */
+
+/* From `\x` and pairs of digits. */
+static text_view decode_bytes(const char *hex, struct text *out) {
+    out->len = 0;
+    for (hex += 2; hex[0] != '\0' && hex[1] != '\0'; hex += 2) {
+        char byte = (char)strtol((char[]){hex[0], hex[1], 0}, NULL, 16);
+        text_put(out, (text_view){&byte, 1});
+    }
+    text_terminate(out);
+    return text_all(out);
+}
+
+static void pass_rows(const struct sim_pg_rows *rows, const struct sim_pg_rows *columns,
+                      size_t first, const struct sim_db_reader *reader) {
+    struct sim_db_cell *cells = sim_must_zeros(rows->width * sizeof *cells);
+    struct text *decoded = sim_must_zeros(rows->width * sizeof *decoded);
+    for (size_t i = 0; i < rows->count; i++) {
+        for (size_t k = 0; k < rows->width; k++) {
+            const char *const *column = sim_pg_row(columns, first + k);
+            const char *value = sim_pg_row(rows, i)[k];
+            cells[k] = (struct sim_db_cell){.name = column[COLUMN],
+                                            .is_key = column[IS_KEY][0] == 't',
+                                            .generated = column[GENERATED]};
+            if (value != NULL) {
+                cells[k].value = column[IS_BINARY][0] == 't' ? decode_bytes(value, &decoded[k])
+                                                             : text_of(value);
+            }
+        }
+        reader->row(reader->ctx, sim_pg_row(columns, first)[LABEL], cells, rows->width);
+    }
+    for (size_t k = 0; k < rows->width; k++) {
+        text_free(&decoded[k]);
+    }
+    free(decoded);
+    free(cells);
+}
+
+/* The table's columns are those from `first` to before `end`. */
+static bool read_table(PGconn *data, const struct sim_pg_rows *columns, size_t first, size_t end,
+                       const struct sim_db_reader *reader, struct text *error) {
+    struct text sql = {0};
+    struct sim_pg_rows rows;
+    text_format(&sql, "SELECT * FROM ONLY %s", sim_pg_row(columns, first)[NAME]);
+    if (reader->most_rows > 0) {
+        text_format(&sql, " LIMIT %u", reader->most_rows);
+    }
+    bool good = sim_pg_query(data, text_terminate(&sql), NULL, &rows, error);
+    if (good && rows.width != end - first) {
+        text_format(error, "%s was altered while it was read", sim_pg_row(columns, first)[NAME]);
+        good = false;
+    }
+    if (good) {
+        pass_rows(&rows, columns, first, reader);
+    }
+    sim_pg_rows_free(&rows);
+    text_free(&sql);
+    return good;
+}
+
+bool sim_pg_read(PGconn *data, const struct sim_db_reader *reader, struct text *error) {
+    struct sim_pg_rows columns;
+    bool good = sim_pg_query(data, sim_pg_columns, NULL, &columns, error);
+    for (size_t first = 0, end = 0; good && first < columns.count; first = end) {
+        const char *const *table = sim_pg_row(&columns, first);
+        while (end < columns.count && strcmp(sim_pg_row(&columns, end)[NAME], table[NAME]) == 0) {
+            end++;
+        }
+        bool is_readable = table[IS_READABLE] != NULL && table[IS_READABLE][0] == 't';
+        good = (reader->most_rows > 0 && !is_readable) ||
+               read_table(data, &columns, first, end, reader, error);
+    }
+    sim_pg_rows_free(&columns);
+    return good;
+}
+
+bool sim_pg_truncate(PGconn *data, const char *labels, struct text *error) {
+    struct sim_pg_rows tables;
+    struct text list = {0};
+    bool good = sim_pg_query(data, sim_pg_tables, labels, &tables, error);
+    for (size_t i = 0; i < tables.count; i++) {
+        if (sim_pg_row(&tables, i)[1][0] == 't') {
+            text_format(&list, "%sONLY %s", list.len > 0 ? ", " : "", sim_pg_row(&tables, i)[0]);
+        }
+    }
+    good = good &&
+           (list.len == 0 || sim_pg_run(data, error, "TRUNCATE %s CASCADE", text_terminate(&list)));
+    sim_pg_rows_free(&tables);
+    text_free(&list);
+    return good;
+}

@@ -19,9 +19,10 @@ enum { FIXED_LINES = 3, LINE_WIDTH = 80 };
 /* In a shared database, `clear` takes the place of this. */
 bool sim_sink_reset_database(const struct sim_subject *subject, char *message, size_t size) {
     struct text error = {0};
-    bool good = subject->hosted->database == NULL ||
-                (sim_shares_database(subject->options) && subject->options->clear != NULL) ||
-                sim_database_reset(subject->hosted->database, &error);
+    struct sim_database *database = subject->hosted->database;
+    bool good = database == NULL ||
+                (sim_database_is_shared(database) && subject->options->clear != NULL) ||
+                sim_database_reset(database, &error);
     if (!good) {
         snprintf(message, size, "exporter \"%s\": cannot empty sink.database: %s",
                  subject->options->id, text_terminate(&error));
@@ -117,7 +118,7 @@ static bool names_file_in(const char *command, const char *folder) {
  * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
 static bool may_have_leftovers(const struct sim_subject *subject, const char *command) {
     bool has_new_database =
-        subject->options->database != NULL && !sim_shares_database(subject->options);
+        subject->options->database != NULL && !sim_database_is_shared(subject->hosted->database);
     return command != NULL && !has_new_database && strstr(command, SIM_RUN_ID) == NULL &&
            !names_file_in(command, SIM_RUN_FOLDER) && !names_file_in(command, "WAGGLE_RUN_FOLDER");
 }

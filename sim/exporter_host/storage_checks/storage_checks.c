@@ -11,6 +11,7 @@
 #include "sim/exporter_host/storage_checks/state_check.h"
 #include "sim/judges/stored.h"
 #include "sim/os/scratch.h"
+#include "sim/sinks/database/database.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
@@ -84,7 +85,8 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
         return true;
     }
     for (const struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
-        if ((sim_shares_database(s->options) && !sim_sink_reset_database(s, message, size)) ||
+        if ((sim_database_is_shared(s->hosted->database) &&
+             !sim_sink_reset_database(s, message, size)) ||
             !sim_sink_clear(s, s->run, message, size) ||
             !sim_sink_is_empty_for_run(s, message, size)) {
             return false;

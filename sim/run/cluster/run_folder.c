@@ -1,6 +1,7 @@
 /* Makes, empties and removes real folders. None of it can be seen in a run but by exporters. */
 #include "sim/run/cluster/run_folder.h"
 
+#include "sim/exporter_host/sink_access/database_consent.h"
 #include "sim/exporter_host/storage_checks/sink_lock.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/scratch.h"
@@ -93,11 +94,9 @@ static bool open_databases(struct sim_run_folder *folder, const struct sim_scena
     folder->databases = sim_must_zeros(folder->database_count * sizeof(struct sim_database *));
     for (uint32_t i = 0; i < scenario->exporter_count && !folder->lacks_database; i++) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
-        struct sim_database_options options = {e->database, sim_shares_database(e), e->id,
-                                               scenario->secrets};
         struct text error = {0};
         if (e->database != NULL &&
-            (folder->databases[i] = sim_database_open(&options, &error)) == NULL) {
+            (folder->databases[i] = sim_database_open_for(e, scenario->secrets, &error)) == NULL) {
             sim_secrets_mask_text(scenario->secrets, text_terminate(&error));
             snprintf(message, size, "exporter \"%s\": sink.database: %s", e->id, error.ptr);
             folder->lacks_database = true;

@@ -33,7 +33,7 @@ enum sim_storage_kind {
 };
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter);
 
-/* Whether the user lets all runs use the database that `sink.database` names. */
+/* Whether all runs may have to use the database that `sink.database` names. */
 bool sim_shares_database(const struct sim_exporter_options *exporter);
 /* Whether `value`, which may be NULL, is one of SIM_IMPLIED_*. */
 bool sim_is_implied(const char *value);

@@ -1,0 +1,109 @@
+/* See database_consent.h. A `clear` may empty the database, or only a folder or a second sink. It
+ * therefore counts as consent only if no copy can serve, and if it connects to the server. */
+#include "sim/exporter_host/sink_access/database_consent.h"
+
+#include "sim/exporter_host/sink_access/database_guard.h"
+#include "sim/exporter_host/sink_access/sink_command.h"
+#include "sim/os/real_time.h"
+#include "sim/os/secrets/environment.h"
+#include "sim/sinks/database/driver.h"
+#include "sim/sinks/file_faults/tracer.h"
+#include "sim/world/spec/storage.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define NO_FILES "/proc/self/ns" /* a folder for the tracer in which nothing can be written */
+enum { POLL_MS = 50 };
+
+struct observation {
+    struct sim_db_url url;
+    bool has_connected;
+};
+
+static bool note_connection(void *self, const struct sockaddr_storage *address) {
+    struct observation *seen = self;
+    seen->has_connected |= sim_database_is_address_of(&seen->url, address);
+    return false;
+}
+
+static void follow(struct sim_tracer *tracer, pid_t pid) {
+    int64_t deadline = cli_monotonic_ns() + SIM_SINK_COMMAND_LIMIT_S * 1000 * WG_MS;
+    struct sim_file_stop stop;
+    while (!sim_child_is_dead(pid) && cli_monotonic_ns() < deadline) {
+        poll(&(struct pollfd){tracer->fd, POLLIN, 0}, 1, tracer->has_more ? 0 : POLL_MS);
+        while (sim_tracer_next(tracer, &stop)) {
+            sim_tracer_release(tracer, &stop, 0, false);
+        }
+    }
+    sim_tracer_end(tracer, pid);
+}
+
+/* If the command fails, the run will report that. */
+static void observe_clear(const struct sim_exporter_options *exporter, struct observation *seen) {
+    struct sim_tracer tracer;
+    char *script = sim_env_expand(exporter->clear, SIM_ENV_SHELL);
+    int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    struct sim_child_options shell = {.program = "sh",
+                                      .argv = (const char *const[]){"sh", "-c", script, NULL},
+                                      .extra = -1,
+                                      .out = nowhere,
+                                      .err = nowhere,
+                                      .place = exporter->place};
+    sim_tracer_init(&tracer, NO_FILES);
+    tracer.forbids = note_connection;
+    tracer.ctx = seen;
+    pid_t pid = sim_tracer_start(&tracer, shell, seen);
+    if (pid > 0) {
+        follow(&tracer, pid);
+    }
+    sim_tracer_done(&tracer);
+    if (nowhere >= 0) {
+        close(nowhere);
+    }
+    free(script);
+}
+
+static bool reads_original(const char *command) {
+    return !sim_is_implied(command) && !sim_names_run(command);
+}
+
+static struct sim_database *open_copy(const struct sim_exporter_options *exporter,
+                                      const struct sim_database_options *options,
+                                      struct text *error) {
+    if (reads_original(exporter->contents) || reads_original(exporter->state)) {
+        text_add(error, "to read a copy, sink.contents and sink.state must use " SIM_SINK_DATABASE
+                        ". " SIM_DB_ASK_FOR_CONSENT);
+        return NULL;
+    }
+    if (exporter->untraced != 0) {
+        text_add(error, "a copy needs tracing. " SIM_DB_ASK_FOR_CONSENT);
+        return NULL;
+    }
+    return sim_database_open(options, error);
+}
+
+struct sim_database *sim_database_open_for(const struct sim_exporter_options *exporter,
+                                           const struct sim_secrets *secrets, struct text *error) {
+    struct sim_database_options options = {exporter->database, exporter->disposable != 0,
+                                           exporter->id, secrets};
+    struct observation seen = {0};
+    struct sim_database *database = NULL;
+    size_t before = error->len;
+    if (options.is_shared || !sim_shares_database(exporter)) {
+        return sim_database_open(&options, error);
+    }
+    if (sim_database_resolve(exporter->database, &seen.url, error)) {
+        observe_clear(exporter, &seen); /* first, so that a copy has its effects */
+        database = open_copy(exporter, &options, error);
+    }
+    if (database == NULL && seen.has_connected) {
+        error->len = before;
+        options.is_shared = true;
+        database = sim_database_open(&options, error);
+    }
+    sim_db_url_free(&seen.url);
+    return database;
+}

@@ -181,13 +181,6 @@ def records_from_while_it_was_disabled_are_not_required_after_later_ones():
 
 
 @case
-def redis_commands_for_other_databases_stop_the_run():
-    for command in (["SWAPDB", "0", "15"], ["EVAL", "redis.call( 'flushall')", "0"]):
-        run(exporter(redis().url, first=command)).refuses(2, "can reach other databases")
-    assert redis().is_as_before()
-
-
-@case
 def a_lost_record_is_found_and_replayed_without_the_server():
     for server in (postgres(), redis()):
         mine = exporter("${env.DATABASE}", defect="loses-one")

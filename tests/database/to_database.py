@@ -7,11 +7,13 @@ If the database is behind, as after a failover, it requests a replay. Args:
   later     { url, run, file }: all runs but the first, which it notes in the file, use that URL
   eager     it connects when it is configured
   layout    records (default); latest: only the last record of each key; counts: only numbers
-  first     Redis: a command that it sends after each login
+  first     a statement or a command that it sends after each login
+  second    Redis: a further command; PostgreSQL: a further database that it connects to
+  through   PostgreSQL: a function that executes its writes
   ignores   a record type that it does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
-            first-once: it sends `first` only on its first connection"""
+            first-once: it sends `first` only on its first connection; swallows-deadlocks"""
 
 import contextlib
 import json
@@ -62,18 +64,25 @@ class Postgres(Client):
         self.password = unquote(url.password or "")
         self.send(b"", f"\0\3\0\0user\0{url.username}\0database\0{url.path[1:]}\0")
         self.receive()
+        if "first" in args:
+            self.query(args["first"])
+        if "second" in args:
+            Postgres(url._replace(path="/" + args["second"]), {}).close()
         self.query(SCHEMA)
 
     def send(self, kind: bytes, text: str) -> None:
         body = text.encode() + b"\0"
         self.socket.sendall(kind + (len(body) + 4).to_bytes(4, "big") + body)
 
+    def swallows(self, error: bytes) -> bool:
+        return self.args.get("defect") == "swallows-deadlocks" and b"C40P01" in error
+
     def receive(self) -> bytes:
         """The first value of the last row."""
         value = b""
         while (head := self.read(5))[:1] != b"Z":
             body = self.read(int.from_bytes(head[1:], "big") - 4)
-            if head[:1] == b"E":
+            if head[:1] == b"E" and not self.swallows(body):
                 raise ConnectionError(body)
             if head[:1] == b"R" and body == b"\0\0\0\3":
                 self.send(b"p", self.password)
@@ -111,7 +120,9 @@ class Postgres(Client):
             f"INSERT INTO exporter_position AS old VALUES ({partition}, {position}) ON CONFLICT "
             "(partition_id) DO UPDATE SET position = greatest(old.position, excluded.position)"
         )
-        self.query(";".join([*map(self.statement, records), progress]))
+        sql = ";".join([*map(self.statement, records), progress])
+        function = self.args.get("through")
+        self.query(f"SELECT {function}({quote(sql)})" if function else sql)
 
     def purge(self) -> None:
         self.query("TRUNCATE records, latest, counts, exporter_position CASCADE")
@@ -121,9 +132,11 @@ class Redis(Client):
     def __init__(self, url: ParseResult, args: Json) -> None:
         super().__init__(url, args)
         if url.password:
-            self.ask(["AUTH", unquote(url.password)])
+            self.ask(["AUTH", *filter(None, [url.username]), unquote(url.password)])
         if "first" in args:
             self.ask(args.pop("first") if args.get("defect") == "first-once" else args["first"])
+        if "second" in args:
+            self.ask(args["second"])
 
     def reply(self) -> bytes:
         line = self.input.readline()

@@ -133,6 +133,26 @@ def postgres_tls() -> tuple[str, ...]:
 
 
 @functools.cache
+def pgbouncer(server: Server, target: str = "") -> Server:
+    """It pools transactions for all databases. `target` may add settings such as `dbname=NAME`."""
+    program = shutil.which("pgbouncer") or shutil.which("/usr/sbin/pgbouncer")
+    if program is None:
+        raise SkipTest("tool: PgBouncer is missing")
+    folder = _new_folder()
+
+    def command(port: int) -> list[str]:
+        (folder / "ini").write_text(
+            f"[databases]\n* = host={HOST} port={server.port} user=postgres {target}\n"
+            f"[pgbouncer]\nlisten_addr = {HOST}\nlisten_port = {port}\nunix_socket_dir =\n"
+            "auth_type = any\npool_mode = transaction\n"
+        )
+        return [program, "ini"]
+
+    port = _start(folder, command, "process up")
+    return Server(port, tuple(str(port) if x == str(server.port) else x for x in server.client))
+
+
+@functools.cache
 def redis() -> Server:
     """It also listens on ::1 if the machine has IPv6. Example: `redis().query("GET", "key")`."""
     if shutil.which("redis-server") is None or shutil.which("redis-cli") is None:

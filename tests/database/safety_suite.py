@@ -1,0 +1,268 @@
+#!/usr/bin/env python3
+"""Whatever the exporter and the set-up, other data in PostgreSQL and Redis stays as it is."""
+
+import contextlib
+import copy
+import hashlib
+import itertools
+import json
+import re
+import shlex
+
+from database_suite import (  # type: ignore
+    HERE,
+    card_of,
+    exporter,
+    harness,
+    postgres,
+    redis,
+    run,
+    scenario,
+    sink_servers,
+    statements,
+    stuck_waggle,
+    verified,
+    wait_until,
+)
+
+# isort: split
+import redis_client  # type: ignore
+
+harness.CASES.clear()  # those of the imported suite
+case = harness.case
+NAMES = (f"orders{number}" for number in itertools.count())
+SETTINGS = "SELECT name, setting FROM pg_settings UNION SELECT name, setting FROM pg_file_settings"
+RECORDS = """CREATE TABLE records (partition_id int, position bigint, body text, trace text,
+    PRIMARY KEY (partition_id, position))"""
+REACHES = "may reach other databases"
+
+
+def postgres_data(*poolers):
+    """All roles and databases, and the settings that the next client gets on each way."""
+    server = postgres().server
+    login = ["-h", sink_servers.HOST, "-p", server.port, "-U", "postgres"]
+    dump = statements(harness.must(sink_servers.postgres_program("pg_dumpall"), *login))
+    ways = itertools.product((server, *poolers), ("shop", "postgres"))
+    return dump + [way.query(SETTINGS + " ORDER BY 1, 2", "-d", name) for way, name in ways]
+
+
+def redis_data():
+    query = redis().server.query
+    digests = """local all = {} for db = 0, 15 do redis.call('SELECT', db)
+        for _, key in ipairs(redis.call('KEYS', '*')) do
+        all[#all + 1] = db .. key .. redis.sha1hex(redis.call('DUMP', key)) end end return all"""
+    settings = query("CONFIG", "GET", "*").split("\n")
+    pairs = sorted(zip(settings[::2], settings[1::2], strict=False))
+    keys = sorted(query("EVAL", digests, "0").split())
+    return [*keys, *pairs, query("ACL", "LIST"), query("FUNCTION", "LIST")]
+
+
+@contextlib.contextmanager
+def unchanged(data, *arguments):
+    before = data(*arguments)
+    yield
+    after = data(*arguments)
+    checksums = {hashlib.sha256(repr(one).encode()).digest() for one in (before, after)}
+    assert len(checksums) == 1, set(before) ^ set(after)
+
+
+@contextlib.contextmanager
+def database(*definitions, user="postgres"):
+    """Gives the URL and the name of a further database of the user."""
+    name = next(NAMES)
+    postgres().server.query(f"CREATE DATABASE {name}")
+    postgres().sql(";".join(definitions).replace("NAME", name), name)
+    yield f"postgresql://{user}@{postgres().server.address}/{name}", name
+    postgres().server.query(f"DROP DATABASE {name} WITH (FORCE)")
+
+
+def behind(pooler, name="shop"):
+    return f"postgresql://postgres@{pooler.address}/{name}"
+
+
+def from_manual(start):
+    manual = (HERE.parents[1] / "docs" / "reference" / "databases.md").read_text()
+    return re.search(rf"```\w+\n({start}.*?)```", manual, re.S)[1]
+
+
+@case
+def postgres_statements_for_the_server_stop_the_run():
+    with unchanged(postgres_data):
+        verified(run(exporter(postgres().url, first="ALTER DATABASE ${sink.database} SET jit=0")))
+        for sql in (
+            "DROP DATABASE shop",
+            "ALTER SYSTEM SET work_mem = '1MB'",
+            "DO $$BEGIN EXECUTE 'CREATE ROLE intruder'; END$$",
+        ):
+            run(exporter(postgres().url, first=sql)).refuses(2, REACHES, "sink.proxy")
+
+
+@case
+def pgbouncer_keeps_no_settings_and_no_orphans():
+    pooler = sink_servers.pgbouncer(postgres().server)
+    pooled = copy.copy(postgres())
+    pooled.url = behind(pooler)
+    with unchanged(postgres_data, pooler), stuck_waggle(pooled) as (_, living):
+        with stuck_waggle(pooled) as (victim, orphan):
+            victim.kill()
+        claims = f"SELECT count(*) FROM pg_stat_activity WHERE application_name = '{orphan}'"
+        wait_until(lambda: postgres().server.query(claims) == "0\n")
+        verified(run(exporter(pooled.url)))
+        assert pooled.created() == {living}
+
+
+@case
+def pgbouncer_that_leads_to_one_database_is_rejected():
+    pooler = sink_servers.pgbouncer(postgres().server, "dbname=shop")
+    with unchanged(postgres_data, pooler):
+        for mine in (
+            exporter(behind(pooler)),
+            exporter(behind(pooler, "scratch"), {"disposable": True}),
+            exporter(postgres().url, {"proxy": pooler.address}),
+        ):
+            run(mine).refuses(2, "arrives in `shop`")
+
+
+@case
+def objects_that_reach_other_data_are_left_out():
+    link = f"'host={sink_servers.HOST} port={postgres().server.port} user=postgres dbname=NAME'"
+    definitions = f"""CREATE EXTENSION dblink; CREATE EXTENSION postgres_fdw;
+        CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw;
+        CREATE FOREIGN TABLE remote (n int) SERVER far; CREATE VIEW report AS TABLE remote;
+        CREATE TABLE audit (n int); CREATE TABLE audited (n serial PRIMARY KEY);
+        CREATE TABLE child (n int REFERENCES audited);
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS
+        $$BEGIN PERFORM dblink_exec({link}, 'INSERT INTO audit VALUES (1)'); RETURN new; END$$;
+        CREATE TRIGGER noting AFTER INSERT ON audited FOR EACH ROW EXECUTE FUNCTION note()"""
+    for needs_template in ("", "CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)"):
+        with database(definitions, needs_template) as (url, _), unchanged(postgres_data):
+            done = verified(run(exporter(url, first="TABLE child")))
+            assert "the copy lacks the view public.report" in done.errors, done.errors
+            for sql in ("INSERT INTO audited VALUES (1)", "TABLE report"):
+                run(exporter(url, first=sql)).refuses(2, "needs what the copy lacks")
+            run(exporter(url, {"disposable": True})).refuses(2, "may reach other data")
+
+
+@case
+def objects_that_the_role_cannot_use_are_left_out():
+    definitions = """CREATE ROLE guest LOGIN CREATEDB; CREATE EXTENSION pg_stat_statements;
+        CREATE SCHEMA hidden; CREATE TABLE hidden.pay (id serial); CREATE TABLE private (id serial);
+        CREATE SEQUENCE numbers"""
+    with database(definitions, user="guest") as (url, _):
+        done = verified(run(exporter(url)))
+        for note in ("schema hidden", "table private", "extension pg_stat_statements"):
+            assert f"the copy lacks the {note}, which the role" in done.errors, done.errors
+        run(exporter(url, first="TABLE hidden.pay")).refuses(2, "the schema hidden")
+
+
+@case
+def sequences_and_large_objects_keep_their_values():
+    definitions = """CREATE SEQUENCE restarted; ALTER SEQUENCE restarted RESTART WITH 100000;
+        CREATE SEQUENCE used; SELECT setval('used', 7); SELECT lo_from_bytea(50000, 'a')"""
+    out = harness.new_folder() / "values"
+    query = "SELECT nextval('restarted'), nextval('used'), lo_get(50000)"
+    look = shlex.join([*postgres().psql("NAME"), query]).replace("NAME", "${sink.database}")
+    with database(definitions) as (url, name), postgres().visitor(name):
+        verified(run(exporter(url, {"clear": f"{look} > {shlex.quote(str(out))}"})))
+    assert out.read_text() == "100000 8 \\x61\n"
+
+
+@case
+def consent_covers_only_the_schemas_and_the_database_of_the_url():
+    consent = {"disposable": True}
+    with database("CREATE TABLE theirs AS SELECT 1") as (url, _):
+        with unchanged(postgres_data):
+            for query in ("?currentSchema=test", "?options=-csearch_path%3Dtest"):
+                run(exporter(url + query, consent)).refuses(2, "does not name the schema `public`")
+        verified(run(exporter(url + "?currentSchema=public", consent)))
+    with unchanged(redis_data):
+        verified(run(exporter(redis().url + "?db=3", consent)))
+        redis().server.query("-n", "3", "FLUSHDB")
+
+
+@case
+def only_a_clear_that_reaches_the_server_can_be_consent():
+    definitions = "CREATE ROLE plain LOGIN; ALTER DATABASE NAME OWNER TO plain; SET ROLE plain"
+    with database(definitions, RECORDS) as (url, name):
+        without_copy = url.replace("postgres@", "plain@")
+        listing = shlex.join([*postgres().psql(name), "SELECT partition_id, position FROM records"])
+        emptying = "TRUNCATE records; DROP TABLE IF EXISTS exporter_position"
+        related = {"clear": shlex.join([*postgres().psql(name), emptying])}
+        unrelated = {"clear": "rm -f spool.txt"}
+        with unchanged(postgres_data):
+            verified(run(exporter(url, unrelated)))
+            verified(run(exporter(url, related)))
+            run(exporter(without_copy, unrelated)).refuses(2, "sink.disposable")
+            run(exporter(url, unrelated | {"contents": listing})).refuses(2, "sink.disposable")
+        verified(run(exporter(without_copy, related)))
+        verified(run(exporter(url, related | {"contents": listing})))
+
+
+@case
+def the_set_up_is_no_fault_of_the_exporter():
+    drop = shlex.join([*postgres().server.client, "DROP DATABASE ${sink.database} WITH (FORCE)"])
+    run(exporter(postgres().url, {"clear": drop})).refuses(2, "removed by another client")
+    run(exporter(postgres().url, second="customers")).refuses(2, "uses a second database")
+
+
+@case
+def redis_commands_for_the_server_stop_the_run():
+    library = "#!lua name=mine\nredis.register_function('f', function() end)"
+    with unchanged(redis_data):
+        for command in (
+            ["SWAPDB", "0", "15"],
+            ["COPY", "waggle:owner", "session", "DB", "0", "REPLACE"],
+            ["CONFIG", "SET", "maxmemory-policy", "allkeys-lru"],
+            ["ACL", "SETUSER", "intruder"],
+            ["FUNCTION", "LOAD", library],
+            ["EVAL", "redis.call( 'flushall')", "0"],
+            ["EVAL", "redis.call(ARGV[1])", "0", "FLUSHALL"],
+        ):
+            run(exporter(redis().url, first=command)).refuses(2, REACHES)
+
+
+@case
+def redis_runs_only_the_scripts_that_the_proxy_has_seen():
+    harmless, harmful = "return redis.call('GET', KEYS[1])", "redis.call('FLUSHALL')"
+    known, cached = (redis().server.query("SCRIPT", "LOAD", x).strip() for x in (harmless, harmful))
+    load = ["SCRIPT", "LOAD", harmless]
+    with unchanged(redis_data):
+        verified(run(exporter(redis().url, first=load, second=["EVALSHA", known, "1", "k"])))
+        done = run(exporter(redis().url, first=load, second=["EVALSHA", cached, "0"]))
+        assert "NOSCRIPT" in json.dumps(done.result), done
+
+
+@case
+def redis_subscribers_get_no_simulated_records():
+    address = (sink_servers.HOST, redis().server.port)
+    with contextlib.closing(redis_client.Connection(address)) as subscriber:
+        for channel in ("zeebe", "waggle:zeebe"):
+            subscriber.exchange(redis_client.command("SUBSCRIBE", channel))
+        verified(run(exporter(redis().url, first=["PUBLISH", "zeebe", "record"])))
+        assert subscriber.read() == ["message", "waggle:zeebe", "record"]
+
+
+@case
+def the_restricted_accounts_of_the_manual_work():
+    postgres().sql(from_manual("CREATE ROLE"))
+    redis().server.query(*from_manual("ACL SETUSER").split())
+    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"))))
+    verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
+
+
+@case
+def a_write_through_a_function_meets_the_faults_of_writes():
+    put = """CREATE FUNCTION put(sql text) RETURNS void LANGUAGE plpgsql
+        AS 'BEGIN EXECUTE sql; END'"""
+    deadlock = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
+    with database(put) as (url, _):
+        run(exporter(url, through="put"), deadlock).survives("db.error", 1)
+        faulty = exporter(url, through="put", replays=False, defect="swallows-deadlocks")
+        run(faulty, deadlock).finds("ack-soundness")
+        options = ["--require-complete", "--only", "db-failover"]
+        card = card_of(scenario(exporter(url, through="put")), *options)
+        assert card.returncode == 0 and re.search(r"passed +db-failover", card.stdout), card.stdout
+
+
+if __name__ == "__main__":
+    harness.main()

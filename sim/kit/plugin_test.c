@@ -18,10 +18,12 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #define CARD_FILE "card.html"
+#define SUMMARY_FILE "card-summary.txt"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -193,6 +195,10 @@ static void put_junit(const struct kit_test *test, FILE *out) {
 
 static void put_html(const struct kit_test *test, FILE *out) { kit_card_html(&test->card, out); }
 
+static void put_summary(const struct kit_test *test, FILE *out) {
+    kit_card_print_end(&test->card, out);
+}
+
 static int write_report(const struct kit_test *test, const char *path,
                         void (*put)(const struct kit_test *test, FILE *out)) {
     FILE *out = fopen(path, "w");
@@ -240,6 +246,13 @@ static int exit_of(const struct kit_test *test) {
     return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
+static int write_card(const struct kit_test *test, const char *html) {
+    char summary[PATH_MAX];
+    cli_bench_path(test->bench, SUMMARY_FILE, summary);
+    int status = write_report(test, html, put_html);
+    return cli_worse(status, write_report(test, summary, put_summary));
+}
+
 static int report(struct kit_test *test) {
     struct cli_bench *bench = test->bench;
     char path[PATH_MAX];
@@ -248,8 +261,13 @@ static int report(struct kit_test *test) {
     if (test->card.count > 0) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
+    if (bench->stopped != 0 && bench->coverage.is_wanted) {
+        struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
+        early.card.coverage = &(struct kit_coverage){0};
+        write_card(&early, html);
+    }
     kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
-    int status = cli_worse(exit_of(test), write_report(test, html, put_html));
+    int status = cli_worse(exit_of(test), write_card(test, html));
     fprintf(stderr, "waggle: the report card in HTML: %s\n", html);
     kit_output_summary(bench, &test->card);
     status = misses_required_handlers(bench) ? cli_worse(status, CLI_FAILED) : status;
@@ -262,12 +280,32 @@ static int report(struct kit_test *test) {
 static void remove_old_card(const struct cli_bench *bench) {
     static const char *const names[] = {CARD_FILE, "lcov.info", "jacoco.exec"};
     char path[PATH_MAX];
+    cli_bench_path(bench, SUMMARY_FILE, path);
+    remove(path);
     for (size_t i = 0; i < KIT_COUNT(names); i++) {
         cli_bench_path(bench, names[i], path);
         if (remove(path) != 0 || !bench->coverage.is_wanted) {
             return;
         }
     }
+}
+
+static volatile sig_atomic_t *volatile stopped; /* of the card that is running, or NULL */
+
+static void note_termination(int number) {
+    (void)number;
+    if (stopped != NULL && *stopped == 0) {
+        *stopped = CLI_TERMINATED;
+    }
+}
+
+/* A build tool that is terminated closes our output, and its end causes another SIGTERM
+ * (launcher.h). Neither may end the command before it has written the card and cleaned up. */
+static void outlast_launcher(struct cli_bench *bench) {
+    struct sigaction note = {.sa_handler = note_termination, .sa_flags = SA_RESTART};
+    stopped = &bench->stopped;
+    sigaction(SIGTERM, &note, NULL);
+    signal(SIGPIPE, SIG_IGN);
 }
 
 int cli_plugin_test(struct cli_bench *bench) {
@@ -287,6 +325,7 @@ int cli_plugin_test(struct cli_bench *bench) {
     fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n", bench->folder);
     remove_old_card(bench);
     cli_progress_start(&test.progress, 0, false);
+    outlast_launcher(bench);
     run_cases(&test);
     bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
     int status = is_broken ? bench->stopped : report(&test);
@@ -298,5 +337,6 @@ int cli_plugin_test(struct cli_bench *bench) {
     text_free(&test.card.left_out);
     free(test.bypass);
     close(test.messages);
+    stopped = NULL;
     return status;
 }

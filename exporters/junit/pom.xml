@@ -10,7 +10,8 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
+    <!-- Waggle needs 21. On 17, the library must load in order to say so. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <output>${project.basedir}/../../build/junit</output>
   </properties>

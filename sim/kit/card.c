@@ -271,6 +271,8 @@ json_t *kit_mark_json(const struct kit_mark *mark) {
                                               kit_mark_violation(mark)->invariant, "advice",
                                               mark->remedy, "fault_hits", wg_hits_to_json(run),
                                               "logged", logged_json(run)));
+        json_object_set_new(one, "headline",
+                            wg_json_text(wg_failure_sentence(run, kit_mark_violation(mark)).text));
     } else if (mark->verdict == WG_SKIPPED) {
         json_object_update_new(
             one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));

@@ -1,18 +1,33 @@
 #!/usr/bin/env python3
 """waggle-junit with Maven and Gradle. The suite installs it into the local Maven repository."""
 
+import json
 import os
 import re
 import shlex
 import shutil
 import subprocess
+import time
 from pathlib import Path
 from unittest import SkipTest
 
-from junit_projects import HERE, VERSION, Cards, Maven, install, outcomes, replace, template, waggle
+from junit_projects import (
+    HERE,
+    LIBRARY,
+    REPOSITORY,
+    VERSION,
+    Cards,
+    Maven,
+    install,
+    outcomes,
+    replace,
+    template,
+    waggle,
+)
 
 # isort: split
 import harness  # type: ignore
+import manual_pages  # type: ignore
 import sink_servers  # type: ignore
 from java_tools import jdk  # type: ignore
 
@@ -38,10 +53,10 @@ def the_template_passes_the_quick_card():
 
 
 @case
-def a_failure_has_its_name_and_is_printed_once():
+def a_failure_has_its_name_and_its_details_are_printed_at_once():
     folder = without_sync()
     run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss")
-    assert run.code == 1 and run.printed.count("advice:") == 1, run.printed[-3000:]
+    assert run.code == 1 and re.search("(?s)advice:.*tested with Zeebe", run.printed), run.printed
     assert "ReportCardTest.power-loss Exporter mine" in run.printed, run.printed[-3000:]
     assert (run.tests["restart"], run.tests["power-loss"]) == ("passed", "failure"), run.tests
     run = Maven(folder, "test", "-Dwaggle.options=--only no-such-case")
@@ -57,12 +72,70 @@ def a_case_that_was_not_tested_is_skipped():
     assert run.tests["kill"] == "skipped" and "the sink is not visible" in run.printed, run.tests
 
 
+@case
+def the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
+    home, commands = harness.new_folder(), harness.new_folder()
+    (home / ".m2").mkdir()
+    (home / ".m2/repository").symlink_to(REPOSITORY)
+    (commands / "waggle").write_text(f'#!/bin/sh\nexec "{jdk()}/bin/java" -jar "{LIBRARY}" "$@"\n')
+    (commands / "waggle").chmod(0o755)
+    variables = os.environ | install() | {"HOME": str(home)}
+    variables["PATH"] = f"{commands}:{variables['PATH']}"
+    clean = {name: variables[name] for name in variables if not re.match("WAGGLE|XDG", name)}
+    page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
+    page = page.replace("5432", str(sink_servers.postgres().port))
+    folder = harness.new_folder()
+    assert manual_pages.follow(page, folder, clean, lambda line: "whole" not in line) == 4
+    assert (home / ".cache/waggle/java-host/host.jar").exists()
+    card = folder / "target/waggle/example.ReportCardTest.card"
+    assert covered_files(card) == ["MyExporter", "Store"]
+
+
+@case
+def a_build_under_timeout_leaves_the_card_of_the_finished_cases():
+    folder = template()
+    command = ["timeout", "20m", "mvn", "-B", "test", "-Dwaggle.whole=true"]
+    options = {"cwd": folder, "env": os.environ | install(), "stdout": subprocess.PIPE}
+    with subprocess.Popen(command, **options) as build:
+        assert any(re.match(b"passed +steady", line) for line in build.stdout)
+        build.terminate()  # `timeout` then does what it does at its limit
+    card = folder / "target/waggle/example.ReportCardTest.card"
+    summary, deadline = card / "card-summary.txt", time.monotonic() + 120
+    while not (summary.exists() and "never ran" in summary.read_text()):
+        assert time.monotonic() < deadline, list(card.iterdir())
+        time.sleep(0.1)
+    assert re.search(r"(?s); not run\n.*\n[1-9]\d* passed, 0 failed", summary.read_text())
+    assert "steady" in (card / "card.html").read_text()
+
+
+@case
+def a_sink_that_was_not_checked_fails_the_build_also_with_one_test():
+    cards, only = Cards(), "--only steady,close-without-open"
+    url = f"postgresql://{sink_servers.postgres().address}/postgres"
+    cards.run("passwords", only, URL=url)
+    cards.expect(1, "skipped passed failure", "The sink was not checked (exit code 4)")
+    alone = cards.number_of("passwords", "close-without-open")
+    cards.run("passwords", only, number=alone, URL=url).expect(1, "failure", "(exit code 4)")
+
+
 def wrapped_program(script):
     """A stand-in for Waggle. The script calls the real one as "$real"."""
     path = harness.new_folder() / "waggle"
     path.write_text(f"#!/bin/sh\nreal={shlex.quote(harness.WAGGLE)}\n{script}\n")
     path.chmod(0o755)
     return str(path)
+
+
+@case
+def verdicts_come_from_the_fields_of_the_stream():
+    text = 'passed     kill "caf\x01e" \\u0041 $1 {[:,' + "\\" * 20000 + "\n"
+    failed = {"type": "case", "name": "kill", "verdict": "failed", "happened": "a loss"}
+    events = [{"type": "new"}, failed | {"hits": [{"verdict": "passed"}], "text": text}]
+    stream = harness.new_folder() / "stream"
+    stream.write_text("".join(json.dumps(event) + "\n" for event in events))
+    program = wrapped_program(f"echo from a wrapper; cat {shlex.quote(str(stream))}; exit 1")
+    cards = Cards().run("scenario", "", WAGGLE_PROGRAM=program)
+    cards.expect(1, "failure passed", "AssertionError: a loss", text, "from a wrapper")
 
 
 @case
@@ -111,7 +184,7 @@ def a_password_is_on_no_command_line_and_in_no_file():
     url = f"postgresql://nobody:old-secret@{sink_servers.postgres().address}/postgres?user=nobody"
     cards.run("passwords", "--only steady,close-without-open", WAGGLE_PROGRAM=logs, URL=url)
     # The exporter writes to files. Waggle sees that only with the later login, of `postgres`.
-    cards.expect(0, "skipped passed passed", "the exporter stores none of these records")
+    cards.expect(1, "skipped passed failure", "the exporter stores none of these records")
     assert "--args" in log.read_text() and "--database" in log.read_text()
     written = [path.read_text(errors="replace") for path in cards.out.rglob("*") if path.is_file()]
     for text in log.read_text(), cards.printed, *written:
@@ -209,6 +282,16 @@ def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     assert outcomes(reports[0]) == expected and "Zeebe 8.8" in reports[0].read_text()
     assert (folder / "build/waggle/example.DatabaseTest.card/card.html").exists()
     assert server.query("SELECT count(*) FROM records") == "0\n"
+
+
+@case
+def jdk_17_gets_one_line_that_asks_for_21():
+    java = next(Path("/usr/lib/jvm").glob("*-17-*/bin/java"), None)
+    if java is None:
+        raise SkipTest("tool: Java 17 is missing")
+    done = harness.execute(java, "-jar", LIBRARY, "version", variables=install())
+    assert done.returncode == 2, done
+    assert re.fullmatch("Waggle needs JDK 21 or later, but .* is version 17\n", done.stderr), done
 
 
 @case

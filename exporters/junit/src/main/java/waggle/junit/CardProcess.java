@@ -10,13 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A running {@code waggle plugin test}, whose card is read while it is printed. */
 final class CardProcess {
-  private static final Pattern CASE =
-      Pattern.compile("(passed|FAILED|ERROR|not tested|n/a) +([a-z0-9-]+)( .*)?");
   private static final int MESSAGES_KEPT = 10;
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_NOTHING_TESTED = 4;
@@ -25,11 +21,13 @@ final class CardProcess {
   private final BufferedReader card;
   private final CompletableFuture<Void> forwarding;
   private final List<String> lastMessages = new CopyOnWriteArrayList<>();
-  private final List<String> ending = new ArrayList<>();
+  private volatile String summary = "";
+  private volatile String uncheckedSink; // the reason, or null
 
   CardProcess(List<String> arguments, Map<String, String> environment) {
     var builder = new ProcessBuilder(new ArrayList<>(List.of(Program.path(), "plugin", "test")));
     builder.command().addAll(arguments);
+    builder.command().addAll(List.of("--format", "ndjson"));
     builder.environment().putIfAbsent("WAGGLE_JAVA_HOME", System.getProperty("java.home"));
     builder.environment().putAll(environment);
     try {
@@ -39,19 +37,28 @@ final class CardProcess {
       throw new UncheckedIOException("Cannot start Waggle", failure);
     }
     card = process.inputReader(StandardCharsets.UTF_8);
-    forwarding =
-        CompletableFuture.runAsync(this::forwardMessages, Thread.ofPlatform().daemon()::start);
+    forwarding = CompletableFuture.runAsync(this::forwardMessages, task -> {
+      var thread = new Thread(task);
+      thread.setDaemon(true);
+      thread.start();
+    });
   }
 
   /** Waits for the next case. Empty at the end of the card. */
   Optional<CaseResult> next() {
     for (String line = readLine(); line != null; line = readLine()) {
-      Matcher found = CASE.matcher(line);
-      if (found.matches()) {
-        return Optional.of(new CaseResult(found.group(1), found.group(2), line,
-            found.group(3) == null ? readDetails() : List.of()));
+      var event = CardEvent.parse(line);
+      switch (event.get("type")) {
+        case "case" -> {
+          return Optional.of(new CaseResult(event));
+        }
+        case "summary" -> summary = event.get("text");
+        case "unchecked_sink" -> {
+          uncheckedSink = event.get("reason");
+          System.out.print(event.get("text"));
+        }
+        default -> System.out.print(event.get("text"));
       }
-      ending.add(line);
     }
     process.onExit().join(); // so that `stop` cannot change the exit code
     return Optional.empty();
@@ -64,8 +71,12 @@ final class CardProcess {
   synchronized void finish(boolean reportsFailure, boolean reportsSkip) {
     final int exitCode = process.onExit().join().exitValue();
     forwarding.join();
-    ending.forEach(System.out::println);
-    ending.clear();
+    System.out.print(summary);
+    summary = "";
+    if (exitCode == EXIT_NOTHING_TESTED && uncheckedSink != null) {
+      throw CaseResult.withoutStack(new AssertionError(
+          "The sink was not checked (exit code " + exitCode + "): " + uncheckedSink));
+    }
     boolean isReported = exitCode == EXIT_FAILED ? reportsFailure
         : exitCode == EXIT_NOTHING_TESTED && reportsSkip;
     if (exitCode != 0 && !isReported) {
@@ -86,17 +97,6 @@ final class CardProcess {
     process.onExit().join();
   }
 
-  private List<String> readDetails() {
-    List<String> details = new ArrayList<>();
-    for (String line = readLine(); line != null; line = readLine()) {
-      details.add(line);
-      if (line.stripLeading().startsWith("repeat:")) {
-        break;
-      }
-    }
-    return details;
-  }
-
   private String readLine() {
     try {
       return card.readLine();
@@ -110,7 +110,7 @@ final class CardProcess {
       System.err.println(line);
       lastMessages.add(line);
       if (lastMessages.size() > MESSAGES_KEPT) {
-        lastMessages.removeFirst();
+        lastMessages.remove(0);
       }
     });
   }

@@ -1,37 +1,44 @@
 package waggle.junit;
 
-import java.util.List;
 import org.opentest4j.TestAbortedException;
 
-/** One case of the card. A failure can have details, with its summary as their first line. */
-record CaseResult(String verdict, String name, String line, List<String> details) {
+/** One case of the card. */
+record CaseResult(CardEvent event) {
+  String name() {
+    return event.get("name");
+  }
+
   boolean isFailure() {
-    return verdict.equals("FAILED") || verdict.equals("ERROR");
+    return !isSkipped() && !event.get("verdict").equals("passed");
   }
 
   boolean isSkipped() {
-    return verdict.equals("not tested") || !applies();
+    return event.get("verdict").equals("skipped");
   }
 
   boolean applies() {
-    return !verdict.equals("n/a");
+    return !event.get("applies").equals("false");
+  }
+
+  /** With a failure's details, because Maven shows exceptions only after the whole card. */
+  void print() {
+    System.out.print(event.get("text"));
+    System.out.flush();
   }
 
   /** Ends the current test with this result. */
   void report() {
-    System.out.println(line);
-    String remark = line.substring(line.indexOf(name, verdict.length()) + name.length()).strip();
+    print();
     if (isSkipped()) {
-      throw withoutStack(new TestAbortedException(verdict + ": " + remark));
-    }
-    if (isFailure() && details.isEmpty()) {
-      throw withoutStack(new AssertionError(remark));
+      String remedy = event.get("option").isEmpty() ? "" : "; use " + event.get("option");
+      throw withoutStack(new TestAbortedException(
+          (applies() ? "not tested: " : "n/a: ") + event.get("happened") + remedy));
     }
     if (isFailure()) {
       // Build tools repeat the message in their summary, but print the cause only once.
-      String rest = String.join("\n", details.subList(1, details.size()));
+      String message = event.fields().getOrDefault("headline", event.get("happened"));
       throw withoutStack(
-          new AssertionError(details.getFirst().strip(), withoutStack(new Details("\n" + rest))));
+          new AssertionError(message, withoutStack(new Details("\n" + event.get("text")))));
     }
   }
 

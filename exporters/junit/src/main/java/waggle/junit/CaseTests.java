@@ -108,7 +108,7 @@ final class CaseTests implements Iterator<DynamicTest> {
     wholeCard = wholeCard == null ? starter.apply(List.of()) : wholeCard;
     Optional<CaseResult> result = wholeCard.next();
     while (result.isPresent() && !result.get().applies()) {
-      System.out.println(result.get().line());
+      result.get().print();
       result = wholeCard.next();
     }
     if (result.isPresent()) {
@@ -147,7 +147,7 @@ final class CaseTests implements Iterator<DynamicTest> {
       process.finish(result.isFailure(), result.isSkipped());
     } catch (AssertionError failure) {
       if (!result.isFailure()) { // else the case has the better message
-        System.out.println(result.line());
+        result.print();
         throw failure;
       }
     }
@@ -157,7 +157,7 @@ final class CaseTests implements Iterator<DynamicTest> {
   /** No other test reports the cases, so each that has failed fails this one. */
   private void runSummaryAlone() {
     CardProcess process = starter.apply(List.of());
-    resultsOf(process).forEach(result -> System.out.println(result.line()));
+    resultsOf(process).forEach(CaseResult::print);
     process.finish(false, false);
   }
 

@@ -21,6 +21,7 @@ final class Program {
   private static final List<String> EXECUTABLES =
       List.of("bin/waggle", "share/waggle/java-host/build");
   private static final int HASH_CHARACTERS = 16;
+  private static final int JAVA_LEAST = 21;
   private static final int EXIT_USAGE = 2;
   private static final String OTHER_SYSTEM = """
       Waggle runs on Linux only, and this is %s. Run the same build in one of these:
@@ -58,9 +59,13 @@ final class Program {
     if (!system.equals("Linux")) {
       throw new IllegalStateException(OTHER_SYSTEM.formatted(system));
     }
+    if (Runtime.version().feature() < JAVA_LEAST) {
+      throw new IllegalStateException("Waggle needs JDK %d or later, but %s is version %d"
+          .formatted(JAVA_LEAST, System.getProperty("java.home"), Runtime.version().feature()));
+    }
     String named = setting("waggle.program");
     try {
-      return named.isEmpty() ? unpacked().resolve(EXECUTABLES.getFirst()).toString() : named;
+      return named.isEmpty() ? unpacked().resolve(EXECUTABLES.get(0)).toString() : named;
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "Cannot unpack Waggle into " + cache() + "; set XDG_CACHE_HOME to another folder",

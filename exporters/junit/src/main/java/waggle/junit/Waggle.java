@@ -39,7 +39,7 @@ public final class Waggle {
         .walk(all -> all.filter(each -> each.getDeclaringClass() != Waggle.class).toList());
     return frames.stream()
         .takeWhile(each -> !each.getClassName().startsWith("org.junit."))
-        .filter(Waggle::isTestFactory).findFirst().orElse(frames.getFirst());
+        .filter(Waggle::isTestFactory).findFirst().orElse(frames.get(0));
   }
 
   private static boolean isTestFactory(StackFrame frame) {

@@ -22,6 +22,15 @@ struct sim_boxed_moment {
     char text[112];             /* without a NUL if it is that long */
 };
 
+/* The errors that one exporter has reported since it last acknowledged anything, in a run without
+ * faults. */
+struct sim_error_streak {
+    uint32_t number; /* rises with each new streak */
+    uint32_t count;
+    int64_t progress_at; /* virtual time of that acknowledgement */
+    struct sim_log_line last;
+};
+
 struct sim_black_box {
     uint64_t seed;
     int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
@@ -29,6 +38,7 @@ struct sim_black_box {
     /* Not 0 while the first exporter owes acknowledgements and no fault excuses that. It changes
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;
+    struct sim_error_streak errors;
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
     uint32_t is_stalled; /* 1 while a proxy keeps a connection silent */
     uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */

@@ -194,11 +194,24 @@ void sim_director_pause(struct sim_director *d, wg_time duration) {
     d->now = until > d->now ? until : d->now;
 }
 
+/* Whether acknowledgements have come closer to `goal` since they were at `*seen`. */
+static bool has_advanced(struct sim_director *d, wg_partition_id partition, wg_position goal,
+                         wg_position *seen) {
+    wg_position acknowledged = d->instances[partition].acknowledged;
+    if (*seen >= goal || acknowledged <= *seen) {
+        return false;
+    }
+    *seen = acknowledged;
+    sim_proxies_note_progress(d->port);
+    return true;
+}
+
 enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_id partition,
                                           const struct wg_record *record) {
     struct sim_director_instance *instance = &d->instances[partition];
     struct wg_plugin_call request = {
         .kind = WG_PLUGIN_EXPORT, .partition = partition, .record = record};
+    wg_position seen = instance->acknowledged;
     for (int attempt = 0; attempt < ATTEMPTS && !d->has_failed; attempt++) {
         instance->result = sim_director_call(d, request);
         wg_time limit = d->now + PATIENCE;
@@ -210,6 +223,7 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
         }
         sim_proxies_grant_time(d->port);
         sim_director_pause(d, BACK_OFF);
+        attempt = has_advanced(d, partition, record->position, &seen) ? 0 : attempt;
     }
     return WG_PLUGIN_FAILED;
 }
@@ -218,9 +232,11 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
 void sim_director_await(struct sim_director *d, wg_partition_id partition, wg_position position) {
     const struct sim_director_instance *instance = &d->instances[partition];
     wg_time start = d->now;
+    wg_position seen = instance->acknowledged;
     for (wg_time until = start + ROUND; instance->acknowledged < position; until += ROUND) {
         while (instance->acknowledged < position && sim_director_fire_timer(d, until)) {
         }
+        start = has_advanced(d, partition, position, &seen) ? until : start;
         if (instance->acknowledged >= position || d->has_failed ||
             (!sim_proxies_grant_time(d->port) && until - start > PATIENCE)) {
             return;

@@ -265,6 +265,21 @@ static uint64_t backlog(const struct sim_cluster *c, wg_partition_id p) {
     return sum;
 }
 
+/* Positions that isolated exporters have yet to acknowledge. Their threads work in real time. */
+static wg_position unacknowledged(const struct sim_cluster *c) {
+    wg_position sum = 0;
+    for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
+        for (wg_partition_id p = 1; p <= c->partition_count; p++) {
+            if (c->scenario->exporters[e].isolated != 0 && sim_judges_owes(c->judges, p, e)) {
+                wg_position left = sim_judges_last_position(c->judges, p) -
+                                   sim_gauge_export(c->judges, p, e).position;
+                sum += left > 0 ? left : 0;
+            }
+        }
+    }
+    return sum;
+}
+
 /* What is owed in one partition. */
 struct owed {
     uint64_t backlog; /* when it was looked at last */
@@ -279,6 +294,7 @@ struct sim_patience {
     bool had_room;    /* a disk had room again shortly before the end: that was waited for once */
     uint32_t upgraded; /* sim_operator_upgraded at the last look */
     uint64_t jobs_completed; /* by workers, at the last look */
+    wg_position unacknowledged; /* see exporters_advanced */
     struct owed *partitions;
 };
 
@@ -332,6 +348,18 @@ static bool workers_advanced(const struct sim_cluster *c, struct sim_patience *p
     return patience->jobs_completed > before;
 }
 
+/* Only a new minimum counts, so that the wait ends even if the log keeps growing. Early on, clients
+ * still add records, and progress would not extend the wait anyway. */
+static bool exporters_advanced(const struct sim_cluster *c, struct sim_patience *patience) {
+    wg_position left = unacknowledged(c);
+    bool is_early = c->now < patience->began + CONVERGE_LIMIT - AFTER_PROGRESS;
+    if (!is_early && left >= patience->unacknowledged) {
+        return false;
+    }
+    patience->unacknowledged = left;
+    return !is_early;
+}
+
 static bool transfers_snapshot(const struct sim_cluster *c) {
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         if (sim_gauge_transfer_advanced(c->judges, p) > c->now - WG_SECOND) {
@@ -365,6 +393,10 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         workers_advanced(c, patience) || sim_purge_waits_for_upload(c) || transfers_snapshot(c);
     bool is_busy = sim_workload_lingers(c->workload, c->now) ||
                    (advances && c->now < patience->ends_for_good);
+    if (exporters_advanced(c, patience)) {
+        sim_proxies_note_progress(c->port);
+        is_busy = true;
+    }
     if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {
         patience->ends = c->now + AFTER_PROGRESS;
     }

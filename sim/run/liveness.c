@@ -114,6 +114,7 @@ static bool exports(const struct replica *r) {
     }
     if (!reached && sum > progress->exported) {
         progress->exported = sum;
+        sim_proxies_note_progress(r->c->port);
         r->phase->deadline = r->c->now + LIMIT;
     }
     return reached;

@@ -13,6 +13,7 @@
 
 #include "sim/exporter_host/close_limit.h"
 #include "sim/judges/stored.h"
+#include "sim/run/cluster/error_streak.h"
 #include "sim/run/convergence.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
@@ -77,8 +78,7 @@ void sim_phases_run(struct sim_cluster *c) {
 /* For the limit on a run's real time, which is watched from outside. */
 static void publish_stall(const struct sim_cluster *c) {
     const struct sim_scenario *s = c->scenario;
-    bool is_calm = c->phase == SIM_PHASE_VERIFY ||
-                   (s->fault_count == 0 && s->step_count == 0 && !s->nemesis.on);
+    bool is_calm = c->phase == SIM_PHASE_VERIFY || sim_run_is_undisturbed(c);
     if (is_calm && s->exporter_count > 0 && s->exporters[0].path != NULL) {
         c->run->black_box->stall_mark = sim_judges_stalled_since(c->judges, 0) + 1;
     }

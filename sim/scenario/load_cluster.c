@@ -538,8 +538,7 @@ static const struct sim_field sink_rows[] = {
      "time out on a silent connection.",
      "30s", NULL, 0},
     {"reconnectLimit", sim_read_duration, EXPORTER(reconnect_limit), 0, NS(HOUR), false, NULL,
-     "With `proxy`: the real time per run that the exporter has to recover before it counts as "
-     "stuck.",
+     "With `proxy`: the real time without progress after which the exporter counts as stuck.",
      "10s", NULL, 0},
     {"latency", sim_read_latency, EXPORTER(sink_latency), 0, NS(HOUR), false, NULL,
      "Flush latency: a minimum (`base`) plus a random delay with mean `jitter`.", "100us", NULL, 0},

@@ -361,6 +361,18 @@ static void note_full_disk(const struct cli_sweep *sweep, struct cli_job *job,
     }
 }
 
+static void finish_from_box(struct state *state, struct slot *slot) {
+    struct cli_job *job = slot->job;
+    const struct sim_black_box *box = slot->process.box;
+    sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
+    const char *run_dir = state->sweep->worker.run_dir;
+    if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
+        complete_result(state->sweep, job);
+        cli_run_files_from_box(run_dir, &job->result, box);
+    }
+    finish(state, slot);
+}
+
 static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
@@ -400,13 +412,7 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                  "at %" PRId64 " ns of virtual time, outside of any exporter call", box->sim_ns);
         set_error(job, SIM_RUN_INTERNAL, what, where);
     }
-    sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
-    const char *run_dir = state->sweep->worker.run_dir;
-    if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
-        complete_result(state->sweep, job);
-        cli_run_files_from_box(run_dir, &job->result, box);
-    }
-    finish(state, slot);
+    finish_from_box(state, slot);
 }
 
 static void describe_end(int status, char *out, size_t size) {
@@ -587,14 +593,13 @@ static void check_progress(struct state *state, struct slot *slot) {
 static void check_time_limit(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
-    job->time_verdict =
-        cli_time_check(&slot->time_watch, state->sweep->run_limit_ns, job->scenario, box);
+    job->time_verdict = cli_time_check(&slot->time_watch, state->sweep->run_limit_ns,
+                                       state->sweep->run_timeout_ns, job->scenario, box);
     if (job->time_verdict != CLI_IN_TIME) {
         cli_worker_reap(&slot->process, true);
         take_black_box(state, slot);
         cli_time_explain(&slot->time_watch, job->time_verdict, job->scenario, box, &job->result);
-        sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
-        finish(state, slot);
+        finish_from_box(state, slot);
     }
 }
 
@@ -625,7 +630,7 @@ static void wait_for_answers(struct state *state) {
         if (slots[i]->job != NULL) {
             check_progress(state, slots[i]);
         }
-        if (slots[i]->job != NULL && state->sweep->run_limit_ns != 0) {
+        if (slots[i]->job != NULL) {
             check_time_limit(state, slots[i]);
         }
     }

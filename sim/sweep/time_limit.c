@@ -1,6 +1,7 @@
 /* See time_limit.h. Real time alone blames nobody, because the machine may be busy. An exporter is
  * stuck only if it also owes acknowledgements for a long stretch of fault-free virtual time, and
- * the real time went into single slow calls that gave it no new record. */
+ * the real time went into single slow calls that gave it no new record; or if it keeps
+ * reporting errors in a run without faults. */
 #include "sim/sweep/time_limit.h"
 
 #include "reports/phrase.h"
@@ -14,6 +15,7 @@
 #define SLOW_CALL (100 * WG_MS)
 #define STALL_LEAST (30 * WG_SECOND) /* of virtual time */
 #define STUCK_AFTER_PART 5           /* of the limit */
+#define ERRORS_LEAST 5
 
 static void follow_call(struct cli_time_watch *watch, const struct sim_black_box *box,
                         int64_t elapsed) {
@@ -34,14 +36,40 @@ static void follow_call(struct cli_time_watch *watch, const struct sim_black_box
     }
 }
 
+/* Measures from the first error to the latest one. A client that connects in the background may
+ * fail for `reconnectLimit`. Expectations can be checked only in a complete run. */
+static bool keeps_failing(struct cli_time_watch *watch, int64_t allowed_ns,
+                          const struct sim_scenario *scenario, struct sim_error_streak streak) {
+    if (streak.number != watch->streak) {
+        watch->streak = streak.number;
+        watch->streak_began_ns = watch->checked_ns;
+    }
+    bool has_grown = streak.count > watch->errors;
+    int64_t lasted = watch->checked_ns - watch->streak_began_ns;
+    watch->errors = streak.count;
+    if (!has_grown || streak.count < ERRORS_LEAST || scenario->expect_count > 0 ||
+        streak.last.exporter >= scenario->exporter_count) {
+        return false;
+    }
+    watch->last_error = streak.last;
+    return lasted >= allowed_ns &&
+           lasted >= scenario->exporters[streak.last.exporter].reconnect_limit;
+}
+
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
-                                     const struct sim_scenario *scenario,
+                                     int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box) {
     int64_t now = cli_monotonic_ns(), mark = box->stall_mark;
     int64_t elapsed = watch->checked_ns == 0 ? 0 : now - watch->checked_ns;
     bool waits_for_sink = box->waits != 0 && box->sim_ns == 0; /* which another run is using */
     watch->checked_ns = now;
     watch->used_ns += waits_for_sink ? 0 : elapsed;
+    int64_t part = limit_ns / STUCK_AFTER_PART;
+    int64_t allowed = limit_ns != 0 && part < run_timeout_ns ? part : run_timeout_ns;
+    watch->keeps_failing = keeps_failing(watch, allowed, scenario, box->errors);
+    if (watch->keeps_failing || limit_ns == 0) {
+        return watch->keeps_failing ? CLI_STUCK : CLI_IN_TIME;
+    }
     if (mark == 0 || mark != watch->stall_mark) {
         watch->stall_mark = mark;
         watch->stall_began_at = box->sim_ns;
@@ -50,11 +78,25 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
                strncmp(box->exporter, scenario->exporters[0].id, sizeof box->exporter) == 0) {
         follow_call(watch, box, elapsed);
     }
-    if (watch->wasted_ns >= limit_ns / STUCK_AFTER_PART &&
-        box->sim_ns - watch->stall_began_at >= STALL_LEAST) {
+    if (watch->wasted_ns >= part && box->sim_ns - watch->stall_began_at >= STALL_LEAST) {
         return CLI_STUCK;
     }
     return watch->used_ns >= limit_ns ? CLI_TOO_SLOW : CLI_IN_TIME;
+}
+
+static char *describe_stuck(const struct cli_time_watch *watch, const char *id, int64_t sim_ns) {
+    if (watch->keeps_failing) {
+        return cli_text("exporter \"%s\" keeps failing without any fault: \"%.*s\"; it reported %u "
+                        "errors and acknowledged nothing in %s of real time, so the run was "
+                        "stopped early",
+                        id, (int)SIM_LOG_TEXT, watch->last_error.text, watch->errors,
+                        wg_span(watch->checked_ns - watch->streak_began_ns).text);
+    }
+    return cli_text("exporter \"%s\" has records but acknowledged none during %s without "
+                    "faults, while its calls waited for %s of real time; the run was "
+                    "stopped early (a higher --case-timeout waits longer)",
+                    id, wg_span(sim_ns - watch->stall_began_at).text,
+                    wg_span(watch->wasted_ns).text);
 }
 
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,
@@ -68,19 +110,15 @@ void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict 
                                  wg_span(watch->used_ns).text, wg_span(at).text);
         return;
     }
-    const char *id = scenario->exporters[0].id;
+    const char *id = scenario->exporters[watch->keeps_failing ? watch->last_error.exporter : 0].id;
     result->verdict = WG_FAILED;
     result->violations = sim_must_zeros(sizeof *result->violations);
     result->violation_count = 1;
     *result->violations = (struct wg_result_violation){
         .invariant = sim_must_copy("liveness"),
-        .reason = sim_must_copy("exporter-lags"),
+        .reason = sim_must_copy(watch->keeps_failing ? WG_REASON_CALL_FAILS : "exporter-lags"),
         .blame = sim_must_copy("plugin"),
         .exporter = sim_must_copy(id),
         .at_ns = at,
-        .message = cli_text("exporter \"%s\" has records but acknowledged none during %s without "
-                            "faults, while its calls waited for %s of real time; the run was "
-                            "stopped early (a higher --case-timeout waits longer)",
-                            id, wg_span(box->sim_ns - watch->stall_began_at).text,
-                            wg_span(watch->wasted_ns).text)};
+        .message = describe_stuck(watch, id, box->sim_ns)};
 }

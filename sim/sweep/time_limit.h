@@ -8,7 +8,7 @@
 
 enum cli_time_verdict {
     CLI_IN_TIME,
-    CLI_STUCK,   /* the first exporter keeps waiting in real time and acknowledges nothing */
+    CLI_STUCK,   /* an exporter keeps failing or waiting in real time, and acknowledges nothing */
     CLI_TOO_SLOW /* the limit was reached, which says nothing about the exporter */
 };
 
@@ -21,11 +21,16 @@ struct cli_time_watch {
     int64_t call_at, call_ns;    /* the current call: its virtual time, and its real duration */
     int64_t call_position;       /* of the last export call that was seen */
     bool is_first_delivery;      /* the current call exports a record for the first time */
+    uint32_t streak, errors;     /* number and count of the streak of errors, at the last check */
+    int64_t streak_began_ns;     /* real time */
+    bool keeps_failing;          /* that streak is the reason for CLI_STUCK */
+    struct sim_log_line last_error;
 };
 
-/* To be called several times a second while the run lasts. */
+/* To be called several times a second while the run lasts. `limit_ns` is for the whole run, and
+ * may be 0 for none. */
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
-                                     const struct sim_scenario *scenario,
+                                     int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);
 /* Gives the result of the stopped run its verdict: `liveness`, or skipped with an explanation. */
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,

@@ -34,6 +34,12 @@ def flush(args, queue, actions):
     mode = args.get("mode", "")
     if "stuck" in mode or "slow" in mode:
         time.sleep(args["seconds"])
+    if "warns" in mode:
+        actions.append({"do": "log", "level": "warning", "text": "parameter 6 is not bound"})
+    if "one-by-one" in mode and queue:
+        store(args, queue[:1])
+        actions.append({"do": "ack", "position": queue.pop(0)["position"]})
+        return
     if "small-messages" in mode and len(queue) > BATCH:
         raise ValueError(f"a message of {len(queue)} records exceeds the limit")
     while queue and "stuck" not in mode:

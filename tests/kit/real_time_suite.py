@@ -171,6 +171,26 @@ class RealTime(Card):
         self.assertIn("no run could check the exporter", done.stderr)
 
 
+class Progress(Card):
+    def run_of(self, code, **args):
+        keys = {"command": PROGRAM, "args": {"file": FILE, **args}, "sink": {"contents": CONTENTS}}
+        scenario = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], "verify: brief")
+        words = ["--seed", 1, "--shrink", "off", "--repeat", 0, "--run-timeout", "10s"]
+        return self.json(code, "run", scenario, *words)["runs"][0]
+
+    def test_a_run_waits_while_acknowledgements_arrive(self):
+        self.assertGreater(self.run_of(0, mode="one-by-one")["sim_ns"], 400 * 10**9)
+
+    @full_tier
+    def test_a_run_stops_an_exporter_whose_flush_keeps_failing(self):
+        (violation,) = self.run_of(1, mode="stuck warns", seconds=0.2)["violations"]
+        self.assertIn('without any fault: "parameter 6 is not bound"', violation["message"])
+
+    @full_tier
+    def test_errors_between_acknowledgements_stop_nothing(self):
+        self.run_of(0, mode="slow warns", seconds=1)
+
+
 class Interruption(Card):
     def start(self, *before, **options):
         """A slow card, which is in its first run when this returns."""

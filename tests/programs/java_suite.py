@@ -19,6 +19,7 @@ from harness import (
     Run,
     case,
     cases,
+    execute,
     main,
     must,
     new_folder,
@@ -62,6 +63,24 @@ def timers_of_every_kind_run_in_virtual_time():
         times = [int(line) for line in run.stored(f"{name}.times")][-4:]
         assert [round(b - a, -3) for a, b in itertools.pairwise(times)] == [30000] * 3, name
         assert f"1 {run.stored(f'{name}.metadata')[0]}" in run.stored(name)
+
+
+def steady(name, *options):
+    words = ["--class", f"probe.{name}", "--only", "steady", "--out", new_folder(), *options]
+    return execute(WAGGLE, "plugin", "test", probe_jar(), *words)
+
+
+@case
+def an_exporter_that_keeps_printing_an_exception_fails_the_card_with_it():
+    done = steady("Poisoned", "--case-timeout", "60s")
+    cause = "IOException: The first record of the batch is too large (Poisoned.java:"
+    assert done.returncode == 1 and f'without any fault: "{cause}' in done.stdout, done
+
+
+@case
+def a_slow_start_is_explained_in_terms_of_a_jvm():
+    done = steady("NeverStarting", "--run-timeout", "2s")
+    assert "the JVM has not finished starting" in done.stdout + done.stderr, done
 
 
 @case

@@ -6,6 +6,8 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   design      sync (default); retrying: retries inside the call; threaded: sends from a thread
   timeout     real seconds for each socket operation
   pause       real seconds after a failure in which it does not reconnect
+  slow_failure  real seconds that a failed batch takes
+  linger      real seconds that the thread waits before each batch
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
   writes_directly  a port to which it sends each batch, after a PING through the proxy
@@ -82,6 +84,7 @@ class Exporter:
             if self.connection is not None:
                 self.connection.close()
             self.connection = None
+            time.sleep(self.args.get("slow_failure", 0))
             self.reconnects_at = time.monotonic() + self.args.get("pause", 0)
             raise
         for _ in batch:
@@ -91,6 +94,7 @@ class Exporter:
         while self.is_open:
             with contextlib.suppress(OSError):
                 while self.queue:
+                    time.sleep(self.args.get("linger", 0))
                     self.store_batch()
             time.sleep(0.005)
 

@@ -280,6 +280,27 @@ def redis_client_gets_real_time_to_reconnect():
 
 
 @case
+def redis_client_may_keep_failing_during_a_fault():
+    """For longer than a run without faults would allow."""
+    exporter = redis({"reconnectLimit": "3s"}, slow_failure=0.3)
+    outage = {"at": "2s", "fault": "sink.down", "for": "30s"}
+    Run(exporter, outage, options=["--run-timeout", "5s"]).survives("sink.down")
+
+
+@case
+def redis_thread_gets_real_time_while_it_makes_progress():
+    """In the reference runs too, which `state` needs."""
+    exporter = redis({"reconnectLimit": "1s"}, design="threaded", linger=0.2)
+    exporter["args"]["key"] = "${run.id}"
+    client = "redis-cli -h {} -p {}".format(*exporter["sink"]["proxy"].split(":"))
+    listing = client + " lrange ${run.id} 0 -1"
+    exporter["sink"] |= {"contents": listing, "state": listing}
+    load = [{"process": "one-task", "rate": "4/s", "until": "6s"}]
+    result = Run(exporter, workload=load).passes().result
+    assert not result.get("not_checked"), result["not_checked"]
+
+
+@case
 def redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     exporter = redis(design="threaded", timeout=SHORT)

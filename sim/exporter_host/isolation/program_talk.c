@@ -18,6 +18,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#define SILENT_PROGRAM "it has never responded; does it flush its standard output after each line?"
+#define SILENT_JVM                                                                                 \
+    "the JVM has not finished starting; either the machine is busy (raise --run-timeout), or the " \
+    "exporter's constructor or `configure` blocks"
 #define QUOTED_BYTES 70 /* of a line that is refused */
 #define TAIL_BYTES 4096 /* of what was printed, in which the cause of a death is looked for */
 
@@ -190,7 +194,7 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
         json_array_append_new(json_object_get(talk->pipe.history, "lines"),
                               json_stringn_nocheck(line, len));
     }
-    leave_words(talk, "it has never responded; does it flush its standard output after each line?");
+    leave_words(talk, talk->is_java ? SILENT_JVM : SILENT_PROGRAM);
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
     leave_words(talk, "");
     free(line);
@@ -211,8 +215,8 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
     bool good = wg_launch_init(&launch, program, message, size);
     if (good) {
         bool measures = talk->port->checks_growth;
-        talk->pipe.side =
-            wg_launch_is_java(program) ? NULL : sim_side_channel_new(&launch, measures);
+        talk->is_java = wg_launch_is_java(program);
+        talk->pipe.side = talk->is_java ? NULL : sim_side_channel_new(&launch, measures);
         struct sim_child_options options = {
             .program = launch.argv[0],
             .argv = (const char *const *)launch.argv,

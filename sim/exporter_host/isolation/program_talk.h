@@ -10,6 +10,7 @@ struct sim_program_talk {
     const struct sim_plugin_port_options *port;
     struct sim_program_pipe pipe;
     int64_t calls; /* made so far */
+    bool is_java;
 };
 
 /* `program`: as for wg_launch_init. False: `message` says why not. */

@@ -230,6 +230,12 @@ bool sim_proxies_grant_time(struct sim_plugin_port *port) {
     return is_granted;
 }
 
+void sim_proxies_note_progress(struct sim_plugin_port *port) {
+    for (uint32_t i = 0; i < count_of(port); i++) {
+        port->proxies[i].granted = 0;
+    }
+}
+
 /* --- ending ----------------------------------------------------------------------------------- */
 
 void sim_proxies_end_broker(struct sim_plugin_port *port, wg_node_id process) {

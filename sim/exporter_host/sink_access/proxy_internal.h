@@ -39,7 +39,7 @@ struct sim_plugin_proxy {
     uint64_t last_call;
     int64_t last_call_seen_at; /* first, in real time */
     wg_time down_since;   /* virtual: every operation since then was reset; 0 = the last was not */
-    wg_time granted;      /* real time so far */
+    wg_time granted;      /* real time since the last progress */
     uint64_t operations;  /* announced so far */
     struct sim_proxy_pacing pacing;
     struct sim_proxy_offers *offers; /* by partition; NULL before the first record */

@@ -9,6 +9,7 @@
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/cluster/error_streak.h"
 #include "sim/run/cluster/proxy_hooks.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/service_line.h"
@@ -175,6 +176,7 @@ static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
     sim_log_line_set_text(&line, text, len);
     sim_exporter_log_add(&c->run->black_box->log, &line);
     sim_refusals_log(c->plugins.refusals, &line);
+    sim_error_streak_add(c, &line);
     if (c->run->trace != NULL) {
         sim_trace_log(c->run->trace, &line, c->exporters[exporter].id, text, len);
     }

@@ -43,6 +43,7 @@ public final class Host {
     var calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     var answers = new FileOutputStream(FileDescriptor.out);
     System.setIn(InputStream.nullInputStream());
+    System.setErr(Logs.watchedErr());
     System.setOut(System.err);
     Conversation.connect(calls, answers);
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {

@@ -1,6 +1,7 @@
 package waggle.host;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -27,12 +28,26 @@ public final class Logs implements SLF4JServiceProvider {
       "debug".equalsIgnoreCase(System.getenv("WAGGLE_LOG")) ? Level.DEBUG : Level.INFO;
   private static final ArrayNode LINES = Json.MAPPER.createArrayNode();
   private static final Set<String> PRINTED = new HashSet<>();
+  private static final PrintStream RAW_ERR = System.err;
 
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final MDCAdapter contexts = new BasicMDCAdapter();
 
   static Logger ofExporter(String id) {
     return new Log("io.camunda.zeebe.broker.exporter." + id, OWN_LEVEL);
+  }
+
+  /** Standard error, but an exception whose stack is printed there is also logged as an error. */
+  static PrintStream watchedErr() {
+    return new PrintStream(RAW_ERR, true, RAW_ERR.charset()) {
+      @Override
+      public void println(Object value) {
+        super.println(value);
+        if (value instanceof Throwable failure) {
+          add("error", summaryOf(failure), null);
+        }
+      }
+    };
   }
 
   /** The cause goes first, because reports cut long lines. */
@@ -44,7 +59,7 @@ public final class Logs implements SLF4JServiceProvider {
       if (LINES.size() < LINES_MAX) {
         Json.action(LINES, "log").put("level", level).put("text", text);
       } else {
-        System.err.println(level + ": " + text);
+        RAW_ERR.println(level + ": " + text);
       }
     }
   }
@@ -56,23 +71,39 @@ public final class Logs implements SLF4JServiceProvider {
     }
   }
 
-  /** The root cause and the exporter's line. The stack goes to standard error, once. */
+  /** The summary. The stack goes to standard error, once. */
   static String describe(Throwable failure) {
+    String place = originOf(failure);
+    String kind = rootOf(failure).getClass().getSimpleName();
+    synchronized (PRINTED) {
+      if (!place.isEmpty() && PRINTED.size() < STACKS_MAX && PRINTED.add(kind + place)) {
+        failure.printStackTrace(RAW_ERR);
+      }
+    }
+    return summaryOf(failure);
+  }
+
+  private static Throwable rootOf(Throwable failure) {
     Throwable root = failure;
     for (int i = 0; i < CAUSES_MAX && root.getCause() != null; i++) {
       root = root.getCause();
     }
+    return root;
+  }
+
+  private static String originOf(Throwable failure) {
+    String place = placeOf(rootOf(failure));
+    return place.isEmpty() ? placeOf(failure) : place;
+  }
+
+  /** The root cause and the exporter's line. */
+  private static String summaryOf(Throwable failure) {
+    Throwable root = rootOf(failure);
     String kind = root.getClass().getSimpleName();
-    String place = placeOf(root).isEmpty() ? placeOf(failure) : placeOf(root);
-    synchronized (PRINTED) {
-      if (!place.isEmpty() && PRINTED.size() < STACKS_MAX && PRINTED.add(kind + place)) {
-        failure.printStackTrace();
-      }
-    }
     String cause = root.getMessage() == null ? kind : kind + ": " + root.getMessage();
     String outer = failure.getMessage();
     boolean addsNothing = outer == null || outer.contains(String.valueOf(root.getMessage()));
-    return cut(cause) + place + (addsNothing ? "" : "; " + cut(outer));
+    return cut(cause) + originOf(failure) + (addsNothing ? "" : "; " + cut(outer));
   }
 
   static String placeOf(Throwable failure) {

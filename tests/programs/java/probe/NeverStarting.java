@@ -1,0 +1,15 @@
+package probe;
+
+import io.camunda.zeebe.exporter.api.Exporter;
+import io.camunda.zeebe.protocol.record.Record;
+import java.util.concurrent.Semaphore;
+
+/** Blocks in its constructor, which looks like a JVM that starts slowly. */
+public final class NeverStarting implements Exporter {
+  public NeverStarting() {
+    new Semaphore(0).acquireUninterruptibly();
+  }
+
+  @Override
+  public void export(final Record<?> record) {}
+}

@@ -36,6 +36,7 @@ nav:
   - "Reference: commands and results":
       - reference/cli.md
       - reference/plugin.md
+      - reference/test-cases.md
       - reference/code-coverage.md
       - reference/sweeps.md
       - reference/swarm.md

@@ -3,11 +3,12 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/pages.h"
 #include "sim/cli/reference/schema.h"
+#include "sim/kit/cases_page.h"
 
 #include <string.h>
 
 static const struct cli_option options[] = {
-    {"format", 0, "json|md|keys|faults|events|exporters|errors|invariants|cli",
+    {"format", 0, "json|md|keys|faults|events|exporters|errors|invariants|cases|cli",
      "JSON Schema for editors (default), the whole scenario reference (md), or one page of the "
      "manual"},
 };
@@ -23,6 +24,7 @@ static const struct {
                {"exporters", NULL},
                {"errors", NULL},
                {"invariants", cli_invariants_page},
+               {"cases", kit_cases_page},
                {"cli", cli_reference_page}};
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {

@@ -69,7 +69,8 @@ const char *kit_excuse_like(const struct wg_run_result *run, enum sim_unchecked 
 static const struct wording {
     const char *with_options, *with_scenario;
 } wordings[] = {
-    {"--contents or --state", "sink.contents or sink.state"},
+    {"--database, --contents or --state", "sink.database, sink.contents or sink.state"},
+    {"--database URL", "sink.database"},
     {"--contents COMMAND", "sink.contents"},
     {"--state COMMAND", "sink.state"},
     {"--clear COMMAND", "sink.clear"},
@@ -108,6 +109,6 @@ char *kit_describe_unseen_sink(bool has_state, bool is_scenario) {
     return kit_word_options(has_state ? "the sink's state could not be compared: only calls and "
                                         "positions were checked"
                                       : "sink not seen: only calls and positions were checked; "
-                                        "--contents or --state finds losses",
+                                        "--database, --contents or --state finds losses",
                             is_scenario);
 }

@@ -3,6 +3,10 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
+#include "sim/kit/single_runs.h"
+#include "sim/os/files.h"
+
+#include <inttypes.h>
 
 #define THREE "brokers: 3"
 
@@ -38,8 +42,8 @@ const char kit_history[] =
     "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"
     "      cancels: 100%, workers: { timeout: 1s } }\n";
 #define HISTORY(partitions)                                                                        \
-    .cluster = KIT_HISTORY_CLUSTER(partitions), .whole_load = kit_history,                         \
-    .claim = KIT_CLAIM_STATE, .compares_entities = true
+    .cluster = KIT_HISTORY_CLUSTER(partitions), .write = write_history,                            \
+    .claim = KIT_CLAIM_STATE, .decide = decide_history
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
@@ -51,18 +55,111 @@ const char kit_history[] =
     "  - { at: " time ", fault: clock.jump, by: 25h, target: all, for: 500ms }\n"
 #define OTHER_DATES "faults:\n" OTHER_DATE("1s") OTHER_DATE("2s")
 
-const struct kit_case kit_broker_cases[] = {
+/* --- steady ----------------------------------------------------------------------------------- */
+
+/* Without `verify: brief`: the long load after healing lets logs be compacted. */
+static void write_steady(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    kit_put_setting(target, test->cluster, test->workload, false, out);
+}
+
+/* --- batch-ends and partition-order ----------------------------------------------------------- */
+
+static void write_history(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    kit_put_cluster(target, test->cluster, out);
+    fputs(kit_history, out);
+    kit_put_case_keys(test, out);
+}
+
+/* Whether a simulated search engine holds anything else than one document for each record. */
+static bool holds_entities(const struct wg_run_result *run, const struct kit_target *target) {
+    uint64_t documents =
+        target->exporter->service == 0 ? 0 : kit_service_counter(run, target, "documents");
+    return documents > 0 && documents != kit_service_counter(run, target, "records");
+}
+
+/* Entities are compared between reference runs, which simulated services do not have. */
+static void decide_history(struct kit_mark *mark, const struct kit_case *test,
+                           const struct kit_target *target) {
+    if (!kit_mark_got_records(mark, target) || !kit_mark_meets_conditions(mark, test, target)) {
+        return;
+    }
+    if (holds_entities(&mark->job.result, target)) {
+        kit_mark_not_tested(mark,
+                            "the simulated service holds documents that are not records, and "
+                            "Waggle cannot compare these between runs",
+                            "a real server as the sink, and --state COMMAND");
+    } else {
+        kit_mark_conclude(mark, test, target, NULL);
+    }
+}
+
+/* --- concurrency ------------------------------------------------------------------------------ */
+
+static struct kit_fit if_threads_can_run(const struct kit_target *target) {
+    if (!kit_target_is_jar(target)) {
+        return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "the exporter is not a JAR"};
+    }
+    struct kit_fit fit = kit_require(kit_target_can_repeat(target), KIT_UNTESTABLE,
+                                     "a failure could not be confirmed on an empty sink");
+    fit.option = KIT_EMPTIES_SINK(target);
+    return fit;
+}
+
+/* A service has no reference run, but compares the documents that it gets again. */
+static void write_concurrency(const struct kit_case *test, const struct kit_target *target,
+                              FILE *out) {
+    kit_write_case(test, target, out);
+    if (target->exporter->service != 0) {
+        fputs("  - { at: 7s, fault: broker.kill, target: all, for: 1s }\n", out);
+    }
+}
+
+static void decide_concurrency(struct kit_mark *mark, const struct kit_case *test,
+                               const struct kit_target *target) {
+    uint64_t overlapping = kit_counter(&mark->job.result, "exporter.overlappingExports");
+    kit_decide(mark, test, target);
+    kit_mark_add_to_pass(mark, cli_text(", %" PRIu64 " exported in parallel", overlapping));
+}
+
+/* The partitions or the faults of the case may be the cause, and advice on races would mislead. */
+static void try_without_threads(struct kit_test *test, const struct kit_case *failed,
+                                struct kit_mark *mark) {
+    struct kit_variant sequential = {.yaml = OTHER_DATES, .suffix = "without-threads"};
+    if (!kit_mark_fails_as_steady(mark, test->card.marks) &&
+        kit_try_variant(test, failed, sequential, mark)) {
+        mark->expected = "stores the same with four partitions and a clock that jumps by a day";
+        mark->advice = "This also fails if the instances are called one after another, so it is "
+                       "not a race, and it replays from its seed.";
+    }
+}
+
+/* --- leaks ------------------------------------------------------------------------------------ */
+
+static void decide_leaks(struct kit_mark *mark, const struct kit_case *test,
+                         const struct kit_target *target) {
+    const char *checked = target->checks_leaks ? "memory, threads and open files"
+                                               : "threads and open files, but not memory";
+    kit_decide(mark, test, target);
+    kit_mark_add_to_pass(mark, cli_text("; checked %s", checked));
+}
+
+/* --- the table -------------------------------------------------------------------------------- */
+
+static const struct kit_case rows[] = {
     {.name = "steady",
      .expected = "stores and acknowledges every record when nothing goes wrong",
      .advice = "Fix this case first: all others build on it.",
+     .write = write_steady,
      .conditions = {GOT_RECORDS}},
     {.name = "content",
+     .rank = 70,
      .expected = "stores values unchanged, including non-ASCII text and keys above 2^53",
      .advice = "Use UTF-8 everywhere, and never pass a 64-bit key through a double.",
      .records = kit_records_with_delicate_values,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CONTENT},
     {.name = "quiet-log",
+     .rank = 80,
      .expected = "acknowledges a batch that never fills up",
      .advice = "Flush from a timer too, and schedule it again each time.",
      /* Without workers, whose polls are records too. The partitions get unequal shares. */
@@ -73,12 +170,14 @@ const struct kit_case kit_broker_cases[] = {
                                              "none was left waiting")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "burst",
+     .rank = 260,
      .expected = "stores thousands of records that arrive at once",
      .advice = "Flush by count and by bytes, not by time alone.",
      .workload = "burst: { size: 100, every: 5s }, until: 9s",
      .conditions = {KIT_AT_LEAST(100, "exposed.recordsInOneSecond",
                                  "the exporter's filter accepts too few records")}},
     {.name = "re-delivery",
+     .rank = 30,
      .expected = "writes the same when acknowledged records are delivered again",
      .advice = "After a restart, a broker resumes from the position in its snapshot. Upsert by "
                "partition and position, and do not increment counters or store the current time.",
@@ -87,6 +186,7 @@ const struct kit_case kit_broker_cases[] = {
                                 "the exporter acknowledged nothing before the restart")},
      .claim = KIT_CLAIM_STATE},
     {.name = "restart",
+     .rank = 60,
      .expected = "is closed, and continues after a restart",
      .advice = "In close, acknowledge only what a last flush has made durable.",
      BUSY,
@@ -94,6 +194,7 @@ const struct kit_case kit_broker_cases[] = {
              "  - { at: 10300ms, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
      .conditions = {CLOSED, KIT_CONTINUED}},
     {.name = "kill",
+     .rank = 20,
      .expected = "loses nothing when its broker is killed",
      .advice = "A killed broker does not call close: never acknowledge what is only in memory.",
      BUSY,
@@ -119,6 +220,7 @@ const struct kit_case kit_broker_cases[] = {
                                  "the exporter got no record between the kills"),
                     KIT_CONTINUED}},
     {.name = "power-loss",
+     .rank = 330,
      .expected = "loses nothing when its broker's power fails",
      .advice = "Sync files before you acknowledge.",
      .yaml = "steps: [{ at: 9s, do: takeSnapshot }]\n"
@@ -146,6 +248,7 @@ const struct kit_case kit_broker_cases[] = {
              "      target: { leaderOf: 1 }, for: 12s }\n",
      .conditions = {KIT_OVERLAPPED, CLOSED}},
     {.name = "frozen-leader",
+     .rank = 370,
      .expected = "does no harm when it wakes up after another broker has taken over",
      .advice =
          "A late flush of the old leader must not undo or collide with what the new one wrote.",
@@ -156,7 +259,11 @@ const struct kit_case kit_broker_cases[] = {
              "  - { at: 4030ms, fault: broker.pause, target: { leaderOf: 1 }, for: 40s }\n",
      .conditions = {KIT_OVERLAPPED}},
     {.name = "late-overwrite",
+     .rank = 420,
      .expected = "keeps its successor's batch when it flushes a shorter one with the same start",
+     .limits = "The leader is frozen just after a quiet log has received its first records. The "
+               "case is not tested if the exporter flushes the first of these at once, because "
+               "the successor then begins its batch earlier than the frozen leader.",
      .advice = "Two leaders can begin a batch with the same record. Name a file or an object after "
                "its first and last position, and never truncate what another instance wrote.",
      .cluster = THREE,
@@ -170,14 +277,26 @@ const struct kit_case kit_broker_cases[] = {
                     KIT_EXPOSED("sharedBatchStarts", "the old and the new leader began no batch "
                                                      "with the same record")}},
     {.name = "batch-ends",
+     .rank = 140,
      .expected = "stores the same entities wherever its batches end",
+     .limits = "The case has its own load, also with `--workload own`: deployments that reach "
+               "every partition, a version that is created and deleted within about 100 ms, "
+               "instances of two other versions, a resolved incident, an updated variable and a "
+               "cancelled instance. With external storage, it [compares two reference "
+               "runs](storage-checks.md#batch-ends-and-the-order-of-partitions). In the default "
+               "sink and in simulated services, only the records of one run are checked, so it is "
+               "not tested if a simulated search engine holds other documents too.",
      .advice = "One batch can create, change and delete the same entity: apply its records in "
                "their order.",
      HISTORY("1"),
      .yaml = "contract: batchEnds\n",
      .conditions = {GOT_RECORDS}},
     {.name = "partition-order",
+     .rank = 150,
      .expected = "stores the same entities whichever partition lags",
+     .limits = "The load and the limits are those of `batch-ends`. Each of two partitions is "
+               "paused in turn. The exporter may wait for the other partition's data, but must "
+               "catch up.",
      .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
                "definitions from one partition only, or keep a mark for deleted ones. If a column "
                "only names the last writer, exclude it with --state-ignore REGEX.",
@@ -190,6 +309,7 @@ const struct kit_case kit_broker_cases[] = {
              "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n",
      .conditions = {PARTITIONS(2)}},
     {.name = "two-partitions",
+     .rank = 90,
      .expected = "keeps two partitions of one broker apart",
      .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
                "instance, and identify a record by partition and position.",
@@ -197,6 +317,7 @@ const struct kit_case kit_broker_cases[] = {
      .yaml = KILL_AT("10s", "2s"),
      .conditions = {PARTITIONS(2), KILLED}},
     {.name = "many-partitions",
+     .rank = 410,
      .expected = "keeps twelve partitions apart",
      .advice = "Put a separator between partition and position in an ID. From partition 4 on, keys "
                "exceed 2^53.",
@@ -204,23 +325,29 @@ const struct kit_case kit_broker_cases[] = {
      .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
      .conditions = {PARTITIONS(12)}},
     {.name = "concurrency",
+     .rank = 380,
      .expected = "stores the same when partitions run on parallel threads; this case does not "
                  "replay from a seed",
+     .limits = "See [Concurrency](java.md#concurrency). After a failure, a second run without "
+               "threads shows whether it is a race.",
      .advice = "A broker calls the instances of its partitions at the same time. Keep buffers and "
                "formatters such as SimpleDateFormat out of static fields, and create the schema "
                "atomically or under a lock. The repeat command may need several attempts to fail.",
      .cluster = KIT_ONE_BROKER ", partitions: 4",
      .workload = "rate: 8/s, until: 3s",
      .yaml = "contract: concurrency\n" OTHER_DATES,
-     .yaml_without_threads = OTHER_DATES,
-     /* A service has no reference run, but compares the documents that it gets again. */
-     .yaml_for_services = "  - { at: 7s, fault: broker.kill, target: all, for: 1s }\n",
+     .needs = "a JAR, and an empty sink for each run",
+     .applies = if_threads_can_run,
+     .write = write_concurrency,
+     .decide = decide_concurrency,
+     .diagnose = try_without_threads,
      .conditions = {KIT_NEEDS("exporter.overlappingOpens", "no calls of open overlapped"),
                     KIT_NEEDS("exporter.overlappingExports",
                               "no calls of export overlapped: the exporter's filter may accept "
                               "too few records")},
      .claim = KIT_CLAIM_STATE},
     {.name = "metadata-round-trip",
+     .rank = 350,
      .expected = "reads the metadata that it stored with a position",
      .advice = "Metadata is as old as the stored position." KIT_IN_C "it has no closing NUL, and "
                "is valid only during the call.",
@@ -228,6 +355,7 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_ONLY_IF("exporter.openedWithMetadata", "the exporter stores no metadata")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "neighbour-open-fails",
+     .rank = 360,
      .expected = "is opened and closed without a record, because another exporter fails to open",
      .advice = "With no record yet there is nothing to flush, and no position to acknowledge.",
      .neighbour = "mode: open-fails, mendAfter: 12s",
@@ -240,6 +368,7 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_NEEDS("reached.exporter.error", "no record was rejected")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "close-without-open",
+     .rank = 160,
      .expected = "closes without an error although it was never opened",
      .advice = "Brokers close the instance that only validates the configuration: close must not "
                "need what open creates.",
@@ -249,6 +378,7 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_NEEDS("exporter.unopenedCloses", "no unopened instance was closed")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "pause",
+     .rank = 280,
      .expected = "continues after exporting was paused",
      .advice = "No record comes during a pause, and many come after it.",
      .yaml = "faults: [{ at: 5s, fault: exporting.pause, for: 10s }]\n",
@@ -256,6 +386,7 @@ const struct kit_case kit_broker_cases[] = {
                     KIT_CONTINUED},
      .claim = KIT_CLAIM_CALLS},
     {.name = "soft-pause",
+     .rank = 290,
      .expected = "exports while its acknowledgements are held back",
      .advice = "In a soft pause the stored position stands still: do not wait for it to move.",
      .yaml = "faults: [{ at: 5s, fault: exporting.softPause, for: 10s }]\n",
@@ -263,6 +394,7 @@ const struct kit_case kit_broker_cases[] = {
                     KIT_EXPOSED("recordsDuringFault", "no record came during the pause")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "disable-and-enable",
+     .rank = 340,
      .expected = "starts again in the middle of the log",
      .advice = "Enabled again, an exporter has no position and no metadata, and sees the end of "
                "process instances whose start it missed.",
@@ -272,13 +404,17 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {CLOSED, KIT_CONTINUED},
      .claim = KIT_CLAIM_CALLS},
     {.name = "gaps",
+     .rank = 270,
      .expected = "accepts positions with gaps between them",
      .advice = "Filters and skipped records leave gaps: never wait for position + 1.",
      .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",
      .conditions = {KIT_EXPOSED("gaps", "the exporter saw no gap")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "clock-jumps",
+     .rank = 300,
      .expected = "continues when the clock jumps back an hour and ahead a day",
+     .limits = "The exporter must also [not rely on rising "
+               "timestamps](storage-checks.md#the-order-of-timestamps).",
      .advice = "Timestamps do not rise with positions: order and deduplicate records by position, "
                "and do not expire rows by the highest timestamp so far. Wait with timers, not by "
                "comparing clocks.",
@@ -289,6 +425,7 @@ const struct kit_case kit_broker_cases[] = {
                     KIT_EXPOSED("clockJumpsAhead", "no record came while the clock was ahead")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "rejections",
+     .rank = 180,
      .expected = "accepts rejected commands, incidents and cancellations",
      .advice = "A rejection has the intent of its command, and often no key: check the record "
                "type.",
@@ -296,20 +433,23 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_ONLY_IF("exposed.unusualRecords",
                                 "the exporter's filter accepts no such record")},
      .claim = KIT_CLAIM_CALLS,
-     .needs_built_in_load = true},
+     .write = kit_write_with_built_in_load},
     {.name = "every-type",
+     .rank = 190,
      .expected = "accepts each value type and intent, with empty values",
      .advice = "Filter out what you do not store in configure, or pass it to skip.",
      .records = kit_records_of_all_types,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "unknown-type",
+     .rank = 240,
      .expected = "accepts value types, intents and properties of a later version",
      .advice = "Store or skip what you do not know, and index no table by its number.",
      .records = kit_records_unknown,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "huge-record",
+     .rank = 250,
      .expected = "accepts a record of 3 MiB",
      .advice = "Truncate or skip a record that the sink can never take: if you reject it, the "
                "partition stops for ever." KIT_IN_C "size buffers by the record.",
@@ -317,6 +457,7 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-texts",
+     .rank = 200,
      .expected = "accepts quotes, line breaks, NUL, % and emoji in every string",
      .advice = "Bind or escape every string, and never use one as a format. Some databases reject "
                "NUL." KIT_IN_C "strings have a length and no closing NUL.",
@@ -324,6 +465,7 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "long-texts",
+     .rank = 230,
      .expected = "accepts 5,000 characters in every string, and 70,000 in variables and errors",
      .advice =
          "Users choose names, IDs and messages freely. Use columns without a length limit, or "
@@ -332,20 +474,28 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-keys",
+     .rank = 210,
      .expected = "accepts any names of variables and headers, and variables that change their type",
+     .limits = "The names include `a` together with `a.b`, `A` and `$id`.",
      .advice = "Users choose these names and types. Store variables and headers as one text or "
                "unindexed object, and do not derive columns or fields from them.",
      .records = kit_records_with_odd_keys,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",
+     .rank = 220,
      .expected = "accepts 0, -1 and the limits of 32 and 64 bits in every number",
      .advice = "Keys need 64 bits, which a double does not have; -1 means none.",
      .records = kit_records_with_odd_numbers,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "leaks",
+     .rank = 390,
      .expected = "releases its resources when it is closed, also after failed calls",
+     .limits = "Ten instances are closed in one process, most of them after the sink has failed. "
+               "Threads and file descriptors leak if their number grows five times and never "
+               "falls, so a pool that is created once passes. Memory is checked only in shared "
+               "objects that are not isolated, with LeakSanitizer (`liblsan0`).",
      .advice = "Check the paths of failed calls too." KIT_IN_C "free memory in destroy: close may "
                "not be called.",
      .workload = "rate: 1/s, until: 110s",
@@ -359,7 +509,10 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_NEEDS("exporter.resourcesChecked",
                               "the exporter was not closed often enough"),
                     KIT_HIT("sink.down")},
-     .claim = KIT_CLAIM_RESOURCES},
+     .claim = KIT_CLAIM_RESOURCES,
+     .needs = "`--leaks check`",
+     .applies = kit_unless_leaks_are_ignored,
+     .decide = decide_leaks},
     {.name = "chaos",
      .expected = "loses nothing under random faults",
      .advice = "`waggle shrink` with this scenario and seed finds the faults that are needed.",
@@ -370,4 +523,4 @@ const struct kit_case kit_broker_cases[] = {
      .conditions = {KIT_NEEDS("reached.fault.begin", "the random choice included no fault"),
                     KIT_CONTINUED}},
 };
-const uint32_t kit_broker_case_count = KIT_COUNT(kit_broker_cases);
+const struct kit_case_table kit_broker_cases = {"Brokers and records", rows, KIT_COUNT(rows)};

@@ -3,92 +3,82 @@
 
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
-#include "sim/exporter_host/isolation/memory_growth.h"
 #include "sim/kit/own_load.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
-#include "sim/run/faults/fault.h"
-#include "sim/world/spec/storage.h"
-
-#include <inttypes.h>
 
 #define USUAL_LOAD "failures: 20%"
 #define SHORT_LOAD USUAL_LOAD ", workers: { timeout: 1s }"
 #define MANY_INCIDENTS "failures: 50%" /* for an exporter that accepts only those */
-#define FLOOD_SECONDS 50u
-#define FLOOD_INSTANCES_MAX 20000u
-#define GROWTH_MINUTES 2u /* so that an exporter that flushes every 10 s can be measured */
-#define GROWTH_STEP 4u
 
 /* An exporter shows that it uses these when it is configured. */
 #define DECLARED                                                                                   \
     (WG_EXPORTER_CAN_ACCEPT_INTENT | WG_EXPORTER_CAN_ACCEPT_RECORD | WG_EXPORTER_CAN_PURGE |       \
      WG_EXPORTER_CAN_STRICT_ARGS)
 
+const struct kit_case_table *const kit_case_tables[] = {&kit_broker_cases, &kit_sink_cases,
+                                                        &kit_time_cases, &kit_contract_cases, NULL};
+
 uint32_t kit_case_count(void) {
-    return kit_broker_case_count + kit_sink_case_count + kit_time_case_count +
-           kit_contract_case_count;
+    uint32_t count = 0;
+    for (const struct kit_case_table *const *table = kit_case_tables; *table != NULL; table++) {
+        count += (*table)->count;
+    }
+    return count;
 }
 
 const struct kit_case *kit_case_at(uint32_t index) {
-    if (index < kit_broker_case_count) {
-        return &kit_broker_cases[index];
+    const struct kit_case_table *const *table = kit_case_tables;
+    for (; table[1] != NULL && index >= (*table)->count; table++) {
+        index -= (*table)->count;
     }
-    index -= kit_broker_case_count;
-    if (index < kit_sink_case_count) {
-        return &kit_sink_cases[index];
-    }
-    index -= kit_sink_case_count;
-    return index < kit_time_case_count ? &kit_time_cases[index]
-                                       : &kit_contract_cases[index - kit_time_case_count];
+    return &(*table)->rows[index];
+}
+
+struct kit_fit kit_require(bool is_met, enum kit_fit_kind otherwise, const char *reason) {
+    struct kit_fit fit = {.kind = is_met ? KIT_FITS : otherwise};
+    snprintf(fit.reason, sizeof fit.reason, "%s", reason);
+    return fit;
+}
+
+struct kit_fit kit_unless_leaks_are_ignored(const struct kit_target *target) {
+    return kit_require(!target->ignores_leaks, KIT_NOT_APPLICABLE,
+                       "switched off by --leaks ignore");
 }
 
 static bool version_has(const struct kit_target *target, uint32_t capability) {
     return (capability & ~sim_contract_of_version(target->source->cluster.version)) == 0;
 }
 
-char *kit_case_unused(const struct kit_case *test, const struct kit_target *target) {
-    if (test->yaml_without_threads != NULL && !kit_target_is_jar(target)) {
-        return cli_text("the exporter is not a JAR");
+static struct kit_fit fit_of_capability(uint32_t capability, const struct kit_target *target) {
+    const char *name = sim_capability_names[__builtin_ctz(capability)];
+    bool is_declared = (capability & target->traits.capabilities) != 0;
+    struct kit_fit fit = {0};
+    if (!version_has(target, capability)) {
+        fit.kind = is_declared ? KIT_NOT_APPLICABLE : KIT_UNRELATED;
+        snprintf(fit.reason, sizeof fit.reason, "Zeebe %s has no %s; --zeebe-version %s tests it",
+                 kit_target_version(target), name, sim_contract_since(capability));
+    } else if ((capability & DECLARED) != 0 && !is_declared) {
+        fit.kind = KIT_NOT_APPLICABLE;
+        snprintf(fit.reason, sizeof fit.reason, "the exporter does not use %s%s", name,
+                 capability == WG_EXPORTER_CAN_PURGE
+                     ? ": what it has stored outlives a cluster purge, and positions then recur"
+                     : "");
     }
-    if (test->capability == 0) {
-        return NULL;
-    }
-    const char *name = sim_capability_names[__builtin_ctz(test->capability)];
-    if (!version_has(target, test->capability)) {
-        return cli_text("Zeebe %s has no %s; --zeebe-version %s tests it",
-                        kit_target_version(target), name, sim_contract_since(test->capability));
-    }
-    if ((test->capability & DECLARED & ~target->traits.capabilities) == 0) {
-        return NULL;
-    }
-    return cli_text("the exporter does not use %s%s", name,
-                    test->capability == WG_EXPORTER_CAN_PURGE
-                        ? ": what it has stored outlives a cluster purge, and positions then recur"
-                        : "");
+    return fit;
 }
 
-bool kit_case_fits(const struct kit_case *test, const struct kit_target *target) {
-    if (test->records != NULL && target->log_only) {
-        return false;
+struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target *target) {
+    struct kit_fit fit = kit_require(test->records == NULL || !target->log_only, KIT_UNRELATED,
+                                     "the exporter gets no generated records");
+    if (fit.kind == KIT_FITS && test->service_fault != NULL) {
+        fit = kit_require(kit_target_fits_fault(target, test->service_fault), KIT_UNRELATED,
+                          KIT_NO_SUCH_SERVICE);
     }
-    if (!version_has(target, test->capability & ~target->traits.capabilities)) {
-        return false;
+    if (fit.kind == KIT_FITS && test->capability != 0) {
+        fit = fit_of_capability(test->capability, target);
     }
-    if (test->yaml_without_threads != NULL && !kit_target_is_jar(target)) {
-        return false;
-    }
-    if (test->needs_own_database &&
-        (target->exporter->database == NULL || sim_shares_database(target->exporter))) {
-        return false;
-    }
-    if (test->growth_records > 0 && target->exporter->program_json == NULL) {
-        return false;
-    }
-    if (test->must_get_through && target->exporter->service == 0) {
-        return false; /* only a simulated service counts its records */
-    }
-    return test->service_fault == NULL || kit_target_fits_fault(target, test->service_fault);
+    return fit.kind == KIT_FITS && test->applies != NULL ? test->applies(target) : fit;
 }
 
 static void put_built_in_load(const char *load, const char *keys, FILE *out) {
@@ -110,88 +100,51 @@ void kit_put_setting(const struct kit_target *target, const char *cluster, const
     }
 }
 
-/* Of the records of the fault-free run. */
-static uint64_t records_kept(const struct kit_target *target) {
+uint64_t kit_records_kept(const struct kit_target *target) {
     uint64_t left_out = target->steady_skipped;
     return target->steady_records > left_out ? target->steady_records - left_out : 0;
 }
 
-/* How many records the exporter must be offered to keep `kept` of them. */
-static uint64_t records_for(const struct kit_target *target, uint64_t kept) {
-    return records_kept(target) == 0 ? kept : kept * target->steady_records / records_kept(target);
-}
-
-bool kit_is_flood(const struct kit_target *target, uint64_t instances) {
-    return records_kept(target) > 0 &&
-           instances * records_kept(target) > target->max_backlog * target->steady_instances;
-}
-
 /* `maxBacklog` also counts records that it ignores inside `export`, so it is raised by those. */
-static uint64_t backlog_limit(const struct kit_target *target) {
-    uint64_t most = target->max_backlog, kept = records_kept(target);
+uint64_t kit_backlog_limit(const struct kit_target *target) {
+    uint64_t most = target->max_backlog, kept = kit_records_kept(target);
     return most + (kept == 0 ? 0 : most * target->steady_unselected / kept);
 }
 
-/* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
-static void put_flood(const struct kit_target *target, const char *cluster, FILE *out) {
-    uint64_t most = target->max_backlog;
-    uint64_t instances = kit_instances_for(target, records_for(target, most + most / 4));
-    bool is_feasible = instances <= FLOOD_INSTANCES_MAX;
-    char load[80];
-    snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
-             is_feasible ? instances / FLOOD_SECONDS + 1 : 1, FLOOD_SECONDS);
-    kit_put_setting(target, cluster, load, false, out);
-    if (is_feasible) {
-        fprintf(out, "maxBacklog: %" PRIu64 "\n", backlog_limit(target));
+void kit_put_case_keys(const struct kit_case *test, FILE *out) {
+    /* Generated records find a place in the long load after healing. */
+    fputs(test->records == NULL ? "verify: brief\n" : "", out);
+    fputs(test->yaml == NULL ? "" : test->yaml, out);
+}
+
+static void write_built_in(const struct kit_case *test, const struct kit_target *target,
+                           const char *keys, FILE *out) {
+    kit_put_cluster(target, test->cluster, out);
+    put_built_in_load(or_default(test->workload), keys, out);
+    kit_put_case_keys(test, out);
+}
+
+void kit_write_with_built_in_load(const struct kit_case *test, const struct kit_target *target,
+                                  FILE *out) {
+    write_built_in(test, target, USUAL_LOAD, out);
+}
+
+void kit_write_case(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    if (test->records != NULL) {
+        write_built_in(test, target, MANY_INCIDENTS, out);
+    } else if (test->workers != NULL && target->workload == NULL) {
+        char *keys = cli_text("%s, workers: { %s }", USUAL_LOAD, test->workers);
+        write_built_in(test, target, keys, out);
+        free(keys);
+    } else {
+        kit_put_setting(target, test->cluster, test->workload, true, out);
+        kit_put_case_keys(test, out);
     }
-}
-
-uint64_t kit_more_growth_records(const struct kit_case *test, const struct kit_target *target) {
-    uint64_t enough = SIM_GROWTH_KEPT_FACTOR * backlog_limit(target) * 3 / 2;
-    uint64_t next = GROWTH_STEP * test->growth_records;
-    next = 2 * next > enough ? enough : next;
-    bool is_feasible = kit_instances_for(target, next) <= FLOOD_INSTANCES_MAX;
-    return next > test->growth_records && is_feasible ? next : 0;
-}
-
-static void put_growth(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    uint64_t instances = kit_instances_for(target, test->growth_records);
-    char load[80];
-    snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %um",
-             instances <= FLOOD_INSTANCES_MAX ? instances / GROWTH_MINUTES + 1 : 1, GROWTH_MINUTES);
-    kit_put_setting(target, test->cluster, load, true, out);
-    fprintf(out, "leaks: check\nmaxBacklog: %" PRIu64 "\n", backlog_limit(target));
 }
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
     struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    /* The long load after healing lets logs be compacted, and generated records find a place. */
-    bool is_brief = test != kit_case_at(0) && test->records == NULL;
-    if (test->floods) {
-        put_flood(target, test->cluster, out);
-    } else if (test->whole_load != NULL) {
-        kit_put_cluster(target, test->cluster, out);
-        fputs(test->whole_load, out);
-    } else if (test->growth_records > 0) {
-        put_growth(test, target, out);
-    } else if (test->records != NULL || test->needs_built_in_load) {
-        kit_put_cluster(target, test->cluster, out);
-        put_built_in_load(or_default(test->workload),
-                          test->records == NULL ? USUAL_LOAD : MANY_INCIDENTS, out);
-    } else if (test->workers != NULL && target->workload == NULL) {
-        char *keys = cli_text("%s, workers: { %s }", USUAL_LOAD, test->workers);
-        kit_put_cluster(target, test->cluster, out);
-        put_built_in_load(or_default(test->workload), keys, out);
-        free(keys);
-    } else {
-        kit_put_setting(target, test->cluster, test->workload, is_brief, out);
-    }
-    fputs(is_brief ? "verify: brief\n" : "", out);
-    fputs(test->yaml == NULL ? "" : test->yaml, out);
-    if (test->yaml_for_services != NULL && target->exporter->service != 0) {
-        fputs(test->yaml_for_services, out);
-    }
+    (test->write != NULL ? test->write : kit_write_case)(test, target, kit_text_open(&text));
     return (struct kit_plan){
         .yaml = kit_text_close(&text),
         .neighbour = test->neighbour,

@@ -16,62 +16,104 @@ enum kit_claim {
     KIT_CLAIM_RESOURCES     /* memory, threads and descriptors */
 };
 
+/* Whether a case is run for an exporter. All-zero means that it is. */
+struct kit_fit {
+    enum kit_fit_kind {
+        KIT_FITS,
+        KIT_UNRELATED,      /* `n/a`, and on the card only if --only names it */
+        KIT_NOT_APPLICABLE, /* `n/a` */
+        KIT_UNTESTABLE      /* `not tested` */
+    } kind;
+    char reason[160];
+    const char *option; /* KIT_UNTESTABLE: what would test it, or NULL */
+};
+
+/* Cases run by rising rank, and those without one follow in the order of their tables. `--quick`
+ * runs the ranked ones. Rank a case by the defects that it finds and by its cost;
+ * `script/bench --exporters` measures both. */
+#define KIT_RANK_ALONE UINT32_MAX /* not in --quick, and only after all other runs have ended */
+
+struct kit_mark;
+struct kit_test;
+
+/* A plain case needs only the first three members, `yaml` and a condition. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct kit_case {
     const char *name, *expected, *advice;
+    const char *limits; /* Markdown for the manual, or NULL */
+    uint32_t rank;
+
     const char *cluster;  /* its keys; NULL = one broker */
     const char *workload; /* its keys; NULL = a light one for 20 s */
     const char *workers;  /* the keys of the built-in workload's workers, or NULL */
-    const char *whole_load; /* YAML of processes and workload in place of these two, or NULL */
     const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
-    /* Replaces `yaml` in a second run, which shows whether an excessive backlog was lost. */
-    const char *yaml_with_recovery;
-    /* Only if the instances run on threads, which needs a JAR. Replaces `yaml` in a second run,
-     * which shows whether a failure needs the threads. */
-    const char *yaml_without_threads;
-    const char *yaml_for_services; /* follows `yaml` if the sink is a simulated service */
-    /* Replaces `yaml` in a second run if the first one met only the first of two conditions. The
-     * second run needs only the other. */
-    const char *yaml_if_unmet;
     const char *neighbour;
     json_t *(*records)(const struct kit_target *target);
+
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
     enum kit_claim claim;
     /* The case exists only for exporters whose service or `sink.url` this fault fits. */
     const char *service_fault;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
-    bool needs_built_in_load;
-    bool compares_entities; /* between reference runs, which simulated services do not have */
-    bool needs_own_database; /* it exists only if each run gets one */
-    bool needs_simulated_sink;
-    bool not_for_files; /* its fault has no counterpart for files */
-    bool must_get_through; /* retrying is no failure here, but it does not show the claim either */
-    /* The case is about the memory of a program or a JAR, and offers it so many records. */
-    uint64_t growth_records;
-    bool floods;        /* offers more records than --max-backlog */
+
+    /* The case's own functions, in the order of their use. Each may be NULL. */
+
+    struct kit_fit (*applies)(const struct kit_target *target);
+    const char *needs; /* what `applies` requires, for the manual */
+    /* Writes the scenario's keys in place of kit_write_case. */
+    void (*write)(const struct kit_case *test, const struct kit_target *target, FILE *out);
+    /* Sets the verdict of a run without a failure in place of kit_decide. */
+    void (*decide)(struct kit_mark *mark, const struct kit_case *test,
+                   const struct kit_target *target);
+    /* Whether another run may decide the case if `run` does not. `next` is a copy of the row with
+     * the next `round`, and may be changed. It is asked more than once about the same run. */
+    bool (*next_run)(struct kit_case *next, const struct kit_target *target,
+                     const struct wg_run_result *run);
+    uint32_t round; /* how many runs came before; 0 in the tables */
+    /* After a failure: may find a better explanation with kit_try_variant. */
+    void (*diagnose)(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark);
 };
 
-/* The first one has no faults. */
+/* The cases of one file, which are one section of the manual. */
+struct kit_case_table {
+    const char *title;
+    const struct kit_case *rows;
+    uint32_t count;
+};
+extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
+extern const struct kit_case_table kit_contract_cases;
+extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
+
+/* Over all tables. The first one has no faults. */
 uint32_t kit_case_count(void);
 const struct kit_case *kit_case_at(uint32_t index);
-bool kit_case_fits(const struct kit_case *test, const struct kit_target *target);
-/* Why a case with a capability, or for JARs, need not be run, to be freed; NULL = it must. */
-char *kit_case_unused(const struct kit_case *test, const struct kit_target *target);
+struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target *target);
+struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
+
+/* --- for a case's own functions --------------------------------------------------------------- */
+
+#define KIT_INSTANCES_MAX 20000u /* a case with more would take too long */
+#define KIT_NO_SUCH_SERVICE "its sink is no simulated service with this fault"
+
+/* KIT_FITS if `is_met`. */
+struct kit_fit kit_require(bool is_met, enum kit_fit_kind otherwise, const char *reason);
+struct kit_fit kit_unless_leaks_are_ignored(const struct kit_target *target);
+
+void kit_write_case(const struct kit_case *test, const struct kit_target *target, FILE *out);
+/* The same, but it disregards --workload own. */
+void kit_write_with_built_in_load(const struct kit_case *test, const struct kit_target *target,
+                                  FILE *out);
 /* The YAML of cluster and workload. `cluster` and `load` are keys; NULL = the defaults.
  * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */
 void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
                      bool is_short, FILE *out);
-/* Whether so many process instances give the exporter more to store than it may buffer. */
-bool kit_is_flood(const struct kit_target *target, uint64_t instances);
-/* growth_records for the next run, if memory was still growing in this one; 0 = there is none. */
-uint64_t kit_more_growth_records(const struct kit_case *test, const struct kit_target *target);
-struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
+/* The keys that follow cluster and workload. */
+void kit_put_case_keys(const struct kit_case *test, FILE *out);
 
-/* The tables: broker_cases.c, sink_cases.c, time_cases.c and contract_cases.c. */
-extern const struct kit_case kit_broker_cases[], kit_sink_cases[], kit_contract_cases[];
-extern const struct kit_case kit_time_cases[];
-extern const uint32_t kit_time_case_count;
-extern const uint32_t kit_broker_case_count, kit_sink_case_count, kit_contract_case_count;
+/* How many records of `steady` the exporter stored. */
+uint64_t kit_records_kept(const struct kit_target *target);
+/* The scenario's `maxBacklog` that stands for --max-backlog. */
+uint64_t kit_backlog_limit(const struct kit_target *target);
 
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
 /* Processes and a workload with versions, a deletion, incidents and a cancellation. */

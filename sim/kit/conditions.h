@@ -2,8 +2,7 @@
 #ifndef SIM_KIT_CONDITIONS_H
 #define SIM_KIT_CONDITIONS_H
 
-#include "reports/result.h"
-#include "sim/kit/target.h"
+#include "sim/kit/counters.h"
 
 #define KIT_CONDITIONS_MAX 3
 
@@ -18,8 +17,6 @@ struct kit_condition {
 
 #define KIT_NO_RECORDS "the exporter's filter accepts no record of this load"
 #define KIT_GENERATED_RECORDS "exporter.standIns" /* a counter */
-#define KIT_GROWTH "exporter.memoryGrowth"        /* a counter: bytes per record */
-#define KIT_LIVE_HEAP "exporter.liveHeapMeasured" /* a counter */
 
 #define KIT_AT_LEAST(count, name, reason) {(name), (reason), (count), false}
 #define KIT_NEEDS(name, reason) KIT_AT_LEAST(1, name, reason)
@@ -31,8 +28,6 @@ struct kit_condition {
 #define KIT_OVERLAPPED                                                                             \
     KIT_EXPOSED("staleCalls", "the old instance was not called after its successor had records")
 
-/* The sum of the run's counters with that name. */
-uint64_t kit_counter(const struct wg_run_result *run, const char *name);
 /* NULL = the run meets them all. */
 const struct kit_condition *
 kit_first_unmet(const struct kit_condition conditions[KIT_CONDITIONS_MAX],

@@ -11,14 +11,16 @@
     "  - { at: 4s, fault: sink.down, for: 4s }\n"                                                  \
     "  - { at: 12s, fault: sink.down, for: 3s }\n"
 
-const struct kit_case kit_contract_cases[] = {
+static const struct kit_case rows[] = {
     {.name = "accept-intent",
+     .rank = 580,
      .expected = "stores every record whose intent its filter accepts",
      .advice = "Accept every intent that the exporter needs, and expect gaps between positions.",
      .capability = WG_EXPORTER_CAN_ACCEPT_INTENT,
      .yaml = "faults:\n" KILLS,
      .conditions = {ONLY_IF("intentFilters", "the exporter does not use acceptIntent")}},
     {.name = "accept-record",
+     .rank = 590,
      .expected = "filters the same records after a restart, and stores all others",
      .advice = "A new instance gets unacknowledged records again, and remembers nothing.",
      .capability = WG_EXPORTER_CAN_ACCEPT_RECORD,
@@ -27,6 +29,7 @@ const struct kit_case kit_contract_cases[] = {
                               "acceptRecord rejected no record of this load"),
                     KIT_CONTINUED}},
     {.name = "replay",
+     .rank = 600,
      .expected = "stores the records that it requests again",
      .advice = "Request a replay only in open, and from the last position that the sink has.",
      .capability = WG_EXPORTER_CAN_REQUEST_REPLAY,
@@ -34,6 +37,7 @@ const struct kit_case kit_contract_cases[] = {
              "  - { at: 18s, fault: broker.stop, target: all, for: 1s }\n",
      .conditions = {ONLY_IF("replaysGranted", "the exporter requested no replay")}},
     {.name = "reopen",
+     .rank = 610,
      .expected = "loses nothing when it is reopened at its own request",
      .advice = "Only the failed record is delivered again. Keep the batch across close and open, "
                "or request a replay of it in open.",
@@ -41,6 +45,7 @@ const struct kit_case kit_contract_cases[] = {
      .yaml = "faults:\n" OUTAGES,
      .conditions = {ONLY_IF("reopens", "the exporter did not ask to be reopened")}},
     {.name = "strict-configuration",
+     .rank = 620,
      .expected = "rejects an argument that it does not know",
      .advice = "A misspelt argument must stop the broker's start.",
      .capability = WG_EXPORTER_CAN_STRICT_ARGS,
@@ -49,7 +54,9 @@ const struct kit_case kit_contract_cases[] = {
      .conditions = {ONLY_IF("strictConfigurationsChecked", "the configuration is not strict")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "context",
+     .rank = 630,
      .expected = "works with a licence key in its context, and keeps it out of `log` messages",
+     .limits = "Standard error is not searched.",
      .advice = "The other cases have no licence key; this one has.",
      .capability = WG_EXPORTER_CAN_CONTEXT,
      .workload = "rate: 2/s, until: 2s",
@@ -59,7 +66,9 @@ const struct kit_case kit_contract_cases[] = {
      .claim = KIT_CLAIM_CALLS},
     /* Last of all cases: it may delete what runs beside it have stored. */
     {.name = "purge",
+     .rank = KIT_RANK_ALONE,
      .expected = "deletes all stored records when it is purged without being opened",
+     .limits = "**This calls the exporter's real `purge`**, so use a test database.",
      .advice = "Purge must block until the sink is empty, and may be repeated.",
      .capability = WG_EXPORTER_CAN_PURGE,
      .cluster = KIT_ONE_BROKER ", partitions: 2",
@@ -68,4 +77,4 @@ const struct kit_case kit_contract_cases[] = {
      .conditions = {KIT_NEEDS("exporter.purgesChecked", "the purge was not checked")},
      .claim = KIT_CLAIM_CALLS},
 };
-const uint32_t kit_contract_case_count = KIT_COUNT(kit_contract_cases);
+const struct kit_case_table kit_contract_cases = {"Newer versions of Zeebe", rows, KIT_COUNT(rows)};

@@ -84,22 +84,15 @@ static bool take_log(struct kit_test *test, const struct kit_trials *trials,
     return true;
 }
 
-/* How a client's bytes split into requests is a heuristic: only what both runs have is used. */
-static void keep_common_counts(struct wg_run_result *run, const struct wg_run_result *other) {
-    for (uint32_t i = 0; i < run->counter_count; i++) {
-        uint64_t value = kit_counter(other, run->counters[i].name);
-        run->counters[i].value = value < run->counters[i].value ? value : run->counters[i].value;
-    }
-}
-
 static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     struct logs *logs = trials->ctx;
     (void)test;
     if (logs->passed < trials->count) {
         return;
     }
+    /* Splitting a client's bytes into requests is a heuristic: use only what both runs have. */
     for (uint32_t i = KIT_LOG_COUNT; i < logs->passed; i++) {
-        keep_common_counts(&logs->jobs[i - KIT_LOG_COUNT].result, &logs->jobs[i].result);
+        kit_keep_common_counts(&logs->jobs[i - KIT_LOG_COUNT].result, &logs->jobs[i].result);
     }
     if (logs->is_in_doubt) {
         return;
@@ -265,7 +258,7 @@ static void prepare_families(struct kit_enumeration *all, const struct wg_run_re
         bool is_blocked = obstacle != NULL && kit_family_needs_database(family);
         if (kit_test_wants(test, family->name) &&
             (count > 0 || is_blocked || test->bench->only != NULL) &&
-            !kit_test_leaves_out(test, family->name)) {
+            !kit_test_leaves_out(test, family->name, family->rank)) {
             *mark = kit_new_mark(family->name, family->expected, family->advice);
             mark->points = count;
             if (is_blocked) {
@@ -304,7 +297,7 @@ static void list_families(struct kit_enumeration *all, const struct kit_mark *lo
         struct kit_mark *mark = &all->families[i].first_mark;
         if (kit_test_wants(test, family->name) &&
             (test->bench->only != NULL || kit_family_may_apply(family, &test->bench->target)) &&
-            !kit_test_leaves_out(test, family->name)) {
+            !kit_test_leaves_out(test, family->name, family->rank)) {
             *mark = kit_new_mark(family->name, family->expected, family->advice);
             if (!kit_test_is_over(test)) {
                 kit_mark_not_tested(mark, "not run, because `" KIT_LOGS_CASE "` did not pass",
@@ -326,7 +319,7 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
     }
     if (!kit_target_can_repeat(target)) {
         kit_mark_not_tested(mark, "no faults were tried, because each needs an empty sink",
-                            "--clear COMMAND");
+                            KIT_EMPTIES_SINK(target));
         return false;
     }
     return kit_mark_can_check(mark, KIT_CLAIM_STORED, target, steady);
@@ -334,9 +327,8 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
 
 struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady) {
-    struct kit_mark *mark = kit_test_add(
-        test, KIT_LOGS_CASE, "stores, without faults, the logs that the each-... cases use",
-        "Fix this case first: the each-... cases build on it.");
+    struct kit_mark *mark = kit_test_add(test, KIT_LOGS_CASE, KIT_LOGS_EXPECTED,
+                                         "Fix this case first: the each-... cases build on it.");
     struct logs logs = {0};
     struct kit_enumeration *all =
         sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);

@@ -6,6 +6,7 @@
 #include "sim/kit/trials.h"
 
 #define KIT_LOGS_CASE "short-logs"
+#define KIT_LOGS_EXPECTED "stores, without faults, the logs that the each-... cases use"
 
 struct kit_enumeration;
 

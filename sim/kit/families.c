@@ -45,6 +45,7 @@
 
 const struct kit_family kit_families[] = {
     {.name = "each-restart",
+     .rank = 690,
      .expected = "loses nothing in a restart at any record, from any stored position",
      .advice = "After a restart, records come again from an earlier acknowledged position. Make "
                "writes idempotent, and keep nothing in memory that you need afterwards.",
@@ -53,6 +54,7 @@ const struct kit_family kit_families[] = {
                     {AT("exporter.export", KILL, SHORT), .replay = KIT_REPLAY_EACH},
                     {AT("exporter.export", "broker.stop, for: 1s", SHORT), RESUMED}}},
     {.name = "each-acknowledgement",
+     .rank = 680,
      .expected = "has made every record durable at the moment it acknowledges it",
      .advice = "Commit and sync first, then acknowledge.",
      .claim = KIT_CLAIM_ACKNOWLEDGED,
@@ -65,14 +67,19 @@ const struct kit_family kit_families[] = {
      .conditions = {KIT_OVERLAPPED},
      .injections = {{AT("exporter.export", "broker.pause, for: 25s", 1u << KIT_LOG_REPLICATED)}}},
     {.name = "each-outage",
+     .rank = 700,
      .expected = "loses nothing when its sink goes down at any record",
+     .limits = "Only for the default sink; the others have their own cases.",
      .advice = KEEP_BATCH,
      .conditions = {KIT_HIT("sink.down")},
      .injections = {{AT("exporter.export", "sink.down, for: 3s", SHORT | FULL)},
                     {AT("exporter.export", "sink.down, for: 1500ms", SHORT), IN_PAIRS}}},
 
     {.name = "each-file-error",
+     .rank = 130,
      .expected = "loses nothing when any file operation fails",
+     .limits = "It injects `EIO`, `ENOSPC` or a failed sync, also followed by a kill or a power "
+               "loss.",
      .advice = "Check the result of every write, sync, rename and close. " KEEP_BATCH,
      .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
                     {AT("file.newKind", "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
@@ -84,6 +91,7 @@ const struct kit_family kit_families[] = {
                     {AT("file.operation", "file.error, errno: EIO" ONCE, SHORT), THEN_CLOSE},
                     {AT("file.operation", "file.error, errno: EIO" ONCE, FULL), AFTER_BACKLOG}}},
     {.name = "each-short-write",
+     .rank = 710,
      .expected = "loses nothing when a write stores only part of its bytes",
      .advice = "write() may return less than it was given: continue with the rest. If that fails, "
                "remove the partial data before you write again.",
@@ -95,6 +103,7 @@ const struct kit_family kit_families[] = {
      .injections = {{AT("file.operation", KILL, ALL), RESUMED},
                     {AT("file.operation", KILL, SHORT)}}},
     {.name = "each-power-loss",
+     .rank = 720,
      .expected = "recovers from a power loss at any file operation",
      .advice = "Sync a file before you rename it and before you acknowledge, and sync the folder "
                "after a rename. In open, remove a torn last line.",
@@ -102,6 +111,7 @@ const struct kit_family kit_families[] = {
                     {AT("file.newKind", POWER_LOSS, FULL), RESUMED}}},
 
     {.name = "each-reset",
+     .rank = 670,
      .expected = "loses nothing when its connection is reset at any request",
      .advice = "Discard a broken connection and open a new one. " KEEP_BATCH,
      .injections = {{AT("tcp.request", "tcp.reset" ONCE, ALL)},
@@ -113,6 +123,7 @@ const struct kit_family kit_families[] = {
                     {AT("tcp.request", "tcp.reset, times: 2, for: 10s", SHORT)},
                     {AT("tcp.request", "tcp.reset" ONCE, FULL), AFTER_BACKLOG}}},
     {.name = "each-lost-response",
+     .rank = 660,
      .expected = "loses nothing when any response is lost",
      .advice = "A request without a response may have taken effect, even a commit. " KEEP_BATCH,
      .injections = {{AT("tcp.response", "tcp.responseLoss" ONCE, ALL)},
@@ -127,6 +138,10 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", KILL, SHORT)}}},
     {.name = "each-stall",
      .expected = "gives up a stalled request, and loses nothing of its backlog",
+     .limits = "Each point waits for the client's timeout in real time, so only six are tried. "
+               "Two of them stall the first request after a backlog of about 2,500 records. If "
+               "the client is still waiting after `sink.stallLimit` (30 s), the case is not "
+               "tested, because its timeout may simply be longer.",
      .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
                "that were queued behind it.",
      .slow_points = 4,
@@ -140,11 +155,13 @@ const struct kit_family kit_families[] = {
      .injections = {{AT("tcp.request", "tcp.lateRequest" ONCE, SHORT | FULL)}}},
     {.name = "each-half-open",
      .expected = "gives up a request on a silent connection, and sends it again",
+     .limits = "It waits like `each-stall`, and tries one point.",
      .advice = "Set a timeout on every request, and open a new connection after it.",
      .slow_points = 1,
      .injections = {{AT("tcp.request", "tcp.halfOpen" ONCE, SHORT)}}},
 
     {.name = "each-db-error",
+     .rank = 100,
      .expected = "loses nothing, and continues, when its database rejects any statement or commit",
      .advice = "A deadlock, a conflict, a timeout or a full server says nothing about the data. "
                "Check every response, roll back, and try the whole transaction again. " KEEP_BATCH,
@@ -169,6 +186,7 @@ const struct kit_family kit_families[] = {
                     AT_EACH_KIND(TIMEOUT, "timeout"),
                     AT_EACH_KIND(NO_REPLICAS, "noReplicas")}},
     {.name = "db-failover",
+     .rank = 110,
      .expected = "reconnects, and loses nothing, when its primary becomes read-only at any write",
      .advice = "After a failover, open connections still lead to the old primary. On a read-only "
                "error, close the connection, or evict it from the pool. " KEEP_BATCH,
@@ -176,6 +194,7 @@ const struct kit_family kit_families[] = {
      .injections = {IN_DATABASE(WRITE, READ_ONLY, "db.readOnly, for: 3s", SHORT | FULL),
                     IN_DATABASE(COMMIT, READ_ONLY, "db.readOnly, for: 3s", SHORT)}},
     {.name = "each-db-shutdown",
+     .rank = 740,
      .expected = "loses nothing when its database shuts down at any operation",
      .advice = "A server that shuts down rolls back, and closes its connections. Open a new one, "
                "also if the first attempts are rejected. " KEEP_BATCH,
@@ -185,13 +204,17 @@ const struct kit_family kit_families[] = {
                     IN_DATABASE(READ, SHUTDOWN, "db.shutdown, for: 3s", RESTARTED),
                     IN_DATABASE(CONNECT, SHUTDOWN, "db.shutdown, for: 3s", RESTARTED)}},
     {.name = "each-db-overload",
+     .rank = 750,
      .expected = "loses nothing when its database has too many connections at any login",
      .advice = "A rejected login may succeed later, so try it again. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.overloaded")},
      .injections = {IN_DATABASE(CONNECT, OVERLOADED, "db.overloaded, for: 3s", RESTARTED)}},
 
     {.name = "each-failed-request",
+     .rank = 120,
      .expected = "loses nothing when any HTTP request fails",
+     .limits = "It injects an HTTP error, a redirect, a lost, truncated or malformed response, or "
+               "failed bulk items.",
      .advice = "Check the status and the body of every response. " KEEP_BATCH,
      .injections = {{AT("http.sent", "service.error" ONCE, ALL)},
                     {AT("http.sent", "service.busy" CERTAIN ONCE, SHORT | FULL)},
@@ -213,6 +236,7 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.error" ONCE, FULL), AFTER_BACKLOG},
                     {AT("http.newKind", "service.error" ONCE, RESTARTED | HISTORY)}}},
     {.name = "each-request-pair",
+     .rank = 730,
      .expected = "loses nothing when two HTTP requests fail",
      .advice = "A retry, and each part of a split batch, can fail too. " KEEP_BATCH,
      .injections = {{AT("http.sent", "service.error" ONCE, SHORT), IN_PAIRS},

@@ -45,6 +45,8 @@ struct kit_injection {
 
 struct kit_family {
     const char *name, *expected, *advice;
+    const char *limits; /* these two as in struct kit_case */
+    uint32_t rank;
     enum kit_claim claim;
     /* Each point waits for a client's timeout in real time: only so many by default. 0 = none. */
     uint32_t slow_points;

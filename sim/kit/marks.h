@@ -6,6 +6,7 @@
 #include "sim/sweep/sweep.h"
 
 #define KIT_INSTANCES "client.instancesCreated" /* a counter */
+#define KIT_EMPTIES_SINK(target) KIT_DATABASE_OR(target, "--clear COMMAND")
 
 struct kit_mark {
     const char *name, *expected, *advice;
@@ -42,5 +43,29 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
 /* Sets the verdict from the result of the mark's job. */
 void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target);
+
+/* --- for a case's own `decide` ---------------------------------------------------------------- */
+
+/* Of the exporter under test, over all partitions. */
+struct kit_totals {
+    uint64_t delivered, duplicates, stored_twice;
+    uint64_t listed; /* by `contents`, at the end */
+    bool is_external; /* its storage */
+    bool is_listed;   /* `contents` has told what it holds */
+};
+struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target);
+
+/* The usual decision, which consists of the next three steps. */
+void kit_decide(struct kit_mark *mark, const struct kit_case *test,
+                const struct kit_target *target);
+/* If these return false, they have set the verdict. */
+bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target);
+bool kit_mark_meets_conditions(struct kit_mark *mark, const struct kit_case *test,
+                               const struct kit_target *target);
+/* Passes the case if the run has checked its claim. `summary`: NULL = the number of records. */
+void kit_mark_conclude(struct kit_mark *mark, const struct kit_case *test,
+                       const struct kit_target *target, const char *summary);
+/* If the case has passed, appends `more` to its line. Frees `more`. */
+void kit_mark_add_to_pass(struct kit_mark *mark, char *more);
 
 #endif

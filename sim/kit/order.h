@@ -4,14 +4,15 @@
 
 #include "sim/kit/fault_points.h"
 
-/* One of the two is NULL. */
+/* One of the pointers is NULL. */
 struct kit_entry {
     const struct kit_case *single;
     const struct kit_family *family;
+    uint32_t rank;
 };
 
 /* All but the fault-free case, up to an entry that is all-zero. To be freed. */
 struct kit_entry *kit_order(void);
-bool kit_is_quick_case(const char *name);
+bool kit_is_quick(uint32_t rank);
 
 #endif

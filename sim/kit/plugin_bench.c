@@ -26,6 +26,7 @@
 #define WAITS_IN_CASE 10
 #define USUAL_WAIT (30 * WG_SECOND)
 #define LONGEST_WAIT (24 * 60 * WG_MINUTE)
+#define PROBE_ATTEMPTS 2 /* one slow start must not hide the cases of declared capabilities */
 
 void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]) {
     snprintf(path, PATH_MAX, "%s/%.100s", bench->folder, name);
@@ -173,6 +174,7 @@ static int bring_sanitizer(struct cli_bench *bench) {
     struct sim_scenario *list = &alone;
     int status =
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
+    target->ignores_leaks = bench->ignores_leaks;
     target->checks_leaks = leaks && cli_can_find_leaks();
     bench->has_libfuzzer = !target->log_only && kit_target_is_in_process(target) &&
                            cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
@@ -222,7 +224,9 @@ static int try_target(struct cli_bench *bench) {
     }
     status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
     unsigned seconds = (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
-    bench->was_probed = status == CLI_OK && kit_probe(job.scenario, seconds, &bench->target.traits);
+    for (int i = 0; i < PROBE_ATTEMPTS && status == CLI_OK && !bench->was_probed; i++) {
+        bench->was_probed = kit_probe(job.scenario, seconds, &bench->target.traits);
+    }
     cli_bench_job_done(&job, true);
     return status;
 }

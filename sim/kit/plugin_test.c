@@ -34,7 +34,7 @@ static const char *name_at(uint32_t index, const char **ret_expected) {
         return kit_case_at(index)->name;
     }
     index -= kit_case_count();
-    *ret_expected = index < kit_family_count ? kit_families[index].expected : "no faults";
+    *ret_expected = index < kit_family_count ? kit_families[index].expected : KIT_LOGS_EXPECTED;
     return index < kit_family_count    ? kit_families[index].name
            : index == kit_family_count ? KIT_LOGS_CASE
                                        : NULL;
@@ -95,17 +95,13 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     }
 }
 
-static bool is_purge(const struct kit_entry *entry) {
-    return entry->single != NULL && entry->single->capability == WG_EXPORTER_CAN_PURGE;
-}
-
-/* Adds either the purges or all other cases to the card, and their runs to `list`. */
-static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumeration, bool purges,
+/* Adds either the cases that run alone or all others to the card, and their runs to `list`. */
+static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumeration, bool alone,
                           struct kit_trials *list) {
     struct kit_entry *order = kit_order();
     uint32_t count = 0;
     for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if (is_purge(each) != purges) {
+        if ((each->rank == KIT_RANK_ALONE) != alone) {
             continue;
         }
         bool has_runs = each->single != NULL
@@ -118,15 +114,16 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
     return count;
 }
 
-/* A purge runs last and alone, or it might delete other runs' records from a shared server. */
 static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
     struct kit_enumeration *enumeration =
         wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
     struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
     uint32_t others = add_cases(test, enumeration, false, list);
-    uint32_t purges = add_cases(test, enumeration, true, list + others);
+    uint32_t alone = add_cases(test, enumeration, true, list + others);
     kit_run_trials(test, list, others);
-    kit_run_trials(test, list + others, purges);
+    for (uint32_t i = 0; i < alone; i++) {
+        kit_run_trials(test, &list[others + i], 1);
+    }
     free(list);
     kit_enumeration_free(enumeration);
 }

@@ -1,6 +1,13 @@
 /* Test cases in which the sink fails. `sink.down` and `sink.slow` stand for the faults that fit the
  * exporter's sink (kit_put_for_target). */
+#include "reports/figures.h"
+#include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
+#include "sim/kit/single_runs.h"
+#include "sim/os/files.h"
+#include "sim/world/spec/storage.h"
+
+#include <inttypes.h>
 
 #define ONLY_IF(fault, reason) KIT_ONLY_IF("fault.effect." fault, reason)
 #define MET_EACH_STATUS(count)                                                                     \
@@ -49,14 +56,144 @@
     .yaml = "faults:\n  - { at: 4s, fault: " fault ", delay: 10s, for: 16s }\n"                    \
             "  - { at: 12s, fault: broker.stop, target: all, for: 2s }\n"
 
-const struct kit_case kit_sink_cases[] = {
+/* --- kinds of sink ---------------------------------------------------------------------------- */
+
+static struct kit_fit unless_in_files(const struct kit_target *target) {
+    return kit_require(!kit_target_has_files(target), KIT_NOT_APPLICABLE,
+                       "the exporter writes to local files");
+}
+
+static struct kit_fit if_sink_is_simulated(const struct kit_target *target) {
+    return kit_require(!target->has_external_storage, KIT_NOT_APPLICABLE,
+                       "for a real sink, the each-... cases test this");
+}
+
+static struct kit_fit if_service_is_simulated(const struct kit_target *target) {
+    return kit_require(target->exporter->service != 0, KIT_UNRELATED, KIT_NO_SUCH_SERVICE);
+}
+
+static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
+    if (target->exporter->database == NULL) {
+        return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "it needs --database URL"};
+    }
+    return kit_require(!sim_shares_database(target->exporter), KIT_UNRELATED,
+                       "it needs a database for each run, but a disposable one is shared");
+}
+
+/* --- close-with-sink-down --------------------------------------------------------------------- */
+
+/* An exporter that blocks and retries is closed only if no earlier call meets the outage. The
+ * first run has then shown that the outage hits, so the second needs only the other condition. */
+static bool stop_with_outage(struct kit_case *next, const struct kit_target *target,
+                             const struct wg_run_result *run) {
+    if (next->round > 1 || kit_first_unmet(next->conditions, target, run) != &next->conditions[1]) {
+        return false;
+    }
+    next->conditions[0] = next->conditions[1];
+    next->yaml = "close: check\n"
+                 "faults:\n"
+                 "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down }\n"
+                 "  - { after: { event: exporter.export, nth: 3 }, fault: broker.stop }\n";
+    return true;
+}
+
+/* --- long-outage ------------------------------------------------------------------------------ */
+
+#define FLOOD_SECONDS 50u
+#define LONG_OUTAGE "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
+
+/* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
+static void write_flood(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    uint64_t wanted = target->max_backlog + target->max_backlog / 4;
+    uint64_t kept = kit_records_kept(target);
+    uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
+    uint64_t instances = kit_instances_for(target, offered);
+    bool is_feasible = instances <= KIT_INSTANCES_MAX;
+    char load[80];
+    snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %us",
+             is_feasible ? instances / FLOOD_SECONDS + 1 : 1, FLOOD_SECONDS);
+    kit_put_setting(target, test->cluster, load, false, out);
+    if (is_feasible) {
+        fprintf(out, "maxBacklog: %" PRIu64 "\n", kit_backlog_limit(target));
+    }
+    kit_put_case_keys(test, out);
+}
+
+/* Whether the load gave the exporter more to store than it may buffer. */
+static bool is_flood(const struct wg_run_result *run, const struct kit_target *target) {
+    return kit_counter(run, KIT_INSTANCES) * kit_records_kept(target) >
+           target->max_backlog * target->steady_instances;
+}
+
+/* Here, an exporter that accepts no record at all is correct. */
+static void decide_flood(struct kit_mark *mark, const struct kit_case *test,
+                         const struct kit_target *target) {
+    if (!kit_mark_meets_conditions(mark, test, target)) {
+        return;
+    }
+    if (!is_flood(&mark->job.result, target)) {
+        kit_mark_not_tested(mark, "the exporter stores too few of the load's records",
+                            "a lower --max-backlog N");
+        return;
+    }
+    struct kit_totals totals = kit_totals_of(&mark->job.result, target);
+    char *summary = cli_text("accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
+    kit_mark_conclude(mark, test, target, summary);
+    free(summary);
+}
+
+static bool shows_damage(const struct wg_result_violation *violation) {
+    return !kit_is_backlog(violation) && strcmp(violation->invariant, "liveness") != 0;
+}
+
+/* During an outage, dropping records looks like buffering them. Only letting the exporter catch up
+ * tells them apart, which takes too long to do for every exporter. */
+static void try_with_recovery(struct kit_test *test, const struct kit_case *failed,
+                              struct kit_mark *mark) {
+    struct kit_variant recovery = {LONG_OUTAGE, "and-recovery", shows_damage};
+    if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(&test->bench->target)) {
+        kit_try_variant(test, failed, recovery, mark);
+    }
+}
+
+/* --- service-size-limit ----------------------------------------------------------------------- */
+
+/* An exporter that is stuck on a batch has accepted records that the service does not hold. */
+static bool has_got_through(const struct wg_run_result *run, const struct kit_target *target) {
+    struct kit_totals totals = kit_totals_of(run, target);
+    uint64_t stored = kit_service_counter(run, target, "records");
+    uint64_t skipped = wg_run_figures(run, target->exporter->id).of[WG_FIGURE_SKIPPED].value;
+    return stored + skipped >= totals.delivered - totals.duplicates;
+}
+
+/* Retrying is no failure here, but it does not show the claim either. */
+static void decide_size_limit(struct kit_mark *mark, const struct kit_case *test,
+                              const struct kit_target *target) {
+    if (!kit_mark_got_records(mark, target) || !kit_mark_meets_conditions(mark, test, target)) {
+        return;
+    }
+    if (has_got_through(&mark->job.result, target)) {
+        kit_mark_conclude(mark, test, target, NULL);
+    } else {
+        kit_mark_not_tested(mark,
+                            "some records were not stored while the limit lasted, so it may stall "
+                            "for ever if a batch exceeds the real server's limit",
+                            "that limit as the service's maxRequestSize, and --skip this case");
+    }
+}
+
+/* --- the table -------------------------------------------------------------------------------- */
+
+static const struct kit_case rows[] = {
     {.name = "sink-down",
+     .rank = 10,
      .expected = "acknowledges nothing new while its sink is down, and catches up",
      .advice = "Check the result of each write and flush. If one fails, keep the batch, report "
                "the failure, and reconnect at the next attempt.",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
      .conditions = {KIT_HIT("sink.down"), KIT_CONTINUED}},
     {.name = "sink-down-for-long",
+     .rank = 320,
      .expected = "keeps retrying for ten minutes, and then catches up",
      .advice =
          "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
@@ -74,6 +211,7 @@ const struct kit_case kit_sink_cases[] = {
              "  - { after: { event: exporter.export, nth: 99 }, fault: sink.down, for: 11s }\n",
      .conditions = {KIT_HIT("sink.down")}},
     {.name = "open-fails",
+     .rank = 310,
      .expected = "recovers when it is opened while its sink is down",
      .advice = "Let open fail, and release what it has created: the same instance may be opened "
                "again.",
@@ -84,7 +222,11 @@ const struct kit_case kit_sink_cases[] = {
      .conditions = {KIT_HIT("sink.down"),
                     KIT_EXPOSED("opensDuringOutage", "it was not opened during the outage")}},
     {.name = "close-with-sink-down",
+     .rank = 170,
      .expected = "returns from close while its sink is down, and loses nothing",
+     .limits = "If an exporter [blocks](programs.md#retrying-within-a-call) during the outage, "
+               "the broker cannot close it. A second run then begins the outage together with the "
+               "broker's stop.",
      .advice = "If the last flush fails, acknowledge nothing: the records are delivered again.",
      /* Both faults last until the heal phase, which waits for close. */
      .workload = "rate: 2/s, until: 12s",
@@ -92,11 +234,7 @@ const struct kit_case kit_sink_cases[] = {
              "faults:\n"
              "  - { at: 8s, fault: sink.down }\n"
              "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 } }\n",
-     /* An exporter that blocks and retries is closed only if no earlier call meets the outage. */
-     .yaml_if_unmet = "close: check\n"
-                      "faults:\n"
-                      "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down }\n"
-                      "  - { after: { event: exporter.export, nth: 3 }, fault: broker.stop }\n",
+     .next_run = stop_with_outage,
      .conditions = {KIT_HIT("sink.down"),
                     KIT_EXPOSED("closesDuringOutage", "the outage did not last through close")}},
     {.name = "slow-sink",
@@ -104,7 +242,8 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "Write in batches: each flush holds up all exporters of the partition.",
      .yaml = "faults: [{ at: 4s, fault: sink.slow, for: 12s }]\n",
      .conditions = {KIT_HIT("sink.slow")},
-     .not_for_files = true},
+     .needs = "a sink other than files",
+     .applies = unless_in_files},
     {.name = "kill-in-mid-flush",
      .expected = "is killed while it waits for a flush, and stores that batch again",
      .advice = "A batch may be in the sink although no response arrived: make writes idempotent.",
@@ -113,25 +252,36 @@ const struct kit_case kit_sink_cases[] = {
              "  - { after: { event: exporter.flush, nth: 2, delay: 100ms }, fault: broker.kill, "
              "for: 2s }\n",
      .conditions = {KIT_NEEDS("fault.fired.broker.kill", NULL)},
-     .needs_simulated_sink = true},
+     .needs = "a simulated sink",
+     .applies = if_sink_is_simulated},
     {.name = "long-outage",
      .expected = "stops accepting records when its sink is down for long",
+     .limits = "The exporter is offered more records than `--max-backlog` (20,000 by default); "
+               "raise that if it deliberately buffers more. If it accepts too many, a second run "
+               "lets it catch up, and reports a loss if it has dropped them. Records that it "
+               "skips do not count, nor do those that the listing shows it to "
+               "[ignore](storage-checks.md#exporters-that-select-records). With `--state` alone, "
+               "ignored records count as buffered.",
      .advice = "Never drop a record because the buffer is full: the broker keeps rejected records "
                "on disk and delivers them again.",
-     .yaml = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n"
-             "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
-     .yaml_with_recovery = "faults: [{ at: 0s, fault: sink.down, for: 62s }]\n",
+     .yaml = LONG_OUTAGE "steps: [{ at: 61s, do: disableExporter, exporter: @ }]\n",
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
-     .floods = true},
+     .write = write_flood,
+     .decide = decide_flood,
+     .diagnose = try_with_recovery},
 
     {.name = "answer-lost",
+     .rank = 440,
      .expected = "sends a request again when its response is lost",
      .advice = "No response does not mean no effect: make requests idempotent.",
      REQUESTS("service.answerLoss", ", probability: 70%")},
     {.name = "service-errors",
+     .rank = 40,
      .expected = "retries after a 5xx response",
+     .limits = "The service returns 503, 500, 502 and 504 for 10 s each. The case is not tested "
+               "if the exporter misses one.",
      .advice = CHECK_STATUS,
      .workload = "rate: 1/s, until: 48s",
      .service_fault = "service.error",
@@ -151,6 +301,7 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 13s, fault: service.redirect, status: temporaryRedirect, for: 10s }\n",
      .conditions = {KIT_HIT("service.redirect"), MET_EACH_STATUS(2)}},
     {.name = "redirect-to-login",
+     .rank = 640,
      .expected = "does not take the page that a redirect leads to for a success",
      .advice = "Many HTTP clients follow a 302 with GET and without the body, and a login page "
                "responds with 200. Switch redirects off, or check the body of the response.",
@@ -158,7 +309,10 @@ const struct kit_case kit_sink_cases[] = {
      .yaml = "faults: [{ at: 4s, fault: service.redirect, to: login, for: 12s }]\n",
      .conditions = {KIT_HIT("service.redirect")}},
     {.name = "gateway-errors",
+     .rank = 650,
      .expected = "retries after an error page from a gateway",
+     .limits = "The [HTML pages](services.md#gateways-and-invalid-responses) have six statuses, "
+               "some with `Retry-After`.",
      .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "
                "or 504, the request may have taken effect. " CHECK_STATUS,
      .workload = "rate: 2/s, until: 68s",
@@ -176,6 +330,7 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "Keep the batch until a response confirms it, and open a new connection.",
      REQUESTS("service.reset", ", probability: 70%")},
     {.name = "service-busy",
+     .rank = 50,
      .expected = "retries after 429",
      .advice = "429 is a client error, but it asks for a retry. " CHECK_STATUS,
      REQUESTS("service.busy", ", probability: 70%")},
@@ -184,11 +339,14 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "Split the batch, or retry it. Never drop it.",
      REQUESTS("service.tooLarge", ", limit: 256B")},
     {.name = "service-splits",
+     .rank = 450,
      .expected = "loses nothing when only its larger requests get 413",
      .advice = "When you split a batch, send every part, and acknowledge after the last one.",
      SOME_REQUESTS("service.tooLarge", "at: 4s, for: 12s, limit: 4KiB", "its requests are small")},
     {.name = "service-size-limit",
      .expected = "sends smaller requests when a size limit lasts",
+     .limits = "Retrying the same request counts as not tested, because batches may be configured "
+               "to fit the real limit.",
      .advice = "Split a batch that gets 413, or limit batches by bytes.",
      /* The record of a larger job batch would exceed the limit by itself. */
      .workload = "burst: { size: 3, every: 2s }, until: 7s",
@@ -199,8 +357,10 @@ const struct kit_case kit_sink_cases[] = {
      .neighbour = "mode: none",
      .conditions = {ONLY_IF("service.tooLarge", "its requests are small")},
      .claim = KIT_CLAIM_CALLS,
-     .needs_built_in_load = true,
-     .must_get_through = true},
+     .needs = "a simulated service",
+     .applies = if_service_is_simulated, /* only that counts its records */
+     .write = kit_write_with_built_in_load,
+     .decide = decide_size_limit},
     {.name = "service-denies",
      .expected = "retries after 401 or 403",
      .advice = "Credentials expire and are renewed. " CHECK_STATUS,
@@ -211,10 +371,12 @@ const struct kit_case kit_sink_cases[] = {
              "  - { at: 13s, fault: service.denied, status: forbidden, for: 10s }\n",
      .conditions = {KIT_HIT("service.denied"), MET_EACH_STATUS(2)}},
     {.name = "service-read-only",
+     .rank = 460,
      .expected = "retries while the service rejects writes",
      .advice = "A full disk at the service is temporary: keep the batch and retry.",
      REQUESTS("service.readOnly", "")},
     {.name = "response-truncated",
+     .rank = 480,
      .expected = "loses nothing when the body of a response is cut short",
      .advice = "Treat a response that you cannot read as a failure.",
      REQUESTS("service.truncated", ", probability: 70%")},
@@ -237,6 +399,7 @@ const struct kit_case kit_sink_cases[] = {
      OF_SERVICE("service.mappingError", "at: 4s, for: 8s"),
      .conditions = {KIT_HIT("service.mappingError")}},
     {.name = "service-restarts",
+     .rank = 470,
      .expected = "continues after the service has restarted",
      .advice = "Open a new connection, and retry.",
      DESTROYS("service.restart", "at: 8s, for: 4s", LOSSES, KIT_CONTINUED)},
@@ -246,11 +409,14 @@ const struct kit_case kit_sink_cases[] = {
      DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES, KIT_CONTINUED)},
     /* The first failover meets stopped brokers, and shows whether the exporter requests replays. */
     {.name = "db-rewind",
+     .rank = 570,
      .expected = "continues after a failover to a lagging replica, and repairs the gap if it uses "
                  "requestReplay",
+     .limits = "See [A lagging replica](database-faults.md#a-lagging-replica).",
      .advice = "Compare the database's position with your own before each write. If it is behind, "
                "ask to be reopened, and request a replay.",
-     .needs_own_database = true,
+     .needs = "`--database` without `--disposable`",
+     .applies = if_run_has_own_database,
      .yaml = "steps: [{ at: 5s, do: takeSnapshot }]\nfaults:\n"
              "  - { at: 2s, fault: db.rewind, for: 5s }\n"
              "  - { at: 6s, fault: broker.stop, target: all, for: 3s }\n"
@@ -264,10 +430,12 @@ const struct kit_case kit_sink_cases[] = {
      .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.itemBusy", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
     {.name = "items-fail",
+     .rank = 490,
      .expected = "retries the items of a bulk that got 503",
      .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.itemError", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
     {.name = "items-unreadable",
+     .rank = 500,
      .expected = "retries a bulk whose response is cut short",
      .advice = "If you cannot read a bulk response, you do not know which items failed: retry.",
      .service_fault = "service.itemBusy",
@@ -277,6 +445,7 @@ const struct kit_case kit_sink_cases[] = {
      .conditions = {ONLY_IF("service.itemBusy", "it sends no bulks"),
                     KIT_HIT("service.truncated")}},
     {.name = "index-missing",
+     .rank = 510,
      .expected = "retries when its index does not exist",
      .advice = "Create the index, or retry after 404.",
      SOME_REQUESTS("service.noAutoCreate", "at: 0s, for: 8s", "it creates its indices itself")},
@@ -285,10 +454,12 @@ const struct kit_case kit_sink_cases[] = {
      .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.documentMissing", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
     {.name = "version-conflict",
+     .rank = 520,
      .expected = "retries an update that got 409",
      .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.versionConflict", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
     {.name = "template-rejected",
+     .rank = 530,
      .expected = "loses nothing when its templates are rejected for a while",
      .advice = "Fail the call, and put the template again at the next attempt.",
      WHILE_OPENING("service.templateRefused")},
@@ -297,6 +468,7 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "`acknowledged: false` means that the change may still take effect.",
      WHILE_OPENING("service.notAcknowledged")},
     {.name = "late-refresh",
+     .rank = 560,
      .expected = "does not rely on searches seeing its writes at once",
      .advice = "Searches see a write only after the next refresh: read by ID instead.",
      WHILE_SEARCHING("service.lateRefresh")},
@@ -310,11 +482,13 @@ const struct kit_case kit_sink_cases[] = {
      SOME_REQUESTS("service.partialFailure", "at: 4s, for: 12s, probability: 20%",
                    "it sends no requests for several documents")},
     {.name = "templates-lost",
+     .rank = 540,
      .expected = "continues after the search engine has lost its templates",
      .advice = "Existing indices keep working: continue to write.",
      OF_SERVICE("service.templateLoss", "at: 8s"),
      .conditions = {ONLY_IF("service.templateLoss", NO_SCHEMA), WROTE_AFTERWARDS}},
     {.name = "index-deleted",
+     .rank = 550,
      .expected = "continues after one of its indices was deleted",
      .advice = "Retention policies delete indices: create them again.",
      DESTROYS("service.expire", "at: 8s", LOSSES, WROTE_AFTERWARDS)},
@@ -323,4 +497,4 @@ const struct kit_case kit_sink_cases[] = {
      .advice = "After a rollover, earlier documents are in another index.",
      DESTROYS("service.rollover", "at: 8s", DUPLICATES, WROTE_AFTERWARDS)},
 };
-const uint32_t kit_sink_case_count = KIT_COUNT(kit_sink_cases);
+const struct kit_case_table kit_sink_cases = {"Failing sinks", rows, KIT_COUNT(rows)};

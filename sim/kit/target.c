@@ -448,6 +448,12 @@ bool kit_target_names_sink(const struct kit_target *target) {
            exporter->proxy != NULL || exporter->url != NULL || exporter->service != 0;
 }
 
+bool kit_target_may_use_database(const struct kit_target *target) {
+    const struct sim_exporter_options *exporter = target->exporter;
+    return exporter->database == NULL && exporter->service == 0 && exporter->url == NULL &&
+           !target->writes_files;
+}
+
 bool kit_target_can_repeat(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
     bool is_visible = exporter->contents != NULL || exporter->state != NULL;

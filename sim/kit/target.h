@@ -32,7 +32,8 @@ struct kit_target {
     struct sim_scenario *source;
     const struct sim_exporter_options *exporter; /* one of the source's */
     char *yaml; /* `services:`, then `exporters:` with this one */
-    bool checks_leaks;
+    bool checks_leaks;  /* with LeakSanitizer */
+    bool ignores_leaks; /* of any kind */
     bool log_only;            /* it gets no made-up records */
     char *processes, *workload; /* these keys of the source, with --workload own; else NULL */
     uint64_t max_backlog;
@@ -59,6 +60,11 @@ bool kit_target_is_in_process(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);
 /* Whether the user has said where it stores, or how to read that. */
 bool kit_target_names_sink(const struct kit_target *target);
+/* Whether --database could help: it was not given, and the sink is not known to be another kind. */
+bool kit_target_may_use_database(const struct kit_target *target);
+/* A hint that names --database before the literal `options`, if that could help. */
+#define KIT_DATABASE_OR(target, options)                                                           \
+    (kit_target_may_use_database(target) ? "--database URL, or " options : (options))
 /* Whether a run can be repeated on an empty sink, as far as Waggle would notice. */
 bool kit_target_can_repeat(const struct kit_target *target);
 /* Whether it stores in files, as far as its configuration tells. */

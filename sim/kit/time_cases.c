@@ -1,9 +1,88 @@
 /* Test cases about an exporter that has been running for long. */
+#include "sim/base/counter_names.h"
+#include "sim/exporter_host/isolation/memory_growth.h"
 #include "sim/kit/cases.h"
+#include "sim/kit/marks.h"
+#include "sim/os/files.h"
 
-const struct kit_case kit_time_cases[] = {
+#include <inttypes.h>
+
+/* --- memory-growth ---------------------------------------------------------------------------- */
+
+#define FIRST_RECORDS 3200u
+#define GROWTH_STEP 4u
+#define GROWTH_MINUTES 2u /* so that an exporter that flushes every 10 s can be measured */
+
+static struct kit_fit if_memory_is_measured(const struct kit_target *target) {
+    struct kit_fit fit = kit_require(target->exporter->program_json != NULL, KIT_UNRELATED,
+                                     "only for programs and JARs; `leaks` checks shared objects");
+    return fit.kind == KIT_FITS ? kit_unless_leaks_are_ignored(target) : fit;
+}
+
+static uint64_t records_in_round(uint32_t round, const struct kit_target *target) {
+    uint64_t enough = SIM_GROWTH_KEPT_FACTOR * kit_backlog_limit(target) * 3 / 2;
+    uint64_t records = FIRST_RECORDS;
+    for (uint32_t i = 0; i < round; i++) {
+        records *= GROWTH_STEP;
+        records = 2 * records > enough ? enough : records;
+    }
+    return records;
+}
+
+static void write_growth(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+    uint64_t instances = kit_instances_for(target, records_in_round(test->round, target));
+    char load[80];
+    snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %um",
+             instances <= KIT_INSTANCES_MAX ? instances / GROWTH_MINUTES + 1 : 1, GROWTH_MINUTES);
+    kit_put_setting(target, test->cluster, load, true, out);
+    fprintf(out, "leaks: check\nmaxBacklog: %" PRIu64 "\n", kit_backlog_limit(target));
+    kit_put_case_keys(test, out);
+}
+
+static void decide_growth(struct kit_mark *mark, const struct kit_case *test,
+                          const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    uint64_t growth = kit_counter(run, sim_counter_memory_growth);
+    bool is_heap = kit_counter(run, sim_counter_live_heap_measured) > 0;
+    const char *memory = is_heap ? "live heap" : "resident memory";
+    if (growth == 0) {
+        kit_decide(mark, test, target);
+        kit_mark_add_to_pass(mark,
+                             cli_text("; its %s grows by less than %" PRIu64 " bytes per record",
+                                      memory, kit_counter(run, sim_counter_memory_growth_below)));
+        return;
+    }
+    char *reason = cli_text(
+        "its %s still grew by %" PRIu64 " bytes per record after %" PRIu64 " records, %s", memory,
+        growth, kit_totals_of(run, target).delivered,
+        is_heap ? "but not steadily or long enough to prove a leak"
+                : "which may be a leak or garbage; the feature `heap` tells them apart");
+    kit_mark_not_tested(mark, reason, NULL);
+    free(reason);
+}
+
+/* A short run shows that most exporters are bounded. Growing memory needs longer ones. Resident
+ * memory gets only one, to warm up, because no length would prove a leak. */
+static bool run_longer(struct kit_case *next, const struct kit_target *target,
+                       const struct wg_run_result *run) {
+    uint64_t records = records_in_round(next->round, target);
+    return records > records_in_round(next->round - 1, target) &&
+           kit_instances_for(target, records) <= KIT_INSTANCES_MAX &&
+           kit_counter(run, sim_counter_memory_growth) > 0 &&
+           (next->round == 1 || kit_counter(run, sim_counter_live_heap_measured) > 0);
+}
+
+/* --- the table -------------------------------------------------------------------------------- */
+
+static const struct kit_case rows[] = {
     {.name = "late-outages",
+     .rank = 400,
      .expected = "survives an outage when it is hours old, and another one hours later",
+     .limits = "Outages after three and six hours find retry budgets that are never reset. The "
+               "exporter's clocks must follow virtual time, as they do in "
+               "[Java](java.md#virtual-time) and [Python](programs.md#clocks-in-python). Other "
+               "programs must name the [feature `clock`](programs.md#optional-features), and "
+               "shared objects must take the time from `now_ms`.",
      .advice = "Reset the retry budget, counters and the back-off after each success, and never "
                "drop a batch when a budget is used up.",
      /* Freezing the broker lets the hours pass without thousands of timer calls. */
@@ -22,12 +101,26 @@ const struct kit_case kit_time_cases[] = {
                                 "without -S, -E and -I; other programs must name the feature "
                                 "`clock`")}},
     {.name = "memory-growth",
+     .rank = 430,
      .expected = "does not use more memory with every record",
+     .limits = "The exporter gets about 3,200 records, and passes if its memory after "
+               "acknowledgements does not grow while their number last doubles. Otherwise longer "
+               "runs follow, with up to three times `--max-backlog` records, so that a cache of "
+               "that size is no leak. For a JAR, Python, or a program with the [feature "
+               "`heap`](programs.md#optional-features), Waggle measures live objects after a "
+               "garbage collection, without native libraries. Growth of 16 bytes per record or "
+               "more fails if it is steady, and is otherwise not tested. For other programs, it "
+               "measures resident memory, with child processes. Growth of 128 bytes per record or "
+               "more is then not tested, because it may be garbage.",
      .advice = "Look for collections and caches that get an entry for each record or key.",
-     .growth_records = 3200,
+     .needs = "a program or a JAR, and `--leaks check`",
+     .applies = if_memory_is_measured,
+     .write = write_growth,
+     .decide = decide_growth,
+     .next_run = run_longer,
      .conditions = {KIT_NEEDS("exporter.memoryGrowthBelow",
                               "the exporter gets too few records or acknowledges too rarely, or "
                               "its memory cannot be measured")},
      .claim = KIT_CLAIM_RESOURCES},
 };
-const uint32_t kit_time_case_count = KIT_COUNT(kit_time_cases);
+const struct kit_case_table kit_time_cases = {"Long runs", rows, KIT_COUNT(rows)};

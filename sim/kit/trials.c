@@ -74,8 +74,8 @@ bool kit_test_wants(const struct kit_test *test, const char *name) {
            (bench->skip == NULL || !is_listed(bench->skip, name));
 }
 
-bool kit_test_leaves_out(struct kit_test *test, const char *name) {
-    if (!test->bench->is_quick || test->bench->only != NULL || kit_is_quick_case(name)) {
+bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank) {
+    if (!test->bench->is_quick || test->bench->only != NULL || kit_is_quick(rank)) {
         return false;
     }
     text_format(&test->card.left_out, ", %s", name);

@@ -54,7 +54,7 @@ bool kit_test_is_over(const struct kit_test *test);
 /* Whether --only and --skip leave the case with this name. */
 bool kit_test_wants(const struct kit_test *test, const char *name);
 /* Whether --quick leaves out this case, which applies to the exporter. The card then lists it. */
-bool kit_test_leaves_out(struct kit_test *test, const char *name);
+bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank);
 /* Of a case that has not run yet. `kit_test_add` appends it to the card. */
 struct kit_mark kit_new_mark(const char *name, const char *expected, const char *advice);
 struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,

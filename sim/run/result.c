@@ -3,6 +3,7 @@
 #include "sim/run/result.h"
 
 #include "reports/incident_causes.h"
+#include "sim/base/counter_names.h"
 #include "sim/base/pages.h"
 #include "sim/base/scratch.h"
 #include "sim/exporter_host/plugin_metrics.h"
@@ -287,57 +288,57 @@ static void fill_file_counters(const struct sim_files_report *files, struct wg_r
     const struct {
         const char *name;
         uint64_t value;
-    } counters[] = {{"powerLosses", files->power_losses},
-                    {"tracingRefused", files->is_refused},
-                    {"mapped", files->has_mapping}};
+    } counters[] = {{sim_counter_power_losses, files->power_losses},
+                    {sim_counter_tracing_refused, files->is_refused},
+                    {"file.mapped", files->has_mapping}};
     for (size_t i = 0; i < sizeof counters / sizeof counters[0]; i++) {
         if (counters[i].value > 0) {
-            add_counter(r, "file.", counters[i].name, counters[i].value);
+            add_counter(r, "", counters[i].name, counters[i].value);
         }
     }
 }
 
 static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
-    const char *const names[] = {"documentsCompared", "largeKeysCompared", "referenceRuns",
-                                 "statesCompared"};
+    const char *const names[] = {sim_counter_documents_compared, sim_counter_large_keys_compared,
+                                 "sink.referenceRuns", sim_counter_states_compared};
     const uint64_t values[] = {s.documents_compared, s.large_keys_compared, s.reference_runs,
                                s.states_compared};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
-            add_counter(r, "sink.", names[i], values[i]);
+            add_counter(r, "", names[i], values[i]);
         }
     }
 }
 
 static void fill_growth_counters(struct sim_growth_finding growth, struct wg_run_result *r) {
     if (growth.verdict == SIM_GROWTH_BOUNDED) {
-        add_counter(r, "exporter.", "memoryGrowthBelow", (uint64_t)growth.tolerance);
+        add_counter(r, "", sim_counter_memory_growth_below, (uint64_t)growth.tolerance);
     } else if (growth.verdict != SIM_GROWTH_UNMEASURED) {
-        add_counter(r, "exporter.", "memoryGrowth", (uint64_t)growth.rate);
+        add_counter(r, "", sim_counter_memory_growth, (uint64_t)growth.rate);
     }
     if (growth.is_heap) {
-        add_counter(r, "exporter.", "liveHeapMeasured", 1);
+        add_counter(r, "", sim_counter_live_heap_measured, 1);
     }
 }
 
 static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.stand_ins != NULL) {
-        add_counter(r, "exporter.", "standIns", sim_stand_ins_count(c->plugins.stand_ins));
+        add_counter(r, "", sim_counter_stand_ins, sim_stand_ins_count(c->plugins.stand_ins));
     }
     if (c->scenario->checks_close != 0) {
-        add_counter(r, "exporter.", "resourcesChecked",
+        add_counter(r, "", sim_counter_resources_checked,
                     sim_plugin_port_counters(c->port).resources_checked);
     }
     if (c->exposure != NULL && c->port != NULL &&
         !sim_plugin_port_counters(c->port).has_real_clocks) {
-        add_counter(r, "exposed.", "virtualClocks", 1);
+        add_counter(r, "", sim_counter_virtual_clocks, 1);
     }
     if (c->port != NULL) {
         fill_growth_counters(sim_plugin_port_growth(c->port, 0), r);
     }
     if (c->plugins.opened_with_metadata > 0) {
-        add_counter(r, "exporter.", "openedWithMetadata", c->plugins.opened_with_metadata);
+        add_counter(r, "", sim_counter_opened_with_metadata, c->plugins.opened_with_metadata);
     }
 }
 
@@ -405,7 +406,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     add_counter(r, "client.", "requests", w.requests);
     add_counter(r, "client.", "replies", w.replies);
     add_counter(r, "client.", "timeouts", w.timeouts);
-    add_counter(r, "client.", "instancesCreated", w.instances_created);
+    add_counter(r, "", sim_counter_instances_created, w.instances_created);
     add_counter(r, "client.", "jobsCompleted", w.jobs_completed);
     add_counter(r, "client.", "jobsFailed", w.jobs_failed);
     add_counter(r, "client.", "incidentsResolved", w.incidents_resolved);

@@ -82,7 +82,8 @@ class Contract(Bench):
         mark = self.marks(1, "8.10", "purge", *contents, *program("bug: own-partition"))["purge"]
         self.assertIn("still holds records", mark["happened"])
         mark = self.marks(4, "8.10", "purge", *program())["purge"]
-        self.assertEqual((mark["applies"], mark["option"]), (True, "--contents COMMAND"))
+        self.assertTrue(mark["applies"])
+        self.assertEqual(mark["option"], "--database URL, or --contents COMMAND")
 
     def test_a_case_is_skipped_if_the_exporter_or_the_version_lacks_its_capability(self):
         for mark in self.marks(4, "8.10", CASES, "faulty").values():

@@ -140,7 +140,7 @@ class Advice(Card):
     def test_a_scenario_is_never_advised_an_option_that_it_rejects(self):
         names = "steady,content,re-delivery,kill-at-acknowledge,each-restart"
         said = self.everything_said(4, names, self.rows("correct"))
-        self.assertIn("use sink.contents or sink.state", said)
+        self.assertIn("use sink.database, or sink.contents or sink.state", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
     def test_only_c_gets_advice_about_c(self):

@@ -89,6 +89,13 @@ class Errors(Card):
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
 
+class Hints(Card):
+    def test_the_database_comes_first(self):
+        marks = self.card(4, *planted(), "--only", "steady,db-rewind")[1]
+        self.assertRegex(marks["steady"]["option"], "^--database URL, or --contents")
+        self.assertEqual(marks["db-rewind"]["happened"], "it needs --database URL")
+
+
 class Stream(Card):
     def test_a_failure_arrives_with_its_details_while_the_next_case_runs(self):
         waits = listing_that(f'until [ -e "{self.folder}/read" ]; do sleep 0.1; done')

@@ -8,9 +8,14 @@
 
 #include "sim/base/memory.h"
 #include "sim/kit/fault_points.h"
+#include "sim/kit/marks.h"
 #include "sim/scenario/scenario_load.h"
 
+#include <signal.h>
 #include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #define EVENTS 3u
 #define SERVICE(type) "services: [{ id: s, type: " type " }]\n"
@@ -65,12 +70,55 @@ static char *valid_text(struct kit_plan plan, const struct kit_target *target) {
     return text;
 }
 
+/* Each condition names a counter that exists, and an empty run does not meet it. */
+static void read_counters(const struct kit_condition *all, const struct kit_target *target) {
+    for (uint32_t i = 0; i < KIT_CONDITIONS_MAX && all[i].counter != NULL; i++) {
+        struct kit_condition one[KIT_CONDITIONS_MAX] = {all[i]};
+        assert_non_null(kit_first_unmet(one, target, &(struct wg_run_result){0}));
+    }
+}
+
+static void a_misspelt_counter_does_not_read_as_zero(void **state) {
+    static const char *const names[] = {"exposed.kils", "fault.effect.sink.dwn", "reached.db.writ",
+                                        "sink.stateCompared", "kills"};
+    (void)state;
+    for (size_t i = 0; i < KIT_COUNT(names); i++) {
+        int status;
+        pid_t child = fork();
+        if (child == 0) {
+            setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+            _exit((int)kit_counter(&(struct wg_run_result){0}, names[i]));
+        }
+        assert_int_equal(waitpid(child, &status, 0), child);
+        assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
+    }
+}
+
+static void the_code_of_a_reason_decides_whatever_its_wording(void **state) {
+    char words[] = "any words";
+    struct wg_result_not_checked entry = {.check = words, .reason = words};
+    struct wg_run_result run = {.not_checked = &entry, .not_checked_count = 1};
+    struct kit_target target = target_of(&sinks[0]);
+    struct kit_mark mark = {0};
+    (void)state;
+    assert_true(kit_mark_can_check(&mark, KIT_CLAIM_STATE, &target, &run));
+    entry.code = SIM_UNCHECKED_DOCUMENTS_VARY;
+    assert_false(kit_mark_can_check(&mark, KIT_CLAIM_STATE, &target, &run));
+    assert_string_equal(mark.happened, words);
+    for (enum sim_unchecked code = 0; code < SIM_UNCHECKED_COUNT; code++) {
+        assert_int_equal(sim_unchecked_find(sim_unchecked_name(code)), code);
+    }
+    free(mark.happened);
+    kit_target_done(&target);
+}
+
 static void every_case_is_a_scenario_for_some_sink(void **state) {
     (void)state;
     for (uint32_t i = 0; i < kit_case_count(); i++) {
         const struct kit_case *test = kit_case_at(i);
         uint32_t fitting = 0;
         assert_non_null(test->conditions[0].counter);
+        assert_true((test->applies == NULL) == (test->needs == NULL));
         for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
             struct kit_target target = target_of(sink);
             if (test->capability != 0) {
@@ -78,8 +126,9 @@ static void every_case_is_a_scenario_for_some_sink(void **state) {
                 target.source->cluster.has_version = true;
             }
             bool is_repeat = test->records != NULL && fitting > 0; /* some records are huge */
-            if (kit_case_fits(test, &target) && !is_repeat) {
+            if (kit_case_fit(test, &target).kind != KIT_UNRELATED && !is_repeat) {
                 free(valid_text(kit_case_plan(test, &target), &target));
+                read_counters(test->conditions, &target);
                 fitting++;
             }
             kit_target_done(&target);
@@ -129,6 +178,7 @@ static void every_injection_gives_distinct_scenarios_for_some_sink(void **state)
         for (const struct kit_point_group *g = points.groups; g < points.groups + points.count;
              g++) {
             check_group(g, &target);
+            read_counters(g->family->conditions, &target);
             is_used[g->family - kit_families][g->injection - g->family->injections] = true;
         }
         free(points.groups);
@@ -144,6 +194,8 @@ static void every_injection_gives_distinct_scenarios_for_some_sink(void **state)
 
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_misspelt_counter_does_not_read_as_zero),
+        cmocka_unit_test(the_code_of_a_reason_decides_whatever_its_wording),
         cmocka_unit_test(every_case_is_a_scenario_for_some_sink),
         cmocka_unit_test(every_injection_gives_distinct_scenarios_for_some_sink),
     };

@@ -172,7 +172,7 @@ def check_pages(binary, failures):
     chapters = {"scenarios": "keys", "fault-types": "faults", "events": "events",
                 "built-in-exporters": "exporters", "errors": "errors"}
     pages = {}
-    for page, form in {**chapters, "invariants": "invariants"}.items():
+    for page, form in {**chapters, "invariants": "invariants", "test-cases": "cases"}.items():
         with open(os.path.join(ROOT, "docs", "reference", f"{page}.md"), encoding="utf-8") as file:
             pages[page] = file.read()
         if pages[page] != waggle(binary, "schema", "--format", form):

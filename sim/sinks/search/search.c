@@ -1,5 +1,6 @@
 /* The service `search`: requests go to the search engine (engine.h), and everything that happens
  * around it to its checkers (hooks.h). */
+#include "sim/base/counter_names.h"
 #include "sim/sinks/search/growth.h"
 #include "sim/sinks/search/hooks.h"
 
@@ -130,10 +131,10 @@ static void tell_figures(const struct search_engine *engine) {
     }
     sim_service_figure(engine->service, "indices", indices);
     sim_service_figure(engine->service, "expiredIndices", engine->expired_indices);
-    sim_service_figure(engine->service, "documents", documents);
+    sim_service_figure(engine->service, sim_counter_documents, documents);
     sim_service_figure(engine->service, "documentBytes", bytes);
     if (engine->late_searches > 0) {
-        sim_service_figure(engine->service, "lateSearches", engine->late_searches);
+        sim_service_figure(engine->service, sim_counter_late_searches, engine->late_searches);
     }
 }
 

@@ -2,6 +2,7 @@
  *
  * Invariant: a service draws from its own stream only, and draws for a fault only while that holds.
  */
+#include "sim/base/counter_names.h"
 #include "sim/base/memory.h"
 #include "sim/judges/models/holdings.h"
 #include "sim/sinks/services/internal.h"
@@ -100,7 +101,7 @@ static void finish(struct sim_service *service) {
     }
     sim_service_figure(service, "requests", service->requests);
     sim_service_figure(service, "failedRequests", service->failed_requests);
-    sim_service_figure(service, "records", counts.held);
+    sim_service_figure(service, sim_counter_records, counts.held);
     sim_service_figure(service, "storedTwice", counts.twice);
     sim_service_figure(service, "overwrittenEqual", counts.equal);
     sim_service_figure(service, "overwrittenOther", counts.other);

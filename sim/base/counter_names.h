@@ -1,0 +1,32 @@
+/* The names of those counters of a result that the report card reads, and that no other table
+ * lists. The code that writes one uses its constant, `sim_counter_NAME`. */
+#ifndef SIM_BASE_COUNTER_NAMES_H
+#define SIM_BASE_COUNTER_NAMES_H
+
+#define SIM_RUN_COUNTERS(X)                                                                        \
+    X(instances_created, "client.instancesCreated")                                                \
+    X(stand_ins, "exporter.standIns")                                                              \
+    X(resources_checked, "exporter.resourcesChecked")                                              \
+    X(opened_with_metadata, "exporter.openedWithMetadata")                                         \
+    X(memory_growth, "exporter.memoryGrowth")                                                      \
+    X(memory_growth_below, "exporter.memoryGrowthBelow")                                           \
+    X(live_heap_measured, "exporter.liveHeapMeasured")                                             \
+    X(virtual_clocks, "exposed.virtualClocks")                                                     \
+    X(power_losses, "file.powerLosses")                                                            \
+    X(tracing_refused, "file.tracingRefused")                                                      \
+    X(documents_compared, "sink.documentsCompared")                                                \
+    X(large_keys_compared, "sink.largeKeysCompared")                                               \
+    X(states_compared, "sink.statesCompared")
+
+/* These follow `service.ID.`. */
+#define SIM_SERVICE_COUNTERS(X)                                                                    \
+    X(records, "records")                                                                          \
+    X(documents, "documents")                                                                      \
+    X(late_searches, "lateSearches")
+
+#define SIM_COUNTER_CONSTANT(constant, name) static const char sim_counter_##constant[] = name;
+SIM_RUN_COUNTERS(SIM_COUNTER_CONSTANT)
+SIM_SERVICE_COUNTERS(SIM_COUNTER_CONSTANT)
+#undef SIM_COUNTER_CONSTANT
+
+#endif

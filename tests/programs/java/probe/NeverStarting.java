@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 
 /** Blocks in its constructor, which looks like a JVM that starts slowly. */
 public final class NeverStarting implements Exporter {
+  /** Never returns. */
   public NeverStarting() {
     new Semaphore(0).acquireUninterruptibly();
   }

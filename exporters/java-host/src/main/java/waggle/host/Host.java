@@ -42,10 +42,10 @@ public final class Host {
     }
     var calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     var answers = new FileOutputStream(FileDescriptor.out);
+    Conversation.connect(calls, answers);
     System.setIn(InputStream.nullInputStream());
     System.setErr(Logs.watchedErr());
     System.setOut(System.err);
-    Conversation.connect(calls, answers);
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
       Linkage.note(failure);
       System.err.print("Exception in thread \"" + thread.getName() + "\" ");

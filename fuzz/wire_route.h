@@ -34,7 +34,7 @@ static inline char fuzz_character(struct fuzz_client *client) {
     static const char special[] = "'\"`\\;#-/*$.(\n";
     uint8_t byte = fuzz_byte(client->input);
     bool is_plain = byte != 0 && byte < 160 && byte != 'p' && byte != 'k';
-    return is_plain ? (char)byte : special[byte % (sizeof special - 1)];
+    return (char)(is_plain ? byte : special[byte % (sizeof special - 1)]);
 }
 
 /* In a pattern, `~` is a database, `?` is a string, and a space is any gap. `quote` is that of

@@ -54,6 +54,8 @@ struct sim_black_box {
     char limit[SIM_LIMIT_MESSAGE_BYTES]; /* the limit that ended the process; empty = none did */
     char last_words[240];  /* of a program that has died, or ... */
     uint32_t is_breach;    /* ... 1: how it has broken its protocol */
+    /* Why Waggle has stopped the run, or empty. A later crash or hang may be a result of that. */
+    char stop_reason[512];
     /* What a simulated service could not do for that exporter; empty = nothing. */
     char not_simulated[200], not_simulated_for[SIM_BLACK_BOX_EXPORTER];
     /* The engine's assertion that ended the process: "file:line: what"; empty = none did. */

@@ -385,6 +385,10 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
         set_error(job, SIM_RUN_INTERNAL, when, box->limit);
     } else if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "internal error:", box->own_assertion);
+    } else if (box->stop_reason[0] != '\0' && box->in_call != 0) {
+        job->result.verdict = WG_ERROR;
+        job->result.error = sim_must(strndup(box->stop_reason, sizeof box->stop_reason));
+        job->status = SIM_RUN_BAD_INPUT;
     } else if (box->is_breach != 0) {
         blame_plugin(&job->result, box, "plugin-contract", "line-protocol-broken",
                      "the stdio protocol was violated");

@@ -34,9 +34,9 @@ def write(topic, value, **settings):
     return producer
 
 
-def run(topic, *faults, url=None, settings=None, **sink):
+def run(topic, *faults, url=None, settings=None, library="librdkafka", **sink):
     sink = {"database": url or f"kafka://{broker().address}/{topic}", "disposable": True, **sink}
-    program = exporter("librdkafka", sink, topic, settings=PATIENT | (settings or {}))
+    program = exporter(library, sink, topic, settings=PATIENT | (settings or {}))
     return Run(program, *faults, options=["--repeat", 0])
 
 
@@ -76,6 +76,12 @@ def committed_records_are_read_behind_an_open_transaction():
     stores_each_record_once(done.survives("db.error", 1))
     assert "flush failed" in str(done.result["logs"]), done
     stranger.transact("commit")  # Waggle has left it alone
+
+
+@case
+def the_requests_of_another_library_pass_too():
+    topic = broker().new_topic()
+    stores_each_record_once(run(topic, library="kafka-python"))
 
 
 @case

@@ -187,6 +187,9 @@ static void stop_run(void *ctx, const char *message) {
     if (!c->failed_start) {
         snprintf(c->error, sizeof c->error, "%s", message);
         c->failed_start = c->bad_input = true;
+        struct sim_black_box *box = c->run->black_box;
+        set_text(box->stop_reason, sizeof box->stop_reason, message);
+        sim_secrets_mask_text(c->scenario->secrets, box->stop_reason);
     }
 }
 

@@ -128,6 +128,12 @@ class Honesty(Card):
             ["not tested: re-delivery; use --state COMMAND", "1 passed, 0 failed, 1 skipped"],
         )
 
+    def test_documents_for_only_some_records_do_not_show_the_state(self):
+        some = QUERY % "iif(position % 2, json, part || ' ' || position) FROM seen"
+        for code, listing, verdict in ((0, CONTENTS[1], "passed"), (4, some, "skipped")):
+            marks = self.card(code, *planted(), "--contents", listing, "--only", "re-delivery")[1]
+            self.assertEqual(marks["re-delivery"]["verdict"], verdict)
+
     def test_without_a_view_of_the_sink_no_storage_case_passes(self):
         card, marks = self.card(4, *planted(), "--only", "steady,kill,sink-down,each-restart")
         self.assertEqual({one["verdict"] for one in marks.values()}, {"skipped"})

@@ -349,6 +349,15 @@ class Records(Case):
         delivered = self.read_json("r.json")["summary"][0]["exporters"][0]["delivered"]
         self.assertIn(f"lost: mine 7 of {delivered:,} records", said)
 
+    def test_a_stored_lower_bound_is_reported(self):
+        keys = {"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]}
+        self.play(keys, "--seeds", 1, "--out", "stored")
+        bound = '"stored_twice": null, "at_least": {"stored_twice": 7}'
+        for path in self.folder.glob("stored/*.*json"):
+            path.write_text(re.sub(r'"stored_twice": ?0', bound, path.read_text()))
+        merged = self.waggle("merge", "stored", "--out", "merged")
+        self.assertIn("stored twice: mine at least 7", merged)
+
     def test_shards_of_an_earlier_version_merge(self):
         mine = {"id": "mine", "type": "recorder"}
         keys = {"workload": LOAD, "exporters": [mine], "faults": [KILL]}

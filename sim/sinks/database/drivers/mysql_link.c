@@ -129,6 +129,10 @@ static bool has_arrived(struct sim_mysql_link *link, const char *database, struc
     struct sim_mysql_rows found;
     bool is_good = sim_mysql_select(link, &found, error,
                                     "SELECT coalesce(database(), ''), connection_id() + 0");
+    if (is_good && (found.count * found.width < 2 || found.values[1].ptr == NULL)) {
+        text_add(error, "the server does not say which database the connection has reached");
+        is_good = false;
+    }
     if (is_good && ((uint32_t)strtoull(found.values[1].ptr, NULL, 10) !=
                         (uint32_t)client.mysql_thread_id(handle_of(link)) ||
                     strcasecmp(found.values[0].ptr, database) != 0)) {

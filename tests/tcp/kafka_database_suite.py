@@ -11,6 +11,7 @@ from kafka_runs import PASSWORD, PATIENT, PROXY, exporter, libraries
 from tcp_runs import HERE, NAMES, Run, harness, sink_servers
 
 # isort: split
+import java_tools  # type: ignore
 from relay import relay  # type: ignore
 
 case = harness.case
@@ -109,14 +110,25 @@ def a_login_works_with_sasl_and_the_permissions_in_the_manual():
 
 
 def administer(topic, *steps):
-    command = [sys.executable, "-B", str(HERE / "kafka_steps.py"), PROXY, topic, *steps]
+    return run_command(sys.executable, "-B", HERE / "kafka_steps.py", PROXY, topic, *steps)
+
+
+def run_command(*command):
     program = {
         "type": "stdio",
-        "command": [sys.executable, "-BS", str(HERE / "command_exporter.py"), *command],
+        "command": [sys.executable, "-BS", str(HERE / "command_exporter.py"), *map(str, command)],
         "environment": libraries(),
         "sink": {"database": f"kafka://{broker().address}/own-*", "disposable": True},
     }
-    return Run(program, options=["--repeat", 0])
+    return Run(program, options=["--repeat", 0, "--run-timeout", "5m"])
+
+
+@case
+def the_requests_of_the_java_client_pass():
+    jars, folder = java_tools.fetch("kafka"), harness.new_folder()
+    java_tools.javac(jars / "*", folder, HERE / "KafkaClients.java")
+    done = run_command(*java_tools.java(jars / "*", folder), "KafkaClients", PROXY, "own-java")
+    assert "the state includes own-java" in done.passes().errors, done
 
 
 def everything_else(topic):

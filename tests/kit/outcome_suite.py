@@ -88,6 +88,12 @@ class Errors(Card):
         self.assertIn("3 repetitions did not", marks["short-logs"]["happened"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
+    def test_they_also_run_after_an_unconfirmed_failure_of_steady(self):
+        words = [*planted("dies-in-first-open", once=str(self.folder / "once")), *CONTENTS]
+        card, marks = self.card(4, *words, "--quick", "--only", "each-acknowledgement")
+        self.assertIn("3 repetitions did not", card["unchecked_sink"])
+        self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
+
 
 class Hints(Card):
     def test_the_database_comes_first(self):

@@ -27,15 +27,21 @@ class Exporter:
         self.folder = call["args"].get("folder") or os.environ["WAGGLE_RUN_FOLDER"]
         self.is_open, self.keeps, self.ignored = False, call["args"].get("keeps"), 0
         self.flushes = 0
-        marker = call["args"].get("once")
-        if marker and self.partition == 2 and not os.path.exists(marker):
-            os.mkdir(marker)
+        self.marker = call["args"].get("once")
+        if self.partition == 2:
+            self.fail_once()
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
+
+    def fail_once(self):
+        if self.marker and not os.path.exists(self.marker):
+            os.mkdir(self.marker)
             if self.bug == "starts-slowly":
                 threading.Event().wait()
             os._exit(3)
-        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]
 
     def open(self, call):
+        if self.bug == "dies-in-first-open":
+            self.fail_once()
         self.is_open = True
         if self.bug == "leaks-thread":
             threading.Thread(target=threading.Event().wait, daemon=True).start()

@@ -127,7 +127,7 @@ class Docs(Case):
                 self.assertTrue((ROOT / target).exists(), f"{page.name}: {target}")
 
     def test_every_case_of_the_report_card_is_documented(self):
-        page = (ROOT / "docs/reference/plugin.md").read_text()
+        page = (ROOT / "docs/reference/test-cases.md").read_text()
         listing = self.waggle("plugin test recorder --only no-such-case 2>&1", 2)
         names = re.findall(r"^  ([a-z-]+) ", listing, re.M)
         self.assertIn("each-restart", names)

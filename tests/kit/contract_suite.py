@@ -83,7 +83,7 @@ class Contract(Bench):
         self.assertIn("still holds records", mark["happened"])
         mark = self.marks(4, "8.10", "purge", *program())["purge"]
         self.assertTrue(mark["applies"])
-        self.assertEqual(mark["option"], "--database URL, or --contents COMMAND")
+        self.assertEqual(mark["option"], "--contents COMMAND")  # its files rule out --database
 
     def test_a_case_is_skipped_if_the_exporter_or_the_version_lacks_its_capability(self):
         for mark in self.marks(4, "8.10", CASES, "faulty").values():

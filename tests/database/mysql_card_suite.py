@@ -50,7 +50,7 @@ def pymysql_passes():
 
 @case
 def libmariadb_passes():
-    passes_whole_card(card, libmariadb(url()))
+    passes_whole_card(card, libmariadb(url()), skips=["content"])  # it stores no documents
 
 
 if __name__ == "__main__":

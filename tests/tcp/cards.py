@@ -37,6 +37,13 @@ def expect_passes(results, required, skips=()):
     assert not wrong, "\n".join(wrong)
 
 
+def sample(card, exporter, names, *options):
+    """With few fault points, except in the one case where they may all miss the client."""
+    whole = "each-db-overload"
+    results = card(exporter, "--quick", *options, only=[name for name in names if name != whole])
+    return results | card(exporter, *options, only=[whole])
+
+
 def passes_further_seeds(card, exporter):
     for seed in harness.FURTHER_SEEDS:
         expect_passes(card(exporter, "--seed", seed, only=DATABASE_CASES), DATABASE_CASES)
@@ -48,5 +55,5 @@ def passes_whole_card(card, exporter, skips=()):
 
 
 def passes_client_cases(card, exporter, skips=()):
-    expect_passes(card(exporter, "--quick", only=CLIENT_CASES), CLIENT_CASES, skips)
+    expect_passes(sample(card, exporter, CLIENT_CASES), CLIENT_CASES, skips)
     passes_further_seeds(card, exporter)

@@ -4,11 +4,14 @@ broker's memory holds those of about 20 cards."""
 
 import shlex
 
-from cards import DATABASE_CASES, expect_passes, passes_client_cases, passes_whole_card, run_card
+import cards
+from cards import DATABASE_CASES, expect_passes, run_card
 from kafka_runs import broker, exporter
 from tcp_runs import harness
 
 case = harness.case
+# A topic holds duplicates, so its state cannot be compared, and it cannot be rewound.
+SKIPS = ("re-delivery", "each-late-flush", "each-late-request", "db-rewind")
 LARGEST = 8 << 20  # for the case huge-record
 AT_LEAST_ONCE = {"enable.idempotence": False}
 FEW_RETRIES = {"retries": 1, "enable.idempotence": False, "linger.ms": 20}
@@ -34,12 +37,12 @@ def loses_records(program):
 @case
 def librdkafka_passes():
     program = with_own_topic("librdkafka", settings=AT_LEAST_ONCE)
-    passes_whole_card(card, program)
+    cards.passes_whole_card(card, program, SKIPS)
 
 
 @case
 def kafka_python_passes():
-    passes_client_cases(card, with_own_topic("kafka-python"))
+    cards.passes_client_cases(card, with_own_topic("kafka-python"), SKIPS)
     long_timeouts = {"request.timeout.ms": 20_000, "delivery.timeout.ms": 30_000}
     huge = card(with_own_topic("kafka-python", settings=long_timeouts), "--only", "huge-record")
     assert huge["huge-record"]["verdict"] == "passed", huge
@@ -48,7 +51,7 @@ def kafka_python_passes():
 @case
 def a_streaming_exporter_passes():
     program = with_own_topic("librdkafka", design=["streaming"], settings=AT_LEAST_ONCE)
-    expect_passes(card(program, "--quick", only=DATABASE_CASES), DATABASE_CASES)
+    expect_passes(cards.sample(card, program, DATABASE_CASES), DATABASE_CASES)
 
 
 @case

@@ -129,7 +129,8 @@ static bool has_arrived(struct sim_mysql_link *link, const char *database, struc
     struct sim_mysql_rows found;
     bool is_good = sim_mysql_select(link, &found, error,
                                     "SELECT coalesce(database(), ''), connection_id() + 0");
-    if (is_good && (found.count * found.width < 2 || found.values[1].ptr == NULL)) {
+    if (is_good && (found.count * found.width < 2 || found.values[0].ptr == NULL ||
+                    found.values[1].ptr == NULL)) {
         text_add(error, "the server does not say which database the connection has reached");
         is_good = false;
     }

@@ -32,7 +32,7 @@ struct sim_proxy_hooks {
     void (*expect_delay)(void *ctx, bool is_expected);
     /* The exporter has not given up on a silent connection. `call` may be NULL. */
     void (*no_timeout)(void *ctx, uint32_t exporter, const struct wg_plugin_call *call);
-    /* `check` and `reason` are literals. */
+    /* `reason` is a literal. */
     void (*not_checked)(void *ctx, enum sim_unchecked code, uint32_t exporter, const char *reason);
     /* These two are NULL for a run without faults. The first: whether the scenario has a `db.*`
      * fault for the exporter, or a fault that waits for a `db.*` event. */

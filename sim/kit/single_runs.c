@@ -128,6 +128,10 @@ bool kit_single_add(struct kit_test *test, const struct kit_case *single,
     struct kit_mark *mark = kit_test_add(test, single->name, single->expected, single->advice);
     if (fit.kind == KIT_UNTESTABLE) {
         kit_mark_not_tested(mark, fit.reason, fit.option);
+    } else if (fit.kind == KIT_NOT_APPLICABLE && single->capability != 0 &&
+               !test->bench->was_probed) {
+        kit_mark_not_tested(mark, "the exporter failed when it was asked for its capabilities",
+                            NULL);
     } else if (fit.kind != KIT_FITS) {
         kit_mark_not_applicable(mark, fit.reason);
     }

@@ -95,6 +95,25 @@ class Errors(Card):
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
 
+class Probe(Card):
+    """The first instance with a partition is the one that is asked for its capabilities."""
+
+    def purge_after(self, failures):
+        markers = [self.folder / f"probe-{i}" for i in range(failures)]
+        words = [*planted(probes=list(map(str, markers))), "--zeebe-version", "8.8"]
+        marks = self.card(4, *words, "--only", "purge")[1]
+        self.assertTrue(all(marker.exists() for marker in markers))
+        return marks["purge"]
+
+    def test_a_failed_probe_is_repeated(self):
+        self.assertIn("does not use purge", self.purge_after(1)["happened"])
+
+    def test_unknown_capabilities_count_as_not_tested(self):
+        mark = self.purge_after(2)
+        self.assertTrue(mark["applies"])
+        self.assertIn("asked for its capabilities", mark["happened"])
+
+
 class Hints(Card):
     def test_the_database_comes_first(self):
         marks = self.card(4, *planted(), "--only", "steady,db-rewind")[1]

@@ -28,6 +28,10 @@ class Exporter:
         self.is_open, self.keeps, self.ignored = False, call["args"].get("keeps"), 0
         self.flushes = 0
         self.marker = call["args"].get("once")
+        for marker in call["args"].get("probes", []):
+            if self.partition == 1 and not os.path.exists(marker):
+                os.mkdir(marker)
+                os._exit(3)
         if self.partition == 2:
             self.fail_once()
         return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["PROCESS_INSTANCE"]}]

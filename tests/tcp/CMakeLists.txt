@@ -36,5 +36,7 @@ set(cards ONLY full PROCESSORS 2 TIMEOUT 1800)
 wg_suite(tcp_redis_card client_libraries_suite.py ${waggle} redis PART redis SHARDS 2 ${cards})
 wg_suite(tcp_postgres_card client_libraries_suite.py ${waggle} -redis PART postgresql SHARDS 4 ${cards}
          ENVIRONMENT ${postgres_exporter})
-wg_suite(tcp_mongodb_card mongodb_card_suite.py ${waggle} PART mongodb SHARDS 3 ${cards} ENVIRONMENT ${mongoc_exporter})
+# It has six workers, and MongoDB slows down sharply on a busy machine.
+wg_suite(tcp_mongodb_card mongodb_card_suite.py ${waggle} PART mongodb SHARDS 3 ONLY full PROCESSORS 4 TIMEOUT 1800
+         ENVIRONMENT ${mongoc_exporter})
 wg_suite(tcp_kafka_card kafka_card_suite.py ${waggle} PART kafka SHARDS 2 ${cards})

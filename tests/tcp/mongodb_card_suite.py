@@ -51,7 +51,7 @@ def card(exporter, *options, only=()):
 
 @case
 def libmongoc_passes():
-    cards.passes_whole_card(card, with_libmongoc())
+    cards.passes_whole_card(card, with_libmongoc(), skips=["content"])  # it stores no documents
 
 
 @case

@@ -37,13 +37,6 @@ def expect_passes(results, required, skips=()):
     assert not wrong, "\n".join(wrong)
 
 
-def sample(card, exporter, names, *options):
-    """With few fault points, except in the one case where they may all miss the client."""
-    whole = "each-db-overload"
-    results = card(exporter, "--quick", *options, only=[name for name in names if name != whole])
-    return results | card(exporter, *options, only=[whole])
-
-
 def passes_further_seeds(card, exporter):
     for seed in harness.FURTHER_SEEDS:
         expect_passes(card(exporter, "--seed", seed, only=DATABASE_CASES), DATABASE_CASES)
@@ -55,5 +48,8 @@ def passes_whole_card(card, exporter, skips=()):
 
 
 def passes_client_cases(card, exporter, skips=()):
-    expect_passes(sample(card, exporter, CLIENT_CASES), CLIENT_CASES, skips)
+    """Clients differ most in the database cases, so these keep all their fault points."""
+    others = [name for name in CLIENT_CASES if name not in DATABASE_CASES]
+    results = card(exporter, "--quick", only=others) | card(exporter, only=DATABASE_CASES)
+    expect_passes(results, CLIENT_CASES, skips)
     passes_further_seeds(card, exporter)

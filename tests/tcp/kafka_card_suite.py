@@ -51,7 +51,7 @@ def kafka_python_passes():
 @case
 def a_streaming_exporter_passes():
     program = with_own_topic("librdkafka", design=["streaming"], settings=AT_LEAST_ONCE)
-    expect_passes(cards.sample(card, program, DATABASE_CASES), DATABASE_CASES)
+    expect_passes(card(program, only=DATABASE_CASES), DATABASE_CASES)
 
 
 @case

@@ -58,7 +58,7 @@ def libmongoc_passes():
 def pymongo_passes():
     cards.passes_client_cases(card, with_pymongo("transaction"))
     for seed, design in enumerate(("inserts", "upserts"), 3):
-        results = cards.sample(card, with_pymongo(design), DATABASE_CASES, "--seed", seed)
+        results = card(with_pymongo(design), "--seed", seed, only=DATABASE_CASES)
         expect_passes(results, DATABASE_CASES, skips=["each-db-overload"])
 
 

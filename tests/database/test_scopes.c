@@ -31,6 +31,8 @@ static void statements_of_clients_and_migrations_pass(void **state) {
     passes("SELECT pg_catalog.pg_get_expr(a, b), pg_try_advisory_xact_lock(1) FROM pg_attrdef");
     passes("DO $$DECLARE comment text; load int; BEGIN comment := 'Create user'; load := 1; END$$");
     passes("DO $$BEGIN EXECUTE format('DROP TABLE %I', t); RAISE 'drop failed'; END$$");
+    passes("DO $$BEGIN EXECUTE 'ALTER TABLE t ALTER ' || c || ' DROP NOT NULL'; END$$");
+    passes("DO $$BEGIN EXECUTE s; INSERT INTO log VALUES ('Create partition'); END$$");
     passes("CREATE FUNCTION f(language text) RETURNS int AS 'SELECT 1' LANGUAGE 'sql'");
     passes("INSERT INTO t VALUES ('it'); s unescaped')");
 }
@@ -53,6 +55,7 @@ static void statements_that_reach_further_do_not(void **state) {
     expect("SELECT pg_catalog.\"pg_terminate_backend\" (1)", "pg_terminate_backend");
     expect("DO $x$BEGIN IF true THEN CREATE ROLE x; END IF; END$x$", "CREATE ROLE");
     expect("DO 'DECLARE s text := ''DROP ROLE '' || r; BEGIN EXECUTE s; END'", "DROP ROLE");
+    expect("DO $$BEGIN IF a = 'drop it' THEN EXECUTE 'DROP ROLE x'; END IF; END$$", "DROP ROLE");
     expect("CREATE OR REPLACE PROCEDURE p() AS 'x' LANGUAGE plpython3u", "LANGUAGE plpython3u");
 }
 

@@ -16,7 +16,8 @@ static const char modifiers[] = "OR REPLACE GLOBAL LOCAL TEMP TEMPORARY UNLOGGED
 static const char local_kinds[] =
     "TABLE COLUMN CONSTRAINT INDEX VIEW SEQUENCE SCHEMA TYPE DOMAIN FUNCTION PROCEDURE ROUTINE "
     "AGGREGATE OPERATOR CAST COLLATION CONVERSION TRIGGER EVENT RULE POLICY STATISTICS TEXT LARGE "
-    "PRIVILEGES PUBLICATION EXTENSION";
+    "PRIVILEGES PUBLICATION EXTENSION "
+    "NULL IDENTITY EXPRESSION"; /* in the last part of an ALTER TABLE that a routine assembles */
 static const char local_languages[] = "sql plpgsql plperl pltcl plv8";
 static const char local_extensions[] =
     "plpgsql plperl pltcl plv8 autoinc bloom btree_gin btree_gist citext cube dict_int "
@@ -212,7 +213,8 @@ static bool check_string(const struct check *check, text_view string, int nestin
     return good;
 }
 
-/* In a routine that executes strings, any string except a message may be SQL. */
+/* In a routine that executes strings, any string may be SQL, except in a message, a row or a
+ * condition. */
 /* NOLINTNEXTLINE(misc-no-recursion): limited by NESTING_MAX */
 static bool check_text(const struct check *check, text_view sql, int nesting) {
     struct reader rest = {sql, 0};
@@ -222,7 +224,8 @@ static bool check_text(const struct check *check, text_view sql, int nesting) {
     for (text_view token; good && (token = next(&rest)).len > 0;) {
         if (is_start) {
             bool is_routine = defines_routine(token, rest);
-            has_sql_in_strings = is_routine || (is_dynamic && !is(token, "RAISE"));
+            has_sql_in_strings =
+                is_routine || (is_dynamic && !is(token, "RAISE INSERT UPDATE IF ELSIF"));
             good = is_routine ? check_language(check, rest) : check_statement(check, token, rest);
         }
         good = good && check_call(check, sim_sql_called(&calls, token));

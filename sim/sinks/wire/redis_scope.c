@@ -60,9 +60,15 @@ static text_view next_token(text_view *rest) {
     return text_between(start, at);
 }
 
-/* The literal first argument of the call whose parenthesis follows; empty if there is none. */
-static text_view called_command(text_view rest) {
-    text_view quote = text_is(next_token(&rest), "(") ? next_token(&rest) : TEXT_NONE;
+static text_view third_token(text_view rest) {
+    next_token(&rest);
+    next_token(&rest);
+    return next_token(&rest);
+}
+
+/* The literal first argument after `opening`; empty if there is none. */
+static text_view called_command(text_view rest, const char *opening) {
+    text_view quote = text_is(next_token(&rest), opening) ? next_token(&rest) : TEXT_NONE;
     if (!text_is(quote, "'") && !text_is(quote, "\"")) {
         return TEXT_NONE;
     }
@@ -93,11 +99,16 @@ static bool knows(const struct sim_wire_route *route, uint64_t digest) {
 static bool allows_script(struct sim_wire_session *session, text_view script) {
     struct sim_wire_route *route = session->route;
     uint64_t digest = sim_sha1_start(script);
+    const char *protected_call = NULL; /* the word `call` in `pcall(redis.call, ...)` */
     for (text_view last = TEXT_NONE; script.len > 0;) {
         text_view token = next_token(&script);
         bool is_call = (text_is(last, ".") && is(token, "call pcall")) ||
                        (is(last, "redis server") && text_is(token, "["));
-        if (is_call && !allows_call(session, called_command(script))) {
+        if (text_is(last, "pcall") && text_is(token, "(")) {
+            protected_call = third_token(script).ptr;
+        }
+        const char *opening = token.ptr == protected_call ? "," : "(";
+        if (is_call && !allows_call(session, called_command(script, opening))) {
             return false;
         }
         last = token;

@@ -147,12 +147,13 @@ def objects_that_reach_other_data_are_left_out():
 def objects_that_the_role_cannot_use_are_left_out():
     definitions = """CREATE ROLE guest LOGIN CREATEDB; CREATE EXTENSION pg_stat_statements;
         CREATE SCHEMA hidden; CREATE TABLE hidden.pay (id serial); CREATE TABLE private (id serial);
-        CREATE SEQUENCE numbers"""
+        CREATE SEQUENCE numbers; CREATE TABLE "Wage" ()"""
     with database(definitions, user="guest") as (url, _):
         done = verified(run(exporter(url)))
         for note in ("schema hidden", "table private", "extension pg_stat_statements"):
             assert f"the copy lacks the {note}, which the role" in done.errors, done.errors
         run(exporter(url, first="TABLE hidden.pay")).refuses(2, "the schema hidden")
+        run(exporter(url, first='TABLE public."Wage"')).refuses(2, "needs what the copy lacks")
 
 
 @case
@@ -199,6 +200,14 @@ def only_a_clear_that_reaches_the_server_can_be_consent():
 
 
 @case
+def a_script_that_clear_calls_always_has_the_variables_of_a_run():
+    script = harness.new_folder() / "reset"
+    script.write_text('test -d "$WAGGLE_RUN_FOLDER" -a -n "$WAGGLE_RUN_ID"; echo $? >> "$0.log"')
+    verified(run(exporter(redis().url, {"clear": shlex.join(["sh", str(script)])})))
+    assert set(script.with_suffix(".log").read_text().split()) == {"0"}
+
+
+@case
 def the_set_up_is_no_fault_of_the_exporter():
     drop = shlex.join([*postgres().server.client, "DROP DATABASE ${sink.database} WITH (FORCE)"])
     run(exporter(postgres().url, {"clear": drop})).refuses(2, "removed by another client")
@@ -216,6 +225,7 @@ def redis_commands_for_the_server_stop_the_run():
             ["ACL", "SETUSER", "intruder"],
             ["FUNCTION", "LOAD", library],
             ["EVAL", "redis.call( 'flushall')", "0"],
+            ["EVAL", "pcall(redis.call, 'FLUSHALL')", "0"],
             ["EVAL", "redis.call(ARGV[1])", "0", "FLUSHALL"],
         ):
             run(exporter(redis().url, first=command)).refuses(2, REACHES)
@@ -223,7 +233,8 @@ def redis_commands_for_the_server_stop_the_run():
 
 @case
 def redis_runs_only_the_scripts_that_the_proxy_has_seen():
-    harmless, harmful = "return redis.call('GET', KEYS[1])", "redis.call('FLUSHALL')"
+    harmless = "pcall(redis.call, 'TYPE', KEYS[1]) return redis.call('GET', KEYS[1])"
+    harmful = "redis.call('FLUSHALL')"
     known, cached = (redis().server.query("SCRIPT", "LOAD", x).strip() for x in (harmless, harmful))
     load = ["SCRIPT", "LOAD", harmless]
     with unchanged(redis_data):

@@ -5,11 +5,13 @@
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/sink_command.h"
 #include "sim/os/real_time.h"
+#include "sim/os/scratch.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/file_faults/tracer.h"
 #include "sim/world/spec/storage.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -41,8 +43,15 @@ static void follow(struct sim_tracer *tracer, pid_t pid) {
     sim_tracer_end(tracer, pid);
 }
 
-/* If the command fails, the run will report that. */
-static void observe_clear(const struct sim_exporter_options *exporter, struct observation *seen) {
+/* If the command fails, the run will report that. A script that it calls may delete files in the
+ * run's folder, so that variable must not be empty. */
+static bool observe_clear(const struct sim_exporter_options *exporter, struct observation *seen,
+                          struct text *error) {
+    char *folder = cli_scratch_folder();
+    if (folder == NULL) {
+        text_format(error, "cannot create a folder in %s: %s", sim_scratch_root(), strerror(errno));
+        return false;
+    }
     struct sim_tracer tracer;
     char *script = sim_env_expand(exporter->clear, SIM_ENV_SHELL);
     int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
@@ -51,7 +60,8 @@ static void observe_clear(const struct sim_exporter_options *exporter, struct ob
                                       .extra = -1,
                                       .out = nowhere,
                                       .err = nowhere,
-                                      .place = exporter->place};
+                                      .place = exporter->place,
+                                      .folder = folder};
     sim_tracer_init(&tracer, NO_FILES);
     tracer.forbids = note_connection;
     tracer.ctx = seen;
@@ -63,7 +73,10 @@ static void observe_clear(const struct sim_exporter_options *exporter, struct ob
     if (nowhere >= 0) {
         close(nowhere);
     }
+    cli_remove_folder(folder);
+    free(folder);
     free(script);
+    return true;
 }
 
 static bool reads_original(const char *command) {
@@ -95,8 +108,8 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
     if (options.is_shared || !sim_shares_database(exporter)) {
         return sim_database_open(&options, error);
     }
-    if (sim_database_resolve(exporter->database, &seen.url, error)) {
-        observe_clear(exporter, &seen); /* first, so that a copy has its effects */
+    if (sim_database_resolve(exporter->database, &seen.url, error) &&
+        observe_clear(exporter, &seen, error)) { /* first, so that a copy has its effects */
         database = open_copy(exporter, &options, error);
     }
     if (database == NULL && seen.has_connected) {

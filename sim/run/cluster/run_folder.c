@@ -127,11 +127,11 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
     if (!is_foreign(run->scenario)) {
         return true;
     }
+    sim_run_id_make(folder->id);
+    sim_run_id_export(folder->id); /* opening a database may run `sink.clear` */
     if (!folder->replays && !take_sinks(folder, run, message, size)) {
         return false;
     }
-    sim_run_id_make(folder->id);
-    sim_run_id_export(folder->id);
     folder->storage = make_storage(folder, run->output_dir);
     if (folder->storage == NULL && (errno == ENOSPC || errno == EDQUOT)) {
         sim_stop_for_full_disk(folder->temporary ? sim_scratch_root() : run->output_dir);

@@ -64,7 +64,8 @@ static const char omitted[] = EDGES
     "  SELECT f.class, f.id, root_class, root, why FROM found o"
     "  JOIN follows f ON cause_class = o.class AND cause = o.id)"
     " SELECT id, CASE class::regclass::text"
-    "   WHEN 'pg_proc' THEN (SELECT proname::text FROM pg_proc WHERE oid = id) ELSE name END,"
+    "   WHEN 'pg_proc' THEN (SELECT proname::text FROM pg_proc WHERE oid = id)"
+    "   ELSE btrim(name, '\"') END,"
     "  concat(CASE WHEN id <> root AND type ~ '(table|view)$' AND NOT" IS_PART("id", "'e', 'i'")
     "   AND root_class <> 'pg_namespace'::regclass THEN format('the %s %s, because of ', type,"
     "   identity) END, 'the ', pg_describe_object(root_class, root, 0), ', which ', why),"

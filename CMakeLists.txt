@@ -193,6 +193,25 @@ if(WG_SANITIZE AND NOT WG_FUZZ)
     target_compile_options(${library} PRIVATE -O0)
   endforeach()
 endif()
+if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
+  # The first build is a user's first wait, so only the inner loops of a run get -O3.
+  foreach(library sim_exporter_host sim_faults sim_judges sim_observers sim_operator sim_run sim_search_checks
+                  sim_services sim_storage_checks sim_story sim_tools_formats sim_workload wg_audit wg_backup wg_dumps
+                  wg_exporter_camunda wg_exporter_elasticsearch wg_exporter_rdbms wg_feel wg_import wg_processing
+                  wg_snapshot)
+    target_compile_options(${library} PRIVATE -O2)
+  endforeach()
+  file(GLOB inner_loops sim/judges/*.c sim/judges/models/*.c)
+  set_source_files_properties(${inner_loops} TARGET_DIRECTORY sim_judges PROPERTIES COMPILE_OPTIONS -O3)
+  # These work before and after a run, or mostly wait for other processes.
+  foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_kit sim_live
+                  sim_os sim_real_sink sim_scenario sim_scenario_bpmn sim_secrets sim_shrink sim_spring sim_store
+                  sim_swarm sim_sweep sim_tcp_proxy sim_tools_backup sim_wire wg_exporter_loader wg_exporter_process
+                  wg_html wg_reports)
+    target_compile_options(${library} PRIVATE -O1)
+    set_target_properties(${library} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
+  endforeach()
+endif()
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
 set_property(GLOBAL PROPERTY WG_PRODUCT_LIBRARIES ${libraries})
 add_subdirectory(packaging)

@@ -126,9 +126,11 @@ class Unsynced(Case):
                 self.differs("Staged", "no-sync", way=way)
 
     def test_a_move_from_another_file_system(self):
-        other = "/dev/shm"
-        if not os.access(other, os.W_OK) or os.stat(other).st_dev == new_folder().stat().st_dev:
-            self.skipTest("tool: /dev/shm is not a second file system")
+        writable = [path for path in ("/dev/shm", "/var/tmp") if os.access(path, os.W_OK)]
+        own = new_folder().stat().st_dev
+        other = next((path for path in writable if os.stat(path).st_dev != own), None)
+        if other is None:
+            self.skipTest("tool: there is no second file system")
         script = ['cat > "$1" && mv "$1" "$2.new" && sync "$2.new"', 'cat > "$1" && sync "$1"']
         script[0] += ' && set -- "$2.new" "$2"'
         with tempfile.TemporaryDirectory(dir=other) as stage:

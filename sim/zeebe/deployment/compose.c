@@ -174,7 +174,8 @@ static json_t *find_broker(struct compose *compose) {
 
 static char *host_path(struct compose *compose, const char *path) {
     const char *first = compose->first_path;
-    const char *slash = strncmp(first, "/dev/", 5) == 0 ? NULL : strrchr(first, '/'); /* a pipe */
+    bool is_pipe = strcmp(first, "/dev/stdin") == 0 || strncmp(first, "/dev/fd/", 8) == 0;
+    const char *slash = is_pipe ? NULL : strrchr(first, '/');
     path += strncmp(path, "./", 2) == 0 ? 2 : 0;
     return cli_text("%.*s%s", path[0] == '/' || slash == NULL ? 0 : (int)(slash - first) + 1, first,
                     path);

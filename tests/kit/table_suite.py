@@ -5,12 +5,13 @@ Select rows with `-k CASE`. WAGGLE_TABLE_SEED varies the seed."""
 import json
 import os
 import re
+import sys
 from pathlib import Path
 from typing import NamedTuple
 
 import table_targets as targets
 
-from bench import Bench, cases, full_tier
+from bench import FULL, Bench, cases, full_tier
 
 
 class Row(NamedTuple):
@@ -38,9 +39,9 @@ class Completeness(Bench):
 
 
 class Table(Bench):
-    def marks(self, row, defect):
+    def marks(self, row, defect, *others):
         (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
-        words = ["--only", f"steady,{row.case}", "--seed", SEED]
+        words = ["--only", ",".join(["steady", row.case, *others]), "--seed", SEED]
         words += ["--max-backlog", 2000, "--format", "json"]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
@@ -54,9 +55,12 @@ class Table(Bench):
         steady, expected = marks["steady"], "failed" if row.always else "passed"
         self.assertEqual(steady["verdict"], expected, steady["happened"])
 
-    def passes(self, row):
-        mark = self.marks(row, "none")[row.case]
-        self.assertEqual(mark["verdict"], "passed", mark["happened"])
+    def passes(self, *rows):
+        """The rows have the same exporter."""
+        marks = self.marks(rows[0], "none", *(row.case for row in rows[1:]))
+        for row in rows:
+            with self.subTest(row.case):
+                self.assertEqual(marks[row.case]["verdict"], "passed", marks[row.case]["happened"])
 
     @full_tier
     def test_entities_in_a_simulated_service_are_not_tested(self):
@@ -101,17 +105,21 @@ class Table(Bench):
         self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")
 
 
-def add_test(row, check):
+def add_test(name, check, *rows):
     def test(self):
-        check(self, row)
+        check(self, *rows)
 
-    name = f"test_{row.case}_{check.__name__}"
-    setattr(Table, name, test if row.case in QUICK else full_tier(test))
+    setattr(Table, f"test_{name}_{check.__name__}", test if name in QUICK else full_tier(test))
 
 
 for each in ROWS:
-    add_test(each, Table.fails)
-    add_test(each, Table.passes)
+    add_test(each.case, Table.fails, each)
+if FULL and "-k" not in sys.argv:  # the cases of one card share their fault-free runs
+    for name in targets.TARGETS:
+        add_test(name, Table.passes, *(row for row in ROWS if row.target == name))
+else:
+    for each in ROWS:
+        add_test(each.case, Table.passes, each)
 
 if __name__ == "__main__":
     cases.main()

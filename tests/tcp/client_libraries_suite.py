@@ -80,8 +80,8 @@ def jdbc_with_a_pool_passes():
 @case
 def redis_py_passes():
     modules = f"{python_packages.install('redis==8.2.1')}:{HERE.parent / 'kit'}"
-    command = [sys.executable, str(HERE / "to_redis_py.py")]
-    environment = {"PYTHONPATH": modules, "PYTHONPYCACHEPREFIX": str(harness.new_folder())}
+    command = [sys.executable, "-B", str(HERE / "to_redis_py.py")]
+    environment = {"PYTHONPATH": modules}
     exporter = {"type": "stdio", "command": command, "environment": environment, **redis()}
     passes_whole_card(card, exporter)
 

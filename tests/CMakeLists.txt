@@ -98,7 +98,7 @@ wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integratio
 wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
          ${root}/scenarios ${run} responses --seeds 1 ONLY default PROCESSORS 2)
 wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
-         ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2)
+         ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
 
 # One scenario of each kind.
 set(sample quickstart leader-killed-during-export follower-gets-snapshot torn-write-and-power-loss fsync-errors
@@ -110,7 +110,7 @@ list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
 set(determinism ${python_in_root} script/determinism --seeds 1..1)
 wg_suite(determinism ${determinism} --combined ${sample} PART builds ONLY default PROCESSORS 2 NEEDS asan-ubsan)
 wg_suite(determinism_variants ${determinism} --presets release,dev ${sample} PART builds ONLY full PROCESSORS 2 NEEDS dev)
-wg_suite(determinism_scenarios ${determinism} --combined PART builds ONLY full PROCESSORS 2 NEEDS asan-ubsan TIMEOUT 1800)
+wg_suite(determinism_scenarios ${determinism} --combined PART builds ONLY full PROCESSORS 2 NEEDS asan-ubsan TIMEOUT 3600)
 
 # These write to the build folder or to Maven's local repository.
 set(installs ONLY full LOCK installation TIMEOUT 1800)

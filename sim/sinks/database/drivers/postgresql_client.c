@@ -111,7 +111,7 @@ static bool confirm(PGconn *connection, struct text *error) {
     struct sim_pg_rows reached;
     bool good =
         sim_pg_query(connection, "SELECT pg_catalog.current_database()", NULL, &reached, error);
-    const char *name = reached.count > 0 ? reached.values[0] : "";
+    const char *name = reached.count > 0 && reached.values[0] != NULL ? reached.values[0] : "";
     if (good && strcmp(name, pq.PQdb(connection)) != 0) {
         text_format(error,
                     "a connection for `%s` arrives in `%s`. Connect to the server directly, or "

@@ -1,6 +1,6 @@
 # The parts of `script/test --full`. Each test has one as a label, and the tiers that run it.
 set(WG_PARTS lint sanitized builds core reports card card-table postgresql redis mysql mongodb kafka
-             services languages junit packaging)
+             designs services languages junit packaging)
 
 # wg_suite(NAME COMMAND... [option...]) registers a test that is not a C unit test.
 # A COMMAND that starts with a .py file, relative to the current folder, is run by Python.

@@ -36,7 +36,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [lint, sanitized, builds, core, reports, card, card-table, postgresql, redis, mysql, mongodb, kafka,
-               services, languages, junit, packaging]
+               designs, services, languages, junit, packaging]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4

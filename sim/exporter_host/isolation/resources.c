@@ -5,10 +5,13 @@
 #include "sim/os/files.h"
 
 #include <ctype.h>
+#include <linux/tcp.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define SETTLE_MS 3000 /* for threads that were told to stop */
@@ -50,13 +53,31 @@ static struct sim_listing list_of(pid_t pid, const char *folder) {
     return sim_list_folder(path, SIM_BY_VERSION);
 }
 
-static void add_descriptors(struct sim_resources *sample, pid_t pid) {
+/* PostgreSQL's JDBC driver leaves a socket to the garbage collector if it is reset before the first
+ * write. The exporter never gets that connection, and so cannot close it. */
+static bool was_reset_unused(pid_t pid, const char *descriptor) {
+    enum { CLOSED = 7 }; /* TCP_CLOSE, whose header conflicts with the kernel's */
+    struct tcp_info info = {0};
+    socklen_t len = sizeof info;
+    int process = (int)syscall(SYS_pidfd_open, pid, 0);
+    int copy = (int)syscall(SYS_pidfd_getfd, process, strtol(descriptor, NULL, 10), 0);
+    if (copy >= 0) {
+        getsockopt(copy, IPPROTO_TCP, TCP_INFO, &info, &len);
+        close(copy);
+    }
+    if (process >= 0) {
+        close(process);
+    }
+    return info.tcpi_state == CLOSED && info.tcpi_segs_in > 0 && info.tcpi_data_segs_out == 0;
+}
+
+static void add_descriptors(struct sim_resources *sample, pid_t pid, bool is_jvm) {
     struct sim_listing fds = list_of(pid, "fd");
     for (size_t i = 0; i < fds.count; i++) {
         char path[96], target[4096];
         snprintf(path, sizeof path, "/proc/%ld/fd/%s", (long)pid, fds.names[i]);
         ssize_t len = readlink(path, target, sizeof target - 1);
-        if (len > 0) {
+        if (len > 0 && !(is_jvm && target[0] != '/' && was_reset_unused(pid, fds.names[i]))) {
             target[len] = '\0';
             add(sample, "descriptor", target[0] == '/' ? strrchr(target, '/') + 1 : target);
         }
@@ -73,11 +94,13 @@ static char *read_of_thread(pid_t pid, const char *thread, const char *file) {
 
 static void add_process(struct sim_resources *sample, pid_t pid, bool with_children) {
     struct sim_listing threads = list_of(pid, "task");
+    bool is_jvm = false;
     for (size_t i = 0; i < threads.count; i++) {
         char *name = read_of_thread(pid, threads.names[i], "comm");
         char *children = with_children ? read_of_thread(pid, threads.names[i], "children") : NULL;
         if (name != NULL) {
             add(sample, "thread", name);
+            is_jvm |= strcmp(name, "java\n") == 0;
         }
         for (char *at = children; at != NULL && isdigit((unsigned char)*at); at += *at == ' ') {
             add_process(sample, (pid_t)strtol(at, &at, 10), true);
@@ -86,7 +109,7 @@ static void add_process(struct sim_resources *sample, pid_t pid, bool with_child
         free(name);
     }
     free(threads.names);
-    add_descriptors(sample, pid);
+    add_descriptors(sample, pid, is_jvm);
 }
 
 /* Returns a kind that has leaked, or NULL. */

@@ -66,6 +66,7 @@ nav:
       - reference/programs.md
       - reference/storage-checks.md
       - reference/databases.md
+      - reference/sink-model.md
       - reference/file-faults.md
       - reference/tcp-faults.md
       - reference/database-faults.md

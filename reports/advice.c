@@ -162,6 +162,18 @@ static const struct row {
      false},
     {"sink-state", "partitions-collide", ANY,
      "Identify a record by its partition and its position.", true},
+    {"sink-state", "incomplete", ANY,
+     "Look for a condition that depends on a key, a position, a count or a value. If the exporter "
+     "filters on purpose, name the field in `sink.selectsBy` (--selects-by).",
+     true},
+    {"sink-state", "swapped-columns", ANY,
+     "Compare the order of the statement's columns with that of its parameters.", true},
+    {"sink-state", "changed-by-command", ANY,
+     "Change entities only for records of the type EVENT: a command may be rejected.", true},
+    {"sink-state", "wrong-copy", ANY,
+     "Use UTF-8, 64-bit integers, and `yyyy` and `HH` in dates. If the exporter changes the field "
+     "on purpose, name it in `sink.contentIgnore` (--content-ignore).",
+     true},
     {"sink-state", "lines-extra", ANY,
      "Make writes idempotent: the sink must end up as if every record had been exported exactly "
      "once. Only if it is a queue whose consumers expect duplicates, use `sink.stateMatch: "

@@ -33,6 +33,10 @@ static const struct deed {
     {"sink-state", "batch-ends", "stored data that depends on where its batches end"},
     {"sink-state", "partition-order", "stored data that depends on which partition lags"},
     {"sink-state", "timestamp-order", "lost data when timestamps repeated or went backwards"},
+    {"sink-state", "incomplete", "stored only some of several equal records or entities"},
+    {"sink-state", "swapped-columns", "stored two fields in each other's columns"},
+    {"sink-state", "changed-by-command", "changed an entity for a rejected command"},
+    {"sink-state", "wrong-copy", "stored another value than the record has"},
     {"sink-state", NULL, "left its sink in another state than it does without faults"},
 };
 

@@ -164,6 +164,7 @@ static void print_output(const struct wg_report *part, FILE *out) {
         wg_not_checked_phrase(part->runs, part->run_count).text[0] != '\0') {
         fputs("    <system-out>", out);
         wg_unseen_sinks(part, print_unseen, out);
+        print_escaped(part->runs->sink_model != NULL ? part->runs->sink_model : "", out);
         wg_summary_figure_lines(&summary, print_line, out);
         wg_growth_lines(&summary.growth, print_line, out);
         wg_step_lines(part->runs, part->run_count, print_line, out);

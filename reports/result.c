@@ -103,6 +103,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->scenario_path);
     free(result->question);
     free(result->error);
+    free(result->sink_model);
     free(result->replay);
     memset(result, 0, sizeof *result);
 }

@@ -171,6 +171,7 @@ struct wg_run_result {
     uint64_t log_bytes_peak, log_bytes_final; /* of the largest replica */
     struct wg_result_violation *violations;
     uint32_t violation_count;
+    char *sink_model; /* a line for each table that exporters write, or NULL */
     struct wg_result_not_checked *not_checked;
     uint32_t not_checked_count;
     struct wg_result_not_checked *excused; /* what faults and limits explain */

@@ -349,6 +349,19 @@ static json_t *numbers(const uint64_t *values, uint32_t count) {
     return list;
 }
 
+static void set_checks(json_t *object, const struct wg_run_result *result) {
+    set(object, "violations", violations(result));
+    if (result->sink_model != NULL) {
+        set(object, "sink_model", wg_json_text(result->sink_model));
+    }
+    if (result->not_checked_count > 0) {
+        set(object, "not_checked", not_checked(result->not_checked, result->not_checked_count));
+    }
+    if (result->excused_count > 0) {
+        set(object, "excused", not_checked(result->excused, result->excused_count));
+    }
+}
+
 json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     json_t *object = sim_must(json_object());
     set(object, "scenario", wg_json_text(result->scenario));
@@ -368,13 +381,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     struct wg_figures figures = wg_run_figures(result, NULL);
     wg_figures_to_json(&figures, object);
     set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));
-    set(object, "violations", violations(result));
-    if (result->not_checked_count > 0) {
-        set(object, "not_checked", not_checked(result->not_checked, result->not_checked_count));
-    }
-    if (result->excused_count > 0) {
-        set(object, "excused", not_checked(result->excused, result->excused_count));
-    }
+    set_checks(object, result);
     if (result->hit_count > 0) {
         set(object, "fault_hits", wg_hits_to_json(result));
     }

@@ -300,6 +300,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .seed = number_of(object, "seed"),
         .verdict = (enum wg_verdict)number,
         .error = text_of(object, "error"),
+        .sink_model = text_of(object, "sink_model"),
         .hash = hex_of(object, "hash"),
         .claim_hash = hex_of(object, "claim_hash"),
         .sim_ns = (int64_t)number_of(object, "sim_ns"),

@@ -16,6 +16,8 @@
     X(tracing_refused, "file.tracingRefused")                                                      \
     X(documents_compared, "sink.documentsCompared")                                                \
     X(large_keys_compared, "sink.largeKeysCompared")                                               \
+    X(tables_checked, "sink.tablesChecked")                                                        \
+    X(queues, "sink.queues")                                                                       \
     X(states_compared, "sink.statesCompared")
 
 /* These follow `service.ID.`. */

@@ -22,6 +22,8 @@ static const struct {
     [SIM_UNCHECKED_DB_ERROR_HIDDEN] = {"db-error-hidden", "db-faults"},
     [SIM_UNCHECKED_NOT_PURGED] = {"not-purged", "exporter-purge"},
     [SIM_UNCHECKED_PURGE_UNSEEN] = {"purge-unseen", "exporter-purge"},
+    [SIM_UNCHECKED_NO_MODEL] = {"no-model", "sink-model"},
+    [SIM_UNCHECKED_CELLS] = {"cells-left-out", "sink-model"},
 };
 
 const char *sim_unchecked_name(enum sim_unchecked code) { return codes[code].name; }

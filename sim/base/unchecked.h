@@ -21,6 +21,8 @@ enum sim_unchecked {
     SIM_UNCHECKED_DB_ERROR_HIDDEN,         /* by the client library's retries */
     SIM_UNCHECKED_NOT_PURGED,              /* purge was not called */
     SIM_UNCHECKED_PURGE_UNSEEN,            /* no record was visible before it */
+    SIM_UNCHECKED_NO_MODEL,                /* the sample log could not be exported */
+    SIM_UNCHECKED_CELLS,                   /* some were left out, and the others were compared */
     SIM_UNCHECKED_COUNT
 };
 

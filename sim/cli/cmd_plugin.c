@@ -22,6 +22,9 @@ enum option {
     STATE_MATCH,
     STATE_IGNORE,
     CONTENT_IGNORE,
+    SELECTS_BY,
+    KEEP_TABLE,
+    EMPTY_TABLE,
     CLEAR,
     PROXY,
     CLASS,
@@ -74,11 +77,18 @@ static const struct cli_option options[] = {
                CLI_ON_SINK},
     [STATE_MATCH] = {"state-match", 0, "equal|at-least",
                      "How the state is compared; at-least allows repeated lines, as in a queue "
-                     "(default: equal)", CLI_ON_SINK},
+                     "(default: equal, except in the queues of a database)", CLI_ON_SINK},
     [STATE_IGNORE] = {"state-ignore", 0, "REGEX",
                       "Ignore generated values in the state that match; repeatable", CLI_ON_SINK},
     [CONTENT_IGNORE] = {"content-ignore", 0, "REGEX",
                         "Properties that the exporter changes on purpose; repeatable", CLI_ON_SINK},
+    [SELECTS_BY] = {"selects-by", 0, "FIELD",
+                    "A field by which the exporter selects what it stores; repeatable",
+                    CLI_ON_SINK},
+    [KEEP_TABLE] = {"keep-table", 0, "NAME", "A table that keeps its rows in a copy; repeatable",
+                    CLI_ON_SINK},
+    [EMPTY_TABLE] = {"empty-table", 0, "NAME", "A table that starts empty in a copy; repeatable",
+                     CLI_ON_SINK},
     [CLEAR] = {"clear", 0, "COMMAND", "Command that empties the sink before each run", CLI_ON_SINK},
     [PROXY] = {"proxy", 0, "HOST:PORT",
                "Inject faults in front of this server; connect to ${sink.host}:${sink.port}",
@@ -228,6 +238,7 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
     case RECORDS:
         return take_either(value, "hostile", "log", &bench->given.log_only);
     case STATE_MATCH:
+        bench->given.has_state_match = true;
         return take_either(value, "equal", "at-least", &bench->given.state_at_least);
     case WORKLOAD:
         return take_either(value, "built-in", "own", &bench->given.own_workload);
@@ -235,6 +246,12 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return append(bench->given.state_ignore, value);
     case CONTENT_IGNORE:
         return append(bench->given.content_ignore, value);
+    case SELECTS_BY:
+        return append(bench->given.selects_by, value);
+    case KEEP_TABLE:
+        return append(bench->given.keep_tables, value);
+    case EMPTY_TABLE:
+        return append(bench->given.empty_tables, value);
     case DEBUG:
         return bench->debug = true;
     case DISPOSABLE:
@@ -380,11 +397,14 @@ static int run_verb(struct arguments *arguments) {
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {
         .bench = {.cli = cli, .seed = 1, .time_ns = WG_MINUTE, .shrink_ns = 20 * WG_SECOND}};
-    const char **words = sim_must_zeros(3 * (size_t)argc * sizeof *words);
+    const char **words = sim_must_zeros(6 * (size_t)argc * sizeof *words);
     int status;
     arguments.bench.given.words = words;
     arguments.bench.given.state_ignore = words + argc;
     arguments.bench.given.content_ignore = words + 2 * (size_t)argc;
+    arguments.bench.given.selects_by = words + 3 * (size_t)argc;
+    arguments.bench.given.keep_tables = words + 4 * (size_t)argc;
+    arguments.bench.given.empty_tables = words + 5 * (size_t)argc;
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);
     }

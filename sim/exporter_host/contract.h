@@ -3,20 +3,10 @@
 #define SIM_EXPORTER_HOST_CONTRACT_H
 
 #include "sim/base/facts.h"
+#include "sim/world/spec/scenario.h"
 #include "waggle/exporter.h"
 
 #include <stdbool.h>
-
-/* What the scenario key `contract` checks. */
-enum sim_contract_check {
-    SIM_CHECK_NOTHING,
-    SIM_CHECK_PURGE,
-    SIM_CHECK_STRICT_CONFIGURATION,
-    SIM_CHECK_CONTEXT,
-    SIM_CHECK_BATCH_ENDS,
-    SIM_CHECK_PARTITION_ORDER,
-    SIM_CHECK_CONCURRENCY
-};
 
 /* How often the exporters of a run used each capability. X(member, name in results). */
 #define SIM_CONTRACT_COUNTERS(X)                                                                   \

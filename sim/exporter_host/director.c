@@ -26,6 +26,8 @@ struct sim_director_instance {
     wg_position acknowledged;
     struct text metadata;
     enum wg_plugin_result result; /* of the current export call */
+    struct wg_record_filter filter;
+    uint64_t rejected_intents[UINT8_MAX + 1]; /* by value type */
 };
 
 static void before_call(const struct sim_director *d) {
@@ -39,6 +41,7 @@ bool sim_director_start(struct sim_director *d) {
     d->instances = sim_must_zeros((d->partition_count + 1) * sizeof *d->instances);
     for (wg_partition_id p = 1; p <= d->partition_count; p++) {
         d->instances[p].acknowledged = WG_POSITION_NONE;
+        memset(&d->instances[p].filter, 0xFF, sizeof d->instances[p].filter);
     }
     before_call(d);
     return sim_plugin_port_start_broker(d->port, 0, 1, sim_director_wall_ms(d), message,
@@ -59,6 +62,15 @@ int64_t sim_director_wall_ms(const struct sim_director *d) {
 
 wg_position sim_director_acknowledged(const struct sim_director *d, wg_partition_id partition) {
     return d->instances[partition].acknowledged;
+}
+
+bool sim_director_accepts(const struct sim_director *d, wg_partition_id partition,
+                          const struct wg_record *record) {
+    const struct sim_director_instance *instance = &d->instances[partition];
+    uint8_t type = record->value_type;
+    return wg_intent_passes(~instance->filter.record_types, record->record_type) &&
+           wg_intent_passes(~instance->filter.value_types[type / 64], type % 64) &&
+           wg_intent_passes(instance->rejected_intents[type], record->intent);
 }
 
 /* --- timers ----------------------------------------------------------------------------------- */
@@ -125,6 +137,10 @@ static void apply(struct sim_director *d, wg_partition_id p,
             text_put(&instance->metadata,
                      (text_view){(const char *)action->metadata.ptr, action->metadata.len});
         }
+    } else if (action->kind == WG_PLUGIN_SET_FILTER) {
+        instance->filter = action->filter;
+    } else if (action->kind == WG_PLUGIN_REJECT_INTENTS) {
+        instance->rejected_intents[action->value_type] = action->intents;
     } else if (action->kind == WG_PLUGIN_COMPLETE) {
         instance->result = action->result;
     } else if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {

@@ -35,6 +35,9 @@ void sim_director_done(struct sim_director *d);
 int64_t sim_director_wall_ms(const struct sim_director *d);
 /* The highest acknowledged position, or WG_POSITION_NONE. */
 wg_position sim_director_acknowledged(const struct sim_director *d, wg_partition_id partition);
+/* Whether the instance's filter would let a broker pass the record on. */
+bool sim_director_accepts(const struct sim_director *d, wg_partition_id partition,
+                          const struct wg_record *record);
 
 /* --- single steps ----------------------------------------------------------------------------- */
 

@@ -13,6 +13,16 @@ enum sim_dependence {
     SIM_DEPENDENCE_COUNT
 };
 
+/* How a sink disagrees with the sample log. Recordings hold these numbers. */
+enum sim_contradiction {
+    SIM_CONTRADICTS_COMPLETENESS,
+    SIM_CONTRADICTS_NAMES,
+    SIM_CONTRADICTS_EVENTS,
+    SIM_CONTRADICTS_VALUES,
+    SIM_CONTRADICTS_RUN, /* it lacks an entity of the run's own log */
+    SIM_CONTRADICTION_COUNT
+};
+
 /* --- rules/sink_state.c --- */
 
 bool sim_judges_was_restored(const struct sim_judges *b);
@@ -25,6 +35,8 @@ void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lack
 /* Two fault-free runs stored different data, although they differed only in this respect. */
 void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_dependence on,
                               const char *evidence);
+void sim_judges_state_contradicts(struct sim_judges *b, uint32_t exporter,
+                                  enum sim_contradiction how, const char *evidence);
 void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter,
                                    const char *evidence);
 

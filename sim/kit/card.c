@@ -51,6 +51,9 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
     card->steady_sees_sink = kit_sink_is_seen(&steady->job.result);
     snprintf(card->steady_invariant, sizeof card->steady_invariant, "%s",
              violation == NULL ? "" : violation->invariant);
+    if (steady->job.result.sink_model != NULL) {
+        card->sink_model = sim_must_copy(steady->job.result.sink_model);
+    }
     if (kit_target_names_sink(target)) {
         card->unchecked_sink = describe_unchecked_sink(card, steady);
     }
@@ -63,6 +66,20 @@ bool kit_card_sees_sink(const struct kit_card *card) {
         is_seen = is_seen || kit_sink_is_seen(&card->marks[i].job.result);
     }
     return !is_unseen || is_seen;
+}
+
+/* The output of a `state` command gets its model in a later case. */
+json_t *kit_card_model(const struct kit_card *card) {
+    const char *model = card->sink_model;
+    json_t *lines = sim_must(json_array());
+    for (uint32_t i = 0; model == NULL && i < card->count; i++) {
+        model = card->marks[i].job.result.sink_model;
+    }
+    for (text_view rest = model != NULL ? text_of(model) : TEXT_NONE; rest.len > 0;) {
+        text_view line = text_cut(&rest, '\n');
+        json_array_append_new(lines, json_stringn(line.ptr, line.len));
+    }
+    return lines;
 }
 
 const char *kit_mark_word(const struct kit_mark *mark) {
@@ -235,9 +252,19 @@ void kit_card_print_mark(const struct kit_card *card, const struct kit_mark *mar
     }
 }
 
+static void print_model(const struct kit_card *card, FILE *out) {
+    json_t *lines = kit_card_model(card);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        fputs(i == 0 ? "what the exporter stores:\n  " : "  ", out);
+        print_line(json_string_value(json_array_get(lines, i)), out);
+    }
+    json_decref(lines);
+}
+
 void kit_card_print_end(const struct kit_card *card, FILE *out) {
     struct kit_card_totals totals = kit_card_totals(card);
     fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
+    print_model(card, out);
     kit_card_limits(card, print_line, out);
     kit_coverage_print(card->coverage, out);
     kit_card_print_unchecked_sink(card, out);
@@ -293,9 +320,10 @@ json_t *kit_card_json(const struct kit_card *card) {
     }
     bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
                        card->unchecked_sink == NULL;
-    return json_pack("{sssosssbsbso?soso*}", "schema", "waggle.plugin-test/1", "unchecked_sink",
+    return json_pack("{sssosssbsbso?soso*so}", "schema", "waggle.plugin-test/1", "unchecked_sink",
                      wg_json_text(card->unchecked_sink), "zeebe_version", card->zeebe_version,
                      "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
-                     "situations", list, "code_coverage", kit_coverage_json(card->coverage));
+                     "situations", list, "code_coverage", kit_coverage_json(card->coverage),
+                     "sink_model", kit_card_model(card));
 }

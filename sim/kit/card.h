@@ -18,6 +18,7 @@ struct kit_card {
     bool steady_sees_sink;     /* these two are known even if `steady` is not on the card */
     char steady_invariant[64]; /* that it violates, or "" */
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
+    char *sink_model;          /* that of `steady`, or NULL */
     bool is_exhaustive;
     struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */
@@ -35,6 +36,8 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);
+/* The sink's model as an array with a line for each table. */
+json_t *kit_card_model(const struct kit_card *card);
 /* Calls `put` with each sentence about what the card did not check. */
 void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
                      FILE *out);

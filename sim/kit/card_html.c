@@ -80,6 +80,16 @@ static void put_limit(const char *line, FILE *out) {
     wg_html(out, "<li>%s</li>\n", line);
 }
 
+static void put_model(const struct kit_card *card, FILE *out) {
+    json_t *lines = kit_card_model(card);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        fputs(i == 0 ? "<h2>What the exporter stores</h2>\n<ul class=\"seeds\">\n" : "", out);
+        put_limit(json_string_value(json_array_get(lines, i)), out);
+    }
+    fputs(json_array_size(lines) > 0 ? "</ul>\n" : "", out);
+    json_decref(lines);
+}
+
 static void put_cases(const struct kit_card *card, FILE *out) {
     fputs("<h2>All test cases</h2>\n<div class=\"table\"><table class=\"cases\">\n"
           "<thead><tr><th>Result</th><th>Case</th><th>The exporter ...</th></tr></thead>\n",
@@ -107,6 +117,7 @@ void kit_card_html(const struct kit_card *card, FILE *out) {
             put_failure(mark, out);
         }
     }
+    put_model(card, out);
     kit_card_limits(card, put_limit, kit_text_open(&limits));
     if (kit_text_close(&limits)[0] != '\0') {
         fprintf(out, "<h2>Limits of this card</h2>\n<ul class=\"seeds\">\n%s</ul>\n", limits.bytes);

@@ -16,8 +16,9 @@
     (WG_EXPORTER_CAN_ACCEPT_INTENT | WG_EXPORTER_CAN_ACCEPT_RECORD | WG_EXPORTER_CAN_PURGE |       \
      WG_EXPORTER_CAN_STRICT_ARGS)
 
-const struct kit_case_table *const kit_case_tables[] = {&kit_broker_cases, &kit_sink_cases,
-                                                        &kit_time_cases, &kit_contract_cases, NULL};
+const struct kit_case_table *const kit_case_tables[] = {
+    &kit_broker_cases, &kit_entity_cases,   &kit_sink_cases,
+    &kit_time_cases,   &kit_contract_cases, NULL};
 
 uint32_t kit_case_count(void) {
     uint32_t count = 0;

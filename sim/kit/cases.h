@@ -81,7 +81,7 @@ struct kit_case_table {
     uint32_t count;
 };
 extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
-extern const struct kit_case_table kit_contract_cases;
+extern const struct kit_case_table kit_entity_cases, kit_contract_cases;
 extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
 
 /* Over all tables. The first one has no faults. */

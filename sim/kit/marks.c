@@ -138,7 +138,9 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
     mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
     bool is_visible =
         mark->saw_only_documents || can_check_state(mark, target, run, SHOWS_STATE(target));
-    if (twice == 0 || (is_visible && exporter->state_match == SIM_STATE_AT_LEAST)) {
+    bool is_queue =
+        exporter->state_match == SIM_STATE_AT_LEAST || kit_counter(run, "sink.queues") > 0;
+    if (twice == 0 || (is_visible && is_queue)) {
         return is_visible;
     }
     char *reason = is_visible ? cli_text("%" PRIu64 " records were stored twice, which is a bug "

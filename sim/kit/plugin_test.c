@@ -330,6 +330,7 @@ int cli_plugin_test(struct cli_bench *bench) {
         kit_mark_done(&test.card.marks[i]);
     }
     free(test.card.unchecked_sink);
+    free(test.card.sink_model);
     free(test.card.marks);
     text_free(&test.card.left_out);
     free(test.bypass);

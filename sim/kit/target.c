@@ -106,7 +106,9 @@ static bool has_items(const char *const *list) { return list != NULL && list[0] 
 static bool has_sink_options(const struct kit_target_words *given) {
     return given->contents != NULL || given->proxy != NULL || given->state != NULL ||
            given->clear != NULL || given->state_at_least || has_items(given->state_ignore) ||
-           has_items(given->content_ignore) || given->database != NULL || given->disposable;
+           has_items(given->content_ignore) || given->database != NULL || given->disposable ||
+           has_items(given->selects_by) || has_items(given->keep_tables) ||
+           has_items(given->empty_tables);
 }
 
 static void put_list(const char *key, const char *const *list, FILE *out) {
@@ -119,13 +121,14 @@ static void put_list(const char *key, const char *const *list, FILE *out) {
 }
 
 static void put_sink(const struct kit_target_words *given, FILE *out) {
+    const char *equal = given->has_state_match && given->database != NULL ? "equal" : NULL;
     const char *const keys[][2] = {{"contents", given->contents},
                                    {"database", given->database},
                                    {"disposable", given->disposable ? "true" : NULL},
                                    {"proxy", given->proxy},
                                    {"state", given->state},
                                    {"clear", given->clear},
-                                   {"stateMatch", given->state_at_least ? "atLeast" : NULL}};
+                                   {"stateMatch", given->state_at_least ? "atLeast" : equal}};
     fputs("\n    sink:", out);
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (keys[i][1] != NULL) {
@@ -135,6 +138,9 @@ static void put_sink(const struct kit_target_words *given, FILE *out) {
     }
     put_list("stateIgnore", given->state_ignore, out);
     put_list("contentIgnore", given->content_ignore, out);
+    put_list("selectsBy", given->selects_by, out);
+    put_list("keepTables", given->keep_tables, out);
+    put_list("emptyTables", given->empty_tables, out);
 }
 
 /* Args in a variable keep their passwords out of the process list. */

@@ -12,7 +12,8 @@ struct kit_target_words {
     const char *args, *contents, *class_name, *class_path, *exporter;
     const char *database, *proxy, *state, *clear;
     const char **state_ignore, **content_ignore; /* each ends with NULL; may be NULL */
-    bool state_at_least, disposable;
+    const char **selects_by, **keep_tables, **empty_tables; /* likewise */
+    bool has_state_match, state_at_least, disposable;
     bool log_only, own_workload;
     uint64_t max_backlog;
     uint32_t version; /* enum wg_zeebe_version, if has_version */

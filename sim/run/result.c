@@ -301,9 +301,12 @@ static void fill_file_counters(const struct sim_files_report *files, struct wg_r
 static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
     const char *const names[] = {sim_counter_documents_compared, sim_counter_large_keys_compared,
-                                 "sink.referenceRuns", sim_counter_states_compared};
+                                 "sink.referenceRuns", sim_counter_states_compared,
+                                 sim_counter_tables_checked, sim_counter_queues};
     const uint64_t values[] = {s.documents_compared, s.large_keys_compared, s.reference_runs,
-                               s.states_compared};
+                               s.states_compared, s.tables_checked, s.queues};
+    const char *model = sim_storage_checks_model(c->plugins.storage_checks);
+    r->sink_model = model == NULL ? NULL : copy_text(model);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
             add_counter(r, "", names[i], values[i]);

@@ -2,6 +2,7 @@
 #include "sim/run/run.h"
 
 #include "sim/base/scratch.h"
+#include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/os/full_disk.h"
 #include "sim/run/assembly.h"
 #include "sim/run/cluster/plugins.h"
@@ -131,6 +132,16 @@ static enum sim_spill_mode spill_mode(uint32_t flags) {
     return (flags & SIM_ALWAYS_SPILL) != 0 ? SIM_SPILL_FORCED : SIM_SPILL_AUTO;
 }
 
+static void run_sample(const struct sim_scenario *scenario, struct sim_offered *ret_records) {
+    struct sim_black_box box = {0};
+    struct sim_run_options options = {
+        .scenario = scenario, .seed = 1, .black_box = &box, .exported = ret_records};
+    struct wg_run_result result;
+    sim_offered_init(ret_records, 1, true);
+    sim_run(&options, &result);
+    wg_run_result_done(&result);
+}
+
 int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
     struct sim_run_folder folder;
     struct sim_run_options own = *options;
@@ -138,6 +149,11 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     memset(ret_result, 0, sizeof *ret_result);
     options->black_box->seed = options->seed;
     own.folder = &folder;
+    struct sim_offered sample = {0};
+    if (options->scenario->sample != NULL && options->answers_path == NULL) {
+        run_sample(options->scenario->sample, &sample);
+        own.sample = &sample;
+    }
     sim_scratch_reset(spill_mode(options->env_flags));
     /* A recovery, a search, a purge or the final checks may read all that a long run has stored,
      * while virtual time stands still. That is not a hang. */
@@ -150,6 +166,7 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
         ret_result->error = strdup(message);
     }
     sim_run_folder_close(&folder);
+    sim_offered_done(&sample);
     sim_scratch_reset(SIM_SPILL_AUTO);
     return status;
 }

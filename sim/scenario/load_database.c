@@ -64,6 +64,11 @@ static bool only_appends(const char *database) {
 void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
                            struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    if (exporter->keep_tables.count + exporter->empty_tables.count > 0 &&
+        (exporter->database == NULL || exporter->disposable != 0)) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT,
+                       "`keepTables` and `emptyTables` need `database` without `disposable`");
+    }
     if (exporter->database == NULL) {
         reject_references(loader, node, exporter);
         if (exporter->disposable != 0) {
@@ -81,7 +86,8 @@ void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node
                      SIM_IMPLIED_CONTENTS);
     complete_command(loader, sim_find_key(sink, "state"), is_shared, &exporter->state,
                      SIM_IMPLIED_STATE);
-    if (sim_find_key(sink, "stateMatch") == NULL && only_appends(exporter->database)) {
+    exporter->finds_queues = sim_find_key(sink, "stateMatch") == NULL;
+    if (exporter->finds_queues && only_appends(exporter->database)) {
         exporter->state_match = SIM_STATE_AT_LEAST;
     }
     if (exporter->proxy == NULL) {

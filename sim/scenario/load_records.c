@@ -13,7 +13,7 @@
 /* In the order of enum sim_contract_check. */
 static const char *const contract_names[] = {
     "none", "purge", "strictConfiguration", "context", "batchEnds", "partitionOrder",
-    "concurrency"};
+    "concurrency", "sampleLog"};
 const struct sim_words sim_contract_words = {contract_names, SIM_COUNT_OF(contract_names)};
 
 static json_t *default_of(const struct wg_property *property) {

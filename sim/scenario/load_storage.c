@@ -114,4 +114,7 @@ void sim_storage_options_done(struct sim_exporter_options *exporter) {
     free(exporter->place);
     patterns_done(&exporter->state_ignore);
     patterns_done(&exporter->content_ignore);
+    patterns_done(&exporter->selects_by);
+    patterns_done(&exporter->keep_tables);
+    patterns_done(&exporter->empty_tables);
 }

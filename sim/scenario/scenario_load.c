@@ -1,4 +1,5 @@
 /* A scenario file from text to struct sim_scenario: the top level, reading and freeing. */
+#include "sim/scenario/sample_scenario.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
@@ -101,7 +102,8 @@ static const struct sim_field top_fields[] = {
      "An additional check of the exporters (docs/reference/exporter-api.md). `purge`: at the end, "
      "purge must empty the sink. `strictConfiguration`: an unknown argument must be rejected. "
      "`context`: the brokers have a licence key, which must not be logged. `concurrency`: the "
-     "instances of a JAR run on real threads, so the seed does not determine the run.",
+     "instances of a JAR run on real threads, so the seed does not determine the run. "
+     "`sampleLog`: the sink must agree with a sample log that has unusual values.",
      "none", NULL, 0},
     {"close", sim_read_word, SCENARIO(checks_close), 0, 0, false, &leak_words,
      "`check`: closing an instance that was never opened must succeed, and threads and descriptors "
@@ -209,6 +211,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     }
     free(scenario->steps);
     sim_free_records(scenario);
+    sim_scenario_free(scenario->sample);
     free(scenario->name);
     free(scenario->path);
     free(scenario->description);
@@ -262,6 +265,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         return -1;
     }
     sim_load_outside_secrets(scenario);
+    scenario->sample = sim_sample_scenario_for(scenario);
     *ret = scenario;
     return 0;
 }

@@ -3,10 +3,10 @@
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
+#include "sim/os/shared_values.h"
 #include "sim/run/run.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
-#include "sim/sinks/database/notes.h"
 #include "sim/world/spec/storage.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
@@ -56,6 +56,7 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             fprintf(stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
                     exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path);
             if (!refuse) {
+                sim_shared_values_init();
                 announce_command(scenario, exporter, "command that lists stored records",
                                  exporter->contents);
             }
@@ -67,7 +68,6 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
                              refuse ? "`sink.clear` is rejected" : "command that empties the sink",
                              exporter->clear);
             if (!refuse && exporter->database != NULL) {
-                sim_db_notes_share();
                 sim_database_clean_up_at_exit(exporter->database);
             }
             warn_about_variables(scenario, exporter);

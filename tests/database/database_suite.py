@@ -125,12 +125,12 @@ def postgres_gets_a_copy_while_others_are_connected():
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
         "each run gets a copy of `shop` in PostgreSQL",
-        "exporter_position holds an earlier export",
+        "exporter_position is written by the exporter, so it starts empty",
         "statuses keeps its rows",
-        "the records are in records, as JSON",
-        "leaves out `id` of records (a sequence)",
-        "leaves out `seen` of records (a clock)",
-        "leaves out `trace` of records (a random ID)",
+        "records: one row for each record",
+        "id generated as a sequence",
+        "seen generated as a clock",
+        "trace generated",
     ):
         assert done.errors.count(note) == 1, (note, done.errors)
     assert postgres().is_as_before()
@@ -143,7 +143,8 @@ def the_copy_lacks_only_the_earlier_export():
     with postgres().visitor():
         run(exporter(postgres().url, {"clear": dump.replace("NAME", "${sink.database}")})).passes()
     exported = [line for line in postgres().original if "100000" in line or "earlier" in line]
-    assert len(exported) == 4
+    exported.remove("2251799813685249\t1\t100000")  # this exporter does not write to `latest`
+    assert len(exported) == 3
     assert statements(out.read_text()) == [x for x in postgres().original if x not in exported]
 
 
@@ -192,7 +193,7 @@ def a_lost_record_is_found_and_replayed_without_the_server():
 def projections_are_compared_but_not_taken_for_records():
     for layout in ("latest", "counts"):
         done = verified(run(exporter(postgres().url, layout=layout), KILL))
-        assert "the records are" not in done.errors, done.errors
+        assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
     target = scenario(exporter(postgres().url, layout="counts"))
     card = card_of(target, "--only", "kill-at-acknowledge")
     assert "the stored records are not visible" in card.stdout, card.stdout + card.stderr

@@ -100,11 +100,11 @@ def verified(done):
 
 
 @contextlib.contextmanager
-def waiting_waggle(url=None):
+def waiting_waggle(url=None, **sink):
     """A command whose run has its database, and waits. Gives the process and that name."""
     flag = harness.new_folder() / "waits"
     wait = f"echo ${{sink.database}} >{shlex.quote(str(flag))}; sleep 19"
-    target = scenario(exporter(url, sink={"clear": wait}))
+    target = scenario(exporter(url, sink={"clear": wait, **sink}))
     command = [harness.WAGGLE, "run", target, "--seed", "7", "-j", "1"]
     command += ["--out", harness.new_folder()]
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
@@ -123,18 +123,18 @@ def records_are_compared_without_their_object_ids():
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
         "each run gets a copy of `shop` in MongoDB",
-        "positions holds an earlier export",
+        "positions is written by the exporter",
         "statuses keeps its rows",
-        "the records are in records, as JSON",
-        "leaves out `_id` of records (an ObjectId)",
+        "records: one row for each record",
+        "_id.$oid generated as an ObjectId",
     ):
         assert note in done.errors, (note, done.errors)
     assert shop().is_as_before()
 
 
 @case
-def the_copy_lacks_only_the_earlier_export():
-    with waiting_waggle() as (_, name):
+def the_copy_lacks_only_the_rows_of_emptied_collections():
+    with waiting_waggle(emptyTables=["records", "positions"]) as (_, name):
         copy = describe(shop().client[name])
     expected = shop().original[0]
     emptied = {name: (*expected[name][:2], []) for name in ("records", "positions")}
@@ -160,7 +160,7 @@ def no_command_reaches_another_database():
     first = [[database, list(command.items())] for database, command in commands]
     done = verified(run(exporter(first=first, url="mongodb://${sink.host}:${sink.port}/other")))
     for name in ("mine", "bulk"):
-        assert f"the state includes {name}" in done.errors, done.errors
+        assert f"database: {name}: " in done.errors, done.errors
     for database, command, words in [
         ("shop", {"applyOps": [insertion]}, "`applyOps`"),
         ("shop", {"createUser": "another", "pwd": "any", "roles": []}, "`createUser`"),

@@ -125,7 +125,7 @@ def the_copy_has_the_schema_and_the_reference_rows():
     questions += ["SELECT @@collation_database"]
     expected = server().query(";".join(["USE shop", *questions])).split()
     questions += ["SELECT count(*) FROM records"]
-    assert rows_of(*map(client.query, questions)) == [*expected, "0"]
+    assert rows_of(*map(client.query, questions), emptyTables=["records"]) == [*expected, "0"]
 
 
 @case
@@ -145,10 +145,11 @@ def every_way_to_the_users_database_leads_to_the_copy():
         change_user,
         write,
     ]
+    kept = {"keepTables": ["audit", "zones"]}
     count = client.query("SELECT count(*) - 1 FROM audit")
-    assert rows_of(*ways, count) == ["10"]
+    assert rows_of(*ways, count, **kept) == ["10"]
     for database in ("bank", "", None):
-        assert rows_of(write, count, login=client.login("plain", database)) == ["1"]
+        assert rows_of(write, count, login=client.login("plain", database), **kept) == ["1"]
 
 
 @case
@@ -223,7 +224,7 @@ def jdbc_drivers_work_with_a_pool_flyway_and_hibernate():
         exporter = {"type": "stdio", "command": [*map(str, command), jdbc], "sink": sink}
         with nothing_changes():
             run = Run(exporter, options=["--repeat", 0, "--run-timeout", "10m"])
-        assert "the state includes migrated" in run.passes().errors, run
+        assert "database: migrated: " in run.passes().errors, run
 
 
 @case

@@ -10,6 +10,7 @@ If the database is behind, as after a failover, it requests a replay. Args:
   first     a statement or a command that it sends after each login
   second    Redis: a further command; PostgreSQL: a further database that it connects to
   through   PostgreSQL: a function that executes its writes
+  cap       it keeps only about that many records
   ignores   a record type that it does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
@@ -121,6 +122,9 @@ class Postgres(Client):
             "(partition_id) DO UPDATE SET position = greatest(old.position, excluded.position)"
         )
         sql = ";".join([*map(self.statement, records), progress])
+        if "cap" in self.args:
+            oldest = f"partition_id = {partition} AND position < {position - self.args['cap']}"
+            sql += f"; DELETE FROM records WHERE {oldest}"
         function = self.args.get("through")
         self.query(f"SELECT {function}({quote(sql)})" if function else sql)
 
@@ -159,6 +163,9 @@ class Redis(Client):
 
     def store(self, records: list[Json], partition: int, position: int) -> None:
         writes = [["HSET", f"records:{partition}", r["position"], json.dumps(r)] for r in records]
+        if "cap" in self.args:
+            writes = [["RPUSH", "records", json.dumps(r)] for r in records]
+            writes.append(["LTRIM", "records", -self.args["cap"], -1])
         self.ask(["MULTI"], *writes, ["SET", f"position:{partition}", position], ["EXEC"])
 
     def purge(self) -> None:

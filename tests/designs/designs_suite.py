@@ -9,17 +9,18 @@ from designs import DESIGNS, harness, scenario
 from cards import expect_passes, run_card  # type: ignore
 
 WHOLE_CARD = ("variable_filter", "hashed_values", "capped_feed")  # they start no JVM
+NEED_RECORDS = ("content", "each-acknowledgement", "kill-at-acknowledge")  # unlike projections
 NEED_VARIABLES = ("variable_filter", "hashed_values")
 
 
 def card(name, *options, drop_every=0):
     workload = ["--workload", "own"] if name in NEED_VARIABLES else []
-    return run_card(scenario(name, drop_every), *workload, *options)
+    return run_card(scenario(name, drop_every), "--no-code-coverage", *workload, *options)
 
 
 def passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))
-    expect_passes(results, ["steady"], skips=results.keys() - {"steady"})
+    expect_passes(results, ["steady", "sample-log", "sink-down", "kill"], NEED_RECORDS)
 
 
 def fails_if_it_drops_records(name):

@@ -118,6 +118,13 @@ TARGETS = {
     "http-with-clock": lambda defect: with_hook(http(defect)),
     "remembering": remembering,
     "postgres": postgres,
+    "projection": lambda defect: program(
+        ROOT / "tests/database/projection.py",
+        sink={"database": f"postgresql://postgres@{database().address}/template1"},
+        url="${sink.url}",
+        replays=False,
+        defect=defect,
+    ),
     "position-table": lambda defect: program(
         ROOT / "tests/database/to_database.py",
         sink={"database": f"postgresql://postgres@{database().address}/template1"},

@@ -128,7 +128,7 @@ def the_requests_of_the_java_client_pass():
     jars, folder = java_tools.fetch("kafka"), harness.new_folder()
     java_tools.javac(jars / "*", folder, HERE / "KafkaClients.java")
     done = run_command(*java_tools.java(jars / "*", folder), "KafkaClients", PROXY, "own-java")
-    assert "the state includes own-java" in done.passes().errors, done
+    assert "database: own-java: " in done.passes().errors, done
 
 
 def everything_else(topic):

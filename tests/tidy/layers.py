@@ -63,8 +63,11 @@ LAYERS = {
     "sim/sinks/real_sink": None,
     "sim/sinks/wire": [API, "engine/base", "sim/base"],
     "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
+    "sim/sinks/model": [
+        API, "engine/base", "engine/codec", "sim/base", "exporters/common", "reports", "sim/os",
+    ],
     "sim/sinks/database": [
-        API, "engine/base", "sim/base", "reports/dumps", "sim/os", "sim/os/secrets",
+        API, "engine/base", "sim/base", "sim/sinks/model", "sim/os", "sim/os/secrets",
         "sim/sinks/tcp_proxy", "sim/sinks/wire",
     ],
     "sim/exporter_host": None,

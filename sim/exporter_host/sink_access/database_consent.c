@@ -100,8 +100,14 @@ static struct sim_database *open_copy(const struct sim_exporter_options *exporte
 
 struct sim_database *sim_database_open_for(const struct sim_exporter_options *exporter,
                                            const struct sim_secrets *secrets, struct text *error) {
-    struct sim_database_options options = {exporter->database, exporter->disposable != 0,
-                                           exporter->id, secrets};
+    struct sim_database_options options = {
+        .url = exporter->database,
+        .is_shared = exporter->disposable != 0,
+        .exporter = exporter->id,
+        .secrets = secrets,
+        .keep = {exporter->keep_tables.items, exporter->keep_tables.count, 0},
+        .empty = {exporter->empty_tables.items, exporter->empty_tables.count, 0},
+        .key = sim_storage_hash(exporter)};
     struct observation seen = {0};
     struct sim_database *database = NULL;
     size_t before = error->len;

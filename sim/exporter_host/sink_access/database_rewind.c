@@ -3,21 +3,18 @@
 
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 #include "sim/sinks/database/database.h"
-#include "waggle/base/hash.h"
 
 #include <stdio.h>
 
-/* The same for any order of the lines. */
+static void add_hash(void *sum, const char *table, const struct sim_db_cell *cells, size_t count) {
+    *(uint64_t *)sum += sim_row_hash(table, cells, count);
+}
+
+/* The same for any order of the rows. */
 static bool hash_state(struct sim_database *database, uint64_t *ret_hash, struct text *error) {
-    struct text state = {0};
-    bool good = sim_database_state(database, &state, error);
+    struct sim_db_reader reader = {.ctx = ret_hash, .row = add_hash};
     *ret_hash = 0;
-    for (text_view rest = text_all(&state); rest.len > 0;) {
-        text_view line = text_cut(&rest, '\n');
-        *ret_hash += wg_hash_bytes(line.ptr, line.len, 0);
-    }
-    text_free(&state);
-    return good;
+    return sim_database_read_new(database, &reader, error);
 }
 
 /* In a replay, the recorded value. */

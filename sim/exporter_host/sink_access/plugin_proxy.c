@@ -188,6 +188,10 @@ void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter
     }
 }
 
+uint32_t sim_proxies_list_limit(const struct sim_plugin_port *port) {
+    return count_of(port) > 0 ? port->proxies[0].route.list_limit : 0;
+}
+
 /* --- real time -------------------------------------------------------------------------------- */
 
 /* Slices grow, so that a client that needs little time does not get much. While a connection is

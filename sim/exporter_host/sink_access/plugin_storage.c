@@ -23,13 +23,15 @@ static void pass_document(void *ctx, const struct sim_stored *record, text_view 
                             record->position, text);
 }
 
-/* Until a record has been recognised in a database, an empty list says nothing about it. A
- * recording then has a single byte in place of the list. */
+/* Until a record has been recognised in a database, an empty list says nothing about it. Nor
+ * does a capped stream while duplicates push newer records out. A recording then has a single byte
+ * in place of the list. */
 enum { UNLISTED_BYTES = 1 };
 
-static bool is_unlisted(const struct sim_plugin_exporter *exporter) {
+static bool is_unlisted(const struct sim_plugin_exporter *exporter, bool is_last) {
     return exporter->database != NULL && sim_is_implied(exporter->contents) &&
-           !sim_database_has_listed(exporter->database);
+           (!sim_database_has_listed(exporter->database) ||
+            (!is_last && sim_database_is_capped(exporter->database)));
 }
 
 static void note_unlisted(struct sim_plugin_port *port, uint32_t index, bool is_so) {
@@ -65,8 +67,8 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
             *ret_count = 0;
             good = true;
         }
-        note_unlisted(port, index, is_unlisted(exporter));
-        if (good && is_unlisted(exporter)) {
+        note_unlisted(port, index, is_unlisted(exporter, is_last));
+        if (good && is_unlisted(exporter, is_last)) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, "", UNLISTED_BYTES);
         } else if (good) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);

@@ -45,6 +45,13 @@ bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names name
                  "exporter \"%s\": sink.clear must succeed, also before the sink exists, but %s",
                  subject->options->id, why);
     }
+    output.len = 0;
+    if (good && subject->hosted->database != NULL &&
+        !sim_database_note_initial_rows(subject->hosted->database, &output)) {
+        snprintf(message, size, "exporter \"%s\": cannot read sink.database: %s",
+                 subject->options->id, text_terminate(&output));
+        good = false;
+    }
     text_free(&output);
     return good;
 }

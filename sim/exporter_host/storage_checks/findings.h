@@ -21,7 +21,11 @@ enum sim_finding_kind {
     SIM_FOUND_SELECTION,          /* ends these: `number` records of the kinds in the text */
     SIM_FOUND_LARGE_KEYS_COMPARED, /* `number` of the compared documents have a key above 2^53 */
     SIM_FOUND_DOUBTFUL_LOSS, /* as UNSELECTED, but the reference run that would tell has failed */
-    SIM_FOUND_DEPENDENCE     /* `number` is an enum sim_dependence */
+    SIM_FOUND_DEPENDENCE,    /* `number` is an enum sim_dependence */
+    SIM_FOUND_CONTRADICTION, /* `number` is an enum sim_contradiction */
+    SIM_FOUND_TABLE,         /* the text is its line in the sink's model */
+    SIM_FOUND_TABLES_CHECKED, /* `number` of them, against the sample log */
+    SIM_FOUND_QUEUE          /* the listed records may be stored twice */
 };
 
 struct sim_finding {

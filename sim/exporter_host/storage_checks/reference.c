@@ -30,6 +30,7 @@ struct request {
     enum sim_reference_variant variant;
     const struct sim_lines *after_run;
     bool reuses_program;
+    const struct sim_feed_steps *steps;
 };
 
 static struct cached cache[SIM_REFERENCES_KEPT];
@@ -37,25 +38,11 @@ static uint64_t uses;
 /* Whether what a reused process keeps from earlier runs changes what the exporter stores. */
 static enum { GLOBALS_UNKNOWN, GLOBALS_HARMLESS, GLOBALS_MATTER } globals;
 
-static uint64_t mix_text(uint64_t hash, const char *text) {
-    return text == NULL ? hash + 1 : wg_hash_bytes(text, strlen(text) + 1, hash);
-}
-
 static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed *feed,
                        enum sim_reference_variant variant) {
-    const struct sim_exporter_options *e = subject->options;
-    const char *const texts[] = {e->id,  e->path,  e->args_json, e->bound_args_json,
-                                 e->url, e->proxy, e->contents,  e->program_json,
-                                 e->state, e->clear, e->place, e->database};
     uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
                                 (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        hash = mix_text(hash, texts[i]);
-    }
-    for (uint32_t i = 0; i < e->state_ignore.count; i++) {
-        hash = mix_text(hash, e->state_ignore.items[i]);
-    }
-    return hash | 1;
+    return wg_hash_mix(hash, sim_storage_hash(subject->options)) | 1;
 }
 
 /* The same JSON with the folder and the id of the reference run. */
@@ -95,6 +82,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .run_id = names.id,
                                        .feed = request->feed,
                                        .variant = request->variant,
+                                       .steps = request->steps,
                                        .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
     enum sim_feed_end end = sim_reference_feed(&options, error);
@@ -186,7 +174,7 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             cli_remove_folder(names.folder);
             mkdir(names.folder, 0700);
         }
-        if (export_all(subject, names, request, reference)) {
+        if (export_all(subject, names, request, reference) && request->steps == NULL) {
             bool has_worked = after_run != NULL && after_run->count > 0;
             bool must_exist =
                 variant == SIM_REFERENCE_PLAIN && request->feed->count > 0 && !has_worked;
@@ -293,9 +281,18 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
         entry = each->last_used < entry->last_used ? each : entry;
     }
     struct sim_reference *reference = &entry->reference;
-    struct request request = {feed, variant, after_run, may_reuse(subject, variant, after_run)};
+    struct request request = {feed, variant, after_run, may_reuse(subject, variant, after_run),
+                              NULL};
     obtain(subject, &request, reference);
     entry->last_used = ++uses;
     entry->key = reference->problem[0] == '\0' ? key : 0;
     return reference;
+}
+
+void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_feed *feed,
+                            enum sim_reference_variant variant, const struct sim_feed_steps *steps,
+                            struct sim_reference *ret_reference) {
+    *ret_reference = (struct sim_reference){0};
+    replace(subject, &(struct request){.feed = feed, .variant = variant, .steps = steps},
+            ret_reference);
 }

@@ -27,5 +27,9 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
                                               const struct sim_feed *feed,
                                               enum sim_reference_variant variant,
                                               const struct sim_lines *after_run);
+/* Not cached. The caller reads the sink, so the result has at most a problem. */
+void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_feed *feed,
+                            enum sim_reference_variant variant, const struct sim_feed_steps *steps,
+                            struct sim_reference *ret_reference);
 
 #endif

@@ -25,13 +25,36 @@ enum { CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20, MOST_TIMERS 
 enum { LOG_WARNING = 1 }; /* as in exporter.h */
 
 #define LINGER (20 * WG_SECOND)           /* for an exporter that acknowledges before it writes */
+#define PAUSE (5 * WG_SECOND)
 #define LONGEST_BATCH WG_MINUTE
 #define VARIED_CLOCK_MS INT64_C(90061001) /* differs in every field from day to millisecond */
 #define POSITION_STEP INT64_C(10000000)
 
+/* How each variant differs from the plain run. */
+static const struct change {
+    bool has_other_clock, has_pauses, is_reversed, ends_each_batch, has_rising_times;
+    bool shifts, shifts_apart;
+} changes[] = {
+    [SIM_REFERENCE_OTHER_CLOCK] = {.has_other_clock = true},
+    [SIM_REFERENCE_SINGLE_RECORDS] = {.ends_each_batch = true},
+    [SIM_REFERENCE_REVERSED] = {.is_reversed = true},
+    [SIM_REFERENCE_RISING_TIMES] = {.has_rising_times = true},
+    [SIM_REFERENCE_VARIED] = {.has_other_clock = true, .has_pauses = true, .is_reversed = true},
+    [SIM_REFERENCE_SHIFTED] = {.shifts = true},
+    [SIM_REFERENCE_DISJOINT] = {.shifts = true, .shifts_apart = true},
+};
+
+/* With the parent process. */
+struct shared {
+    struct sim_log_line error;
+    volatile bool is_waiting, is_settled;
+    uint32_t list_limit;
+};
+
 struct feeder {
+    const struct change *change;
     const struct sim_feed_options *options;
-    struct sim_log_line *error; /* shared with the parent process */
+    struct shared *shared;
     struct sim_director director;
     struct real_sink *real_sink;
 };
@@ -41,23 +64,13 @@ struct progress {
     size_t next;      /* index into the feed */
     wg_position last; /* that the exporter has accepted */
     int64_t timestamp_ms; /* of the last record, if they are made to rise */
+    bool has_ended_batch;
 };
-
-static bool is_varied(const struct feeder *feeder) {
-    return feeder->options->variant == SIM_REFERENCE_VARIED ||
-           feeder->options->variant == SIM_REFERENCE_OTHER_CLOCK;
-}
-
-static bool has_pauses(const struct feeder *feeder) {
-    return feeder->options->variant == SIM_REFERENCE_VARIED;
-}
 
 /* Shifted positions have the same number of digits in both variants. */
 static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
-    enum sim_reference_variant variant = feeder->options->variant;
-    return variant == SIM_REFERENCE_SHIFTED    ? 11 * POSITION_STEP
-           : variant == SIM_REFERENCE_DISJOINT ? (10 + p) * POSITION_STEP
-                                               : 0;
+    const struct change *change = feeder->change;
+    return change->shifts ? (10 + (change->shifts_apart ? p : 1)) * POSITION_STEP : 0;
 }
 
 static void make_time_rise(struct wg_record *record, struct progress *at) {
@@ -81,37 +94,45 @@ static bool end_batch(struct sim_director *director, wg_partition_id p, wg_posit
 }
 
 /* Continues where an earlier call has stopped. */
-static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,
-                                        struct progress *at) {
+static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress *at, size_t end) {
     const struct sim_feed *feed = feeder->options->feed;
     size_t pause_every = feed->count / MOST_FLUSHES + 7;
-    bool is_single = feeder->options->variant == SIM_REFERENCE_SINGLE_RECORDS, has_ended = false;
-    for (; at->next < feed->count; at->next++) {
-        if (feed->records[at->next]->partition != p) {
+    for (; at->next < end; at->next++) {
+        struct wg_record record = feed->records[at->next]->record;
+        if (feed->records[at->next]->partition != p ||
+            (feeder->options->steps != NULL &&
+             !sim_director_accepts(&feeder->director, p, &record))) {
             continue;
         }
-        struct wg_record record = feed->records[at->next]->record;
         record.source_position += record.source_position > 0 ? shift_of(feeder, p) : 0;
         record.position += shift_of(feeder, p);
-        if (feeder->options->variant == SIM_REFERENCE_RISING_TIMES) {
+        if (feeder->change->has_rising_times) {
             make_time_rise(&record, at);
         }
         enum wg_plugin_result result = sim_director_export(&feeder->director, p, &record);
         if (result == WG_PLUGIN_FAILED) {
-            return SIM_FEED_REJECTED;
+            return false;
         }
         at->last = result == WG_PLUGIN_FILTERED ? at->last : record.position;
-        if (is_single && result != WG_PLUGIN_FILTERED) {
-            has_ended = end_batch(&feeder->director, p, at->last) || has_ended;
+        if (feeder->change->ends_each_batch && result != WG_PLUGIN_FILTERED) {
+            at->has_ended_batch |= end_batch(&feeder->director, p, at->last);
         }
-        sim_director_pause(&feeder->director,
-                           has_pauses(feeder) && at->next % pause_every == 2 ? 5 * WG_SECOND : 0);
+        bool pauses = feeder->change->has_pauses && at->next % pause_every == 2;
+        sim_director_pause(&feeder->director, pauses ? PAUSE : 0);
     }
-    if (is_single && !has_ended && at->last != WG_POSITION_NONE) {
+    return true;
+}
+
+static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,
+                                        struct progress *at) {
+    if (!feed_until(feeder, p, at, feeder->options->feed->count)) {
+        return SIM_FEED_REJECTED;
+    }
+    if (feeder->change->ends_each_batch && !at->has_ended_batch && at->last != WG_POSITION_NONE) {
         return SIM_FEED_UNACKNOWLEDGED; /* its batches would be those of the plain run */
     }
     sim_director_await(&feeder->director, p, at->last);
-    sim_director_pause(&feeder->director, is_varied(feeder) ? 2 * LINGER : LINGER);
+    sim_director_pause(&feeder->director, feeder->change->has_other_clock ? 2 * LINGER : LINGER);
     bool is_acknowledged = sim_director_acknowledged(&feeder->director, p) >= at->last;
     return feeder->director.has_failed ? SIM_FEED_REJECTED
            : is_acknowledged           ? SIM_FEED_ACKNOWLEDGED
@@ -146,11 +167,59 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
     for (wg_partition_id p = 1; p <= count && is_open; p++) {
         is_open = sim_director_open(&feeder->director, p);
     }
-    bool is_reversed = feeder->options->variant == SIM_REFERENCE_VARIED ||
-                       feeder->options->variant == SIM_REFERENCE_REVERSED;
+    bool is_reversed = feeder->change->is_reversed;
     return !is_open      ? SIM_FEED_NOT_STARTED
            : is_reversed ? feed_backwards(feeder, (wg_partition_id)count)
                          : feed_forwards(feeder, count);
+}
+
+/* --- in steps --------------------------------------------------------------------------------- */
+
+/* The parent reads the sink while this process is stopped. An exporter that has once left a step
+ * unacknowledged gets no more real time. */
+static void settle(struct feeder *feeder, wg_partition_id p, wg_position last, bool *is_patient) {
+    struct sim_director *director = &feeder->director;
+    if (*is_patient) {
+        sim_director_await(director, p, last);
+    }
+    feeder->shared->is_settled = end_batch(director, p, last);
+    *is_patient = *is_patient && feeder->shared->is_settled;
+    sim_director_pause(director, feeder->change->has_other_clock ? PAUSE : PAUSE / 2);
+    alarm(0);
+    feeder->shared->list_limit = sim_proxies_list_limit(director->port);
+    feeder->shared->is_waiting = true;
+    while (feeder->shared->is_waiting) { /* job control may continue it too early */
+        raise(SIGSTOP);
+    }
+}
+
+static bool is_first_of_partition(const struct sim_feed *feed, size_t index) {
+    size_t first = 0;
+    while (feed->records[first]->partition != feed->records[index]->partition) {
+        first++;
+    }
+    return first == index;
+}
+
+static enum sim_feed_end feed_steps(struct feeder *feeder) {
+    const struct sim_feed *feed = feeder->options->feed;
+    const struct sim_feed_steps *steps = feeder->options->steps;
+    bool is_patient = !steps->is_impatient;
+    if (!sim_director_start(&feeder->director)) {
+        return SIM_FEED_NOT_STARTED;
+    }
+    for (size_t i = 0; i < steps->count && !feeder->director.has_failed; i++) {
+        struct progress at = {.next = i == 0 ? 0 : steps->ends[i - 1], .last = WG_POSITION_NONE};
+        wg_partition_id p = feed->records[at.next]->partition;
+        if (is_first_of_partition(feed, at.next) && !sim_director_open(&feeder->director, p)) {
+            return SIM_FEED_NOT_STARTED;
+        }
+        if (!feed_until(feeder, p, &at, steps->ends[i])) {
+            return SIM_FEED_REJECTED;
+        }
+        settle(feeder, p, at.last, &is_patient);
+    }
+    return feeder->director.has_failed ? SIM_FEED_REJECTED : SIM_FEED_ACKNOWLEDGED;
 }
 
 /* --- what the port and the way to a real HTTP sink need --------------------------------------- */
@@ -171,7 +240,7 @@ static void drop_fact(void *ctx, const struct sim_fact *fact) {
 /* Keeps the last of the most severe lines. */
 static void note_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
                      int32_t level, const char *text, size_t len) {
-    struct sim_log_line *error = ((struct feeder *)ctx)->error;
+    struct sim_log_line *error = &((struct feeder *)ctx)->shared->error;
     (void)node;
     (void)partition;
     (void)exporter;
@@ -234,21 +303,25 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
         request, ret_response);
 }
 
-static enum sim_feed_end direct(const struct sim_feed_options *options,
-                                struct sim_log_line *error) {
+static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_scenario alone = *options->scenario;
     alone.exporters += options->exporter;
     alone.exporter_count = 1;
     alone.service_count = 0;
-    struct feeder feeder = {.options = options, .error = error};
+    for (size_t i = 0; i < options->feed->count; i++) { /* the sample log has its own */
+        wg_partition_id p = options->feed->records[i]->partition;
+        alone.cluster.partitions = p > alone.cluster.partitions ? p : alone.cluster.partitions;
+    }
+    const struct change *change = &changes[options->variant];
+    struct feeder feeder = {.change = change, .options = options, .shared = shared};
     feeder.director =
         (struct sim_director){.partition_count = alone.cluster.partitions,
                               .now = WG_SECOND,
-                              .wall_offset_ms = is_varied(&feeder) ? VARIED_CLOCK_MS : 0,
+                              .wall_offset_ms = change->has_other_clock ? VARIED_CLOCK_MS : 0,
                               .before_call = limit_call};
     struct sim_plugin_port_options port;
     sim_plugin_port_options_init(&port);
-    port.choices = sim_choices_new(is_varied(&feeder) ? 2 : 1);
+    port.choices = sim_choices_new(change->has_other_clock ? 2 : 1);
     if (options->hosted->sink == SIM_SINK_REAL) {
         feeder.real_sink = real_sink_new(alone.secrets);
         port.services =
@@ -282,7 +355,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options,
     sim_run_id_export(options->run_id);
     feeder.director.services = port.services;
     feeder.director.port = sim_plugin_port_new(&port);
-    enum sim_feed_end end = feed_all(&feeder);
+    enum sim_feed_end end = options->steps != NULL ? feed_steps(&feeder) : feed_all(&feeder);
     sim_plugin_port_finish(feeder.director.port);
     sim_plugin_port_cut_off(feeder.director.port, WG_NODE_NONE);
     sim_plugin_port_free(feeder.director.port);
@@ -297,31 +370,51 @@ static enum sim_feed_end direct(const struct sim_feed_options *options,
     return end;
 }
 
+/* Returns its status. Job control may stop it too. */
+static int serve_child(const struct sim_feed_options *options, struct shared *shared, pid_t child) {
+    size_t steps_read = 0;
+    for (int status = 0;;) {
+        pid_t found = waitpid(child, &status, WUNTRACED);
+        if (found < 0 ? errno != EINTR : !WIFSTOPPED(status)) {
+            return status;
+        }
+        if (found > 0 && WSTOPSIG(status) == SIGSTOP && shared->is_waiting) {
+            struct sim_run_names names = {options->folder, options->run_id};
+            options->steps->after(options->steps->ctx, names, steps_read++, shared->is_settled);
+            shared->is_waiting = false;
+        }
+        if (found > 0 && WSTOPSIG(status) == SIGSTOP && options->steps != NULL) {
+            kill(child, SIGCONT);
+        }
+    }
+}
+
 static enum sim_feed_end direct_in_child(const struct sim_feed_options *options,
-                                         struct sim_log_line *error) {
+                                         struct shared *shared) {
     fflush(NULL); /* or the child might write the same bytes again */
     pid_t child = fork();
     if (child == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         signal(SIGALRM, SIG_DFL);
-        _exit(FIRST_EXIT_CODE + (int)direct(options, error));
+        _exit(FIRST_EXIT_CODE + (int)direct(options, shared));
     }
-    int status = 0;
-    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
-    }
+    int status = child > 0 ? serve_child(options, shared, child) : 0;
     int end = WIFEXITED(status) ? WEXITSTATUS(status) - FIRST_EXIT_CODE : -1;
     return end < 0 || end > SIM_FEED_UNACKNOWLEDGED ? SIM_FEED_CRASHED : (enum sim_feed_end)end;
 }
 
 enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
                                      char ret_error[static SIM_FEED_ERROR_BYTES]) {
-    void *shared = mmap(NULL, sizeof(struct sim_log_line), PROT_READ | PROT_WRITE,
+    void *memory = mmap(NULL, sizeof(struct shared), PROT_READ | PROT_WRITE,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    struct sim_log_line *error = sim_must(shared == MAP_FAILED ? NULL : shared);
-    error->level = LOG_WARNING;
+    struct shared *shared = sim_must(memory == MAP_FAILED ? NULL : memory);
+    shared->error.level = LOG_WARNING;
     enum sim_feed_end end =
-        options->reuses_program ? direct(options, error) : direct_in_child(options, error);
-    snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, error->text);
-    munmap(error, sizeof *error);
+        options->reuses_program ? direct(options, shared) : direct_in_child(options, shared);
+    snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, shared->error.text);
+    if (options->steps != NULL && options->steps->list_limit != NULL) {
+        *options->steps->list_limit = shared->list_limit;
+    }
+    munmap(shared, sizeof *shared);
     return end;
 }

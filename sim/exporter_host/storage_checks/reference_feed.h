@@ -3,7 +3,7 @@
 #define SIM_STORAGE_CHECKS_REFERENCE_FEED_H
 
 #include "sim/exporter_host/plugin_port.h"
-#include "sim/exporter_host/storage_checks/offered.h"
+#include "sim/exporter_host/storage_checks/subject.h"
 #include "sim/world/spec/scenario.h"
 
 enum sim_reference_variant {
@@ -28,6 +28,17 @@ enum sim_feed_end {
     SIM_FEED_UNACKNOWLEDGED
 };
 
+/* Parts of a feed, in its order and each of one partition, after which the sink is read. */
+struct sim_feed_steps {
+    const size_t *ends; /* indexes into the feed */
+    size_t count;
+    /* Called in the caller's process. `is_settled`: the exporter has acknowledged the step. */
+    void (*after)(void *ctx, struct sim_run_names names, size_t step, bool is_settled);
+    void *ctx;
+    bool is_impatient; /* waiting in real time is known not to bring acknowledgements */
+    uint32_t *list_limit; /* gets that of plugin_proxy.h; may be NULL */
+};
+
 struct sim_feed_options {
     const struct sim_scenario *scenario;
     uint32_t exporter;                        /* its index there */
@@ -35,6 +46,7 @@ struct sim_feed_options {
     const char *folder, *run_id;
     const struct sim_feed *feed;
     enum sim_reference_variant variant;
+    const struct sim_feed_steps *steps; /* may be NULL; not with `reuses_program` */
     bool reuses_program; /* takes a process from the pool (program_pool.h) */
 };
 

@@ -3,9 +3,9 @@
  * which exporters commonly select (selection.h).
  *
  * One record alone proves no rule, and neither do the first record of a partition or records with
- * unusual text or size: those are what faulty exporters drop. With `state`, which checks what was
- * stored instead, no rule is required for ordinary records, unless the order of their timestamps
- * is why they are left out. */
+ * unusual text or size: those are what faulty exporters drop. With the user's own `state`, which
+ * checks what was stored instead, no rule is required for ordinary records, unless the order of
+ * their timestamps is why they are left out. */
 #include "sim/exporter_host/storage_checks/selection.h"
 
 #include "sim/exporter_host/isolation/lenient_json.h"
@@ -13,7 +13,10 @@
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/judges/stored.h"
+#include "sim/sinks/database/database.h"
+#include "sim/sinks/model/model.h"
 #include "sim/world/spec/storage.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,11 +25,14 @@ static const char *const properties[] = {"bpmnElementType", "bpmnEventType", "bp
                                          "tenantId",        "elementId",     "type",
                                          "errorType",       "name"};
 enum { BY_RECORD_TYPE, BY_VALUE_TYPE, BY_INTENT, BY_PROPERTY };
-enum { GROUPS = BY_PROPERTY + sizeof properties / sizeof properties[0] };
+enum { PROPERTIES = sizeof properties / sizeof properties[0] };
+/* Each property forms a group with the value type, and a smaller one with the intent. */
+enum { BY_DECLARATION = BY_PROPERTY + 2 * PROPERTIES, GROUPS };
 enum { LARGE_RECORD = 16 << 10, NAMED_BYTES = 300 };
 
 struct candidate {
     const struct sim_offered_record *offered;
+    wg_key instance;
     bool is_dropped, is_ordinary, is_first;
     char *groups[GROUPS]; /* their names; NULL = the record has no such property */
     const char *rule;     /* the group that explains why it is dropped, or NULL */
@@ -34,6 +40,7 @@ struct candidate {
 };
 
 struct census {
+    const struct sim_subject *subject;
     struct candidate *candidates;
     size_t count;
     json_t *groups; /* name -> [stored, dropped, dropped ordinary ones, ... that are not first] */
@@ -67,21 +74,42 @@ static const char *member(const json_t *object, const char *name) {
     return text != NULL ? text : "?";
 }
 
-static void describe(struct candidate *candidate) {
+/* Its values in all fields of `selectsBy`; NULL if it has none of them. */
+static char *declared_group(const struct sim_patterns *declared, const json_t *record) {
+    struct text name = {0};
+    for (uint32_t i = 0; i < declared->count; i++) {
+        const char *field = sim_declared_field(declared->items[i], member(record, "valueType"));
+        const json_t *value = json_object_get(json_object_get(record, "value"), field);
+        char *text = json_dumps(value != NULL ? value : json_object_get(record, field),
+                                JSON_ENCODE_ANY | JSON_COMPACT);
+        if (text != NULL) {
+            text_format(&name, "%s with %s %s",
+                        name.len == 0 ? member(record, "valueType") : " and", field, text);
+        }
+        free(text);
+    }
+    return name.len > 0 ? text_terminate(&name) : NULL;
+}
+
+static void describe(const struct sim_subject *subject, struct candidate *candidate) {
     struct text json = {0};
     sim_offered_json(candidate->offered, &json);
     json_t *record = sim_json_lenient(text_all(&json), 0);
     const char *value_type = member(record, "valueType");
     char *type = name_of(member(record, "recordType"), value_type, "");
+    candidate->instance =
+        json_integer_value(json_object_get(json_object_get(record, "value"), "processInstanceKey"));
     candidate->is_ordinary = is_ordinary(text_all(&json));
     candidate->groups[BY_RECORD_TYPE] = name_of("every", member(record, "recordType"), "");
     candidate->groups[BY_VALUE_TYPE] = name_of("every", value_type, "record");
     candidate->groups[BY_INTENT] = name_of(type, member(record, "intent"), "");
-    for (size_t i = BY_PROPERTY; i < GROUPS; i++) {
-        const char *property = properties[i - BY_PROPERTY];
+    candidate->groups[BY_DECLARATION] = declared_group(&subject->options->selects_by, record);
+    for (size_t i = BY_PROPERTY; i < BY_DECLARATION; i++) {
+        const char *property = properties[(i - BY_PROPERTY) % PROPERTIES];
+        const char *kind = i < BY_PROPERTY + PROPERTIES ? type : candidate->groups[BY_INTENT];
         const json_t *value = json_object_get(json_object_get(record, "value"), property);
         if (json_is_string(value)) {
-            char *with = name_of(type, "with", property);
+            char *with = name_of(kind, "with", property);
             candidate->groups[i] = name_of(with, json_string_value(value), "");
             free(with);
         }
@@ -89,6 +117,19 @@ static void describe(struct candidate *candidate) {
     free(type);
     json_decref(record);
     text_free(&json);
+}
+
+uint64_t sim_selection_hash(const struct sim_subject *subject,
+                            const struct sim_offered_record *offered, wg_key *ret_instance) {
+    struct candidate candidate = {.offered = offered};
+    uint64_t hash = 0;
+    describe(subject, &candidate);
+    for (char **group = candidate.groups; group < candidate.groups + GROUPS; group++) {
+        hash = *group != NULL ? wg_hash_bytes(*group, strlen(*group), hash) : hash;
+        free(*group);
+    }
+    *ret_instance = candidate.instance;
+    return hash;
 }
 
 static json_int_t count_of(const struct census *census, const char *group, size_t which) {
@@ -107,7 +148,7 @@ static void count_in(struct census *census, const char *group, const struct cand
 }
 
 static void add_to_groups(struct census *census, struct candidate *candidate) {
-    describe(candidate);
+    describe(census->subject, candidate);
     for (size_t k = 0; k < GROUPS; k++) {
         if (candidate->groups[k] != NULL) {
             count_in(census, candidate->groups[k], candidate);
@@ -134,15 +175,29 @@ static bool take_census(struct census *census, const struct sim_feed *feed,
     return dropped > 0;
 }
 
+/* An implied `state` is not the user's word that records are omitted on purpose. */
+static bool has_own_state(const struct sim_subject *subject) {
+    return subject->options->state != NULL && !sim_is_implied(subject->options->state);
+}
+
+/* Small groups may be empty by chance. They count only beside the check of the sample log. */
+static bool can_be_rule(const struct census *census, size_t index, const char *group) {
+    if (index < BY_PROPERTY || index == BY_DECLARATION) {
+        return true;
+    }
+    return count_of(census, group, ORDINARY) > 0 &&
+           (index < BY_PROPERTY + PROPERTIES || sim_set_has(census->subject->model, "tables"));
+}
+
 /* Returns whether the rule has enough records to be more than chance. */
 static bool find_rule(const struct census *census, struct candidate *candidate, bool has_state) {
     bool is_proven = false;
     for (size_t i = 0; i < GROUPS; i++) {
         const char *group = candidate->groups[i];
         if (group != NULL && count_of(census, group, STORED) == 0 &&
-            (i < BY_PROPERTY || count_of(census, group, ORDINARY) > 0)) {
+            can_be_rule(census, i, group)) {
             candidate->rule = candidate->rule != NULL ? candidate->rule : group;
-            is_proven = is_proven || count_of(census, group, TELLING) >= 2;
+            is_proven = is_proven || i == BY_DECLARATION || count_of(census, group, TELLING) >= 2;
         }
     }
     if (candidate->rule == NULL && has_state &&
@@ -154,12 +209,12 @@ static bool find_rule(const struct census *census, struct candidate *candidate, 
 }
 
 static bool is_systematic(struct census *census, bool has_state) {
-    bool is_proven = false;
+    bool is_proven = sim_set_has(census->subject->model, "tables");
     for (size_t i = 0; i < census->count; i++) {
         struct candidate *candidate = &census->candidates[i];
         if (candidate->is_dropped) {
             is_proven = find_rule(census, candidate, has_state) || is_proven;
-            if (candidate->rule == NULL && !has_state) {
+            if (candidate->rule == NULL && !has_state && census->subject->model == NULL) {
                 return false;
             }
         }
@@ -244,13 +299,48 @@ static void distrust_drops_by_time(struct sim_subject *subject, const struct sim
     }
 }
 
+static bool is_stored_at_first(struct sim_subject *subject, const struct sim_feed *feed,
+                               size_t index) {
+    struct sim_feed prefix = {feed->records, index + 1};
+    const struct sim_reference *early =
+        sim_reference_run(subject, &prefix, SIM_REFERENCE_PLAIN, NULL);
+    return early->problem[0] == '\0' && holds(early, feed->records[index]);
+}
+
+static bool has_later_record(const struct census *census, const struct candidate *first) {
+    const struct candidate *each = first, *end = census->candidates + census->count;
+    while (each < end && each->is_dropped) {
+        each++;
+    }
+    return each < end && each->offered->partition == first->offered->partition;
+}
+
+/* A table's retention may exceed the sample log. */
+static void excuse_expired(struct sim_subject *subject, const struct sim_feed *feed,
+                           struct census *census) {
+    bool is_old = false, is_proven = false;
+    for (size_t i = 0; sim_set_has(subject->model, "tables") && i < census->count; i++) {
+        struct candidate *each = &census->candidates[i];
+        is_old = (each->is_first ? has_later_record(census, each) : is_old) && each->is_dropped;
+        if (is_old && each->rule == NULL) {
+            if (!is_proven && (each->offered->partition != feed->records[0]->partition ||
+                               !is_stored_at_first(subject, feed, i))) {
+                return;
+            }
+            is_proven = true;
+            each->rule = "the oldest, which it removes again";
+        }
+    }
+}
+
 static void judge(struct sim_subject *subject, const struct sim_feed *feed,
                   const struct sim_reference *plain, const struct sim_reference *varied) {
-    struct census census = {sim_must_zeros(feed->count * sizeof *census.candidates), 0,
+    struct census census = {subject, sim_must_zeros(feed->count * sizeof *census.candidates), 0,
                             sim_must(json_object())};
     if (take_census(&census, feed, plain, varied) &&
-        is_systematic(&census, plain->state_changed)) {
+        is_systematic(&census, plain->state_changed && has_own_state(subject))) {
         distrust_drops_by_time(subject, feed, &census);
+        excuse_expired(subject, feed, &census);
         report(subject, &census);
     }
     census_done(&census);
@@ -260,7 +350,7 @@ static void judge(struct sim_subject *subject, const struct sim_feed *feed,
  * explain is not reported as lost; any other would be lost whatever the reference run showed. */
 static void doubt_losses(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, const char *problem) {
-    struct census census = {sim_must_zeros(feed->count * sizeof *census.candidates), 0,
+    struct census census = {subject, sim_must_zeros(feed->count * sizeof *census.candidates), 0,
                             sim_must(json_object())};
     for (size_t i = 0; i < feed->count; i++) {
         wg_partition_id partition = feed->records[i]->partition;
@@ -277,7 +367,7 @@ static void doubt_losses(struct sim_subject *subject, const struct sim_judges *j
     for (struct candidate *each = census.candidates; each < census.candidates + census.count;
          each++) {
         if (each->is_dropped) {
-            find_rule(&census, each, subject->options->state != NULL);
+            find_rule(&census, each, has_own_state(subject));
         }
         if (each->rule != NULL) {
             finding.partition = each->offered->partition;
@@ -321,4 +411,29 @@ bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *j
         doubt_losses(subject, judges, feed, last->problem);
     }
     return !last->is_misconfigured;
+}
+
+struct sim_feed sim_excuse_capped(struct sim_subject *subject, const struct sim_judges *judges) {
+    const struct sim_database *database = subject->hosted->database;
+    struct sim_feed feed = sim_feed_of(&subject->offered);
+    struct sim_finding finding = {.kind = SIM_FOUND_UNSELECTED, .exporter = subject->index};
+    size_t kept = 0;
+    int64_t count = 0;
+    if (database == NULL || !sim_database_is_capped(database)) {
+        return feed;
+    }
+    for (size_t i = 0; i < feed.count; i++) {
+        finding.partition = feed.records[i]->partition;
+        finding.number = feed.records[i]->record.position;
+        if (finding.number >= sim_database_oldest_position(database, finding.partition)) {
+            feed.records[kept++] = feed.records[i];
+        } else if (sim_judges_is_lost(judges, subject->index, finding.partition, finding.number)) {
+            sim_findings_add(subject->findings, finding, "");
+            count++;
+        }
+    }
+    feed.count = kept;
+    sim_subject_find(subject, SIM_FOUND_SELECTION, count,
+                     "these records are older than the first entry of a capped queue");
+    return feed;
 }

@@ -9,5 +9,13 @@
  * that it does not store by design. false: the scenario is at fault, and `message` says why. */
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size);
+/* Before any reference run: adds findings for the records that a cap has removed. Returns the newer
+ * ones; the caller frees `records`. */
+struct sim_feed sim_excuse_capped(struct sim_subject *subject, const struct sim_judges *judges);
+
+/* Equal for records that no rule or declared filter tells apart. Also gives the key of the record's
+ * process instance, or 0. */
+uint64_t sim_selection_hash(const struct sim_subject *subject,
+                            const struct sim_offered_record *offered, wg_key *ret_instance);
 
 #endif

@@ -3,9 +3,13 @@
 
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/exporter_host/storage_checks/entities.h"
 #include "sim/exporter_host/storage_checks/excerpt.h"
+#include "sim/exporter_host/storage_checks/prefixes.h"
 #include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/state_cells.h"
 #include "sim/exporter_host/storage_checks/state_shapes.h"
+#include "sim/exporter_host/storage_checks/state_tables.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/judges/stored.h"
 #include "sim/world/spec/storage.h"
@@ -21,6 +25,7 @@ struct comparison {
     struct sim_lines state; /* after the run */
     const char *absence;    /* how the command failed on a missing table or file, or NULL */
     const char *error;      /* in the scenario, or NULL */
+    struct sim_state_tables tables;
 };
 
 static void find(const struct comparison *c, enum sim_finding_kind kind, const char *text) {
@@ -58,10 +63,25 @@ static bool is_exact(const struct comparison *c) {
     return c->subject->options->state_match == SIM_STATE_EQUAL;
 }
 
+/* The lines of `one` that `other` lacks, unless they are in one of these tables. */
+static struct sim_lines surplus(const struct sim_lines *one, const struct sim_lines *other,
+                                const struct sim_db_names *tables) {
+    struct sim_lines all = sim_lines_subtract(one, other), rest = {0};
+    for (size_t i = 0; i < all.count; i++) {
+        if (!sim_line_is_in(all.items[i], tables)) {
+            sim_lines_add(&rest, all.items[i]);
+        }
+    }
+    sim_lines_done(&all);
+    return rest;
+}
+
 static bool matches(const struct comparison *c, const struct sim_lines *expected) {
-    struct sim_lines missing = sim_lines_subtract(expected, &c->state);
-    bool result = missing.count == 0 && (!is_exact(c) || expected->count == c->state.count);
+    struct sim_lines missing = surplus(expected, &c->state, &c->tables.capped);
+    struct sim_lines extra = surplus(&c->state, expected, &c->tables.queues);
+    bool result = missing.count == 0 && (!is_exact(c) || extra.count == 0);
     sim_lines_done(&missing);
+    sim_lines_done(&extra);
     return result;
 }
 
@@ -115,8 +135,8 @@ static void write_difference(const struct comparison *c, const struct sim_lines 
 }
 
 static void report_difference(const struct comparison *c, const struct sim_lines *expected) {
-    struct sim_lines missing = sim_lines_subtract(expected, &c->state);
-    struct sim_lines extra = sim_lines_subtract(&c->state, expected);
+    struct sim_lines missing = surplus(expected, &c->state, &c->tables.capped);
+    struct sim_lines extra = surplus(&c->state, expected, &c->tables.queues);
     bool shows_extra = extra.count > 0 && is_exact(c);
     size_t room = missing.count > 0 && shows_extra ? MESSAGE_BYTES / 2 : MESSAGE_BYTES;
     struct text text = {0};
@@ -253,6 +273,26 @@ static void report_dependence(const struct sim_subject *subject, struct text *ev
     text_free(evidence);
 }
 
+static bool is_independent_while_open(struct comparison *c) {
+    struct sim_reference large, single;
+    sim_reference_of_prefixes(c->subject, c->check->settled, SIM_REFERENCE_PLAIN, &large);
+    sim_reference_of_prefixes(c->subject, c->check->settled, SIM_REFERENCE_SINGLE_RECORDS, &single);
+    bool has_both = has_result(&large) && has_result(&single);
+    bool depends = has_both && sim_rows_differ_by_batches(&large.state, &single.state);
+    if (depends) {
+        struct text evidence = {0};
+        put_example(&evidence, &large.state, &single.state);
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+        report_dependence(c->subject, &evidence);
+    } else if (!has_both) {
+        report_unchecked(c->subject, SIM_UNCHECKED_CELLS,
+                         has_result(&large) ? single.problem : large.problem);
+    }
+    sim_lines_done(&large.state);
+    sim_lines_done(&single.state);
+    return !depends;
+}
+
 /* If not, adds a violation or the reason why the state is not checked. */
 static bool is_independent(struct comparison *c, const struct sim_lines *plain) {
     enum sim_reference_variant variant = requested_variant(c->subject);
@@ -261,7 +301,8 @@ static bool is_independent(struct comparison *c, const struct sim_lines *plain) 
     }
     const struct sim_reference *other = run(c, c->check->settled, variant);
     if (!has_result_or_says_why(c, other) || sim_lines_equal(plain, &other->state)) {
-        return has_result(other);
+        return has_result(other) &&
+               (variant != SIM_REFERENCE_SINGLE_RECORDS || is_independent_while_open(c));
     }
     if (!is_repeatable(c, plain)) {
         return false;
@@ -381,12 +422,48 @@ static void compare_unsettled(struct comparison *c) {
     }
 }
 
+/* Compares what both reference runs agree about, and returns whether that decides. The cells of a
+ * command's lines are a guess, so they can only show a difference. */
+static bool compare_rest(const struct comparison *c, const struct sim_lines *plain,
+                         const struct sim_lines *varied) {
+    bool of_database = sim_is_implied(c->subject->options->state);
+    struct sim_state_mask mask = sim_state_mask_of(plain, varied, of_database);
+    struct sim_lines expected = sim_state_mask_apply(&mask, plain);
+    struct comparison rest = *c;
+    rest.state = sim_state_mask_apply(&mask, &c->state);
+    bool is_match = matches(&rest, &expected), has_all_rows = mask.tables.count == 0;
+    bool decides = is_match ? of_database && has_all_rows : of_database || has_all_rows;
+    if (decides) {
+        find(c, SIM_FOUND_STATE_COMPARED, "");
+    }
+    if (decides && is_match) {
+        sim_report_names(c->subject, SIM_UNCHECKED_CELLS,
+                         "these columns differ between fault-free runs, and were left out: ",
+                         &mask.columns);
+    } else if (decides) {
+        report_difference(&rest, &expected);
+    }
+    sim_lines_done(&rest.state);
+    sim_lines_done(&expected);
+    sim_state_mask_done(&mask);
+    return decides;
+}
+
+/* The last rows of a table of open entities are rightly gone at the end. */
+static bool shows_export(const struct comparison *c, const struct sim_reference *reference) {
+    return reference->state_changed ||
+           (sim_is_implied(c->subject->options->state) &&
+            json_is_true(json_object_get(c->subject->model, "removes")));
+}
+
 static void explain_difference(struct comparison *c, const struct sim_reference *plain) {
     const struct sim_reference *varied = run(c, c->check->settled, SIM_REFERENCE_VARIED);
     if (!has_result(varied)) {
         report_problem(c->subject, varied);
     } else if (!sim_lines_equal(&plain->state, &varied->state)) {
-        explain_instability(c, &plain->state, &varied->state);
+        if (!compare_rest(c, &plain->state, &varied->state)) {
+            explain_instability(c, &plain->state, &varied->state);
+        }
     } else {
         find(c, SIM_FOUND_STATE_COMPARED, "");
         report_difference(c, &plain->state);
@@ -407,7 +484,7 @@ static void compare(struct comparison *c) {
         compare_unsettled(c);
     } else if (!has_result(plain)) {
         report_problem(c->subject, plain);
-    } else if (!plain->state_changed) {
+    } else if (!shows_export(c, plain)) {
         find(c, SIM_FOUND_STATE_NOT_CHECKED,
              "sink.state prints the same output after the reference run as for an empty sink: the "
              "exporter stores none of these records, the command does not show them, or the sink "
@@ -421,6 +498,7 @@ static void compare(struct comparison *c) {
     } else if (is_match) {
         find(c, SIM_FOUND_STATE_COMPARED, "");
         sim_check_timestamp_order(c->subject, c->check->settled, &plain->state);
+        sim_check_entities(c->subject, c->check->settled, c->tables.keys);
     } else {
         explain_difference(c, plain);
     }
@@ -438,7 +516,11 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
         }
         c.absence = message;
     }
+    if (sim_is_implied(subject->options->state)) {
+        c.tables = sim_state_tables_of(subject, c.state.count);
+    }
     compare(&c);
+    sim_state_tables_done(&c.tables);
     sim_lines_done(&c.state);
     if (c.error != NULL) {
         snprintf(message, size, "%s", c.error);

@@ -10,13 +10,17 @@
 #define IGNORED "<ignored>"
 #define DIGITS "0123456789"
 
-static void add(struct sim_lines *lines, const char *line) {
+void sim_lines_add(struct sim_lines *lines, const char *line) {
     lines->items = sim_must_grow(lines->items, &lines->capacity, lines->count + 1, sizeof(char *));
     lines->items[lines->count++] = sim_must_copy(line);
 }
 
 static bool is_before(const void *left, const void *right) {
     return strcmp(*(char *const *)left, *(char *const *)right) < 0;
+}
+
+void sim_lines_sort(struct sim_lines *lines) {
+    sim_sort(lines->items, lines->count, sizeof(char *), is_before);
 }
 
 static char *normalise(const struct sim_sink_command *command, struct text *output) {
@@ -48,10 +52,10 @@ bool sim_lines_read(const struct sim_sink_command *command, const struct sim_mat
         text_put(&line, next);
         sim_matchers_replace(ignore, &line, IGNORED);
         if (strspn(text_terminate(&line), " \t") < line.len && strcmp(line.ptr, IGNORED) != 0) {
-            add(ret_lines, line.ptr);
+            sim_lines_add(ret_lines, line.ptr);
         }
     }
-    sim_sort(ret_lines->items, ret_lines->count, sizeof(char *), is_before);
+    sim_lines_sort(ret_lines);
     free(text);
     text_free(&line);
     text_free(&output);
@@ -71,7 +75,7 @@ struct sim_lines sim_lines_subtract(const struct sim_lines *one, const struct si
     for (size_t i = 0, k = 0; i < one->count;) {
         int order = k < other->count ? strcmp(one->items[i], other->items[k]) : -1;
         if (order < 0) {
-            add(&rest, one->items[i]);
+            sim_lines_add(&rest, one->items[i]);
         }
         i += order <= 0;
         k += order >= 0;

@@ -15,6 +15,9 @@ struct sim_lines {
  * and text that matches `ignore` by a placeholder. Lines with nothing else are left out. */
 bool sim_lines_read(const struct sim_sink_command *command, const struct sim_matchers *ignore,
                     struct sim_lines *ret_lines, char *message, size_t size);
+/* Adds a copy. The other functions need sorted lines. */
+void sim_lines_add(struct sim_lines *lines, const char *line);
+void sim_lines_sort(struct sim_lines *lines);
 void sim_lines_done(struct sim_lines *lines);
 /* The lines of `one` that `other` lacks or has fewer times. */
 struct sim_lines sim_lines_subtract(const struct sim_lines *one, const struct sim_lines *other);

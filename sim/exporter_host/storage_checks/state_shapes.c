@@ -3,8 +3,6 @@
  * (state_shapes.h). */
 #include "sim/exporter_host/storage_checks/state_shapes.h"
 
-#include "sim/base/sort.h"
-
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -16,14 +14,6 @@ enum { KEY_DIGITS = 16 };
 static void add(struct sim_lines *lines, text_view text) {
     lines->items = sim_must_grow(lines->items, &lines->capacity, lines->count + 1, sizeof(char *));
     lines->items[lines->count++] = sim_must(strndup(text.ptr, text.len));
-}
-
-static bool is_before(const void *left, const void *right) {
-    return strcmp(*(char *const *)left, *(char *const *)right) < 0;
-}
-
-static void sort(struct sim_lines *lines) {
-    sim_sort(lines->items, lines->count, sizeof(char *), is_before);
 }
 
 /* Takes the next token off `*rest`; it is empty at the end. */
@@ -72,7 +62,7 @@ static struct shapes shapes_of(const struct sim_lines *state, bool of_entities) 
     for (size_t i = 0; i < state->count; i++) {
         struct sim_lines tokens = {0};
         if (add_tokens(state->items[i], of_entities, &tokens) == of_entities) {
-            sort(&tokens);
+            sim_lines_sort(&tokens);
             shape.len = 0;
             for (size_t k = 0; k < tokens.count; k++) {
                 text_format(&shape, "%s ", tokens.items[k]);
@@ -83,8 +73,8 @@ static struct shapes shapes_of(const struct sim_lines *state, bool of_entities) 
         sim_lines_done(&tokens);
     }
     text_free(&shape);
-    sort(&shapes.lines);
-    sort(&shapes.tokens);
+    sim_lines_sort(&shapes.lines);
+    sim_lines_sort(&shapes.tokens);
     return shapes;
 }
 

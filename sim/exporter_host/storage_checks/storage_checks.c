@@ -6,6 +6,7 @@
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/learning.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
@@ -28,6 +29,7 @@ struct sim_storage_checks {
     uint32_t change_count;
     bool has_doubt; /* about the omissions that the next SIM_FOUND_SELECTION ends */
     struct sim_storage_counters counters;
+    struct text model;             /* one line for each table */
     struct text json, description; /* reused */
 };
 
@@ -65,12 +67,14 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
 
 void sim_storage_checks_free(struct sim_storage_checks *checks) {
     for (uint32_t i = 0; i < checks->options.scenario->exporter_count; i++) {
+        json_decref(checks->subjects[i].model);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
     }
     text_free(&checks->findings.bytes);
     text_free(&checks->changes.bytes);
+    text_free(&checks->model);
     text_free(&checks->json);
     text_free(&checks->description);
     free(checks->state_compared);
@@ -84,8 +88,9 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
     if (sim_plugin_tape_replays(checks->options.tape)) {
         return true;
     }
-    for (const struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
-        if ((sim_database_is_shared(s->hosted->database) &&
+    for (struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
+        if (!sim_provide_model(s, checks->options.sample, message, size) ||
+            (sim_database_is_shared(s->hosted->database) &&
              !sim_sink_reset_database(s, message, size)) ||
             !sim_sink_clear(s, s->run, message, size) ||
             !sim_sink_is_empty_for_run(s, message, size)) {
@@ -183,9 +188,7 @@ void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exp
 
 static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64_t number,
                  const char *text) {
-    struct sim_finding finding = {
-        .kind = kind, .exporter = subject->index, .number = (int64_t)number};
-    sim_findings_add(subject->findings, finding, text);
+    sim_subject_find(subject, kind, (int64_t)number, text);
 }
 
 /* Why no reference run can stand for this run; NULL if one can. */
@@ -222,6 +225,7 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
                                  char *message, size_t size) {
     struct sim_feed offered = sim_feed_of(&subject->offered);
     struct sim_feed settled = settled_of(subject, judges);
+    struct sim_feed uncapped = sim_excuse_capped(subject, judges);
     struct sim_state_check check = {&offered, &settled, checks->options.output_dir};
     const char *hindrance = obstacle(subject, judges, &offered);
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */
@@ -238,10 +242,11 @@ static bool check_with_reference(const struct sim_storage_checks *checks,
     }
     if (good && hindrance == NULL && sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
-        good = sim_check_selection(subject, judges, &offered, message, size);
+        good = sim_check_selection(subject, judges, &uncapped, message, size);
     }
     free(offered.records);
     free(settled.records);
+    free(uncapped.records);
     return good;
 }
 
@@ -347,6 +352,21 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
             sim_judges_state_depends(judges, f->exporter, (enum sim_dependence)f->number, text);
         }
         break;
+    case SIM_FOUND_CONTRADICTION:
+        if (f->number >= 0 && f->number < SIM_CONTRADICTION_COUNT) {
+            sim_judges_state_contradicts(judges, f->exporter, (enum sim_contradiction)f->number,
+                                         text);
+        }
+        break;
+    case SIM_FOUND_TABLE:
+        text_format(&checks->model, "%s\n", text);
+        break;
+    case SIM_FOUND_TABLES_CHECKED:
+        checks->counters.tables_checked += (uint64_t)f->number;
+        break;
+    case SIM_FOUND_QUEUE:
+        checks->counters.queues++;
+        break;
     case SIM_FOUND_UNSELECTED:
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);
         break;
@@ -409,4 +429,8 @@ struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage
 
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter) {
     return checks->state_compared[exporter];
+}
+
+const char *sim_storage_checks_model(struct sim_storage_checks *checks) {
+    return checks->model.len > 0 ? text_terminate(&checks->model) : NULL;
 }

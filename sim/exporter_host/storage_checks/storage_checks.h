@@ -5,6 +5,7 @@
 
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/judges/judge.h"
 #include "sim/world/spec/scenario.h"
 
@@ -15,6 +16,7 @@ struct sim_storage_checks_options {
     const char *folder, *run_id;
     const char *output_dir;       /* NULL = none */
     struct sim_plugin_tape *tape; /* to write or to replay; NULL = neither */
+    const struct sim_offered *sample; /* the records of the scenario's `sample`, or NULL */
 };
 
 struct sim_storage_checks;
@@ -50,8 +52,11 @@ bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_jud
 
 struct sim_storage_counters {
     uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
+    uint64_t tables_checked, queues;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
+/* A line for each table of the sinks' models, or NULL. */
+const char *sim_storage_checks_model(struct sim_storage_checks *checks);
 
 #endif

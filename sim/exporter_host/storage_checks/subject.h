@@ -8,6 +8,10 @@
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/exporter_host/storage_checks/patterns.h"
 
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+
 /* The folder and the id of a run or a reference run. */
 struct sim_run_names {
     const char *folder, *id;
@@ -23,10 +27,20 @@ struct sim_subject {
     struct sim_offered offered; /* without partitions if records are not kept */
     struct sim_matchers state_ignore, content_ignore;
     uint64_t documents_compared, large_keys_compared, documents_differing;
+    json_t *model; /* of its sink (learning.h), or NULL */
     uint32_t reference_runs;
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
 };
+
+static inline void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind,
+                                    int64_t number, const char *text) {
+    struct sim_finding finding = {.kind = kind, .exporter = subject->index, .number = number};
+    char *masked = sim_must_copy(text);
+    sim_secrets_mask_text(subject->scenario->secrets, masked);
+    sim_findings_add(subject->findings, finding, masked);
+    free(masked);
+}
 
 static inline bool sim_subject_is_concurrent(const struct sim_subject *subject) {
     return subject->scenario->contract_check == SIM_CHECK_CONCURRENCY &&

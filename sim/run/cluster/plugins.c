@@ -60,7 +60,11 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
     }
     const struct sim_callee *callee = &c->plugins.callees[call->exporter];
     if (callee->keeps_records && call->kind == WG_PLUGIN_EXPORT && call->record != NULL) {
-        sim_storage_checks_offer(c->plugins.storage_checks, call);
+        if (c->run->exported != NULL) {
+            sim_offered_add(c->run->exported, call->partition, call->record);
+        } else {
+            sim_storage_checks_offer(c->plugins.storage_checks, call);
+        }
     }
     memcpy(box->exporter, callee->name, sizeof box->exporter);
     box->call_kind = call->kind;
@@ -244,10 +248,12 @@ static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_op
                                                  .folder = port->folder,
                                                  .run_id = port->run_id,
                                                  .output_dir = c->run->output_dir,
-                                                 .tape = port->tape};
+                                                 .tape = port->tape,
+                                                 .sample = c->run->sample};
     c->plugins.storage_checks = sim_storage_checks_new(&options);
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         c->plugins.callees[i].keeps_records =
+            c->run->exported != NULL ||
             sim_storage_checks_wants_records(c->plugins.storage_checks, i);
     }
 }

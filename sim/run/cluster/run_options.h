@@ -40,6 +40,8 @@ struct sim_run_options {
     const char *choices_path; /* replays these instead of the seed, NULL = none */
     const char *answers_path; /* takes what isolated exporters say from there (run_folder.h) */
     const struct sim_run_folder *folder; /* set by sim_run itself */
+    const struct sim_offered *sample;    /* likewise: the records of the scenario's `sample` */
+    struct sim_offered *exported;        /* gets the records that exporters get, NULL = nobody */
     uint32_t env_flags;       /* enum wg_env_flag */
     FILE *trace;              /* the trace as text, NULL = none */
     FILE *drawn;              /* gets the sim_fault_options that the nemesis draws, NULL = none */

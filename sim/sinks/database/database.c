@@ -1,14 +1,10 @@
-/* Creates, reads and removes the database of a run through its driver (database.h). */
+/* Creates and removes the database of a run through its driver (database.h). */
 #include "sim/sinks/database/database.h"
 
 #include "sim/base/fatal.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
-#include "sim/sinks/database/driver.h"
-#include "sim/sinks/database/notes.h"
-#include "sim/sinks/database/records.h"
-#include "sim/sinks/database/state.h"
-#include "sim/sinks/database/tables.h"
+#include "sim/sinks/database/database_internal.h"
 #include "waggle/base/hash.h"
 
 #include <inttypes.h>
@@ -17,20 +13,7 @@
 #include <sys/random.h>
 
 #define PREFIX "waggle_"
-enum { RANDOM_END = sizeof PREFIX - 1 + 16, SAMPLE_ROWS = 100 };
-
-struct sim_database {
-    struct sim_database_options options;
-    struct sim_db_url url;
-    const struct sim_db_driver *driver;
-    void *link;
-    char name[SIM_DB_NAME_BYTES]; /* empty until `create` is called */
-    char address[SIM_DB_NAME_BYTES];
-    struct sim_db_names exported; /* tables of the user's database whose rows are not copied */
-    struct sim_db_state state;
-    struct sim_db_notes notes;
-    bool has_listed, has_copy;
-};
+enum { RANDOM_END = sizeof PREFIX - 1 + 16 };
 
 /* --- names: they end in a checksum, so that no database of a user has one by chance ----------- */
 
@@ -132,17 +115,6 @@ bool sim_database_remove_orphans(const char *url) {
     return has_others;
 }
 
-static bool read_rows(const struct sim_database *database, const char *name,
-                      struct sim_db_reader reader, struct text *error) {
-    return database->driver->read(database->link, name, &reader, error);
-}
-
-static bool find_exported_tables(struct sim_database *database, struct text *error) {
-    struct sim_db_reader reader = {&database->exported, SAMPLE_ROWS, sim_db_collect_exported};
-    return database->driver->starts_empty ||
-           read_rows(database, database->url.database, reader, error);
-}
-
 static bool share(struct sim_database *database, struct text *error) {
     const struct sim_db_url *url = &database->url;
     if (database->driver->may_share != NULL &&
@@ -163,23 +135,16 @@ static void describe_copy(struct sim_database *database) {
     for (size_t i = 0; omissions != NULL && i < omissions->count; i++) {
         sim_db_note(&database->notes, "the copy lacks %s", omissions->items[i].description);
     }
-    for (size_t i = 0; i < database->exported.count; i++) {
-        sim_db_note(&database->notes, "%s holds an earlier export, so its copy starts empty",
-                    database->exported.items[i]);
-    }
 }
 
 static bool create(struct sim_database *database, struct text *error) {
-    struct sim_db_reader reader = {&database->state, 0, sim_db_state_add_initial};
-    sim_db_state_done(&database->state);
-    sim_db_state_init(&database->state, &database->notes);
     database->has_copy = false;
-    if (!database->driver->create(database->link, database->name, &database->exported,
+    if (!database->driver->create(database->link, database->name, &database->emptied,
                                   database->address, error)) {
         return false;
     }
     describe_copy(database);
-    return read_rows(database, database->address, reader, error);
+    return sim_database_note_initial_rows(database, error);
 }
 
 static bool provide(struct sim_database *database, struct text *error) {
@@ -192,7 +157,7 @@ static bool provide(struct sim_database *database, struct text *error) {
         return false;
     }
     remove_orphans(database);
-    if (!find_exported_tables(database, error)) {
+    if (!sim_database_choose_tables(database, error)) {
         return false;
     }
     make_name(database->name);
@@ -204,7 +169,6 @@ struct sim_database *sim_database_open(const struct sim_database_options *option
     struct sim_database *database = sim_must_zeros(sizeof *database);
     database->options = *options;
     database->notes = (struct sim_db_notes){options->exporter, options->secrets, {0}};
-    sim_db_state_init(&database->state, &database->notes);
     if (!connect_to(database, error) || !provide(database, error)) {
         sim_database_close(database);
         return NULL;
@@ -226,7 +190,11 @@ void sim_database_close(struct sim_database *database) {
     text_free(&ignored);
     sim_db_state_done(&database->state);
     sim_db_names_free(&database->notes.printed);
-    sim_db_names_free(&database->exported);
+    sim_db_survey_done(&database->survey);
+    sim_db_names_free(&database->emptied);
+    sim_db_names_free(&database->unread);
+    sim_db_new_rows_clear(&database->rows);
+    json_decref(database->caps);
     sim_db_url_free(&database->url);
     free(database);
 }
@@ -259,8 +227,8 @@ bool sim_database_is_reached_at(const struct sim_database *database,
                                 const struct sim_tcp_address *address, struct text *error) {
     const struct sim_db_driver *driver = database->driver;
     struct sim_db_url url = database->url;
-    struct sim_db_names tables = {0};
-    struct sim_db_reader reader = {&tables, 1, sim_db_collect_data_tables};
+    struct sim_db_survey tables = {0};
+    struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL};
     url.address = *address;
     void *link = driver->connect(&url, error);
     if (link == NULL) {
@@ -275,7 +243,7 @@ bool sim_database_is_reached_at(const struct sim_database *database,
         text_add(error, "it is another server");
     }
     driver->disconnect(link);
-    sim_db_names_free(&tables);
+    sim_db_survey_done(&tables);
     return good;
 }
 
@@ -288,31 +256,21 @@ bool sim_database_reset(struct sim_database *database, struct text *error) {
         return database->driver->drop(database->link, database->name, error) &&
                create(database, error);
     }
-    struct sim_db_names tables = {0};
-    struct sim_db_reader reader = {&tables, 1, sim_db_collect_data_tables};
-    bool good = read_rows(database, database->url.database, reader, error) &&
-                (tables.count == 0 ||
-                 database->driver->empty(database->link, database->url.database, &tables, error));
-    sim_db_names_free(&tables);
+    struct sim_db_survey tables = {0};
+    struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL};
+    bool good =
+        sim_database_read_all(database, &reader, error) &&
+        (tables.filled.count == 0 ||
+         database->driver->empty(database->link, database->url.database, &tables.filled, error));
+    sim_db_survey_done(&tables);
     return good;
 }
 
-bool sim_database_state(struct sim_database *database, struct text *out, struct text *error) {
-    struct sim_db_reader reader = {&database->state, 0, sim_db_state_add};
-    sim_db_state_begin(&database->state, out);
-    return read_rows(database, sim_database_name(database), reader, error);
+void sim_database_advance_sequences(struct sim_database *database) {
+    if (!database->options.is_shared && database->driver->advance_sequences != NULL) {
+        database->driver->advance_sequences(database->link, database->address);
+    }
 }
-
-bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error) {
-    struct sim_db_records records = {0};
-    struct sim_db_reader reader = {&records, 0, sim_db_records_add};
-    bool good = read_rows(database, sim_database_name(database), reader, error);
-    database->has_listed |= good && sim_db_records_print(&records, &database->notes, out);
-    sim_db_records_done(&records);
-    return good;
-}
-
-bool sim_database_has_listed(const struct sim_database *database) { return database->has_listed; }
 
 bool sim_database_save(struct sim_database *database, struct text *error) {
     if (database->options.is_shared) {

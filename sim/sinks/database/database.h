@@ -9,6 +9,8 @@
 #define SIM_DATABASE_DATABASE_H
 
 #include "sim/os/secrets/secrets.h"
+#include "sim/sinks/database/new_rows.h"
+#include "sim/sinks/database/state.h"
 #include "sim/sinks/database/url.h"
 #include "sim/sinks/wire/omissions.h"
 
@@ -23,6 +25,8 @@ struct sim_database_options {
     bool is_shared;       /* the user has consented to the use of the URL's own database */
     const char *exporter; /* its id, for notes */
     const struct sim_secrets *secrets; /* masked in notes */
+    struct sim_db_names keep, empty;   /* the tables whose rows the user wants in a copy, or not */
+    uint64_t key;                      /* the same in all runs of this exporter */
 };
 
 /* Expands and parses the URL, which the caller frees in any case. */
@@ -47,16 +51,51 @@ bool sim_database_is_intact(const struct sim_database *database);
 bool sim_database_is_reached_at(const struct sim_database *database,
                                 const struct sim_tcp_address *address, struct text *error);
 
-/* Makes it what it was after `open`; a shared one loses all rows except its migration history. */
+/* Makes a new copy; a shared one loses all rows except its migration history. */
 bool sim_database_reset(struct sim_database *database, struct text *error);
-/* These append what the commands `sink.state` and `sink.contents` would print. */
-bool sim_database_state(struct sim_database *database, struct text *out, struct text *error);
-bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error);
-/* Whether `contents` has ever recognised a record. Until then, its empty output means nothing. */
-bool sim_database_has_listed(const struct sim_database *database);
+/* See `advance_sequences` in driver.h. It does nothing in a shared database. */
+void sim_database_advance_sequences(struct sim_database *database);
 
 /* Keeps a copy of the data, and returns to it. Both fail for a shared database. */
 bool sim_database_save(struct sim_database *database, struct text *error);
 bool sim_database_restore(struct sim_database *database, struct text *error);
+
+/* --- copied_tables.c: which tables keep their rows in a copy --- */
+
+/* Adds the tables with rows that the user has not named, and the large ones among them. */
+void sim_database_undecided(const struct sim_database *database, struct sim_db_names *tables,
+                            struct sim_db_names *large);
+/* Those of them that start empty from the next reset on. At first, they are the large ones. */
+void sim_database_set_emptied(struct sim_database *database, const struct sim_db_names *tables);
+/* Makes that choice the one of all later runs of the command.
+ * Only a certain choice replaces an earlier one. */
+void sim_database_share_emptied(struct sim_database *database, bool is_certain);
+/* Borrows the model for the listings. Returns whether the shared choice calls for a reset. */
+bool sim_database_use_model(struct sim_database *database, const json_t *model);
+
+/* --- listings.c --- */
+
+/* What a copy holds now was not written by the exporter. */
+bool sim_database_note_initial_rows(struct sim_database *database, struct text *error);
+const struct sim_db_new_rows *sim_database_rows(const struct sim_database *database);
+bool sim_database_read_all(struct sim_database *database, const struct sim_db_reader *reader,
+                           struct text *error);
+bool sim_database_read_new(struct sim_database *database, const struct sim_db_reader *reader,
+                           struct text *error);
+
+/* These append what the commands `sink.state` and `sink.contents` would print. */
+bool sim_database_state(struct sim_database *database, struct text *out, struct text *error);
+bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error);
+/* The tables of the latest `state`. */
+const struct sim_db_state *sim_database_last_state(const struct sim_database *database);
+/* Adds those of them that the model does not know, and that may hold an earlier export. */
+void sim_database_unexpected_tables(const struct sim_database *database, struct sim_db_names *out);
+/* Whether `contents` has ever recognised a record. Until then, its empty output means nothing. */
+bool sim_database_has_listed(const struct sim_database *database);
+/* According to the latest `contents`: whether a cap may have removed records; and see caps.h. */
+bool sim_database_is_capped(const struct sim_database *database);
+int64_t sim_database_oldest_position(const struct sim_database *database, int64_t partition);
+/* The large tables that keep their rows. */
+const struct sim_db_names *sim_database_unread(const struct sim_database *database);
 
 #endif

@@ -16,6 +16,7 @@
 #include "sim/base/text.h"
 #include "sim/sinks/database/library.h"
 #include "sim/sinks/database/url.h"
+#include "sim/sinks/model/cell.h"
 #include "sim/sinks/wire/omissions.h"
 
 #define SIM_DB_TIMEOUT_S 20
@@ -24,30 +25,24 @@
 #define SIM_DB_ASK_FOR_CONSENT                                                                     \
     "If Waggle may delete all data that the URL names, set sink.disposable (--disposable)"
 
-/* A column of a row, a top-level field of a document, or a part of a message. */
-struct sim_db_cell {
-    const char *name;
-    text_view value; /* as text; nested values as JSON; `ptr` is NULL for a null */
-    bool is_key;     /* it is part of what identifies the row, so a write can replace the row */
-    /* NULL, or the kind of value that the server chooses here, which is not compared: a literal
-     * such as "a sequence", "a clock" or "a random ID". */
-    const char *generated;
-};
-
 /* A table is also a collection, a topic or a group of keys. Arguments are valid during the call. */
 struct sim_db_reader {
     void *ctx;
     uint32_t most_rows; /* more rows of one table need not be read; 0 = all are needed */
     void (*row)(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count);
+    const struct sim_db_names *skipped; /* tables that need not be read; may be NULL */
 };
 
 struct sim_db_names {
     char **items;
     size_t count, capacity;
 };
-bool sim_db_names_have(const struct sim_db_names *names, const char *name);
-/* Adds a copy, unless it is there already. */
-void sim_db_names_add(struct sim_db_names *names, const char *name);
+bool sim_db_names_have(const struct sim_db_names *names, const char *name); /* NULL is empty */
+/* Adds a copy, unless it is there already. Returns its index. */
+size_t sim_db_names_add(struct sim_db_names *names, const char *name);
+void sim_db_names_add_all(struct sim_db_names *names, const struct sim_db_names *more,
+                          const struct sim_db_names *except);
+bool sim_db_names_equal(const struct sim_db_names *one, const struct sim_db_names *other);
 void sim_db_names_free(struct sim_db_names *names);
 
 struct sim_db_driver {
@@ -90,6 +85,9 @@ struct sim_db_driver {
     /* False if the database of `create` was removed by somebody else, or if that is unknown. May be
      * NULL if the server cannot tell. */
     bool (*is_intact)(void *link, const char *name);
+
+    /* Makes its sequences skip values, as rollbacks do. Errors are ignored. May be NULL. */
+    void (*advance_sequences)(void *link, const char *database);
 
     /* --- For `db.rewind`; both may be NULL. Only called for a database from `create`. --- */
 

@@ -1,41 +1,21 @@
-/* See notes.h. The lines that were printed are kept in a file in memory, which workers find through
- * a variable, and which ends with the command. */
+/* See notes.h. */
 #include "sim/sinks/database/notes.h"
+
+#include "sim/os/shared_values.h"
+#include "waggle/base/hash.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
-#include <sys/mman.h>
-#include <unistd.h>
-
-#define VARIABLE "WAGGLE_DATABASE_NOTES"
-
-void sim_db_notes_share(void) {
-    static int fd = -1;
-    char path[64];
-    if (fd < 0 && (fd = memfd_create("waggle-database-notes", MFD_CLOEXEC)) >= 0) {
-        snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(), fd);
-        setenv(VARIABLE, path, 1);
-    }
-}
 
 static bool is_first_to_print(const char *line) {
-    const char *path = getenv(VARIABLE);
-    FILE *file = path == NULL ? NULL : fopen(path, "r+e");
-    char *known = NULL;
-    size_t capacity = 0;
-    bool is_first = true;
-    if (file == NULL) {
-        return true;
-    }
-    flock(fileno(file), LOCK_EX);
-    while (is_first && getline(&known, &capacity, file) > 0) {
-        is_first = strcmp(known, line) != 0;
-    }
+    uint64_t key = wg_hash_bytes(line, strlen(line), 0);
+    int lock = sim_shared_lock(key);
+    char *known = sim_shared_get(key);
+    bool is_first = known == NULL;
     if (is_first) {
-        fputs(line, file);
+        sim_shared_put(key, "");
     }
-    fclose(file);
+    sim_shared_unlock(lock);
     free(known);
     return is_first;
 }

@@ -11,8 +11,6 @@ struct sim_db_notes {
     struct sim_db_names printed; /* saves asking the other processes */
 };
 
-/* Called before workers are started. Without it, each run prints its notes. */
-void sim_db_notes_share(void);
 /* Prints a line on the standard error, unless it has been printed before. */
 void sim_db_note(struct sim_db_notes *notes, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -1,12 +1,7 @@
-/* See records.h.
- *
- * A row names a record if it has the record's JSON, or columns for its partition and position. So
- * do the rows of a position table and of a projection, but those are replaced later, which would
- * look like a loss. Therefore a table counts only if its keys, if any, include the position. */
+/* See records.h. */
 #include "sim/sinks/database/records.h"
 
-#include "reports/dumps/dump_reader.h"
-#include "sim/sinks/database/tables.h"
+#include "sim/sinks/model/row_records.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -15,124 +10,72 @@ struct sim_db_record {
     int64_t partition, position;
     const char *table;
     size_t document, document_len; /* in `documents` */
-    bool has_key;
+    bool is_part;                  /* of the record, such as one of its variables */
 };
 
-/* --- recognising ------------------------------------------------------------------------------ */
-
-struct finding {
+struct row {
     struct sim_db_records *records;
-    struct sim_db_record record;
+    struct sim_table_model model;
+    const char *table;
+    const struct sim_db_cell *cells;
     size_t count;
 };
 
-static void keep(struct sim_db_records *records, struct sim_db_record record) {
+static bool has_natural_key(const struct row *row) {
+    bool is_found = false;
+    for (const struct sim_db_cell *cell = row->cells; cell < row->cells + row->count; cell++) {
+        is_found |= cell->is_key && !sim_set_has(row->model.left_out, cell->name);
+    }
+    return is_found;
+}
+
+/* Otherwise a later record may replace the row. */
+static bool is_keyed_by(const struct row *row, int64_t position) {
+    bool is_found = row->model.is_queue;
+    for (const struct sim_db_cell *cell = row->cells; cell < row->cells + row->count; cell++) {
+        text_view rest = cell->is_key && cell->generated == NULL ? cell->value : TEXT_NONE;
+        for (text_view digits; (digits = sim_next_digits(&rest)).len > 0;) {
+            is_found |= sim_nth_number(digits, 0) == position;
+        }
+    }
+    return is_found;
+}
+
+/* In a table that the model does not know, numbers alone could be anything. In JSON, a line break
+ * can only be white space. */
+static void take_record(void *ctx, struct sim_row_record found) {
+    const struct row *row = ctx;
+    struct sim_db_records *records = row->records;
+    struct text *documents = &records->documents;
+    if (found.partition == 0 || (!row->model.lists_records && !is_keyed_by(row, found.position)) ||
+        (!row->model.is_known && !row->model.is_queue && found.document.len == 0)) {
+        return;
+    }
+    size_t table = sim_db_names_add(&records->tables, row->table);
+    struct sim_db_record record = {
+        found.partition, found.position, records->tables.items[table], documents->len,
+        found.document.len,
+        row->model.has_parts ||
+            (found.document.len == 0 && !row->model.is_queue && has_natural_key(row))};
+    text_put(documents, found.document);
+    for (size_t i = record.document; i < documents->len; i++) {
+        documents->ptr[i] = (char)(documents->ptr[i] == '\n' ? ' ' : documents->ptr[i]);
+    }
     records->items =
         sim_must_grow(records->items, &records->capacity, records->count + 1, sizeof record);
     records->items[records->count++] = record;
-}
-
-/* In JSON, a line break can only be white space. */
-static bool take_document(void *ctx, const struct wg_dump_record *found) {
-    struct finding *finding = ctx;
-    struct text *documents = &finding->records->documents;
-    struct sim_db_record record = finding->record;
-    if (found->partition > 0 && found->position > 0) {
-        record.partition = found->partition;
-        record.position = found->position;
-        record.document = documents->len;
-        record.document_len = found->json.len;
-        text_put(documents, found->json);
-        for (size_t i = record.document; i < documents->len; i++) {
-            documents->ptr[i] = (char)(documents->ptr[i] == '\n' ? ' ' : documents->ptr[i]);
-        }
-        keep(finding->records, record);
-        finding->count++;
+    if (row->model.is_capped) {
+        sim_db_caps_add(records->caps, row->cells, row->count, found.partition, found.position);
     }
-    return true;
-}
-
-static bool skip_malformed(void *ctx, uint64_t line, const char *why) {
-    (void)ctx;
-    (void)line;
-    (void)why;
-    return true;
-}
-
-static void find_documents(struct finding *finding, text_view value) {
-    struct wg_dump_consumer consumer = {
-        .ctx = finding, .record = take_document, .malformed = skip_malformed, .keeps_json = true};
-    struct text copy = {0};
-    if (value.len > 0 && (value.ptr[0] == '{' || value.ptr[0] == '[') &&
-        memmem(value.ptr, value.len, "\"position\"", strlen("\"position\"")) != NULL) {
-        text_put(&copy, value);
-        text_terminate(&copy);
-        wg_dump_read_listing(&copy, &consumer);
-        text_free(&copy);
-    }
-}
-
-static void find_columns(struct finding *finding, const struct sim_db_cell *cells, size_t count) {
-    static const char *const positions[] = {"position",    "pos",           "recordposition",
-                                            "logposition", "zeebeposition", NULL};
-    struct sim_db_record record = finding->record;
-    for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
-        if (record.partition == 0 && sim_db_names_partition(cell->name)) {
-            record.partition = sim_db_number(cell->value);
-        } else if (record.position == 0 && sim_db_is_named(cell->name, positions)) {
-            record.position = sim_db_number(cell->value);
-        }
-    }
-    if (record.partition > 0 && record.position > 0) {
-        keep(finding->records, record);
-        finding->count++;
-    }
-}
-
-static bool is_natural_key(const struct sim_db_cell *cell) {
-    return cell->is_key && cell->generated == NULL;
-}
-
-static bool key_includes(const struct sim_db_cell *cells, size_t count, int64_t position) {
-    for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
-        bool counts = is_natural_key(cell) && !sim_db_names_partition(cell->name);
-        text_view rest = counts ? cell->value : TEXT_NONE;
-        for (text_view digits; (digits = sim_db_next_digits(&rest)).len > 0;) {
-            if (sim_db_number(digits) == position) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static const char *intern(struct sim_db_names *names, const char *name) {
-    sim_db_names_add(names, name);
-    size_t i = 0;
-    while (strcmp(names->items[i], name) != 0) {
-        i++;
-    }
-    return names->items[i];
 }
 
 void sim_db_records_add(void *self, const char *table, const struct sim_db_cell *cells,
                         size_t count) {
     struct sim_db_records *records = self;
-    struct finding finding = {records, {.table = intern(&records->tables, table)}, 0};
-    for (size_t i = 0; i < count; i++) {
-        finding.record.has_key |= is_natural_key(&cells[i]);
-    }
-    for (size_t i = 0; i < count && finding.count == 0; i++) {
-        find_documents(&finding, cells[i].value);
-    }
-    if (finding.count == 0) {
-        find_columns(&finding, cells, count);
-    }
-    if (finding.count > 0 &&
-        (finding.record.has_key
-             ? !key_includes(cells, count, records->items[records->count - 1].position)
-             : sim_db_names_progress(table))) {
-        sim_db_names_add(&records->overwritten, table);
+    struct row row = {records, sim_model_table(records->model, table, cells, count), table, cells,
+                      count};
+    if (row.model.lists_records || !row.model.is_known) {
+        sim_row_records(&row.model, cells, count, take_record, &row);
     }
 }
 
@@ -167,12 +110,9 @@ static bool is_better(struct group one, struct group other) {
                                        : one.count < other.count);
 }
 
-/* Rows with different keys and no document are parts of the record, such as its variables. */
 static void print_group(const struct sim_db_records *records, struct group group,
-                        struct sim_db_notes *notes, struct text *out) {
-    size_t count = group.first->has_key && group.first->document_len == 0 ? 1 : group.count;
-    sim_db_note(notes, "the records are in %s, %s", group.first->table,
-                group.first->document_len > 0 ? "as JSON" : "by partition and position");
+                        struct text *out) {
+    size_t count = group.first->is_part ? 1 : group.count;
     for (const struct sim_db_record *each = group.first; each < group.first + count; each++) {
         if (each->document_len > 0) {
             text_put(out, (text_view){records->documents.ptr + each->document, each->document_len});
@@ -183,14 +123,8 @@ static void print_group(const struct sim_db_records *records, struct group group
     }
 }
 
-bool sim_db_records_print(struct sim_db_records *records, struct sim_db_notes *notes,
-                          struct text *out) {
-    size_t count = 0;
-    for (size_t i = 0; i < records->count; i++) {
-        if (!sim_db_names_have(&records->overwritten, records->items[i].table)) {
-            records->items[count++] = records->items[i];
-        }
-    }
+bool sim_db_records_print(struct sim_db_records *records, struct text *out) {
+    size_t count = records->count;
     if (count == 0) {
         return false;
     }
@@ -204,7 +138,7 @@ bool sim_db_records_print(struct sim_db_records *records, struct sim_db_notes *n
         }
         best = is_better(group, best) ? group : best;
         if (at == end || !is_same_record(at, group.first)) {
-            print_group(records, best, notes, out);
+            print_group(records, best, out);
             best.first = NULL;
         }
     }
@@ -214,6 +148,5 @@ bool sim_db_records_print(struct sim_db_records *records, struct sim_db_notes *n
 void sim_db_records_done(struct sim_db_records *records) {
     free(records->items);
     sim_db_names_free(&records->tables);
-    sim_db_names_free(&records->overwritten);
     text_free(&records->documents);
 }

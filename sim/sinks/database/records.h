@@ -1,15 +1,16 @@
-/* Recognises the rows that are records, and turns them into the lines of `sink.contents`. */
+/* Turns the rows that the model takes for records into the lines of `sink.contents`. */
 #ifndef SIM_DATABASE_RECORDS_H
 #define SIM_DATABASE_RECORDS_H
 
-#include "sim/sinks/database/notes.h"
+#include "sim/sinks/database/caps.h"
 
-/* All-zero is empty. */
+/* The caller sets the first two members, and zeroes the rest. */
 struct sim_db_records {
+    const json_t *model;
+    json_t *caps; /* see caps.h */
     struct sim_db_record *items;
     size_t count, capacity;
     struct sim_db_names tables;
-    struct sim_db_names overwritten; /* tables in which a later record may replace an earlier one */
     struct text documents;
 };
 
@@ -17,8 +18,7 @@ struct sim_db_records {
 void sim_db_records_add(void *self, const char *table, const struct sim_db_cell *cells,
                         size_t count);
 /* Returns whether there was a record to print. */
-bool sim_db_records_print(struct sim_db_records *records, struct sim_db_notes *notes,
-                          struct text *out);
+bool sim_db_records_print(struct sim_db_records *records, struct text *out);
 void sim_db_records_done(struct sim_db_records *records);
 
 #endif

@@ -1,25 +1,23 @@
-/* Turns rows into the lines of `sink.state`. It leaves out the migration history, generated values,
- * and the rows that the database had at first. */
+/* Turns rows into the lines of `sink.state`, without what the model leaves out. */
 #ifndef SIM_DATABASE_STATE_H
 #define SIM_DATABASE_STATE_H
 
-#include "sim/sinks/database/notes.h"
+#include "sim/sinks/database/driver.h"
 
+#include <jansson.h>
+
+/* The caller sets the first two members, and zeroes the rest. */
 struct sim_db_state {
-    struct sim_db_notes *notes;
-    int64_t began_s; /* real time */
-    struct sim_db_initial_row *initial;
-    size_t count, capacity;
+    const json_t *model; /* may be NULL */
     struct text *out;
+    struct sim_db_names queues;  /* tables that may have a line more than once */
+    struct sim_db_names capped;  /* those whose oldest rows are gone; they have a single line */
+    struct sim_db_names unknown; /* to the model */
+    json_t *keys; /* for each table that should hold all entities, the set of their keys; or NULL */
 };
 
-void sim_db_state_init(struct sim_db_state *state, struct sim_db_notes *notes);
-void sim_db_state_done(struct sim_db_state *state);
-/* Starts a listing, to which sim_db_state_add appends. */
-void sim_db_state_begin(struct sim_db_state *state, struct text *out);
-/* Functions for struct sim_db_reader. */
-void sim_db_state_add_initial(void *self, const char *table, const struct sim_db_cell *cells,
-                              size_t count);
+/* A function for struct sim_db_reader. */
 void sim_db_state_add(void *self, const char *table, const struct sim_db_cell *cells, size_t count);
+void sim_db_state_done(struct sim_db_state *state);
 
 #endif

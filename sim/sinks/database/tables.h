@@ -1,25 +1,28 @@
-/* What the names and the rows of a table say about its purpose. */
+/* The tables of a user's database, before any exporter has run. */
 #ifndef SIM_DATABASE_TABLES_H
 #define SIM_DATABASE_TABLES_H
 
 #include "sim/sinks/database/driver.h"
 
-/* Whether `name` is one of `words`, which end with NULL, ignoring case and punctuation. */
-bool sim_db_is_named(const char *name, const char *const *words);
-bool sim_db_is_migration_history(const char *table);
-/* Whether the name is that of a table in which an exporter notes how far it has got. */
-bool sim_db_names_progress(const char *table);
-bool sim_db_names_partition(const char *column);
-/* 0 unless the text is a positive integer. */
-int64_t sim_db_number(text_view text);
-/* Removes the next run of digits, and what precedes it, from `rest`. Empty = there is none. */
-text_view sim_db_next_digits(text_view *rest);
+#define SIM_DB_LARGE_ROWS 10000
+#define SIM_DB_LARGE_BYTES (16 << 20)
 
-/* Functions for struct sim_db_reader that add to a struct sim_db_names: the tables that hold an
- * export, and all tables except the migration history. */
-void sim_db_collect_exported(void *names, const char *table, const struct sim_db_cell *cells,
-                             size_t count);
-void sim_db_collect_data_tables(void *names, const char *table, const struct sim_db_cell *cells,
-                                size_t count);
+/* No experiment could tell: consent lets Waggle empty a database before its first run. */
+bool sim_db_is_migration_history(const char *table);
+
+/* All-zero is empty. The migration history is left out. */
+struct sim_db_survey {
+    struct sim_db_names filled; /* the tables with rows */
+    struct sim_db_names large;
+    struct sim_db_size *sizes; /* as `filled` */
+    size_t capacity;
+};
+
+/* A function for struct sim_db_reader. */
+void sim_db_survey_add(void *self, const char *table, const struct sim_db_cell *cells,
+                       size_t count);
+/* Prepares another reading. Returns the most rows that a table had in the last one. */
+size_t sim_db_survey_restart(struct sim_db_survey *survey);
+void sim_db_survey_done(struct sim_db_survey *survey);
 
 #endif

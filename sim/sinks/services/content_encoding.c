@@ -1,33 +1,14 @@
 /* Decompresses request bodies with zlib (content_encoding.h). */
 #include "sim/sinks/services/content_encoding.h"
 
+#include "sim/os/inflate.h"
 #include "sim/os/late.h"
 
 #include <stdio.h>
 #include <strings.h>
 
-enum { STEP = 64 << 10, GZIP_OR_ZLIB = 32 + MAX_WBITS, HEADERLESS = -MAX_WBITS };
-
 static bool is_named(text_view encoding, const char *name) {
     return encoding.len == strlen(name) && strncasecmp(encoding.ptr, name, encoding.len) == 0;
-}
-
-/* Stops once `out` is longer than `limit`. A gzip body may have several members. */
-static bool inflate_all(text_view body, int window_bits, uint64_t limit, struct text *out) {
-    z_stream stream = {.next_in = (Bytef *)(uintptr_t)body.ptr, .avail_in = (uInt)body.len};
-    int status = Z_STREAM_END;
-    out->len = 0;
-    while (status == Z_STREAM_END && stream.avail_in > 0) {
-        status = late.inflateInit2_(&stream, window_bits, ZLIB_VERSION, sizeof stream);
-        while (status == Z_OK && out->len <= limit) {
-            stream.next_out = (Bytef *)text_room(out, STEP);
-            stream.avail_out = STEP;
-            status = late.inflate(&stream, Z_NO_FLUSH);
-            out->len += STEP - stream.avail_out;
-        }
-        late.inflateEnd(&stream);
-    }
-    return status == Z_STREAM_END || out->len > limit;
 }
 
 bool sim_content_decode(struct sim_service_request *request, uint64_t limit, struct text *decoded,
@@ -49,8 +30,8 @@ bool sim_content_decode(struct sim_service_request *request, uint64_t limit, str
         return false;
     }
     /* Some clients send `deflate` without its zlib header, and servers accept that. */
-    if (!inflate_all(body, GZIP_OR_ZLIB, limit, decoded) &&
-        !(is_deflate && inflate_all(body, HEADERLESS, limit, decoded))) {
+    if (!sim_inflate(body, true, limit, decoded) &&
+        !(is_deflate && sim_inflate(body, false, limit, decoded))) {
         sim_answer_error(answer, 400, "parse_exception", "the body is not valid %.*s",
                          TEXT_ARG(encoding));
         return false;

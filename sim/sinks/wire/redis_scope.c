@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+enum { LONGEST_LIST = 100000 }; /* that a test run fills */
+
 /* Scripts may use these too. */
 static const char on_keys[] =
     "SET HSET XADD GET DEL APPEND DECR DECRBY DELEX GETDEL GETEX GETRANGE GETSET INCR INCRBY "
@@ -78,6 +80,9 @@ static text_view called_command(text_view rest, const char *opening) {
 }
 
 static bool allows_call(struct sim_wire_session *session, text_view command) {
+    if (is(command, "LTRIM")) {
+        session->route->list_limit = LONGEST_LIST; /* its arguments are unknown */
+    }
     if (command.len == 0) {
         sim_wire_refuse(session, "one of its scripts calls a command whose name is no literal in "
                                  "`redis.call(...)`, and so may reach other databases");
@@ -136,6 +141,20 @@ static bool copies_locally(text_view options) {
     return options.len == 0 || (is(sim_redis_next_word(&options), "REPLACE") && options.len == 0);
 }
 
+/* The range is `-N -1` or `0 N`. */
+static void note_limit(struct sim_wire_route *route, text_view range) {
+    for (int i = 0; i < 2; i++) {
+        text_view word = sim_redis_next_word(&range);
+        uint32_t size = 0;
+        for (size_t k = 0; k < word.len && size <= LONGEST_LIST; k++) {
+            size = isdigit((unsigned char)word.ptr[k]) ? 10 * size + (uint32_t)(word.ptr[k] - '0')
+                                                       : size;
+        }
+        route->list_limit =
+            size <= LONGEST_LIST && size > route->list_limit ? size : route->list_limit;
+    }
+}
+
 bool sim_redis_allows(struct sim_wire_session *session, text_view name, text_view arguments) {
     text_view first = sim_redis_next_word(&arguments), shown = TEXT_NONE;
     if (is(name, "EVAL EVAL_RO")) {
@@ -143,6 +162,9 @@ bool sim_redis_allows(struct sim_wire_session *session, text_view name, text_vie
     }
     if (is(name, "SCRIPT") && is(first, "LOAD")) {
         return allows_script(session, sim_redis_next_word(&arguments));
+    }
+    if (is(name, "LTRIM")) {
+        note_limit(session->route, arguments);
     }
     bool good = is(name, on_keys) || is(name, on_connection) ||
                 (is(name, "COPY") && copies_locally(arguments));

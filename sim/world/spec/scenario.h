@@ -185,6 +185,18 @@ enum sim_power_loss {
     SIM_POWER_LOSS_ANY, SIM_POWER_LOSS_DROP, SIM_POWER_LOSS_TEAR, SIM_POWER_LOSS_KEEP
 };
 
+/* What the scenario key `contract` checks. */
+enum sim_contract_check {
+    SIM_CHECK_NOTHING,
+    SIM_CHECK_PURGE,
+    SIM_CHECK_STRICT_CONFIGURATION,
+    SIM_CHECK_CONTEXT,
+    SIM_CHECK_BATCH_ENDS,
+    SIM_CHECK_PARTITION_ORDER,
+    SIM_CHECK_CONCURRENCY,
+    SIM_CHECK_SAMPLE_LOG
+};
+
 enum sim_state_match { SIM_STATE_EQUAL, SIM_STATE_AT_LEAST };
 
 /* POSIX extended regular expressions. */
@@ -214,6 +226,9 @@ struct sim_exporter_options {
     uint32_t state_match;               /* enum sim_state_match */
     struct sim_patterns state_ignore;   /* text in the state that is not compared */
     struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
+    struct sim_patterns selects_by;     /* fields by which it omits records on purpose */
+    struct sim_patterns keep_tables, empty_tables; /* in a copy of `database` */
+    bool finds_queues;     /* there is no `stateMatch`, so the sink's model decides */
     uint32_t power_loss;   /* enum sim_power_loss: what it does to unsynced data in its files */
     uint32_t untraced;     /* `fileTracing: off` */
     char *program_json;    /* how a program or a JAR is started (load_program.h), or NULL */
@@ -365,6 +380,7 @@ struct sim_scenario {
     uint32_t checks_leaks;
     uint32_t checks_close;
     uint32_t contract_check; /* enum sim_contract_check */
+    struct sim_scenario *sample; /* writes the records for the models of sinks, or NULL */
     uint64_t max_backlog;  /* records; 0 = no limit */
     uint32_t heal;         /* enum sim_heal */
     uint32_t verify;       /* enum sim_verify */

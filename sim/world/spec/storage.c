@@ -2,6 +2,7 @@
 #include "sim/world/spec/storage.h"
 
 #include "sim/base/text.h"
+#include "waggle/base/hash.h"
 
 bool sim_names_run_folder(const char *text) {
     return text != NULL &&
@@ -37,6 +38,36 @@ enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *ex
     bool per_run = sim_names_run(exporter->args_json) || sim_names_run(exporter->program_json) ||
                    sim_names_run(exporter->contents) || sim_names_run(exporter->state);
     return per_run ? SIM_STORAGE_PER_RUN : SIM_STORAGE_SHARED;
+}
+
+bool sim_exporter_has_model(const struct sim_scenario *scenario,
+                            const struct sim_exporter_options *exporter) {
+    return exporter->database != NULL ||
+           (scenario->contract_check == SIM_CHECK_SAMPLE_LOG && exporter->state != NULL &&
+            sim_exporter_storage(exporter) != SIM_STORAGE_SHARED);
+}
+
+static uint64_t mix_text(uint64_t hash, const char *text) {
+    return text == NULL ? hash + 1 : wg_hash_bytes(text, strlen(text) + 1, hash);
+}
+
+uint64_t sim_storage_hash(const struct sim_exporter_options *exporter) {
+    const struct sim_exporter_options *e = exporter;
+    const char *const texts[] = {e->id,    e->path,  e->args_json, e->bound_args_json,
+                                 e->url,   e->proxy, e->contents,  e->program_json,
+                                 e->state, e->clear, e->place,     e->database};
+    const struct sim_patterns lists[] = {e->state_ignore, e->content_ignore, e->selects_by,
+                                         e->keep_tables, e->empty_tables};
+    uint64_t hash = e->disposable;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        hash = mix_text(hash, texts[i]);
+    }
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        for (uint32_t k = 0; k < lists[i].count; k++) {
+            hash = mix_text(hash + i, lists[i].items[k]);
+        }
+    }
+    return hash;
 }
 
 int sim_pattern_compile(const char *pattern, regex_t *ret_compiled) {

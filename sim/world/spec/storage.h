@@ -33,6 +33,12 @@ enum sim_storage_kind {
 };
 enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter);
 
+/* Whether a model of its sink is learned before the run. */
+bool sim_exporter_has_model(const struct sim_scenario *scenario,
+                            const struct sim_exporter_options *exporter);
+/* Of the settings that decide what it stores, and how that is read. */
+uint64_t sim_storage_hash(const struct sim_exporter_options *exporter);
+
 /* Whether all runs may have to use the database that `sink.database` names. */
 bool sim_shares_database(const struct sim_exporter_options *exporter);
 /* Whether `value`, which may be NULL, is one of SIM_IMPLIED_*. */

@@ -50,6 +50,17 @@ void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_
                   judge_exporter_id(b, exporter), words[on][1], evidence);
 }
 
+void sim_judges_state_contradicts(struct sim_judges *b, uint32_t exporter,
+                                  enum sim_contradiction how, const char *evidence) {
+    static const char *const reasons[SIM_CONTRADICTION_COUNT] = {
+        "incomplete", "swapped-columns", "changed-by-command", "wrong-copy", "incomplete"};
+    const char *setting = how == SIM_CONTRADICTS_RUN ? "omits an entity even without faults:"
+                                                     : "got the sample log without faults, but in";
+    judge_violate(b, RULE_SINK_STATE, sim_reason(reasons[how]), SIM_BLAME_PLUGIN, 0,
+                  (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter), setting,
+                  evidence);
+}
+
 void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter, const char *evidence) {
     judge_violate(b, RULE_SINK_STATE, sim_reason("partitions-collide"), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter,
@@ -61,9 +72,11 @@ void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter, cons
 const struct judge_rule judge_sink_state_rule = {
     .id = "sink-state",
     .demand = "After a run, the sink is in the same state as after exporting the same records once "
-              "without faults. It does not depend on whether partitions use the same positions.",
-    .scope = "Exporters with `sink.state` and a sink that is cleared or belongs to one run. With "
-             "`stateMatch: atLeast`, extra lines are allowed. Not checked after a restore, or if "
-             "two fault-free runs differ.",
+              "without faults. It does not depend on whether partitions use the same positions. "
+              "Its tables agree with a sample log (docs/reference/sink-model.md).",
+    .scope =
+        "Exporters with `sink.state` and a sink that is cleared or belongs to one run. With "
+        "`stateMatch: atLeast`, extra lines are allowed. Not checked after a restore, or where "
+        "two fault-free runs differ.",
     .blame = "plugin",
 };

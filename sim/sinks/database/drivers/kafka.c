@@ -194,7 +194,7 @@ static void *connect_to(const struct sim_db_url *url, struct text *error) {
 static void pass_on(const struct sim_db_reader *reader, const char *topic,
                     const rd_kafka_message_t *message) {
     const struct sim_db_cell cells[] = {
-        {.name = "value", .value = {message->payload, message->len}},
+        {.name = "value", .value = {message->payload, message->len}, .flags = SIM_CELL_IN_QUEUE},
         {.name = "key", .value = {message->key, message->key_len}}};
     reader->row(reader->ctx, topic, cells, sizeof cells / sizeof cells[0]);
 }

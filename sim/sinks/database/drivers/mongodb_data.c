@@ -80,11 +80,13 @@ static void put_edited_json(struct text *out, struct sim_bson_field field, sim_b
     text_free(&edited);
 }
 
-/* A date is given in milliseconds, so that the real time is recognised in it. */
+/* A date is given in milliseconds. Binary data follows its length and its subtype. */
 static void put_value(struct text *out, struct sim_bson_field field) {
     field.type = field.type == SIM_BSON_DATE ? SIM_BSON_INT64 : field.type;
     if (field.type == SIM_BSON_STRING) {
         text_put(out, sim_bson_string(field));
+    } else if (field.type == SIM_BSON_BINARY) {
+        text_put(out, (text_view){field.value.ptr + 5, field.value.len - 5});
     } else if (sim_bson_document(field).len > 0) {
         put_edited_json(out, field, mask_object_id);
     } else {
@@ -127,8 +129,7 @@ static void pass_document(const struct sim_db_reader *reader, const char *collec
     if (is_whole_record(document)) {
         struct sim_bson_field whole = {.type = SIM_BSON_DOCUMENT, .value = document};
         put_edited_json(&row.values, whole, drop_id);
-        add_cell(&row,
-                 (struct sim_db_cell){.name = "document", .generated = "a copy of its fields"});
+        add_cell(&row, (struct sim_db_cell){.name = "$document", .flags = SIM_CELL_WHOLE_ROW});
     }
     for (struct sim_bson_field field = {0}; sim_bson_next(document, &field);) {
         put_value(&row.values, field);
@@ -152,7 +153,8 @@ bool sim_mongodb_read(struct sim_mongodb_client *client, const char *database,
     struct text all = {0}, indexes = {0}, documents = {0};
     bool is_good = fetch(&source, "listCollections", NULL, 0, &all);
     for (text_view each = TEXT_NONE; is_good && sim_mongodb_next_document(&all, &each);) {
-        if (is_internal(each) || is_view(each)) {
+        if (is_internal(each) || is_view(each) ||
+            sim_db_names_have(reader->skipped, name_of(each))) {
             continue;
         }
         is_good = fetch(&source, "listIndexes", name_of(each), 0, &indexes) &&

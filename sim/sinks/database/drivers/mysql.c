@@ -113,6 +113,7 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
         const text_view *table = sim_mysql_row(&tables, i);
         is_done =
             sim_sql_is_one_of(table[SIM_MYSQL_TABLE_TYPE], "VIEW SEQUENCE") ||
+            sim_db_names_have(reader->skipped, table[SIM_MYSQL_TABLE_NAME].ptr) ||
             !sim_sql_is_one_of(table[SIM_MYSQL_TABLE_ENGINE], SIM_MYSQL_LOCAL_ENGINES) ||
             read_table(driver->link, database, table[SIM_MYSQL_TABLE_NAME].ptr, reader, error);
     }

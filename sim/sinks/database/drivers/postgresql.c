@@ -254,6 +254,18 @@ static const struct sim_omissions *omissions(void *self) {
     return &link->omissions.named;
 }
 
+static void advance_sequences(void *self, const char *database) {
+    static const char skip[] =
+        "SELECT count(nextval(seqrelid)) FROM pg_sequence,"
+        " generate_series(1, 3) WHERE has_sequence_privilege(seqrelid, 'USAGE')";
+    struct link *link = self;
+    struct text ignored = {0};
+    bool good = begin(link, database, SIM_PG_WRITE, &ignored) &&
+                sim_pg_run(link->data, &ignored, "%s", skip);
+    end(link, good, &ignored);
+    text_free(&ignored);
+}
+
 static bool save(void *self, const char *database, struct text *error) {
     struct link *link = self;
     bool good = begin(link, database, SIM_PG_READ, error) &&
@@ -280,5 +292,6 @@ const struct sim_db_driver sim_db_postgresql = {.library = &sim_pg_library,
                                                 .is_claimed = is_claimed,
                                                 .omissions = omissions,
                                                 .is_intact = is_intact,
+                                                .advance_sequences = advance_sequences,
                                                 .save = save,
                                                 .restore = restore};

@@ -50,8 +50,12 @@ const char sim_pg_columns[] = ALL_RELATIONS
     "  EXISTS (SELECT FROM pg_index WHERE indrelid = r.oid AND indisunique"
     "   AND a.attnum = ANY (indkey)),"
     "  (SELECT min(kind) FROM g WHERE g.attnum = a.attnum AND g.attrelid = r.oid),"
-    "  atttypid = 'bytea'::regtype,"
-    "  has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')"
+    "  atttypid IN ('bytea'::regtype, 'oid'::regtype),"
+    "  has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'),"
+    "  format(CASE atttypid WHEN 'oid'::regtype THEN 'coalesce((SELECT lo_get(l.oid)"
+    "   FROM pg_largeobject_metadata l WHERE l.oid = t.%1$I"
+    "   AND pg_has_role(lomowner, ''USAGE'')), t.%1$I::text::bytea)'"
+    "   ELSE 't.%I' END, attname)"
     " FROM r JOIN pg_attribute a ON attrelid = r.oid WHERE relkind = 'r' AND" LIVE_COLUMN
     " ORDER BY r.oid, attnum";
 

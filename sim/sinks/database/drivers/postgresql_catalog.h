@@ -4,8 +4,8 @@
 #define SIM_DATABASE_POSTGRESQL_CATALOG_H
 
 /* For each column of each table with rows, in order: the table's qualified name and its label, the
- * column's name, whether it is in a unique index, what generates it, whether it is binary, and
- * whether the role may read the table. */
+ * column's name, whether it is in a unique index, what generates it, whether it is binary,
+ * whether the role may read the table, and what selects it from `t`, or its large object. */
 extern const char sim_pg_columns[];
 /* For each table with rows: its qualified name, whether it is one of those whose labels are the
  * lines of $1, or refers to one, and its OID. */

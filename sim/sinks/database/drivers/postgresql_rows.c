@@ -5,7 +5,8 @@
 
 #include <stdlib.h>
 
-enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE }; /* of sim_pg_columns */
+/* Of sim_pg_columns. */
+enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE, SELECTION };
 
 /* From `\x` and pairs of digits. */
 static text_view decode_bytes(const char *hex, struct text *out) {
@@ -48,15 +49,14 @@ static bool read_table(PGconn *data, const struct sim_pg_rows *columns, size_t f
                        const struct sim_db_reader *reader, struct text *error) {
     struct text sql = {0};
     struct sim_pg_rows rows;
-    text_format(&sql, "SELECT * FROM ONLY %s", sim_pg_row(columns, first)[NAME]);
+    for (size_t i = first; i < end; i++) {
+        text_format(&sql, "%s%s", i == first ? "SELECT " : ", ", sim_pg_row(columns, i)[SELECTION]);
+    }
+    text_format(&sql, " FROM ONLY %s t", sim_pg_row(columns, first)[NAME]);
     if (reader->most_rows > 0) {
         text_format(&sql, " LIMIT %u", reader->most_rows);
     }
     bool good = sim_pg_query(data, text_terminate(&sql), NULL, &rows, error);
-    if (good && rows.width != end - first) {
-        text_format(error, "%s was altered while it was read", sim_pg_row(columns, first)[NAME]);
-        good = false;
-    }
     if (good) {
         pass_rows(&rows, columns, first, reader);
     }
@@ -75,6 +75,7 @@ bool sim_pg_read(PGconn *data, const struct sim_db_reader *reader, struct text *
         }
         bool is_readable = table[IS_READABLE] != NULL && table[IS_READABLE][0] == 't';
         good = (reader->most_rows > 0 && !is_readable) ||
+               sim_db_names_have(reader->skipped, table[LABEL]) ||
                read_table(data, &columns, first, end, reader, error);
     }
     sim_pg_rows_free(&columns);

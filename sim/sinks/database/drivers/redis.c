@@ -2,7 +2,6 @@
  * selected. A key in it marks it as Waggle's, and the name of a connection, NAME/NUMBER, claims it.
  * The claim also holds after the exporter has deleted that key. */
 #include "sim/sinks/database/driver.h"
-#include "sim/sinks/database/tables.h"
 
 #include <fcntl.h>
 #include <hiredis/hiredis.h>
@@ -18,16 +17,20 @@ SIM_DB_LIBRARY(hiredis, FUNCTIONS, "libhiredis.so." VERSION_OF(HIREDIS_SONAME),
                "libhiredis" VERSION_OF(HIREDIS_SONAME));
 
 #define MARKER "waggle:owner"
-enum { RETRY_MS = 100, RETRIES = 30 * 60 * 10, NUMBERS_MAX = 256 };
+enum { RETRY_MS = 100, RETRIES = 30 * 60 * 10, NUMBERS_MAX = 256, KEY_DIGITS = 16 };
 
-/* Scripts see one moment of the database. This one returns [key, type, value] for each key. */
+/* Scripts see one moment of the database. This one returns, for each key, its name, type and value,
+ * and how many entries a stream has lost. */
 static const char read_script[] =
     "local all = {} for _, key in ipairs(redis.call('KEYS', '*')) do"
     " local kind = redis.call('TYPE', key).ok"
     " local command = ({string = {'GET', key}, hash = {'HGETALL', key}, set = {'SMEMBERS', key},"
     "  list = {'LRANGE', key, 0, -1}, zset = {'ZRANGE', key, 0, -1, 'WITHSCORES'},"
     "  stream = {'XRANGE', key, '-', '+'}, ['ReJSON-RL'] = {'JSON.GET', key}})[kind]"
-    " all[#all + 1] = {key, kind, redis.call(unpack(command or {'DUMP', key}))} end return all";
+    " local value, lost = redis.call(unpack(command or {'DUMP', key})), 0"
+    " local info = kind == 'stream' and redis.pcall('XINFO', 'STREAM', key) or {}"
+    " for i = 1, #info, 2 do if info[i] == 'entries-added' then lost = info[i + 1] - #value end end"
+    " all[#all + 1] = {key, kind, value, lost} end return all";
 static const char save_script[] =
     "local all = {} for _, key in ipairs(redis.call('KEYS', '*')) do"
     " all[#all + 1] = {key, math.max(redis.call('PTTL', key), 0), redis.call('DUMP', key)} end"
@@ -161,7 +164,8 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
         cells[at] = cell;
     }
     if (first.generated != NULL) { /* an entry of a stream, which no write replaces */
-        cells[count++] = (struct sim_db_cell){.name = "stream", .value = key->cell.value};
+        cells[count++] = (struct sim_db_cell){
+            .name = "stream", .value = key->cell.value, .flags = key->cell.flags};
     }
     key->reader->row(key->reader->ctx, key->table, cells, count);
     free(cells);
@@ -180,14 +184,25 @@ static void pass_elements(const struct key *key, const redisReply *elements, con
     }
 }
 
-/* Whether the hash describes one thing, and is no collection. */
-static bool has_position(const redisReply *fields) {
-    static const char *const names[] = {"position", "pos", NULL};
-    bool is_found = false;
-    for (size_t i = 0; i < fields->elements && !is_found; i += 2) {
-        is_found = sim_db_is_named(fields->element[i]->str, names);
+/* Whether the hash describes one thing, such as `job:17`, and is no collection. */
+static bool is_one_row(const struct key *key, const redisReply *fields) {
+    size_t numbered = 0;
+    for (size_t i = 0; i < fields->elements; i += 2) {
+        numbered += sim_has_digit(view_of(fields->element[i]));
     }
-    return is_found;
+    return sim_has_digit(key->cell.value) && 4 * numbered < fields->elements;
+}
+
+/* A list that is named after a Zeebe key is an entity's history, and may not have duplicates. */
+static uint32_t flags_of(text_view key, const char *type, bool is_trimmed) {
+    bool is_queue = strcmp(type, "stream") == 0 || strcmp(type, "list") == 0;
+    for (text_view digits; type[0] == 'l' && (digits = sim_next_digits(&key)).len > 0;) {
+        is_queue = is_queue && digits.len < KEY_DIGITS;
+    }
+    bool is_list = is_queue && type[0] == 'l';
+    return (is_list ? SIM_CELL_IN_LIST : 0u) | (is_queue ? SIM_CELL_IN_QUEUE : 0u) |
+           (is_trimmed ? SIM_CELL_TRIMMED : 0u) |
+           (strcmp(type, "string") != 0 ? SIM_CELL_NAMES_TABLE : 0u);
 }
 
 static void pass_value(const struct key *key, const char *type, const redisReply *value) {
@@ -197,10 +212,10 @@ static void pass_value(const struct key *key, const char *type, const redisReply
     } else if (strcmp(type, "stream") == 0) {
         for (size_t i = 0; i < value->elements; i++) {
             redisReply *const *entry = value->element[i]->element;
-            pass_fields(key, (struct sim_db_cell){"id", view_of(entry[0]), true, "a clock"},
+            pass_fields(key, (struct sim_db_cell){"id", view_of(entry[0]), true, "an entry ID", 0},
                         entry[1]);
         }
-    } else if (strcmp(type, "hash") == 0 && has_position(value)) {
+    } else if (strcmp(type, "hash") == 0 && is_one_row(key, value)) {
         pass_fields(key, key->cell, value);
     } else if (strcmp(type, "hash") == 0) {
         pass_elements(key, value, "field", "value");
@@ -234,7 +249,8 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
         redisReply *const *entry = all->element[i]->element;
         if (strcmp(entry[0]->str, MARKER) != 0) {
             name_table(entry[0]->str, &table);
-            struct key key = {reader, table.ptr, {"key", view_of(entry[0]), true, NULL}};
+            uint32_t flags = flags_of(view_of(entry[0]), entry[1]->str, entry[3]->integer > 0);
+            struct key key = {reader, table.ptr, {"key", view_of(entry[0]), true, NULL, flags}};
             pass_value(&key, entry[1]->str, entry[2]);
         }
     }

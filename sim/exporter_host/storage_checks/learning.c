@@ -1,0 +1,284 @@
+/* See learning.h. Besides the members of model.h, a model may have a `problem`, because of which
+ * it is incomplete, or an `error` in the scenario. `ignored` says that no instance was stored. */
+#include "sim/exporter_host/storage_checks/learning.h"
+
+#include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/experiment.h"
+#include "sim/judges/stored.h"
+#include "sim/os/real_time.h"
+#include "sim/os/shared_values.h"
+#include "sim/sinks/database/database.h"
+#include "sim/sinks/model/model.h"
+#include "waggle/base/hash.h"
+
+#include <poll.h>
+#include <stdlib.h>
+
+enum { LARGE_KEYS_PARTITION = 4, CLOCK_TICK_MS = 1100 };
+
+struct learning {
+    const struct sim_subject *subject;
+    struct sim_sample_options options;
+    struct sim_sample sample, unusual_sample;
+    struct sim_experiment first, second, unusual;
+    wg_partition_id unserved; /* of which the exporter stores nothing, or 0 */
+};
+
+static bool wants_all_relations(const struct sim_subject *subject) {
+    return subject->scenario->contract_check == SIM_CHECK_SAMPLE_LOG;
+}
+
+/* --- the runs --------------------------------------------------------------------------------- */
+
+/* An exporter may be set up for certain partitions, and reject or ignore all others. */
+static bool serves_other_partition(const struct sim_observation *seen, bool has_worked) {
+    uint64_t last_read = seen->current & ~SIM_LAST_STEP;
+    if (has_worked) {
+        return seen->count == 0 || sim_observation_has_other_partition(seen);
+    }
+    return last_read == 0 || seen->sample->steps[__builtin_ctzll(last_read) + 1].partition == 1;
+}
+
+static bool run_first(struct learning *l) {
+    sim_sample_make(&l->sample, &l->options);
+    bool has_worked = sim_experiment_find_tables(&l->first);
+    if (l->options.other_partition == 1 || serves_other_partition(&l->first.seen, has_worked)) {
+        return has_worked;
+    }
+    sim_sample_done(&l->sample);
+    l->unserved = l->options.other_partition;
+    l->options.other_partition = 1;
+    return run_first(l);
+}
+
+/* A column with the real time in seconds must not look the same in both runs. */
+static bool run_second(struct learning *l) {
+    int64_t left_ms = CLOCK_TICK_MS - (cli_monotonic_ns() - l->first.began_ns) / WG_MS;
+    poll(NULL, 0, left_ms > 0 ? (int)left_ms : 0);
+    return sim_experiment_run(&l->second);
+}
+
+static bool run_unusual(struct learning *l, wg_partition_id partition) {
+    struct sim_sample_options options = l->options;
+    wg_partition_id usual = options.other_partition;
+    options.is_unusual = true;
+    options.other_partition = usual == 1 ? 1 : partition;
+    sim_sample_done(&l->unusual_sample);
+    sim_sample_make(&l->unusual_sample, &options);
+    bool has_worked = sim_experiment_run(&l->unusual);
+    if (options.other_partition == usual || serves_other_partition(&l->unusual.seen, has_worked)) {
+        return has_worked;
+    }
+    l->unserved = partition;
+    return run_unusual(l, usual);
+}
+
+/* NULL if all have worked. */
+static const struct sim_experiment *run_all(struct learning *l) {
+    if (!run_first(l)) {
+        return &l->first;
+    }
+    if (l->first.seen.count == 0) {
+        snprintf(l->first.outcome.problem, sizeof l->first.outcome.problem,
+                 "the exporter stores none of its records");
+        return &l->first;
+    }
+    l->second.is_impatient = l->unusual.is_impatient =
+        l->first.seen.settled != 2 * SIM_LAST_STEP - 1;
+    if (!run_second(l) && !sim_experiment_run(&l->second)) { /* the cause may be a slow start */
+        return &l->second;
+    }
+    bool is_done = !wants_all_relations(l->subject) || run_unusual(l, LARGE_KEYS_PARTITION);
+    return is_done ? NULL : &l->unusual;
+}
+
+/* --- the model -------------------------------------------------------------------------------- */
+
+static bool may_change(const void *ctx, const char *field) {
+    const struct sim_subject *subject = ctx;
+    return sim_matchers_find(&subject->content_ignore, field);
+}
+
+/* With their own `state`, users have said what is to be checked. */
+static bool is_exempt(const void *ctx, const char *table) {
+    const struct sim_subject *subject = ctx;
+    struct text line = {0};
+    text_format(&line, "%s: ", table);
+    bool is_ignored = sim_matchers_find(&subject->state_ignore, text_terminate(&line));
+    text_free(&line);
+    return (is_ignored && subject->options->database != NULL) ||
+           (!sim_is_implied(subject->options->state) && !wants_all_relations(subject));
+}
+
+static void set_text(json_t *model, const char *name, text_view text) {
+    struct text valid = {0};
+    sim_put_printable(&valid, text, SIZE_MAX);
+    json_object_set_new(model, name, json_string(text_terminate(&valid)));
+    text_free(&valid);
+}
+
+static json_t *conclude(const struct learning *l, const struct sim_experiment *failed) {
+    const struct sim_subject *subject = l->subject;
+    struct sim_model_input input = {
+        .first = &l->first.seen,
+        .second = &l->second.seen,
+        .unusual = failed == NULL && wants_all_relations(subject) ? &l->unusual.seen : NULL,
+        .selects_by = subject->options->selects_by.items,
+        .selects_by_count = subject->options->selects_by.count,
+        .may_change = may_change,
+        .is_exempt = is_exempt,
+        .ctx = subject};
+    json_t *model = failed == NULL || failed == &l->unusual ? sim_model_learn(&input)
+                                                            : sim_must(json_object());
+    struct text error = {0};
+    if (failed != NULL) {
+        set_text(model, failed->outcome.is_misconfigured ? "error" : "problem",
+                 text_of(failed->outcome.problem));
+    }
+    if (sim_set_has(model, "tables") && !sim_has_no_earlier_export(subject, model, &error)) {
+        set_text(model, "error", text_all(&error));
+    }
+    text_free(&error);
+    return model;
+}
+
+static bool has_instances(const json_t *model, const struct learning *l) {
+    return json_integer_value(json_object_get(model, "filled")) > 0 ||
+           l->first.seen.current != SIM_LAST_STEP; /* unknown, because the run has failed */
+}
+
+static json_t *learn(const struct sim_subject *subject, const struct sim_offered *originals,
+                     const char *process_id) {
+    const struct sim_offered_partition *log = &originals->partitions[0];
+    const struct wg_record **records = sim_must_zeros(log->count * sizeof(void *));
+    struct learning l = {.subject = subject,
+                         .options = {records, log->count, 2, false, process_id}};
+    for (size_t i = 0; i < log->count; i++) {
+        records[i] = &log->records[i]->record;
+    }
+    l.first = l.second = l.unusual =
+        (struct sim_experiment){.subject = subject, .seen.sample = &l.sample};
+    l.second.is_varied = true;
+    l.unusual.seen.sample = &l.unusual_sample;
+    json_t *model = conclude(&l, run_all(&l));
+    json_object_set_new(model, "ignored", json_boolean(!has_instances(model, &l)));
+    json_object_set_new(model, "unserved", json_integer(l.unserved));
+    if (subject->hosted->database != NULL) {
+        sim_database_share_emptied(subject->hosted->database,
+                                   sim_set_has(model, "tables") && has_instances(model, &l));
+    }
+    sim_observation_done(&l.first.seen);
+    sim_observation_done(&l.second.seen);
+    sim_observation_done(&l.unusual.seen);
+    sim_sample_done(&l.sample);
+    sim_sample_done(&l.unusual_sample);
+    free(records);
+    return model;
+}
+
+/* Returns whether this run has learned it, and so has used its sink. */
+static bool obtain(struct sim_subject *subject, const struct sim_offered *originals,
+                   const char *process_id) {
+    uint64_t key =
+        wg_hash_mix(sim_storage_hash(subject->options),
+                    2u * subject->scenario->cluster.version + wants_all_relations(subject));
+    key = process_id != NULL ? wg_hash_bytes(process_id, strlen(process_id), key) : key;
+    json_decref(subject->model);
+    int lock = sim_shared_lock(key);
+    char *text = sim_shared_get(key);
+    bool is_new = text == NULL;
+    subject->model =
+        is_new ? learn(subject, originals, process_id) : sim_must(json_loads(text, 0, NULL));
+    if (is_new) {
+        text = sim_must(json_dumps(subject->model, JSON_COMPACT));
+        sim_shared_put(key, text);
+    }
+    sim_shared_unlock(lock);
+    free(text);
+    return is_new;
+}
+
+/* The exporter may store only the instances of the user's processes. */
+static const char *own_process(const struct sim_subject *subject) {
+    const struct sim_scenario *scenario = subject->scenario;
+    uint32_t process = scenario->workload_count > 0 ? scenario->workloads[0].process : 0;
+    return process == SIM_PROCESS_ONE_TASK ? NULL : scenario->processes[process - 1].id;
+}
+
+/* --- findings --------------------------------------------------------------------------------- */
+
+static void add_violations(const struct sim_subject *subject) {
+    static const enum sim_contradiction contradictions[] = {
+        [SIM_MODEL_INCOMPLETE] = SIM_CONTRADICTS_COMPLETENESS,
+        [SIM_MODEL_SWAPPED] = SIM_CONTRADICTS_NAMES,
+        [SIM_MODEL_CHANGED_BY_COMMAND] = SIM_CONTRADICTS_EVENTS,
+        [SIM_MODEL_WRONG_COPY] = SIM_CONTRADICTS_VALUES};
+    const json_t *violations = json_object_get(subject->model, "violations");
+    for (size_t i = 0; i < json_array_size(violations); i++) {
+        const json_t *each = json_array_get(violations, i);
+        sim_subject_find(subject, SIM_FOUND_CONTRADICTION,
+                         contradictions[json_integer_value(json_object_get(each, "kind"))],
+                         json_string_value(json_object_get(each, "evidence")));
+    }
+}
+
+static void report_unserved(const struct sim_subject *subject) {
+    json_int_t partition = json_integer_value(json_object_get(subject->model, "unserved"));
+    struct text text = {0};
+    if (partition > 0 &&
+        (wants_all_relations(subject) || subject->scenario->cluster.partitions >= partition)) {
+        text_format(&text,
+                    "the exporter rejects or omits all of partition %d in the sample log, so that "
+                    "partition and keys above 2^53 were left out; this is a bug unless it is set "
+                    "up for fewer partitions",
+                    (int)partition);
+        sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_CELLS,
+                         text_terminate(&text));
+    }
+    text_free(&text);
+}
+
+static void add_findings(const struct sim_subject *subject) {
+    const json_t *model = subject->model, *lines = json_object_get(model, "lines");
+    const char *problem = json_string_value(json_object_get(model, "problem"));
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        sim_subject_find(subject, SIM_FOUND_TABLE, 0, json_string_value(json_array_get(lines, i)));
+    }
+    add_violations(subject);
+    report_unserved(subject);
+    if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
+        sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");
+    }
+    if (problem == NULL) {
+        sim_subject_find(subject, SIM_FOUND_TABLES_CHECKED,
+                         json_integer_value(json_object_get(model, "checked")), "");
+        return;
+    }
+    struct text text = {0};
+    text_format(&text, "the sink was not checked against the sample log%s: %s",
+                lines != NULL ? " with unusual values" : "", problem);
+    sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_NO_MODEL,
+                     text_terminate(&text));
+    text_free(&text);
+}
+
+bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *originals,
+                       char *message, size_t size) {
+    struct sim_database *database = subject->hosted->database;
+    if (originals == NULL || !sim_exporter_has_model(subject->scenario, subject->options)) {
+        return true;
+    }
+    bool was_used = obtain(subject, originals, NULL);
+    if (json_is_true(json_object_get(subject->model, "ignored")) && own_process(subject) != NULL) {
+        was_used |= obtain(subject, originals, own_process(subject));
+    }
+    const char *error = json_string_value(json_object_get(subject->model, "error"));
+    if (error != NULL) {
+        snprintf(message, size, "%s", error);
+        return false;
+    }
+    add_findings(subject);
+    bool is_outdated = database != NULL && sim_database_use_model(database, subject->model);
+    return !(was_used || is_outdated) || sim_database_is_shared(database) ||
+           sim_sink_reset_database(subject, message, size);
+}

@@ -1,0 +1,33 @@
+/* What the files that implement database.h share. */
+#ifndef SIM_DATABASE_DATABASE_INTERNAL_H
+#define SIM_DATABASE_DATABASE_INTERNAL_H
+
+#include "sim/sinks/database/database.h"
+#include "sim/sinks/database/notes.h"
+#include "sim/sinks/database/tables.h"
+
+struct sim_database {
+    struct sim_database_options options;
+    struct sim_db_url url;
+    const struct sim_db_driver *driver;
+    void *link;
+    char name[SIM_DB_NAME_BYTES]; /* empty until `create` is called */
+    char address[SIM_DB_NAME_BYTES];
+    struct sim_db_notes notes;
+    bool has_copy;
+
+    struct sim_db_survey survey; /* of the user's database */
+    struct sim_db_names emptied; /* its tables whose rows are not copied */
+    struct sim_db_names unread;  /* large ones that are copied, but not written */
+
+    const json_t *model; /* NULL while it is learned */
+    struct sim_db_new_rows rows;
+    struct sim_db_state state;
+    json_t *caps;
+    bool has_listed;
+};
+
+/* Sets `survey`, `emptied` and `unread`, before the first copy. */
+bool sim_database_choose_tables(struct sim_database *database, struct text *error);
+
+#endif

@@ -1,0 +1,80 @@
+/* Reads what the exporter has written to the database of a run (database.h). */
+#include "sim/sinks/database/database_internal.h"
+#include "sim/sinks/database/records.h"
+
+bool sim_database_read_all(struct sim_database *database, const struct sim_db_reader *reader,
+                           struct text *error) {
+    struct sim_db_reader limited = *reader;
+    limited.skipped = &database->unread;
+    return database->driver->read(database->link, sim_database_name(database), &limited, error);
+}
+
+bool sim_database_note_initial_rows(struct sim_database *database, struct text *error) {
+    struct sim_db_reader reader = {.ctx = &database->rows, .row = sim_db_new_rows_add_initial};
+    sim_db_new_rows_clear(&database->rows);
+    return database->options.is_shared || sim_database_read_all(database, &reader, error);
+}
+
+const struct sim_db_new_rows *sim_database_rows(const struct sim_database *database) {
+    return &database->rows;
+}
+
+bool sim_database_read_new(struct sim_database *database, const struct sim_db_reader *reader,
+                           struct text *error) {
+    struct sim_db_reader filter = {.ctx = &database->rows, .row = sim_db_new_rows_filter};
+    sim_db_new_rows_begin(&database->rows, reader);
+    bool good = sim_database_read_all(database, &filter, error);
+    sim_db_new_rows_end(&database->rows);
+    return good;
+}
+
+bool sim_database_state(struct sim_database *database, struct text *out, struct text *error) {
+    struct sim_db_reader reader = {.ctx = &database->state, .row = sim_db_state_add};
+    sim_db_state_done(&database->state);
+    database->state = (struct sim_db_state){.model = database->model, .out = out};
+    bool good = sim_database_read_new(database, &reader, error);
+    for (size_t i = 0; database->model != NULL && i < database->state.unknown.count; i++) {
+        sim_db_note(&database->notes, "%s: not written for the sample log",
+                    database->state.unknown.items[i]);
+    }
+    return good;
+}
+
+const struct sim_db_state *sim_database_last_state(const struct sim_database *database) {
+    return &database->state;
+}
+
+void sim_database_unexpected_tables(const struct sim_database *database, struct sim_db_names *out) {
+    for (size_t i = 0; i < database->state.unknown.count; i++) {
+        const char *table = database->state.unknown.items[i];
+        if (sim_db_names_have(&database->rows.kept, table) &&
+            !sim_db_names_have(&database->options.keep, table)) {
+            sim_db_names_add(out, table);
+        }
+    }
+}
+
+bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error) {
+    struct sim_db_records records = {.model = database->model, .caps = sim_must(json_object())};
+    struct sim_db_reader reader = {.ctx = &records, .row = sim_db_records_add};
+    json_decref(database->caps);
+    database->caps = records.caps;
+    bool good = sim_database_read_new(database, &reader, error);
+    database->has_listed |= good && sim_db_records_print(&records, out);
+    sim_db_records_done(&records);
+    return good;
+}
+
+bool sim_database_has_listed(const struct sim_database *database) { return database->has_listed; }
+
+bool sim_database_is_capped(const struct sim_database *database) {
+    return json_object_size(database->caps) > 0;
+}
+
+int64_t sim_database_oldest_position(const struct sim_database *database, int64_t partition) {
+    return sim_db_caps_oldest(database->caps, partition);
+}
+
+const struct sim_db_names *sim_database_unread(const struct sim_database *database) {
+    return &database->unread;
+}

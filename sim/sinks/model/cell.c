@@ -1,0 +1,102 @@
+/* See cell.h. */
+#include "sim/sinks/model/cell.h"
+
+#include "reports/text.h"
+#include "waggle/base/hash.h"
+
+#include <ctype.h>
+
+uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
+    uint32_t flags = 0;
+    for (size_t i = 0; i < count; i++) {
+        flags |= cells[i].flags;
+    }
+    return flags;
+}
+
+uint32_t sim_row_layout(const struct sim_db_cell *cells, size_t count) {
+    uint64_t hash = 0;
+    for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
+        hash = wg_hash_bytes(cell->name, strcspn(cell->name, "0123456789"), hash + cell->is_key);
+    }
+    return (uint32_t)hash;
+}
+
+uint64_t sim_row_hash(const char *table, const struct sim_db_cell *cells, size_t count) {
+    uint64_t hash = wg_hash_bytes(table, strlen(table), 0);
+    for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
+        if (cell->value.ptr != NULL) {
+            hash = wg_hash_bytes(cell->name, strlen(cell->name), hash);
+            hash = wg_hash_bytes(cell->value.ptr, cell->value.len, hash);
+        }
+    }
+    return hash;
+}
+
+static bool is_in_word(char byte) { return isalnum((unsigned char)byte) || (byte & 0x80) != 0; }
+
+/* A group of a UUID may have only letters. */
+static bool is_data(text_view word, text_view name) {
+    size_t dashes = 0, digits = 0;
+    for (size_t i = 0; i < name.len; i++) {
+        dashes += name.ptr[i] == '-';
+    }
+    while (digits < word.len && isxdigit((unsigned char)word.ptr[digits])) {
+        digits++;
+    }
+    return sim_has_digit(word) || (dashes >= 4 && digits == word.len && digits % 4 == 0);
+}
+
+const char *sim_row_table(const char *table, const struct sim_db_cell *cells, size_t count,
+                          struct text *name) {
+    text_view given = text_of(table);
+    for (size_t i = 0; i < count; i++) {
+        given = (cells[i].flags & SIM_CELL_NAMES_TABLE) != 0 ? cells[i].value : given;
+    }
+    name->len = 0;
+    for (size_t from = 0, to = 1; from < given.len; from = to++) {
+        while (to < given.len && is_in_word(given.ptr[from]) && is_in_word(given.ptr[to])) {
+            to++;
+        }
+        text_view word = {given.ptr + from, to - from};
+        sim_put_printable(name, is_data(word, given) ? text_of("*") : word, SIZE_MAX);
+    }
+    return text_terminate(name);
+}
+
+text_view sim_next_digits(text_view *rest) {
+    size_t from = 0;
+    while (from < rest->len && !isdigit((unsigned char)rest->ptr[from])) {
+        from++;
+    }
+    size_t to = from;
+    while (to < rest->len && isdigit((unsigned char)rest->ptr[to])) {
+        to++;
+    }
+    if (to == from) {
+        return TEXT_NONE;
+    }
+    text_view digits = {rest->ptr + from, to - from};
+    *rest = (text_view){rest->ptr + to, rest->len - to};
+    return digits;
+}
+
+bool sim_has_digit(text_view text) { return sim_next_digits(&text).len > 0; }
+
+void sim_put_simplified(struct text *out, const char *name) {
+    for (; *name != '\0'; name++) {
+        char lower = (char)tolower((unsigned char)*name);
+        text_put(out, (text_view){&lower, isalnum((unsigned char)lower) != 0});
+    }
+}
+
+void sim_put_printable(struct text *out, text_view text, size_t width) {
+    size_t at = 0;
+    while (at < text.len && at < width) {
+        bool is_control = (unsigned char)text.ptr[at] < ' ';
+        size_t len = is_control ? 0 : wg_utf8_length(text.ptr + at, text.len - at);
+        text_put(out, len == 0 ? text_of("?") : (text_view){text.ptr + at, len});
+        at += len == 0 ? 1 : len;
+    }
+    text_add(out, at < text.len ? "..." : "");
+}

@@ -1,0 +1,44 @@
+/* What a sink holds, in the same form for every kind of server. */
+#ifndef SIM_MODEL_CELL_H
+#define SIM_MODEL_CELL_H
+
+#include "sim/base/text.h"
+
+enum sim_cell_flag {
+    SIM_CELL_NAMES_TABLE = 1, /* its value tells collections apart that share a table's name */
+    SIM_CELL_IN_QUEUE = 2,    /* the row is an entry of a stream, a topic or a list */
+    SIM_CELL_TRIMMED = 4,     /* from which the server has removed the oldest entries */
+    SIM_CELL_WHOLE_ROW = 8,   /* it repeats the other cells as one JSON document */
+    SIM_CELL_IN_LIST = 16     /* a queue whose server does not report trimming */
+};
+
+/* A column of a row, a top-level field of a document, or a part of a message. */
+struct sim_db_cell {
+    const char *name;
+    text_view value; /* as text; nested values as JSON; `ptr` is NULL for a null */
+    bool is_key;     /* it is part of what identifies the row, so a write can replace the row */
+    /* NULL, or the kind of value that the server chooses here, which is not compared: a literal
+     * such as "a sequence", "a clock" or "a random ID". */
+    const char *generated;
+    uint32_t flags; /* enum sim_cell_flag */
+};
+
+/* The flags of all cells. */
+uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count);
+/* A hash of the cells' names, without their digits, and of which ones are keys. */
+uint32_t sim_row_layout(const struct sim_db_cell *cells, size_t count);
+uint64_t sim_row_hash(const char *table, const struct sim_db_cell *cells, size_t count);
+/* Replaces `name` with the table's name in the model. Words with a digit become `*`, so that shards
+ * and daily tables are one table. */
+const char *sim_row_table(const char *table, const struct sim_db_cell *cells, size_t count,
+                          struct text *name);
+
+/* Removes the next run of digits, and what precedes it, from `rest`. Empty = there is none. */
+text_view sim_next_digits(text_view *rest);
+bool sim_has_digit(text_view text);
+/* Appends the letters and digits of `name`, in lower case. */
+void sim_put_simplified(struct text *out, const char *name);
+/* Appends about `width` bytes as valid UTF-8 without control characters. */
+void sim_put_printable(struct text *out, text_view text, size_t width);
+
+#endif

@@ -1,0 +1,107 @@
+/* A counter must grow by the same amount for each repetition of the same records (table.h). */
+#include "sim/sinks/model/table.h"
+
+#include "exporters/common/json_scan.h"
+
+#define UNKNOWN INT64_MIN
+
+static int64_t sum_of(const struct sim_seen_table *table, const char *column, uint64_t step) {
+    int64_t sum = 0, number;
+    SIM_FOR_ROWS(row, table) {
+        const json_t *values =
+            (row->steps & step) != 0 ? json_object_get(row->values, column) : NULL;
+        for (size_t i = 0; i < json_array_size(values); i++) {
+            if (!scan_int(sim_view(json_array_get(values, i)), &number) || number < 0 ||
+                number >= SIM_FIRST_TEXT_NUMBER) {
+                return UNKNOWN;
+            }
+            sum += number;
+        }
+    }
+    return sum;
+}
+
+/* A new row brings numbers that count nothing, such as its partition. */
+static int64_t growth_in(struct sim_table_run run, const char *column, uint32_t step) {
+    uint64_t now = SIM_STEP(step), before = run.seen->previous[step];
+    if (run.seen->sample->steps[step].is_first || (~run.seen->settled & (now | before)) != 0 ||
+        sim_seen_count(run.table, now) != sim_seen_count(run.table, before)) {
+        return UNKNOWN;
+    }
+    int64_t from = sum_of(run.table, column, before), to = sum_of(run.table, column, now);
+    return from == UNKNOWN || to == UNKNOWN ? UNKNOWN : to - from;
+}
+
+static bool counts_records(struct sim_table_run run, const char *column) {
+    size_t increases = 0;
+    for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
+        const struct sim_sample_step *step = &run.seen->sample->steps[i];
+        int64_t growth = growth_in(run, column, i);
+        if (growth != UNKNOWN && (growth < 0 || growth > 2 * (int64_t)(step->end - step->first))) {
+            return false;
+        }
+        increases += growth > 0;
+    }
+    return increases > 1;
+}
+
+/* What counts timers or flushes ends at another value in the second run. */
+void sim_find_counters(struct sim_table *table) {
+    const struct sim_seen_table *first = table->runs[0].table, *second = table->runs[1].table;
+    bool replaces_rows = sim_seen_count(first, SIM_LAST_STEP) < first->count;
+    const char *column;
+    json_t *unused;
+    table->counters = sim_must(json_object());
+    json_object_foreach(first->columns, column, unused) {
+        if (replaces_rows && (first->flags & SIM_CELL_IN_QUEUE) == 0 &&
+            !sim_set_has(first->generated, column) && !sim_set_has(first->keys, column) &&
+            counts_records(table->runs[0], column) && counts_records(table->runs[1], column) &&
+            sum_of(first, column, SIM_LAST_STEP) == sum_of(second, column, SIM_LAST_STEP)) {
+            sim_set_add(table->counters, column);
+        }
+    }
+}
+
+static void put_positions(const struct sim_sample *sample, uint32_t step, struct text *out) {
+    text_format(out, "positions %lld to %lld",
+                (long long)sample->records[sample->steps[step].first].record.position,
+                (long long)sample->records[sample->steps[step].end - 1].record.position);
+}
+
+static void check_step(struct sim_table_run run, const char *column, const int64_t *growth,
+                       uint32_t step, json_t *found) {
+    const struct sim_sample *sample = run.seen->sample;
+    uint32_t larger = 0, example = 0;
+    for (uint32_t i = 0; growth[step] != UNKNOWN && i < SIM_SAMPLE_STEPS; i++) {
+        if (sample->steps[i].group == sample->steps[step].group && growth[i] > growth[step]) {
+            larger++;
+            example = i;
+        }
+    }
+    if (larger < 2) {
+        return;
+    }
+    struct text evidence = {0}, name = {0};
+    text_format(&evidence, "the sum of `%s` grew by %lld for ", column, (long long)growth[step]);
+    put_positions(sample, step, &evidence);
+    text_format(&evidence, ", but by %lld for the same records of another instance at ",
+                (long long)growth[example]);
+    put_positions(sample, example, &evidence);
+    text_format(&name, "%u %s", step, column);
+    sim_add_violation(found, text_terminate(&name), &evidence);
+    text_free(&name);
+}
+
+void sim_check_counters(const struct sim_table *table, struct sim_table_run run, json_t *found) {
+    const char *column;
+    json_t *unused;
+    json_object_foreach(table->counters, column, unused) {
+        int64_t growth[SIM_SAMPLE_STEPS];
+        for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
+            growth[i] = growth_in(run, column, i);
+        }
+        for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
+            check_step(run, column, growth, i, found);
+        }
+    }
+}

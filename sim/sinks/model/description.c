@@ -1,0 +1,198 @@
+/* One line for users about a table (table.h). */
+#include "sim/sinks/model/table.h"
+
+#include <stdlib.h>
+
+enum { TYPES_NAMED = 4, COPIES_NAMED = 16, VALUE_WIDTH = 24 };
+
+/* The fields by which a selection is explained, from the most general. */
+static const char *const selectors[] = {"recordType",      "intent",     "value.bpmnElementType",
+                                        "value.name",      "value.type", "value.bpmnProcessId",
+                                        "value.elementId"};
+
+struct selection {
+    const struct sim_sample *sample;
+    enum sim_trace_kind kind;
+    bool *is_stored; /* by trace */
+    json_t *types;   /* the set of those with something stored */
+};
+
+static const char *field_of(const struct sim_trace *trace, const char *field) {
+    const json_t *values = json_object_get(trace->record->fields, field);
+    return json_string_value(json_array_get(values, 0));
+}
+
+static struct selection selection_of(const struct sim_table *table) {
+    struct sim_table_run run = table->runs[0];
+    const struct sim_sample *sample = run.seen->sample;
+    struct selection selection = {
+        sample, table->kind == SIM_TABLE_RECORDS ? SIM_TRACE_POSITION : SIM_TRACE_KEY,
+        sim_must_zeros(sample->trace_count * sizeof(bool)), sim_must(json_object())};
+    SIM_FOR_ROWS(row, run.table) {
+        const struct sim_trace *trace;
+        for (size_t i = 0; (trace = sim_row_trace(run, row, table->identity, i)) != NULL; i++) {
+            selection.is_stored[trace - sample->traces] = true;
+            sim_set_add(selection.types, field_of(trace, "valueType"));
+        }
+    }
+    return selection;
+}
+
+static bool is_omitted(const struct selection *selection, size_t index) {
+    const struct sim_trace *trace = &selection->sample->traces[index];
+    return trace->kind == selection->kind && !selection->is_stored[index] &&
+           sim_set_has(selection->types, field_of(trace, "valueType"));
+}
+
+static void put_set(json_t *set, struct text *out) {
+    const char *name;
+    json_t *unused;
+    size_t count = 0;
+    json_object_foreach(set, name, unused) {
+        if (count++ < TYPES_NAMED) {
+            text_format(out, "%s%s", count > 1 ? ", " : "", name);
+        }
+    }
+    if (count > TYPES_NAMED) {
+        text_format(out, " or %zu more", count - TYPES_NAMED);
+    }
+}
+
+/* Names the values of the field with which nothing is stored, and marks their traces. */
+static void put_rule(const struct selection *selection, const char *field, bool *is_explained,
+                     struct text *out) {
+    const struct sim_sample *sample = selection->sample;
+    json_t *stored = sim_must(json_object()), *omitted = sim_must(json_object());
+    for (size_t i = 0; i < sample->trace_count; i++) {
+        if (selection->is_stored[i] && field_of(&sample->traces[i], field) != NULL) {
+            sim_set_add(stored, field_of(&sample->traces[i], field));
+        }
+    }
+    for (size_t i = 0; i < sample->trace_count; i++) {
+        const char *value = field_of(&sample->traces[i], field);
+        if (!is_explained[i] && is_omitted(selection, i) && value != NULL &&
+            !sim_set_has(stored, value)) {
+            sim_set_add(omitted, value);
+            is_explained[i] = true;
+        }
+    }
+    if (json_object_size(omitted) > 0) {
+        text_format(out, "; none with %s ", field);
+        put_set(omitted, out);
+    }
+    json_decref(stored);
+    json_decref(omitted);
+}
+
+static void put_omissions(const struct selection *selection, struct text *out) {
+    size_t count = selection->sample->trace_count, others = 0, example = 0;
+    bool *is_explained = sim_must_zeros(count * sizeof *is_explained);
+    for (size_t i = 0; i < sizeof selectors / sizeof selectors[0]; i++) {
+        put_rule(selection, selectors[i], is_explained, out);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (is_omitted(selection, i) && !is_explained[i] && others++ == 0) {
+            example = i;
+        }
+    }
+    if (others > 0) {
+        text_format(out, "; %zu omitted, such as ", others);
+        sim_trace_describe(&selection->sample->traces[example], out);
+    }
+    free(is_explained);
+}
+
+static void put_subject(const struct sim_table *table, struct text *out) {
+    struct selection selection = selection_of(table);
+    text_add(out, table->has_batches ? "batches with each "
+                  : table->has_parts ? "rows for each "
+                                     : "one row for each ");
+    if (json_object_size(selection.types) <= TYPES_NAMED) {
+        put_set(selection.types, out);
+        text_add(out, " ");
+    }
+    text_add(out, table->kind == SIM_TABLE_RECORDS ? "record" : "key");
+    if (json_object_size(selection.types) > TYPES_NAMED) {
+        text_format(out, " of %zu value types", json_object_size(selection.types));
+    }
+    if (table->removes_rows) {
+        text_add(out, table->keeps_finished ? "; older ones are removed"
+                                            : "; finished ones are removed");
+    } else {
+        put_omissions(&selection, out);
+    }
+    free(selection.is_stored);
+    json_decref(selection.types);
+}
+
+/* --- columns ---------------------------------------------------------------------------------- */
+
+static void put_constant(const struct sim_seen_table *seen, const char *column, struct text *out) {
+    const json_t *first = json_object_get(seen->rows[0].values, column);
+    SIM_FOR_ROWS(row, seen) {
+        if (!json_equal(first, json_object_get(row->values, column))) {
+            return;
+        }
+    }
+    text_format(out, "; %s always %s", column, json_array_size(first) == 0 ? "null" : "`");
+    if (json_array_size(first) > 0) {
+        sim_put_printable(out, sim_view(json_array_get(first, 0)), VALUE_WIDTH);
+        text_add(out, "`");
+    }
+}
+
+/* A document with the record's own names has too many copies to name. */
+static bool repeats(const char *column, const char *field) {
+    return strstr(column, strchr(field, '.') != NULL ? strrchr(field, '.') : field) != NULL;
+}
+
+static void put_column(const struct sim_table *table, const char *column, size_t *named,
+                       size_t *unnamed, struct text *out) {
+    const struct sim_seen_table *seen = table->runs[0].table;
+    const char *reason = json_string_value(json_object_get(table->generated, column));
+    const char *field = sim_copied_field(table, column);
+    bool is_nested = sim_set_has(seen->nested, column);
+    if (reason != NULL) {
+        text_format(out, "; %s generated%s%s", column, *reason != '\0' ? " as " : "", reason);
+    } else if (sim_set_has(table->counters, column)) {
+        text_format(out, "; %s counts", column);
+    } else if (field != NULL && sim_misnamed_after(table, column) != NULL) {
+        text_format(out, "; %s <- %s (note: not %s)", column, field,
+                    sim_misnamed_after(table, column));
+    } else if (field != NULL && is_nested && (*named >= COPIES_NAMED || repeats(column, field))) {
+        ++*unnamed;
+    } else if (field != NULL) {
+        ++*named;
+        text_format(out, "; %s <- %s", column, field);
+    } else if (!is_nested && seen->count > 1) {
+        put_constant(seen, column, out);
+    }
+}
+
+void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out) {
+    const struct sim_seen_table *seen = table->runs[0].table;
+    size_t named = 0, unnamed = 0;
+    const char *column;
+    json_t *unused;
+    text_format(out, "%s: %s", seen->name, table->is_queue ? "a queue; " : "");
+    if (table->identity.column != NULL) {
+        put_subject(table, out);
+    } else if (table->kind == SIM_TABLE_POSITIONS) {
+        text_add(out, "the exporter's position, which is not compared");
+    } else {
+        text_add(out, sim_seen_count(seen, SIM_LAST_STEP) < seen->count
+                          ? "an aggregate"
+                          : "rows without a key or a position");
+    }
+    if (table->kind == SIM_TABLE_POSITIONS && json_object_size(table->counters) == 0) {
+        return;
+    }
+    json_object_foreach(seen->columns, column, unused) {
+        put_column(table, column, &named, &unnamed, out);
+    }
+    if (unnamed > 0) {
+        text_format(out, "; %zu nested values copy fields", unnamed);
+    }
+    text_add(out, is_checked ? ". Checked against the log"
+                             : ". Checked only against a reference run");
+}

@@ -1,0 +1,85 @@
+/* A column is generated if most rows have another value there in the second run (table.h). */
+#include "sim/sinks/model/table.h"
+
+#include "sim/sinks/model/protobuf.h"
+#include "waggle/base/hash.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum { NAME_BYTES = 24, ALL_ROWS = 2 };
+
+/* Rows correspond by their key or position, or else by their words. Those without either change
+ * with the order of the steps, so they count only at the end; otherwise the result is 0. */
+static uint64_t row_name(const struct sim_table *table, struct sim_table_run run,
+                         const struct sim_seen_row *row) {
+    const struct sim_trace *trace = sim_row_trace(run, row, table->key, 0);
+    trace = trace != NULL ? trace : sim_row_trace(run, row, table->position, 0);
+    if (trace != NULL || (row->steps & SIM_LAST_STEP) == 0) {
+        return trace != NULL ? (uint64_t)trace->number : 0;
+    }
+    uint64_t hash = 0;
+    const char *column;
+    json_t *values;
+    json_object_foreach(row->values, column, values) {
+        text_view value = sim_view(json_array_get(values, 0));
+        bool is_word = !sim_has_digit(value) && sim_is_plain_text(value);
+        hash += is_word && value.len > 0 ? wg_hash_bytes(value.ptr, value.len, 0) : 0;
+    }
+    return hash | 1;
+}
+
+static const char *spell(uint64_t number, char name[static NAME_BYTES]) {
+    snprintf(name, NAME_BYTES, "%" PRIx64, number);
+    return name;
+}
+
+/* For each column and row, the set of the hashes of its values. Words are never generated. The
+ * items of a batch may move to another row. */
+static json_t *collect(const struct sim_table *table, struct sim_table_run run) {
+    json_t *columns = sim_must(json_object()), *values;
+    const char *column;
+    char name[NAME_BYTES];
+    SIM_FOR_ROWS(row, run.table) {
+        uint64_t own = row_name(table, run, row);
+        json_object_foreach(row->values, column, values) {
+            uint64_t identity = json_array_size(values) > 1 ? ALL_ROWS : own;
+            for (size_t i = 0; own != 0 && i < json_array_size(values); i++) {
+                text_view value = sim_view(json_array_get(values, i));
+                if (sim_has_digit(value) || !sim_is_plain_text(value)) {
+                    json_t *set = sim_member(sim_member(columns, column), spell(identity, name));
+                    sim_set_add(set, spell(wg_hash_bytes(value.ptr, value.len, 0), name));
+                }
+            }
+        }
+    }
+    return columns;
+}
+
+static bool mostly_differs(json_t *first, const json_t *second) {
+    size_t same = 0, different = 0;
+    const char *row, *hash;
+    json_t *values, *unused;
+    json_object_foreach(first, row, values) {
+        const json_t *others = json_object_get(second, row);
+        json_object_foreach(values, hash, unused) {
+            same += sim_set_has(others, hash);
+            different += others != NULL && !sim_set_has(others, hash);
+        }
+    }
+    return different > same;
+}
+
+void sim_find_generated(struct sim_table *table) {
+    json_t *first = collect(table, table->runs[0]), *second = collect(table, table->runs[1]), *rows;
+    const char *column;
+    table->generated = sim_must(json_copy(table->runs[0].table->generated));
+    json_object_foreach(first, column, rows) {
+        if (!sim_set_has(table->generated, column) && !sim_set_has(table->counters, column) &&
+            mostly_differs(rows, json_object_get(second, column))) {
+            json_object_set_new(table->generated, column, json_string(""));
+        }
+    }
+    json_decref(first);
+    json_decref(second);
+}

@@ -1,0 +1,213 @@
+/* Learns each table, applies the relations to it, and packs the result (model.h). */
+#include "sim/sinks/model/table.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+static const struct relation {
+    sim_relation *check;
+    enum sim_model_violation kind;
+    bool uses_unusual_values; /* otherwise a violation must occur in both usual runs */
+} relations[] = {
+    {sim_check_completeness, SIM_MODEL_INCOMPLETE, false},
+    {sim_check_counters, SIM_MODEL_INCOMPLETE, false},
+    {sim_check_swaps, SIM_MODEL_SWAPPED, false},
+    {sim_check_commands, SIM_MODEL_CHANGED_BY_COMMAND, false},
+    {sim_check_copies, SIM_MODEL_WRONG_COPY, true},
+    {sim_check_same_rows, SIM_MODEL_INCOMPLETE, true},
+};
+
+enum { DEFINITIONS = 3 }; /* in the sample log */
+
+struct learner {
+    const struct sim_model_input *input;
+    json_t *tables, *lines, *violations;
+    json_int_t checked, filled, listed, queues;
+    bool removes;
+};
+
+void sim_add_violation(json_t *found, const char *name, struct text *evidence) {
+    if (!sim_set_has(found, name)) {
+        json_object_set_new_nocheck(found, name, json_string(text_terminate(evidence)));
+    }
+    text_free(evidence);
+}
+
+/* --- declared filters ------------------------------------------------------------------------- */
+
+const char *sim_declared_field(const char *declared, const char *value_type) {
+    const char *dot = strchr(declared, '.');
+    if (dot == NULL || !isupper((unsigned char)declared[0])) {
+        return declared;
+    }
+    return text_is(text_between(declared, dot), value_type) ? dot + 1 : NULL;
+}
+
+/* Keys, positions, times and free texts are the values with large numbers. */
+static bool differs_between_repetitions(const struct sim_sample_record *record,
+                                        const char *declared) {
+    const char *field = sim_declared_field(declared, wg_value_type_name(record->record.value_type));
+    if (field == NULL) {
+        return false;
+    }
+    struct text nested = {0};
+    text_format(&nested, "value.%s", field);
+    const json_t *values = json_object_get(record->fields, text_terminate(&nested));
+    values = values != NULL ? values : json_object_get(record->fields, field);
+    text_free(&nested);
+    return strcmp(field, "partitionId") == 0 ||
+           sim_nth_number(sim_view(json_array_get(values, 0)), 0) >= SIM_FIRST_TEXT_NUMBER;
+}
+
+/* The row of an instance or an aggregate may stem from records of any type. */
+static bool may_affect(const char *declared, const struct sim_table *table) {
+    SIM_FOR_ROWS(row, table->runs[0].table) {
+        const struct sim_trace *trace = sim_row_identity(table->runs[0], row, table->identity);
+        uint8_t type = trace != NULL ? trace->record->record.value_type : WG_VT_PROCESS_INSTANCE;
+        if (type == WG_VT_PROCESS_INSTANCE ||
+            sim_declared_field(declared, wg_value_type_name(type)) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool selects_repetitions(const struct sim_model_input *input,
+                                const struct sim_table *table) {
+    const struct sim_sample *sample = input->first->sample;
+    for (size_t i = 0; i < input->selects_by_count; i++) {
+        size_t count = may_affect(input->selects_by[i], table) ? sample->count : 0;
+        for (size_t k = 0; k < count; k++) {
+            if (differs_between_repetitions(&sample->records[k], input->selects_by[i])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* --- relations -------------------------------------------------------------------------------- */
+
+static struct sim_table_run run_of(const struct sim_observation *seen, const char *name) {
+    static struct sim_seen_row no_row;
+    static const struct sim_seen_table empty = {.rows = &no_row};
+    const struct sim_seen_table *table = sim_observation_table(seen, name);
+    return (struct sim_table_run){seen, table != NULL ? table : &empty};
+}
+
+/* Returns whether it is violated. */
+static bool apply(struct learner *learner, const struct relation *relation,
+                  const struct sim_table *table) {
+    const struct sim_model_input *input = learner->input;
+    const char *table_name = table->runs[0].table->name, *name;
+    json_t *found = sim_must(json_object()), *again = sim_must(json_object()), *evidence;
+    if (!relation->uses_unusual_values) {
+        relation->check(table, table->runs[0], found);
+    } else if (input->unusual != NULL) {
+        relation->check(table, run_of(input->unusual, table_name), found);
+    }
+    if (!relation->uses_unusual_values && json_object_size(found) > 0) {
+        relation->check(table, table->runs[1], again);
+    }
+    json_object_foreach(found, name, evidence) {
+        if (relation->uses_unusual_values
+                ? !input->may_change(input->ctx,
+                                     name + strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_."))
+                : sim_set_has(again, name)) {
+            json_t *text = json_sprintf("%s: %s", table_name, json_string_value(evidence));
+            json_array_append_new(learner->violations,
+                                  json_pack("{siso}", "kind", relation->kind, "evidence", text));
+            break;
+        }
+    }
+    bool is_violated = name != NULL;
+    json_decref(found);
+    json_decref(again);
+    return is_violated;
+}
+
+/* Definitions are not repeated, and unacknowledged records need not be stored yet. */
+static bool has_repetitions(const struct sim_table *table) {
+    struct sim_table_run run = table->runs[0];
+    if (2 * __builtin_popcountll(run.seen->settled & table->runs[1].seen->settled) <=
+        SIM_SAMPLE_STEPS) {
+        return false;
+    }
+    SIM_FOR_ROWS(row, run.table) {
+        const struct sim_trace *trace = sim_row_trace(run, row, table->identity, 0);
+        if (trace != NULL && trace->record->instance != SIM_NO_INSTANCE) {
+            return true;
+        }
+    }
+    return json_object_size(table->counters) > 0;
+}
+
+static void check(struct learner *learner, const struct sim_table *table, bool may_omit) {
+    for (size_t i = 0; i < sizeof relations / sizeof relations[0]; i++) {
+        bool is_excused = relations[i].kind == SIM_MODEL_INCOMPLETE && may_omit;
+        if (!is_excused && apply(learner, &relations[i], table)) {
+            return;
+        }
+    }
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+static void add_table(struct learner *learner, const struct sim_table *table, bool is_checked) {
+    struct text line = {0};
+    sim_table_describe(table, is_checked, &line);
+    json_array_append_new(learner->lines, json_string(text_terminate(&line)));
+    json_object_set_new(learner->tables, table->runs[0].table->name,
+                        sim_table_pack(table, is_checked));
+    learner->checked += is_checked;
+    learner->filled += is_checked || (table->kind != SIM_TABLE_POSITIONS &&
+                                      table->runs[0].table->count > DEFINITIONS);
+    learner->listed += table->lists_records;
+    learner->queues += table->lists_records && table->is_queue;
+    learner->removes |= table->removes_rows;
+    text_free(&line);
+}
+
+static struct sim_table learn_table(const struct sim_model_input *input, const char *name) {
+    struct sim_table table = {.runs = {run_of(input->first, name), run_of(input->second, name)}};
+    sim_find_sources(&table);
+    sim_find_counters(&table);
+    sim_find_generated(&table);
+    sim_find_kind(&table);
+    sim_find_copies(&table);
+    return table;
+}
+
+/* The cap of a queue must not excuse what its archive has lost. */
+static void finish_table(struct learner *learner, struct sim_table *table,
+                         const struct sim_table *all) {
+    const struct sim_model_input *input = learner->input;
+    bool is_exempt = input->is_exempt(input->ctx, table->runs[0].table->name);
+    bool may_omit =
+        selects_repetitions(input, table) || sim_is_shard(table, all, input->first->count);
+    table->lists_records &= !sim_is_archived(table, all, input->first->count);
+    if (!is_exempt) {
+        check(learner, table, may_omit);
+    }
+    add_table(learner, table, !is_exempt && !may_omit && has_repetitions(table));
+    json_decref(table->generated);
+    json_decref(table->counters);
+    json_decref(table->copies);
+}
+
+json_t *sim_model_learn(const struct sim_model_input *input) {
+    struct learner learner = {
+        .input = input, .tables = json_object(), .lines = json_array(), .violations = json_array()};
+    struct sim_table *all = sim_must_zeros(input->first->count * sizeof *all);
+    for (size_t i = 0; i < input->first->count; i++) {
+        all[i] = learn_table(input, input->first->tables[i].name);
+    }
+    for (size_t i = 0; i < input->first->count; i++) {
+        finish_table(&learner, &all[i], all);
+    }
+    free(all);
+    return sim_must(json_pack("{so so so sI sI sb sb}", "tables", learner.tables, "lines",
+                              learner.lines, "violations", learner.violations, "checked",
+                              learner.checked, "filled", learner.filled, "removes", learner.removes,
+                              "queues", learner.listed > 0 && learner.queues == learner.listed));
+}

@@ -1,0 +1,60 @@
+/* The model of a sink: what its rows stand for, and whether they agree with the sample log
+ * (docs/reference/sink-model.md). It is JSON, so that the workers of a command can share it. */
+#ifndef SIM_MODEL_MODEL_H
+#define SIM_MODEL_MODEL_H
+
+#include "sim/sinks/model/observation.h"
+
+/* A number in a column, as for sim_nth_number. `column` is NULL if there is none. */
+struct sim_source {
+    const char *column;
+    size_t index;
+};
+
+enum sim_model_violation {
+    SIM_MODEL_INCOMPLETE,
+    SIM_MODEL_SWAPPED,
+    SIM_MODEL_CHANGED_BY_COMMAND,
+    SIM_MODEL_WRONG_COPY
+};
+
+struct sim_model_input {
+    /* With different clocks, sequences and orders of the partitions. */
+    const struct sim_observation *first, *second;
+    const struct sim_observation *unusual; /* of a sample with `is_unusual`; may be NULL */
+    char *const *selects_by;               /* the fields by which the exporter filters */
+    size_t selects_by_count;
+    bool (*may_change)(const void *ctx, const char *field);
+    bool (*is_exempt)(const void *ctx, const char *table); /* from all relations */
+    const void *ctx;
+};
+
+/* The result has these members:
+ *   tables      for sim_model_table
+ *   lines       the description for users, one for each table
+ *   violations  each with its `kind` and `evidence`
+ *   checked     the number of tables that were checked against the log
+ *   filled      the number of tables with more than definitions or the position
+ *   removes     whether some table loses its rows again
+ *   queues      whether records are listed, and only in queues */
+json_t *sim_model_learn(const struct sim_model_input *input);
+
+/* What a listing needs to know about a table. */
+struct sim_table_model {
+    bool is_known;
+    bool is_ignored; /* it holds only the exporter's position */
+    bool is_queue, is_capped, has_parts, has_batches, lists_records;
+    bool has_all_entities; /* of its kinds, each under its own key */
+    struct sim_source position, partition, key;
+    const json_t *left_out; /* a set of the columns that are not compared */
+};
+/* For the table of this row. `model` may be NULL. A table that the sample log has not reached is
+ * read like a known table of records with the same columns, if there is one. */
+struct sim_table_model sim_model_table(const json_t *model, const char *table,
+                                       const struct sim_db_cell *cells, size_t count);
+
+/* Whether `declared`, such as `VARIABLE.name` or `key`, applies to records of that type. Returns
+ * the field's name without the type, or NULL. */
+const char *sim_declared_field(const char *declared, const char *value_type);
+
+#endif

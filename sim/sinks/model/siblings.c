@@ -1,0 +1,60 @@
+/* What the other tables say about a table (table.h). */
+#include "sim/sinks/model/table.h"
+
+static bool has_identity(struct sim_table_run run, struct sim_source source,
+                         const struct sim_trace *trace) {
+    SIM_FOR_ROWS(row, run.table) {
+        const struct sim_trace *each;
+        for (size_t i = 0; (each = sim_row_trace(run, row, source, i)) != NULL; i++) {
+            if (each == trace) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool shares_repetitions(const struct sim_table *table, struct sim_table_run other) {
+    bool has_some = false;
+    SIM_FOR_ROWS(row, table->runs[0].table) {
+        const struct sim_trace *own = sim_row_trace(table->runs[0], row, table->identity, 0);
+        SIM_FOR_ROWS(other_row, other.table) {
+            const struct sim_trace *theirs = sim_row_trace(other, other_row, table->identity, 0);
+            if (own != NULL && own == theirs) {
+                return false;
+            }
+            has_some |=
+                own != NULL && theirs != NULL && own->record->original == theirs->record->original;
+        }
+    }
+    return has_some;
+}
+
+bool sim_is_shard(const struct sim_table *table, const struct sim_table *all, size_t count) {
+    for (const struct sim_table *other = all; other < all + count; other++) {
+        if (other->runs[0].table->layout == table->runs[0].table->layout &&
+            shares_repetitions(table, other->runs[0])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_all_of(const struct sim_table *archive, const struct sim_table *queue) {
+    SIM_FOR_ROWS(row, queue->runs[0].table) {
+        const struct sim_trace *trace = sim_row_trace(queue->runs[0], row, queue->position, 0);
+        if (!has_identity(archive->runs[0], archive->position, trace)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool sim_is_archived(const struct sim_table *table, const struct sim_table *all, size_t count) {
+    for (const struct sim_table *other = all; table->is_queue && other < all + count; other++) {
+        if (other->lists_records && !other->is_queue && has_all_of(other, table)) {
+            return true;
+        }
+    }
+    return false;
+}

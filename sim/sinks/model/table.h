@@ -1,0 +1,82 @@
+/* What two runs of the sample log show about one table. For this folder only. */
+#ifndef SIM_MODEL_TABLE_H
+#define SIM_MODEL_TABLE_H
+
+#include "sim/sinks/model/model.h"
+
+enum sim_table_kind { SIM_TABLE_OTHER, SIM_TABLE_RECORDS, SIM_TABLE_ENTITIES, SIM_TABLE_POSITIONS };
+
+/* One table in one run. */
+struct sim_table_run {
+    const struct sim_observation *seen;
+    const struct sim_seen_table *table;
+};
+
+struct sim_table {
+    struct sim_table_run runs[2];
+    enum sim_table_kind kind;
+    struct sim_source position, partition, key;
+    struct sim_source identity; /* `position` or `key`: what a row stands for */
+    bool lists_records;         /* each position that it has stands for a stored record */
+    bool has_parts;             /* several rows have the same identity */
+    bool has_batches;           /* a row has several identities */
+    bool is_queue;
+    bool removes_rows;
+    bool keeps_finished; /* for a while at least */
+    json_t *generated;   /* the reason for each such column */
+    json_t *counters;    /* a set of columns */
+    json_t *copies;      /* for each such column, the set of the fields that it may copy */
+};
+
+#define SIM_FOR_ROWS(row, of)                                                                      \
+    for (const struct sim_seen_row *row = (of)->rows; row != (of)->rows + (of)->count; row++)
+
+/* --- sources.c --- */
+
+/* What the value with that index leads back to, or NULL. */
+const struct sim_trace *sim_row_trace(struct sim_table_run run, const struct sim_seen_row *row,
+                                      struct sim_source source, size_t index);
+/* The same if the row has exactly one value there. */
+const struct sim_trace *sim_row_identity(struct sim_table_run run, const struct sim_seen_row *row,
+                                         struct sim_source source);
+/* How many different numbers the source has in the rows of those steps. */
+size_t sim_count_distinct(struct sim_table_run run, struct sim_source source, uint64_t steps);
+/* Sets `position`, `partition` and `key`. */
+void sim_find_sources(struct sim_table *table);
+
+/* --- kinds.c, generated.c, counters.c and copies.c: each sets its members of the table --- */
+
+void sim_find_kind(struct sim_table *table);
+/* It keeps a row for every entity of some kinds, whatever else happens in the instance. */
+bool sim_has_all_entities(const struct sim_table *table);
+void sim_find_generated(struct sim_table *table);
+void sim_find_counters(struct sim_table *table);
+void sim_find_copies(struct sim_table *table);
+/* Of the fields that the column may copy, the one to name; NULL if it is no copy. */
+const char *sim_copied_field(const struct sim_table *table, const char *column);
+/* The field after which the column is named, if it copies another one; otherwise NULL. */
+const char *sim_misnamed_after(const struct sim_table *table, const char *column);
+
+/* --- siblings.c --- */
+
+/* Another table with the same columns has other repetitions of its records. */
+bool sim_is_shard(const struct sim_table *table, const struct sim_table *all, size_t count);
+/* It is a queue, and another table keeps all of its records. */
+bool sim_is_archived(const struct sim_table *table, const struct sim_table *all, size_t count);
+
+/* --- The relations. Each adds its violations in that run to `found`: a sentence with the evidence,
+ * under a name that is the same in both runs. --- */
+
+typedef void sim_relation(const struct sim_table *table, struct sim_table_run run, json_t *found);
+sim_relation sim_check_completeness, sim_check_counters, sim_check_swaps, sim_check_commands;
+/* For the run with unusual values. The names are those of fields, or empty. */
+sim_relation sim_check_copies, sim_check_same_rows;
+/* Takes `evidence` over. */
+void sim_add_violation(json_t *found, const char *name, struct text *evidence);
+
+/* --- description.c and table_model.c --- */
+
+void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out);
+json_t *sim_table_pack(const struct sim_table *table, bool is_checked);
+
+#endif

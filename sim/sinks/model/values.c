@@ -1,0 +1,75 @@
+/* See values.h. */
+#include "sim/sinks/model/values.h"
+
+#include "exporters/common/dates.h"
+
+enum { TIME_AT = sizeof "2023-11-14" - 1, FRACTION_AT = sizeof "2023-11-14T22:13:20" - 1 };
+
+/* Servers print a space for the `T`, any number of decimals, and an offset without minutes. */
+static bool parse_date(const char *value, int64_t *ret_ms) {
+    if (strlen(value) < FRACTION_AT || value[4] != '-' || value[TIME_AT + 3] != ':') {
+        return false;
+    }
+    const char *fraction = value + FRACTION_AT + (value[FRACTION_AT] == '.');
+    size_t digits = strspn(fraction, "0123456789");
+    int used = digits < 3 ? (int)digits : 3;
+    const char *zone = fraction + digits;
+    struct text iso = {0};
+    text_format(&iso, "%.*sT%.8s.%.*s%.*s%s%s", TIME_AT, value, value + TIME_AT + 1, used, fraction,
+                3 - used, "000", *zone == '\0' ? "Z" : zone, strlen(zone) == 3 ? ":00" : "");
+    bool is_date = date_parse(text_all(&iso), ret_ms);
+    text_free(&iso);
+    return is_date;
+}
+
+static json_t *unescaped(const struct sim_leaf *leaf) {
+    json_t *string = NULL;
+    if (leaf->is_nested && memchr(leaf->value.ptr, '\\', leaf->value.len) != NULL) {
+        struct text quoted = {0};
+        text_format(&quoted, "\"%.*s\"", TEXT_ARG(leaf->value));
+        string = json_loadb(quoted.ptr, quoted.len, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+        text_free(&quoted);
+    }
+    return string != NULL ? string
+                          : sim_must(json_stringn_nocheck(leaf->value.ptr, leaf->value.len));
+}
+
+/* A variable's value is JSON, which may be written again with other escapes. Takes `value` over. */
+static json_t *normalised(json_t *value) {
+    const char *text = json_string_value(value);
+    bool has_escapes = text[0] == '"' && strchr(text, '\\') != NULL;
+    json_t *parsed = has_escapes ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
+    if (parsed != NULL) {
+        json_decref(value);
+        value = sim_must(json_sprintf("\"%s\"", json_string_value(parsed)));
+        json_decref(parsed);
+    }
+    return value;
+}
+
+void sim_values_add(void *values, const struct sim_leaf *leaf) {
+    if (json_object_get(values, leaf->column) == NULL) {
+        json_object_set_new(values, leaf->column, json_array());
+    }
+    if (leaf->value.ptr == NULL) {
+        return;
+    }
+    json_t *value = normalised(unescaped(leaf));
+    int64_t ms;
+    if (parse_date(json_string_value(value), &ms)) {
+        json_decref(value);
+        value = json_sprintf("%lld", (long long)ms);
+    }
+    json_array_append_new(json_object_get(values, leaf->column), value);
+}
+
+json_t *sim_member(json_t *object, const char *name) {
+    if (json_object_get(object, name) == NULL) {
+        json_object_set_new_nocheck(object, name, json_object());
+    }
+    return sim_must(json_object_get(object, name));
+}
+
+void sim_set_add(json_t *set, const char *name) {
+    json_object_set_new_nocheck(set, name, json_true());
+}

@@ -1,0 +1,25 @@
+/* Rows and records in the form in which the model compares them: an object with an array of strings
+ * for each column. A null adds no string. Dates are epoch milliseconds. */
+#ifndef SIM_MODEL_VALUES_H
+#define SIM_MODEL_VALUES_H
+
+#include "sim/sinks/model/leaves.h"
+
+#include <jansson.h>
+
+/* A sim_leaf_visitor that adds to such an object. */
+void sim_values_add(void *values, const struct sim_leaf *leaf);
+
+static inline text_view sim_view(const json_t *string) {
+    return (text_view){json_string_value(string), json_string_length(string)};
+}
+
+/* The member with that name, which is first added as an empty object if it is missing. */
+json_t *sim_member(json_t *object, const char *name);
+/* For objects that serve as sets. */
+void sim_set_add(json_t *set, const char *name);
+static inline bool sim_set_has(const json_t *set, const char *name) {
+    return json_object_get(set, name) != NULL;
+}
+
+#endif

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""The model of a sink: each relation finds its defect, and passes the correct designs beside it."""
+
+import html
+import json
+import shlex
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "tcp"))
+from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
+
+case = harness.case
+LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
+LINE = (
+    "jobs: one row for each JOB key; key <- key; process_instance_key <- value.processInstanceKey; "
+    "element_instance_key <- value.elementInstanceKey; worker <- value.worker; "
+    "assignee always null; trace generated. Checked against the log"
+)
+
+
+def exporter(sink=None, schema="SELECT", program="projection.py", **args):
+    server, name = sink_servers.postgres(), next(NAMES)
+    server.query(f"CREATE DATABASE {name}")
+    server.query(schema, "-d", name)
+    return {
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(HERE / program)],
+        "args": {"url": "${sink.url}", "replays": False, **args},
+        "sink": {"database": f"postgresql://postgres@{server.address}/{name}", **(sink or {})},
+    }
+
+
+def run(mine, **keys):
+    return Run(mine, options=["--repeat", 0], **keys)
+
+
+def violates(done, reason, evidence):
+    first = done.finds("sink-state").violations[0]
+    assert first["reason"] == reason and evidence in first["message"], first
+    return done
+
+
+def card(mine, only, *options):
+    out = harness.new_folder() / "out"
+    words = ["plugin", "test", scenario(mine), "--only", only, "--out", out, *options]
+    return harness.execute(harness.WAGGLE, *words), out
+
+
+@case
+def a_correct_projection_passes_all_relations():
+    done = run(exporter(), contract="sampleLog", **LONG).passes()
+    assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
+
+
+@case
+def the_card_shows_the_model_in_every_format():
+    xml = harness.new_folder() / "card.xml"
+    done, out = card(exporter(), "steady", "--junit", xml)
+    assert LINE in done.stdout, done
+    for path in (out / "card.html", xml):
+        assert LINE in html.unescape(path.read_text()), path
+    done, _ = card(exporter(), "steady", "--format", "json")
+    assert LINE in json.loads(done.stdout)["sink_model"], done
+
+
+@case
+def dropped_entities_fail_unless_the_filter_is_declared():
+    violates(run(exporter(defect="drops-by-key")), "incomplete", "has no row for JOB").replays()
+    done = run(exporter({"selectsBy": ["JOB.key"]}, defect="drops-by-key"), **LONG).passes()
+    assert "Checked only against a reference run" in done.result["sink_model"], done.result
+
+
+@case
+def entities_are_also_required_in_the_log_of_the_run():
+    violates(run(exporter(defect="drops-later"), **LONG), "incomplete", "which is older")
+    run(exporter(design="keeps-25"), **LONG).passes()
+
+
+@case
+def positions_that_are_compared_as_text_lose_rows():
+    violates(run(exporter(defect="compares-text")), "incomplete", "has no row for JOB")
+
+
+@case
+def only_the_partitions_of_the_cluster_must_be_stored():
+    run(exporter(partitions=1)).passes()
+    done = run(exporter(partitions=3), contract="sampleLog").passes()
+    assert "all of partition 4" in str(done.result["not_checked"]), done.result
+    two = {"brokers": 1, "replicationFactor": 1, "partitions": 2}
+    violates(run(exporter(partitions=1), cluster=two, **LONG), "incomplete", "of partition 2")
+
+
+@case
+def a_filter_for_the_users_process_gets_a_model():
+    own = {
+        "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
+        "workload": [{"process": "order", "rate": "2/s", "until": "4s"}],
+    }
+    assert LINE in run(exporter(process="order"), **own).passes().result["sink_model"]
+
+
+@case
+def a_cap_above_the_size_of_the_sample_is_no_loss():
+    redis = {"database": f"redis://{sink_servers.redis().address}"}
+    for sink, rule in ((redis, "capped queue"), (None, "which it removes again")):
+        done = run(exporter(sink, program="to_database.py", cap=1000), **LONG).passes()
+        assert rule in str(done.result["not_checked"]), done.result["not_checked"]
+
+
+@case
+def swapped_columns_fail():
+    done = run(exporter(defect="swaps-columns"))
+    violates(done, "swapped-columns", "`process_instance_key` holds value.elementInstanceKey")
+
+
+@case
+def a_rejected_command_may_not_change_an_entity():
+    violates(run(exporter(defect="applies-commands")), "changed-by-command", "`state` from `done`")
+
+
+@case
+def a_copy_stays_a_copy_unless_the_change_is_declared():
+    done = run(exporter(defect="wrong-charset"), contract="sampleLog")
+    violates(done, "wrong-copy", "`worker` copies value.worker")
+    declared = {"contentIgnore": [r"^value\.worker"]}
+    run(exporter(declared, defect="wrong-charset"), contract="sampleLog").passes()
+
+
+@case
+def open_entities_are_compared_after_prefixes():
+    done, _ = card(exporter(design="open-only"), "batch-ends")
+    assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
+    done, _ = card(exporter(design="open-only", defect="deletes-last"), "batch-ends")
+    assert done.returncode == 1 and "where its batches end" in done.stdout, done
+
+
+@case
+def users_choose_the_tables_that_keep_their_rows():
+    schema = "CREATE TABLE large AS SELECT generate_series(1, 20000);CREATE TABLE small AS SELECT 1"
+    out, client = harness.new_folder() / "counts", sink_servers.postgres().client
+    query = shlex.join([*client, "SELECT count(*), (SELECT count(*) FROM small) FROM large"])
+    clear = {"clear": f"{query} -d ${{sink.database}} > {shlex.quote(str(out))}"}
+    for keys, counts, note in (
+        ({}, ["0", "1"], "large is large, so it starts empty"),
+        ({"keepTables": ["large"], "emptyTables": ["small"]}, ["20000", "0"], "copying the large"),
+    ):
+        done = run(exporter(clear | keys, schema)).passes()
+        assert note in done.errors and out.read_text().split() == counts, (done, out.read_text())
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+"""A table of jobs in PostgreSQL. `defect` names a mistake, and `design` a correct variation."""
+
+import to_database
+from to_database import quote
+
+to_database.SCHEMA = """
+SELECT pg_advisory_xact_lock(1);
+CREATE TABLE IF NOT EXISTS exporter_position (partition_id int PRIMARY KEY, position bigint);
+CREATE TABLE IF NOT EXISTS jobs (key bigint PRIMARY KEY, process_instance_key bigint,
+    element_instance_key bigint, state text, worker text, assignee text, trace text)"""
+STATES = {"CREATE": "open", "COMPLE": "done", "CANCEL": "gone", "FAIL": "failed"}
+STATES |= {"FAILED": "failed", "RETRIE": "open"}
+
+
+class Jobs(to_database.Postgres):
+    highest = ""
+
+    def omits(self, record):
+        defect = self.args.get("defect")
+        return (
+            record["valueType"] != "JOB"
+            or record["intent"][:6] not in STATES
+            or (record["recordType"] != "EVENT" and defect != "applies-commands")
+            or (defect == "drops-by-key" and record["key"] % 3 == 0)
+            or (defect == "drops-later" and 200 < record["key"] % 2**51 < 300)
+            or (defect == "compares-text" and str(record["position"]) < self.highest)
+            or self.args.get("process") not in (None, record["value"]["bpmnProcessId"])
+        )
+
+    def statement(self, record):
+        if self.omits(record):
+            return ""
+        self.highest = str(record["position"])
+        job, state, defect = record["value"], STATES[record["intent"][:6]], self.args.get("defect")
+        if self.args.get("design") == "open-only" and state != "open":
+            return f"DELETE FROM jobs WHERE key = {record['key']}"
+        keys = [job["processInstanceKey"], job["elementInstanceKey"]]
+        first, second = keys[::-1] if defect == "swaps-columns" else keys
+        worker = job["worker"].encode().decode("latin-1" if defect == "wrong-charset" else "utf-8")
+        return (
+            f"INSERT INTO jobs VALUES ({record['key']}, {first}, {second}, '{state}', "
+            f"{quote(worker)}, NULL, md5(random()::text)) "
+            "ON CONFLICT (key) DO UPDATE SET state = excluded.state, worker = excluded.worker"
+        )
+
+    def store(self, records, partition, position):
+        if partition > self.args.get("partitions", partition):
+            return
+        if self.args.get("defect") == "deletes-last":
+            records = sorted(records, key=lambda each: self.statement(each).startswith("DELETE"))
+        if self.args.get("defect") == "forgets-new-jobs" and self.args.pop("has_failed", False):
+            records = [each for each in records if each["intent"] != "CREATED"]
+        super().store(records, partition, position)
+        if self.args.get("design") == "keeps-25":
+            newest = "SELECT key FROM jobs ORDER BY key DESC LIMIT 25"
+            self.query(f"DELETE FROM jobs WHERE key NOT IN ({newest})")
+
+    def close(self):
+        self.args["has_failed"] = True
+        super().close()
+
+
+class Exporter(to_database.Exporter):
+    has_job = False
+
+    def flush(self):
+        self.has_job |= any(each["valueType"] == "JOB" for each in self.pending.values())
+        if self.has_job or self.args.get("defect") != "needs-a-job":
+            super().flush()
+
+
+if __name__ == "__main__":
+    to_database.BATCH = 1000
+    to_database.Postgres, to_database.Exporter = Jobs, Exporter  # type: ignore
+    to_database.main()

@@ -13,6 +13,7 @@ enum sim_cell_flag {
 };
 
 /* A column of a row, a top-level field of a document, or a part of a message. */
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): only one row exists at a time */
 struct sim_db_cell {
     const char *name;
     text_view value; /* as text; nested values as JSON; `ptr` is NULL for a null */

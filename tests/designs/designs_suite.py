@@ -20,7 +20,8 @@ def card(name, *options, drop_every=0):
 
 def passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))
-    expect_passes(results, ["steady", "sample-log", "sink-down", "kill"], NEED_RECORDS)
+    skips = [*NEED_RECORDS, "long-outage"] if name in NEED_VARIABLES else NEED_RECORDS
+    expect_passes(results, ["steady", "sample-log", "sink-down", "kill"], skips)
 
 
 def fails_if_it_drops_records(name):

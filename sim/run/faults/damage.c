@@ -10,10 +10,34 @@ static uint32_t slot_of(const struct sim_broker *broker, wg_partition_id partiti
     return broker->partition_slot[partition];
 }
 
+static uint64_t bit_of(wg_partition_id partition) {
+    return partition <= 64 ? UINT64_C(1) << (partition - 1) : 0;
+}
+
+static bool is_damaged(const struct sim_broker *broker, wg_partition_id partition) {
+    return broker->damaged && (broker->undamaged & bit_of(partition)) == 0;
+}
+
+static void note_file(void *has_files, const char *path, uint64_t size) {
+    (void)path;
+    (void)size;
+    *(bool *)has_files = true;
+}
+
+void sim_broker_note_absent_replicas(struct sim_broker *broker) {
+    for (wg_partition_id p = 1; broker->damaged && p <= broker->cluster->partition_count; p++) {
+        char prefix[32];
+        bool has_files = false;
+        snprintf(prefix, sizeof prefix, "partitions/%u/", p);
+        sim_disk_durable_list(broker->disk, prefix, note_file, &has_files);
+        broker->undamaged |= has_files ? 0 : bit_of(p);
+    }
+}
+
 /* What inspect shows of a replica in the middle of a job may not be on its disk yet. */
 static bool holds(struct sim_broker *broker, wg_partition_id partition,
                   const struct wg_partition_view *view, wg_index index) {
-    return !broker->damaged && view->commit_index >= index &&
+    return !is_damaged(broker, partition) && view->commit_index >= index &&
            !sim_broker_actor(broker, partition, WG_ACTOR_RAFT)->busy;
 }
 
@@ -122,17 +146,24 @@ static void wipe(struct sim_broker *broker, const struct sim_active_fault *fault
     }
 }
 
+static void note_damage(struct sim_broker *broker, uint64_t changes) {
+    if (changes > 0) {
+        broker->damaged = true;
+        broker->undamaged = 0;
+    }
+}
+
 static void rot(struct sim_broker *broker, const struct sim_active_fault *fault) {
     const uint64_t *params = fault->action.params;
     bool flushed = params[1] == 0;
-    broker->damaged |= sim_disk_rot(broker->disk, (enum sim_disk_files)params[0], flushed,
-                                    (uint32_t)params[2], broker->cluster->now) > 0;
+    note_damage(broker, sim_disk_rot(broker->disk, (enum sim_disk_files)params[0], flushed,
+                                     (uint32_t)params[2], broker->cluster->now));
 }
 
 static void misdirect(struct sim_broker *broker, const struct sim_active_fault *fault) {
     const uint64_t *params = fault->action.params;
-    broker->damaged |= sim_disk_misdirect(broker->disk, (enum sim_disk_files)params[0],
-                                          (uint32_t)params[1], broker->cluster->now) > 0;
+    note_damage(broker, sim_disk_misdirect(broker->disk, (enum sim_disk_files)params[0],
+                                           (uint32_t)params[1], broker->cluster->now));
 }
 
 static bool kills(const struct sim_active_fault *fault) {

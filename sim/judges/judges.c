@@ -351,11 +351,11 @@ static void reset_state(struct sim_judges *b, enum judge_rule_number rule, uint3
     memset(judge_state(b, rule, i), 0, judge_rules[rule]->bytes);
 }
 
-void judge_forget_replica(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+struct judge_mirror judge_forget_replica(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     uint32_t replica = judge_replica_number(b, node, p);
     judge_tell_removed(b, node, p);
     judge_replica_wiped(b, node, p);
-    judge_mirror_free(&b->mirrors[replica]);
+    struct judge_mirror log = b->mirrors[replica];
     judge_mirror_init(&b->mirrors[replica]);
     b->lives[replica] = (struct judge_replica_life){.changed_at = b->now};
     b->exporting[replica].phase = WG_EXPORTING;
@@ -368,6 +368,7 @@ void judge_forget_replica(struct sim_judges *b, wg_node_id node, wg_partition_id
         }
     }
     judge_tell_recount(b, p);
+    return log;
 }
 
 void sim_judges_free(struct sim_judges *judges) {

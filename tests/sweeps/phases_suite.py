@@ -83,6 +83,17 @@ steps: [{{ at: 2s, do: pauseProcessing }}, {{ at: 2s, do: pauseExporting }}]""")
         self.assertEqual(times(timeline, phase="liveness"), [])
         self.assertIn("left no stable core", str(self.runs("o")[0]["not_checked"]))
 
+    def test_a_change_that_a_killed_coordinator_had_stored_ends_it_unchecked(self):
+        body = """heal: coreFirst
+verify: brief
+cluster: { partitions: 1 }
+steps: [{ at: 2s, do: request, request: POST /cluster/brokers, body: "[0,1,3]" }]
+faults:
+  - { at: 2002ms, fault: broker.kill, target: { broker: 0 }, for: 1m }
+  - { at: 2500ms, fault: broker.kill, target: { broker: 1 }, for: 1m }"""
+        self.timelines(body, 8)
+        self.assertIn("began after the stable core was chosen", str(self.runs("o")))
+
     def test_a_slow_exporter_gets_the_time_for_its_backlog(self):
         exporter = "{ id: slow, type: recorder, sink: { latency: 15ms } }"
         load = "{ process: one-task, rate: 100/s, until: 12s, trickle: 4s }"

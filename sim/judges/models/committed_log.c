@@ -395,14 +395,18 @@ static void adopt(struct sim_judges *b, wg_node_id node, wg_partition_id p, wg_i
 
 enum held { HELD, HELD_BUT_OWN_SYNC, NOT_HELD };
 
+static inline bool is_durable_in(const struct judge_mirror *mirror, wg_index index,
+                                 const struct judge_mirror_frame *claimed) {
+    const struct judge_mirror_frame *frame = judge_mirror_at(mirror, index);
+    bool sound = mirror->damaged == 0 || mirror->damaged > index;
+    return frame != NULL && sound && mirror->durable >= index && frame->term == claimed->term &&
+           frame->checksum == claimed->checksum;
+}
+
 /* Whether that replica has the claimer's entry `index` durable. */
 static bool has_durable(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                         wg_index index, const struct judge_mirror_frame *claimed) {
-    const struct judge_mirror *mirror = judge_mirror(b, node, p);
-    const struct judge_mirror_frame *frame = judge_mirror_at(mirror, index);
-    bool sound = mirror->damaged == 0 || mirror->damaged > index;
-    if (frame != NULL && sound && mirror->durable >= index && frame->term == claimed->term &&
-        frame->checksum == claimed->checksum) {
+    if (is_durable_in(judge_mirror(b, node, p), index, claimed)) {
         return true;
     }
     const struct judge_replica *replica = judge_replica(b, node, p);
@@ -410,12 +414,13 @@ static bool has_durable(const struct sim_judges *b, wg_node_id node, wg_partitio
 }
 
 /* A leader that has missed a forced change can still receive the acknowledgement of a replica that
- * has since been deleted. replication-protocol checks that acknowledgement, and membership-change
- * that the survivors keep the entry. */
+ * has since been deleted. membership-change checks that the survivors keep the entry. */
 __attribute__((noinline))
-static bool was_forced_out(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    return judge_membership(b, p)->current.is_forced &&
-           judge_replica_membership(b, node, p)->is_removed;
+static bool had_until_forced_out(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
+                                 wg_index index, const struct judge_mirror_frame *claimed) {
+    const struct judge_replica_membership *replica = judge_replica_membership(b, node, p);
+    return judge_membership(b, p)->current.is_forced && replica->is_removed &&
+           is_durable_in(replica->deleted_log, index, claimed);
 }
 
 static enum held examine(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
@@ -426,7 +431,8 @@ static enum held examine(const struct sim_judges *b, wg_node_id node, wg_partiti
     for (uint32_t i = 0; i < members->member_count && claimed != NULL; i++) {
         bool has = members->members[i] < b->setup->brokers &&
                    (has_durable(b, members->members[i], p, index, claimed) ||
-                    (judge_members_change(b) && was_forced_out(b, members->members[i], p)));
+                    (judge_members_change(b) &&
+                     had_until_forced_out(b, members->members[i], p, index, claimed)));
         holders |= (uint32_t)has << i;
     }
     *ret_holders = holders;

@@ -66,9 +66,19 @@ void judge_membership_init(struct sim_judges *b) {
     }
 }
 
+static void free_deleted_log(const struct judge_replica_membership *replica) {
+    if (replica->deleted_log != NULL) {
+        judge_mirror_free(replica->deleted_log);
+        free(replica->deleted_log);
+    }
+}
+
 void judge_membership_free(struct sim_judges *b) {
     for (wg_partition_id p = 1; judge_members_change(b) && p <= b->partition_count; p++) {
         judge_deque_free(&judge_membership(b, p)->entries);
+        for (wg_node_id node = 0; node < b->broker_count; node++) {
+            free_deleted_log(judge_replica_membership(b, node, p));
+        }
     }
     free(b->membership.seats);
     free(b->membership.replicas);
@@ -281,9 +291,19 @@ void judge_membership_claim(struct sim_judges *b, wg_node_id node, const struct 
         return;
     }
     struct judge_replica_membership *replica = judge_replica_membership(b, node, claim->partition);
-    *replica = (struct judge_replica_membership){
-        .opened_at = replica->opened_at, .has_left = replica->has_left, .is_removed = true};
-    judge_forget_replica(b, node, claim->partition);
+    bool is_repeated = replica->is_removed; /* after a restart during the deletion */
+    *replica = (struct judge_replica_membership){.opened_at = replica->opened_at,
+                                                 .has_left = replica->has_left,
+                                                 .is_removed = true,
+                                                 .deleted_log = replica->deleted_log};
+    struct judge_mirror log = judge_forget_replica(b, node, claim->partition);
+    if (is_repeated) {
+        judge_mirror_free(&log);
+        return;
+    }
+    free_deleted_log(replica);
+    replica->deleted_log = sim_must_alloc(sizeof log);
+    *replica->deleted_log = log;
 }
 
 void judge_membership_end(struct sim_judges *b, const struct sim_fact *fact) {

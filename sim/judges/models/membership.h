@@ -1,7 +1,8 @@
 /* The members of each partition, as observed in the logs and in raft.meta. judge_members has those
  * of the last committed configuration, or of a forced one that has replaced it.
  *
- * Memory: a byte per replica. If members can change, 350 more, and 170 per configuration entry. */
+ * Memory: a byte per replica. If members can change, 350 more, and 170 per configuration entry.
+ * A removed replica keeps the mirror of its log. */
 #ifndef SIM_JUDGES_MODELS_MEMBERSHIP_H
 #define SIM_JUDGES_MODELS_MEMBERSHIP_H
 
@@ -9,6 +10,7 @@
 #include "sim/base/grow.h"
 #include "sim/base/quorum.h"
 #include "sim/judges/configuration.h"
+#include "sim/judges/models/disk_mirror.h"
 
 struct judge_entry;
 struct sim_judges;
@@ -25,6 +27,7 @@ struct judge_replica_membership {
     bool has_left;   /* by a committed or forced configuration */
     bool is_open;    /* in the broker's current process */
     bool is_removed; /* and not opened again */
+    struct judge_mirror *deleted_log; /* as it was at the last removal; NULL = none */
 };
 
 struct judge_partition_membership {

@@ -87,8 +87,9 @@ struct sim_judges {
 /* The cluster was restored: nothing is known of the log, and nothing of brokers but what is so
  * outside of them. */
 void judge_models_go_back(struct sim_judges *b);
-/* The replica is being deleted: if the broker gets one again, that starts from nothing. */
-void judge_forget_replica(struct sim_judges *b, wg_node_id node, wg_partition_id p);
+/* The replica is being deleted: if the broker gets one again, that starts from nothing.
+ * Returns the mirror of its log, which the caller frees. */
+struct judge_mirror judge_forget_replica(struct sim_judges *b, wg_node_id node, wg_partition_id p);
 
 /* --- who is who ------------------------------------------------------------------------------ */
 

@@ -177,6 +177,25 @@ static void only_an_unsafe_forced_loss_blames_the_configuration(void **state) {
     }
 }
 
+static void a_deleted_replica_counts_only_for_entries_that_it_had_synced(void **state) {
+    (void)state;
+    for (int has_synced = 0; has_synced < 2; has_synced++) {
+        struct world *w = changeable();
+        struct world_frame frame = world_frame(w, 1, NULL, 0);
+        world_write(w, 0, &frame);
+        world_sync(w, 0);
+        world_write(w, 2, &frame);
+        if (has_synced) {
+            world_sync(w, 2);
+        }
+        store(w, 1, "VV-", 2);
+        world_claim(w, 2, WG_CLAIM_REPLICA, WG_REPLICA_REMOVE, 0, 0, 0);
+        world_claim(w, 0, WG_CLAIM_COMMIT, frame.index, 1, 1, 0);
+        assert_int_equal(world_count(w, "committed-durable"), !has_synced);
+        world_free(w);
+    }
+}
+
 static void a_leader_on_each_side_is_a_fork(void **state) {
     (void)state;
     struct world *w = changeable();
@@ -216,6 +235,7 @@ int main(void) {
         cmocka_unit_test(a_joint_commit_needs_both_majorities),
         cmocka_unit_test(a_completed_change_must_have_its_result),
         cmocka_unit_test(only_an_unsafe_forced_loss_blames_the_configuration),
+        cmocka_unit_test(a_deleted_replica_counts_only_for_entries_that_it_had_synced),
         cmocka_unit_test(a_leader_on_each_side_is_a_fork),
         cmocka_unit_test(a_removed_replica_does_nothing_and_a_voter_is_not_removed),
     };

@@ -251,6 +251,25 @@ static void a_leader_installs_its_services(void **state) {
     }
 }
 
+static void only_a_broker_without_the_topology_may_wait_for_others(void **state) {
+    (void)state;
+    for (int is_wiped = 0; is_wiped < 2; is_wiped++) {
+        struct world *w = followers();
+        w->setup.observed = &w->partition;
+        judge_membership_restored(w->judges);
+        world_claim(w, 0, WG_CLAIM_REPLICA, WG_REPLICA_OPEN, 3, 3, 0);
+        for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
+            world_end(w, node, SIM_END_KILL);
+        }
+        if (is_wiped) {
+            world_fact(w, SIM_FACT_DISK_WIPED, 0, 0, 0, 0, 0);
+        }
+        world_start(w, 0);
+        wait_seconds(w, 15);
+        expect(w, "role-transition", is_wiped ? NULL : "not-running");
+    }
+}
+
 static void a_follower_learns_the_commit_index(void **state) {
     (void)state;
     for (int learns = 0; learns < 2; learns++) {
@@ -468,6 +487,7 @@ int main(void) {
         cmocka_unit_test(a_follower_waits_for_higher_priorities),
         cmocka_unit_test(a_connected_majority_elects_a_leader),
         cmocka_unit_test(a_leader_installs_its_services),
+        cmocka_unit_test(only_a_broker_without_the_topology_may_wait_for_others),
         cmocka_unit_test(a_follower_learns_the_commit_index),
         cmocka_unit_test(a_corrupted_entry_may_go_unless_it_was_acknowledged),
         cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),

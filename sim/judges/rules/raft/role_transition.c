@@ -66,14 +66,23 @@ static struct unfinished find_unfinished(const struct sim_judges *b, wg_node_id 
                : (struct unfinished){"director-not-opened", "has not opened its exporter director"};
 }
 
+/* A broker opens no replica before it has read the topology. It depends on the other brokers only
+ * if it has lost that file, or has yet to store one that lists the replica. */
+static struct judge_disturbance find_disturbance(const struct sim_judges *b, wg_node_id node,
+                                                 wg_partition_id p) {
+    if (!judge_members_change(b) || judge_replica_membership(b, node, p)->is_open) {
+        return judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS);
+    }
+    uint64_t local = JUDGE_SLOWNESS | JUDGE_DISK_CALLS;
+    if (judge_replica_membership(b, node, p)->opened_at != 0 && !judge_has_lost_data(b, node)) {
+        return judge_disturbed(b, judge_at_broker(node), local);
+    }
+    return judge_disturbed(b, judge_at_cluster(), local | SIM_BY(SETTINGS_MESSAGE) | SIM_BY(DOWN));
+}
+
 /* NULL = nothing delays it now. */
 static const char *find_delay(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
-    /* A broker opens no replica before it has read the topology, or got it from the others. */
-    bool needs_topology = judge_members_change(b) && !judge_replica_membership(b, node, p)->is_open;
-    uint64_t of_topology = JUDGE_DISK_CALLS | SIM_BY(SETTINGS_MESSAGE) | SIM_BY(DOWN);
-    struct judge_disturbance slow =
-        judge_disturbed(b, needs_topology ? judge_at_cluster() : judge_at_replica(node, p),
-                        JUDGE_SLOWNESS | (needs_topology ? of_topology : 0));
+    struct judge_disturbance slow = find_disturbance(b, node, p);
     if (slow.until >= b->now - WG_SECOND) {
         return judge_cause_text(slow.cause);
     }

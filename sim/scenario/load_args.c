@@ -76,6 +76,20 @@ static bool is_word(const char *text, const char *a, const char *b, const char *
     return strcmp(text, a) == 0 || strcmp(text, b) == 0 || strcmp(text, c) == 0;
 }
 
+/* In JSON's spelling; NULL if the plain scalar is neither null nor a boolean. */
+static const char *keyword_of(const struct sim_yaml_node *node) {
+    return node->len == 0 || is_word(node->text, "null", "Null", "NULL") ? "null"
+           : is_word(node->text, "true", "True", "TRUE")                 ? "true"
+           : is_word(node->text, "false", "False", "FALSE")              ? "false"
+                                                                         : NULL;
+}
+
+bool sim_arg_is_literal(const struct sim_yaml_node *node) {
+    bool whole = false;
+    return node->plain && node->text != NULL &&
+           (keyword_of(node) != NULL || is_number(node->text, &whole));
+}
+
 static bool is_not_finite(const char *text) {
     text += *text == '-' || *text == '+' ? 1 : 0;
     return is_word(text, ".inf", ".Inf", ".INF") || is_word(text, ".nan", ".NaN", ".NAN");
@@ -98,12 +112,9 @@ static void append_plain(struct sim_loader *loader, const struct sim_yaml_node *
     if (!check_ambiguous(loader, node)) {
         return;
     }
-    if (node->len == 0 || is_word(node->text, "null", "Null", "NULL")) {
-        text_add(json, "null");
-    } else if (is_word(node->text, "true", "True", "TRUE")) {
-        text_add(json, "true");
-    } else if (is_word(node->text, "false", "False", "FALSE")) {
-        text_add(json, "false");
+    const char *keyword = keyword_of(node);
+    if (keyword != NULL) {
+        text_add(json, keyword);
     } else if (is_not_finite(node->text)) {
         sim_load_error(loader, node, SIM_WG_JSON, "`%.20s` cannot be written as JSON",
                        node->text);

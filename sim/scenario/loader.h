@@ -132,6 +132,8 @@ SIM_READER(sim_read_nothing);
 
 /* A mapping to a JSON object without white space, keys in the order of the file (char *). */
 SIM_READER(sim_read_args);
+/* A number, a boolean or null, which differs from the same text in quotes. */
+bool sim_arg_is_literal(const struct sim_yaml_node *node);
 SIM_READER(sim_read_cluster);
 SIM_READER(sim_read_processes);
 /* load_bpmn.c: reads and compiles the file that `process` names. */

@@ -6,7 +6,6 @@
 #include "sim/scenario/loader.h"
 #include "sim/scenario/writer.h"
 
-#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -88,21 +87,12 @@ static node *with(struct sim_yaml_tree *tree, const node *mapping, const char *k
     return copy;
 }
 
-/* A number, a boolean or null, which differs from the same text in quotes. */
-static bool is_literal(const node *any) {
-    json_t *value =
-        any->plain && any->text != NULL ? json_loads(any->text, JSON_DECODE_ANY, NULL) : NULL;
-    bool is_json = value != NULL;
-    json_decref(value);
-    return is_json;
-}
-
 static bool is_equal(const node *a, const node *b) {
     if (a == b || a == NULL || b == NULL) {
         return a == b;
     }
     bool is_same = a->kind == b->kind && a->item_count == b->item_count &&
-                   is_literal(a) == is_literal(b) &&
+                   sim_arg_is_literal(a) == sim_arg_is_literal(b) &&
                    (a->text == NULL || b->text == NULL || strcmp(a->text, b->text) == 0);
     for (uint32_t i = 0; is_same && i < a->item_count; i++) {
         is_same = is_equal(a->items[i], b->items[i]);

@@ -37,12 +37,19 @@ static void add_exporter_file(void *hash, const char *path) {
     *(uint64_t *)hash = add_file(*(uint64_t *)hash, path);
 }
 
-/* The hash is stored, so it must not allow guessing a password. */
+/* The hash is stored, so it must not allow guessing a password or its length. */
 static uint64_t hash_of_options(const struct sim_scenario *scenario) {
     const char *overlay = sim_overlay_attached_to(scenario->path);
-    char *masked = sim_must_copy(overlay == NULL ? "" : overlay);
+    const char *options = overlay == NULL ? "" : overlay;
+    char *masked = sim_must_copy(options);
     sim_secrets_mask_text(scenario->secrets, masked);
-    uint64_t hash = add(EMPTY, masked, strlen(masked));
+    uint64_t hash = EMPTY;
+    bool was_masked = false;
+    for (size_t i = 0; masked[i] != '\0'; i++) {
+        bool is_masked = masked[i] != options[i] || (was_masked && masked[i] == '*');
+        hash = is_masked && was_masked ? hash : add(hash, &masked[i], 1);
+        was_masked = is_masked;
+    }
     free(masked);
     return hash;
 }

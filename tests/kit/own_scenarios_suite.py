@@ -57,11 +57,23 @@ class Overlay(WithScenario):
         second = {"same": 3, "changed": "1", "added": 3}
         self.assertEqual(self.given_args(), {json.dumps(first), json.dumps(second)})
 
+    def test_upgrades_may_share_a_build_that_only_quotes_a_value(self):
+        mine = {"id": "own", "type": "stdio", "command": LOGS_CALLS, "args": "OLD"}
+        upgrade = {"do": "upgrade", "exporter": "own"}
+        steps = [upgrade | {"at": "1s", "build": "NEW"}, upgrade | {"at": "40s", "build": "SAME"}]
+        path = self.folder / self.write(exporters=[mine], steps=steps)
+        text = path.read_text().replace('"OLD"', "{ flag: True, size: 1 }")
+        text = text.replace('"NEW"', '&new { args: { flag: "True", size: 1 } }')
+        path.write_text(text.replace('"SAME"', "*new"))
+        self.waggle(0, "run", path, "--seed", 1, "--args", "{ flag: 2, size: 2 }")
+        expected = {json.dumps({"flag": flag, "size": 2}) for flag in (2, "True")}
+        self.assertEqual(self.given_args(), expected)
+
     def test_a_password_is_no_part_of_the_stored_hash(self):
         path = self.write(exporters=[{"id": "own", "type": "stdio", "command": LOGS_CALLS}])
         words = ["run", path, "--seed", 1, "--out", "out", "--resume", "--args"]
         self.waggle(0, *words, "password: hunter22")
-        self.assertIn("1 of 1 runs are done", self.waggle(0, *words, "password: hunter23").stderr)
+        self.assertIn("1 of 1 runs are done", self.waggle(0, *words, "password: hunter234").stderr)
 
     def test_results_of_other_args_are_not_reused(self):
         path = self.write(exporters=[{"id": "own", "type": "faulty"}])

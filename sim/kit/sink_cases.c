@@ -101,7 +101,6 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
 /* --- long-outage ------------------------------------------------------------------------------ */
 
 #define FLOOD_SECONDS 50u
-#define FLOOD_RATE_MAX 60u /* instances per second; above about 100, the broker falls behind */
 #define WITH_RECOVERY "# The exporter catches up after the outage.\n"
 
 static void put_outage(uint64_t flood_seconds, bool recovers, FILE *out) {
@@ -119,8 +118,7 @@ static void write_flood(const struct kit_case *test, const struct kit_target *ta
     uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
     uint64_t instances = kit_instances_for(target, offered);
     bool is_feasible = instances <= KIT_INSTANCES_MAX;
-    uint64_t entries = target->workload == NULL ? 1 : target->source->workload_count;
-    uint64_t needed = is_feasible ? instances * entries / FLOOD_RATE_MAX : 0;
+    uint64_t needed = is_feasible ? kit_seconds_for(target, instances) : 0;
     uint64_t seconds = needed > FLOOD_SECONDS ? needed : FLOOD_SECONDS;
     char load[80];
     snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %" PRIu64 "s",

@@ -594,8 +594,18 @@ bool kit_target_fits_fault(const struct kit_target *target, const char *fault) {
                               (row->service.kinds & SIM_FAULT_FITS_URL) != 0;
 }
 
+#define RATE_MAX 60u /* instances per second; above about 100, the broker falls behind */
+
+static uint64_t workload_entries(const struct kit_target *target) {
+    return target->workload == NULL ? 1 : target->source->workload_count;
+}
+
+uint64_t kit_seconds_for(const struct kit_target *target, uint64_t instances) {
+    return instances * workload_entries(target) / RATE_MAX;
+}
+
 uint64_t kit_instances_for(const struct kit_target *target, uint64_t records) {
-    uint64_t entries = target->workload == NULL ? 1 : target->source->workload_count;
+    uint64_t entries = workload_entries(target);
     if (target->steady_records == 0) {
         return records / USUAL_RECORDS / entries + 1;
     }

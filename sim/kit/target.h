@@ -98,6 +98,8 @@ bool kit_target_has_files(const struct kit_target *target);
 bool kit_target_fits_fault(const struct kit_target *target, const char *fault);
 /* How many process instances give it about so many records. */
 uint64_t kit_instances_for(const struct kit_target *target, uint64_t records);
+/* How long a load of so many instances must last, so that the simulated broker keeps up. */
+uint64_t kit_seconds_for(const struct kit_target *target, uint64_t instances);
 /* Configures the first exporter of `scenario` for partition 1, in a process of its own that gets
  * `seconds`. false: it did not live through that; the filter then takes everything. */
 bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret);

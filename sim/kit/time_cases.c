@@ -31,9 +31,12 @@ static uint64_t records_in_round(uint32_t round, const struct kit_target *target
 
 static void write_growth(const struct kit_case *test, const struct kit_target *target, FILE *out) {
     uint64_t instances = kit_instances_for(target, records_in_round(test->round, target));
+    bool is_feasible = instances <= KIT_INSTANCES_MAX;
+    uint64_t needed = is_feasible ? kit_seconds_for(target, instances) / 60 + 1 : 0;
+    uint64_t minutes = needed > GROWTH_MINUTES ? needed : GROWTH_MINUTES;
     char load[80];
-    snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %um",
-             instances <= KIT_INSTANCES_MAX ? instances / GROWTH_MINUTES + 1 : 1, GROWTH_MINUTES);
+    snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %" PRIu64 "m",
+             is_feasible ? instances / minutes + 1 : 1, minutes);
     kit_put_setting(target, test->cluster, load, true, out);
     fprintf(out, "leaks: check\nmaxBacklog: %" PRIu64 "\n", kit_backlog_limit(target));
     kit_put_case_keys(test, out);

@@ -334,6 +334,13 @@ class Upgrades(Jobs):
         mark = self.card(1, "rejects-metadata", *words)["upgrade"]
         self.assertEqual(mark["invariant"], "exporter-upgrade")
 
+    def test_a_new_build_that_gets_no_record_is_not_tested(self):
+        shutil.copy(JOBS, self.folder / "old.py")
+        words = ["--only", "upgrade", "--previous", "old.py", "--previous-args", args("")]
+        words += ["--args", args("only-signals"), "--", *COMMAND]
+        done = self.waggle(4, "plugin", "test", *words)
+        self.assertIn("the new build got no record", " ".join(done.stdout.split()))
+
     def test_a_missing_release_is_an_error(self):
         done = self.plugin(2, "test", "", "--previous", "absent.py")
         self.assertIn("--previous: absent.py: No such file", done.stderr)

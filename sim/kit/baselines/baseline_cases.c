@@ -120,7 +120,8 @@ static const struct kit_case rows[] = {
      .yaml = TOLERATE_MODEL("a defect of the previous release"),
      .write = write_upgrade,
      .decide = decide_upgrade,
-     .conditions = {KIT_EXPOSED("closes", "the previous release got no record")}},
+     .conditions = {KIT_EXPOSED("closes", "the previous release got no record"),
+                    KIT_EXPOSED("recordsAfterClose", "the new build got no record")}},
 };
 
 const struct kit_case *const kit_approved_case = &rows[0];

@@ -28,6 +28,7 @@ struct partition {
     uint64_t life;     /* of that instance; 0 = none */
     int64_t last_ms, second_began_ms;
     uint64_t in_second;
+    bool has_closed;      /* an instance with records */
     bool has_batch;       /* an export call has returned before its record was acknowledged */
     bool has_ended_quiet; /* the latest such batch was acknowledged outside of export */
 };
@@ -91,6 +92,7 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
     e->counts[SIM_EXPOSED_PARTITIONS] += partition->life == 0;
     e->counts[SIM_EXPOSED_GAPS] += instance->last != 0 && position > instance->last + 1;
     e->counts[SIM_EXPOSED_UNUSUAL] += instance->is_offered_unusual;
+    e->counts[SIM_EXPOSED_AFTER_CLOSE] += partition->has_closed;
     e->counts[SIM_EXPOSED_DURING_FAULT] += e->faults > 0;
     e->counts[SIM_EXPOSED_AFTER_FAULT] += e->faults == 0 && e->has_fault_ended;
     if (instance->life > partition->life) {
@@ -147,6 +149,7 @@ static void note_return(struct sim_exposure *e, struct partition *partition,
         note_record(e, partition, instance, fact);
     } else if (fact->c >> 8 == WG_PLUGIN_CLOSE && instance->is_open) {
         e->counts[instance->last != 0 ? SIM_EXPOSED_CLOSES : SIM_EXPOSED_EMPTY_CLOSES]++;
+        partition->has_closed |= instance->last != 0;
         e->counts[SIM_EXPOSED_OUTAGE_CLOSES] += e->outages > 0;
         instance->is_open = false;
     }

@@ -17,6 +17,7 @@
     X(QUIET_ENDS, "quietEnds")              /* partitions whose last batch no record completed */  \
     X(CLOSES, "closes")                     /* of instances with records */                        \
     X(EMPTY_CLOSES, "closesWithoutRecord")  /* of opened instances */                              \
+    X(AFTER_CLOSE, "recordsAfterClose")     /* of an instance with records */                      \
     X(KILLS, "kills")                       /* of instances with records */                        \
     X(TAKEOVERS, "takeovers")               /* records continued on another broker */              \
     X(STALE_CALLS, "staleCalls")            /* to an instance whose successor has records */       \

@@ -23,6 +23,8 @@ class Jobs:
         self.args = call.given["args"]
         self.mode = RELEASE + self.args["mode"].split()
         self.pending = {}
+        if "only-signals" in self.mode:
+            call.do("filter", recordTypes=["EVENT"], valueTypes=["SIGNAL"])
 
     def open(self, call):
         if "rejects-metadata" in self.mode and call.given.get("metadata"):

@@ -546,6 +546,9 @@ void sim_blame_stuck_core(const struct sim_cluster *c, struct sim_node_set core,
         why->id = full ? SIM_REASON_DISKS_FULL : why->id;
     } else if (why->exporter >= 0) {
         blame_refuser(c, why->partition, why);
+    } else if (strcmp(why->id, "replica-not-installed") == 0 &&
+               sim_overload_restarts_transfers(c, why->partition, story, sizeof story)) {
+        why->blame = SIM_BLAME_CONFIGURATION;
     }
     add_story(why, story);
 }

@@ -239,3 +239,30 @@ bool sim_overload_is_slow(const struct sim_cluster *c, wg_partition_id p, char *
              "for its load", p);
     return true;
 }
+
+static void keep_largest(void *largest, const char *path, uint64_t size) {
+    (void)path;
+    *(uint64_t *)largest = size > *(uint64_t *)largest ? size : *(uint64_t *)largest;
+}
+
+/* Each chunk takes a round trip. The largest file is a lower bound of a snapshot's size. */
+bool sim_overload_restarts_transfers(const struct sim_cluster *c, wg_partition_id p, char *story,
+                                     size_t size) {
+    const struct sim_cluster_options *o = &c->scenario->cluster;
+    wg_node_id leader = sim_cluster_leader(c, p);
+    uint64_t bytes = 0;
+    char prefix[48];
+    snprintf(prefix, sizeof prefix, "partitions/%u/snapshots/", p);
+    if (leader != WG_NODE_NONE) {
+        sim_disk_durable_list(c->brokers[leader]->disk, prefix, keep_largest, &bytes);
+    }
+    wg_time round_trip = 2 * (o->network.base + o->network.jitter);
+    wg_time transfer = (wg_time)(bytes / o->snapshot_chunk_bytes) * round_trip;
+    if (transfer <= o->snapshot_period) {
+        return false;
+    }
+    snprintf(story, size,
+             "sending a snapshot takes about %lld s, and restarts with each new one; raise "
+             "snapshotChunkSize or snapshotPeriod", (long long)(transfer / WG_SECOND));
+    return true;
+}

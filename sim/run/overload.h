@@ -28,4 +28,8 @@ bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *
  * though they go on: its disks or links are slower than its load. */
 bool sim_overload_is_slow(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size);
 
+/* Whether the network needs longer than a snapshot period to send the leader's snapshot. */
+bool sim_overload_restarts_transfers(const struct sim_cluster *c, wg_partition_id p, char *story,
+                                     size_t size);
+
 #endif

@@ -94,6 +94,23 @@ faults:
         self.timelines(body, 8)
         self.assertIn("began after the stable core was chosen", str(self.runs("o")))
 
+    def test_a_transfer_that_outlasts_the_snapshot_period_blames_the_configuration(self):
+        body = """heal: coreFirst
+verify: brief
+workload: [{ process: one-task, rate: 4/s, until: 10s, failures: 100%, variables: 8KiB }]
+faults:
+  - { at: 0s, fault: broker.kill, target: { broker: 2 }, for: 70s }
+  - { at: 72s, fault: disk.slow, target: { broker: 1 }, for: 1s }
+cluster:
+  partitions: 1
+  network: { latency: { base: 150ms, jitter: 1ms } }
+  snapshotChunkSize: """
+        self.timelines(body + "64KiB", 3)
+        self.timelines(body + "1KiB", 3, code=1)
+        violations = [each for run in self.runs("o") for each in run["violations"]]
+        self.assertEqual({each["blame"] for each in violations}, {"configuration"})
+        self.assertIn("raise snapshotChunkSize", violations[0]["message"])
+
     def test_a_slow_exporter_gets_the_time_for_its_backlog(self):
         exporter = "{ id: slow, type: recorder, sink: { latency: 15ms } }"
         load = "{ process: one-task, rate: 100/s, until: 12s, trickle: 4s }"

@@ -46,7 +46,8 @@ static void load_absences(struct swarm_draw *d) {
     for (uint32_t round = 0; round < rounds(d); round++) {
         uint32_t instances = swarm_number(&d->w, "20|30|40") * d->partitions;
         swarm_open_load(d, round * ROUND_S + 7, RETURNS_S - 8, instances);
-        if (swarm_chance(&d->w, 25)) { /* the snapshot has hundreds of chunks */
+        /* The snapshot has hundreds of chunks, which a slow network cannot send in one period. */
+        if (swarm_chance(&d->w, 25) && !d->has_slow_network) {
             swarm_put(&d->w, "variables", "8KiB");
             swarm_put(&d->w, "failures", "100%%");
             d->load_bytes += (uint64_t)instances << 18;

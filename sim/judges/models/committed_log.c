@@ -420,7 +420,8 @@ static bool had_until_forced_out(const struct sim_judges *b, wg_node_id node, wg
                                  wg_index index, const struct judge_mirror_frame *claimed) {
     const struct judge_replica_membership *replica = judge_replica_membership(b, node, p);
     return judge_membership(b, p)->current.is_forced && replica->is_removed &&
-           is_durable_in(replica->deleted_log, index, claimed);
+           (is_durable_in(replica->deleted_log, index, claimed) ||
+            replica->deleted_snapshot >= index);
 }
 
 static enum held examine(const struct sim_judges *b, wg_node_id node, wg_partition_id p,

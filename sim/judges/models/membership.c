@@ -291,19 +291,21 @@ void judge_membership_claim(struct sim_judges *b, wg_node_id node, const struct 
         return;
     }
     struct judge_replica_membership *replica = judge_replica_membership(b, node, claim->partition);
-    bool is_repeated = replica->is_removed; /* after a restart during the deletion */
-    *replica = (struct judge_replica_membership){.opened_at = replica->opened_at,
-                                                 .has_left = replica->has_left,
-                                                 .is_removed = true,
-                                                 .deleted_log = replica->deleted_log};
-    struct judge_mirror log = judge_forget_replica(b, node, claim->partition);
-    if (is_repeated) {
-        judge_mirror_free(&log);
-        return;
+    const struct judge_replica *stored = judge_replica(b, node, claim->partition);
+    struct judge_replica_membership before = *replica;
+    *replica = (struct judge_replica_membership){
+        .opened_at = before.opened_at,
+        .has_left = before.has_left,
+        .is_removed = true,
+        .deleted_log = sim_must_zeros(sizeof *replica->deleted_log),
+        .deleted_snapshot = stored->snapshot.valid ? stored->snapshot.index : 0};
+    *replica->deleted_log = judge_forget_replica(b, node, claim->partition);
+    if (before.is_removed) { /* the broker has restarted during the deletion */
+        free_deleted_log(replica);
+        *replica = before;
+    } else {
+        free_deleted_log(&before);
     }
-    free_deleted_log(replica);
-    replica->deleted_log = sim_must_alloc(sizeof log);
-    *replica->deleted_log = log;
 }
 
 void judge_membership_end(struct sim_judges *b, const struct sim_fact *fact) {

@@ -28,6 +28,7 @@ struct judge_replica_membership {
     bool is_open;    /* in the broker's current process */
     bool is_removed; /* and not opened again */
     struct judge_mirror *deleted_log; /* as it was at the last removal; NULL = none */
+    wg_index deleted_snapshot;        /* likewise; 0 = none */
 };
 
 struct judge_partition_membership {

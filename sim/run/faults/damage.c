@@ -150,6 +150,7 @@ static void note_damage(struct sim_broker *broker, uint64_t changes) {
     if (changes > 0) {
         broker->damaged = true;
         broker->undamaged = 0;
+        sim_broker_note_absent_replicas(broker);
     }
 }
 

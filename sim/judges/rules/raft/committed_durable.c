@@ -45,7 +45,8 @@ const struct judge_rule judge_committed_durable_rule = {
         "configuration.",
     .scope =
         "The first announcement of each index, by leader or follower. A replica whose persisted "
-        "snapshot covers the index has the entry. Not checked if the scenario deliberately exceeds "
+        "snapshot covers the index has the entry. One that a forced change has deleted counts "
+        "with what it had stored. Not checked if the scenario deliberately exceeds "
         "the fault budget.",
     .on = {.unstored = on_unstored, .undurable = on_undurable, .announced = on_announced},
 };

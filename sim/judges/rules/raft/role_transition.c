@@ -74,7 +74,8 @@ static struct judge_disturbance find_disturbance(const struct sim_judges *b, wg_
         return judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS);
     }
     uint64_t local = JUDGE_SLOWNESS | JUDGE_DISK_CALLS;
-    if (judge_replica_membership(b, node, p)->opened_at != 0 && !judge_has_lost_data(b, node)) {
+    const struct judge_replica_membership *replica = judge_replica_membership(b, node, p);
+    if (replica->opened_at != 0 && !replica->is_removed && !judge_has_lost_data(b, node)) {
         return judge_disturbed(b, judge_at_broker(node), local);
     }
     return judge_disturbed(b, judge_at_cluster(), local | SIM_BY(SETTINGS_MESSAGE) | SIM_BY(DOWN));

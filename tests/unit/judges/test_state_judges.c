@@ -489,6 +489,23 @@ static void judge_recovery_fires_when_processed_falls(void **state) {
     world_free(w);
 }
 
+static void recovery_accepts_a_replay_only_once_the_old_services_are_closing(void **state) {
+    (void)state;
+    for (int has_director = 0; has_director < 2; has_director++) {
+        struct world *w = with_records(5);
+        world_claim(w, 1, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
+        world_claim(w, 1, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 2, 0, 0);
+        if (has_director) {
+            world_claim(w, 1, WG_CLAIM_DIRECTOR, 1, 2, 0, 0);
+        }
+        world_claim(w, 1, WG_CLAIM_PROCESSED, 3, 0xA, 1, 0);
+        world_claim(w, 1, WG_CLAIM_ROLE, WG_ROLE_FOLLOWER, 2, 0, 0);
+        world_claim(w, 1, WG_CLAIM_PROCESSED, 1, 0xB, 1, 0);
+        assert_int_equal(world_count(w, "recovery"), has_director);
+        world_free(w);
+    }
+}
+
 /* The job that processed it is slow, and claims at its end. */
 static void judge_recovery_stays_silent_on_a_snapshot_of_a_job_under_way(void **state) {
     (void)state;
@@ -1321,6 +1338,7 @@ int main(void) {
         cmocka_unit_test(judge_snapshot_install_stays_silent_when_the_follower_has_no_room),
         cmocka_unit_test(judge_recovery_fires_when_the_snapshot_is_not_used),
         cmocka_unit_test(judge_recovery_fires_when_processed_falls),
+        cmocka_unit_test(recovery_accepts_a_replay_only_once_the_old_services_are_closing),
         cmocka_unit_test(judge_recovery_stays_silent_when_state_is_built_anew),
         cmocka_unit_test(judge_recovery_stays_silent_on_a_snapshot_of_a_job_under_way),
         cmocka_unit_test(judge_retention_fires_when_a_replica_keeps_what_it_need_not),

@@ -4,9 +4,10 @@
  * latest snapshot; replay passes over events whose source lies at or below its position; a snapshot
  * that a power loss cut off was never the latest (the models take it back). From the close of a
  * replica's director to its next installation nothing is judged: new services begin to replay
- * before they are announced. A snapshot taken meanwhile may hold what a slow job has processed,
- * whose claims come at its end: it sets no floor for the state that it was copied from.
- * Evidence: claims PROCESSED (a=position), TRANSITION and DIRECTOR against the latest of claims
+ * before they are announced. The same holds from a change of role that cancels an installation
+ * before its director has started. A snapshot taken meanwhile may hold what a slow job has
+ * processed, whose claims come at its end: it sets no floor for the state that it was copied from.
+ * Evidence: claims PROCESSED (a=position), ROLE, TRANSITION and DIRECTOR against the latest of
  * SNAPSHOT and SNAPSHOT_RECEIVED, which judge snapshot checks against the disk.
  * Memory: 24 bytes per replica. */
 #include "sim/judges/rule.h"
@@ -24,10 +25,17 @@ static struct recovery *recovery_of(const struct sim_judges *b, wg_node_id node,
 }
 
 static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    const struct judge_snapshot *snapshot = &judge_replica(b, node, claim->partition)->snapshot;
+    const struct judge_replica *replica = judge_replica(b, node, claim->partition);
+    const struct judge_snapshot *snapshot = &replica->snapshot;
+    bool is_cancelled = claim->a == WG_ROLE_LEADER && replica->role != WG_ROLE_LEADER;
     *recovery_of(b, node, claim->partition) =
-        (struct recovery){claim->a != WG_ROLE_INACTIVE, false,
+        (struct recovery){claim->a != WG_ROLE_INACTIVE, is_cancelled,
                           snapshot->valid ? snapshot->processed : WG_POSITION_NONE};
+}
+
+static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
+    recovery_of(b, node, claim->partition)->suspended |=
+        judge_replica(b, node, claim->partition)->director == 0;
 }
 
 static void on_director(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
@@ -72,6 +80,7 @@ const struct judge_rule judge_recovery_rule = {
     .bytes = sizeof(struct recovery),
     .on = {.fact[SIM_FACT_BROKER_END] = on_end,
            .claim[WG_CLAIM_TRANSITION] = on_transition,
+           .claim[WG_CLAIM_ROLE] = on_role,
            .claim[WG_CLAIM_DIRECTOR] = on_director,
            .claim_before[WG_CLAIM_PROCESSED] = on_processed},
 };

@@ -227,7 +227,6 @@ static void hand_over(const struct sim_broker *from, struct sim_broker *to) {
     sim_broker_share_machine(from, to);
     to->incarnation = from->incarnation;
     to->damaged = from->damaged;
-    to->undamaged = from->undamaged;
     to->rejoining = from->rejoining;
     to->tearing = from->tearing;
     to->upgrades = from->upgrades;

@@ -58,7 +58,6 @@ struct sim_broker {
     struct sim_stream late_stream; /* of these delays */
     struct sim_broker_clock clock;
     bool damaged;         /* its files were harmed and nobody has wiped them */
-    uint64_t undamaged;   /* bit p - 1: partition p has had no files here at some time since */
     bool rejoining;       /* was wiped; intact again at rejoin_at */
     wg_index *left_at;    /* by replica: highest commit index of the partition when the process ended */
     struct sim_promise *promised; /* by replica: what it may have acknowledged by then */

@@ -48,8 +48,6 @@ const uint64_t *sim_fault_hits(struct sim_cluster *c, uint32_t kind,
 /* damage.c */
 /* Whether its disk holds what it should, as far as the fault budget is concerned. */
 bool sim_broker_intact(struct sim_broker *broker);
-/* When the broker's topology changes: earlier damage does not affect a replica that it creates. */
-void sim_broker_note_absent_replicas(struct sim_broker *broker);
 /* Whether it destroys data even if the other replicas cannot make up for that. */
 bool sim_fault_ignores_budget(const struct sim_cluster *c, const struct sim_fault_action *action);
 /* Whether enough other replicas of the partition hold all that was committed when this broker's

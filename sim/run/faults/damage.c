@@ -10,34 +10,10 @@ static uint32_t slot_of(const struct sim_broker *broker, wg_partition_id partiti
     return broker->partition_slot[partition];
 }
 
-static uint64_t bit_of(wg_partition_id partition) {
-    return partition <= 64 ? UINT64_C(1) << (partition - 1) : 0;
-}
-
-static bool is_damaged(const struct sim_broker *broker, wg_partition_id partition) {
-    return broker->damaged && (broker->undamaged & bit_of(partition)) == 0;
-}
-
-static void note_file(void *has_files, const char *path, uint64_t size) {
-    (void)path;
-    (void)size;
-    *(bool *)has_files = true;
-}
-
-void sim_broker_note_absent_replicas(struct sim_broker *broker) {
-    for (wg_partition_id p = 1; broker->damaged && p <= broker->cluster->partition_count; p++) {
-        char prefix[32];
-        bool has_files = false;
-        snprintf(prefix, sizeof prefix, "partitions/%u/", p);
-        sim_disk_durable_list(broker->disk, prefix, note_file, &has_files);
-        broker->undamaged |= has_files ? 0 : bit_of(p);
-    }
-}
-
 /* What inspect shows of a replica in the middle of a job may not be on its disk yet. */
 static bool holds(struct sim_broker *broker, wg_partition_id partition,
                   const struct wg_partition_view *view, wg_index index) {
-    return !is_damaged(broker, partition) && view->commit_index >= index &&
+    return !broker->damaged && view->commit_index >= index &&
            !sim_broker_actor(broker, partition, WG_ACTOR_RAFT)->busy;
 }
 
@@ -93,6 +69,16 @@ static bool is_member(const struct sim_broker *broker, wg_partition_id partition
     return sim_member_bit(&broker->cluster->partitions[partition - 1], broker->id) != 0;
 }
 
+/* A later change may make any two brokers the majority of a partition. */
+static bool may_join_damaged_broker(const struct sim_broker *broker) {
+    const struct sim_cluster *c = broker->cluster;
+    bool any = false;
+    for (wg_node_id id = 0; c->scenario->cluster.can_change && id < c->broker_count; id++) {
+        any = any || (id != broker->id && c->brokers[id]->damaged);
+    }
+    return any;
+}
+
 static bool is_in_budget(const struct sim_broker *broker, const struct sim_active_fault *fault) {
     if (sim_fault_ignores_budget(broker->cluster, &fault->action)) {
         return true;
@@ -104,7 +90,7 @@ static bool is_in_budget(const struct sim_broker *broker, const struct sim_activ
             return false;
         }
     }
-    return true;
+    return !may_join_damaged_broker(broker);
 }
 
 static bool has_caught_up(const struct sim_broker *broker) {
@@ -146,25 +132,17 @@ static void wipe(struct sim_broker *broker, const struct sim_active_fault *fault
     }
 }
 
-static void note_damage(struct sim_broker *broker, uint64_t changes) {
-    if (changes > 0) {
-        broker->damaged = true;
-        broker->undamaged = 0;
-        sim_broker_note_absent_replicas(broker);
-    }
-}
-
 static void rot(struct sim_broker *broker, const struct sim_active_fault *fault) {
     const uint64_t *params = fault->action.params;
     bool flushed = params[1] == 0;
-    note_damage(broker, sim_disk_rot(broker->disk, (enum sim_disk_files)params[0], flushed,
-                                     (uint32_t)params[2], broker->cluster->now));
+    broker->damaged |= sim_disk_rot(broker->disk, (enum sim_disk_files)params[0], flushed,
+                                    (uint32_t)params[2], broker->cluster->now) > 0;
 }
 
 static void misdirect(struct sim_broker *broker, const struct sim_active_fault *fault) {
     const uint64_t *params = fault->action.params;
-    note_damage(broker, sim_disk_misdirect(broker->disk, (enum sim_disk_files)params[0],
-                                           (uint32_t)params[1], broker->cluster->now));
+    broker->damaged |= sim_disk_misdirect(broker->disk, (enum sim_disk_files)params[0],
+                                          (uint32_t)params[1], broker->cluster->now) > 0;
 }
 
 static bool kills(const struct sim_active_fault *fault) {

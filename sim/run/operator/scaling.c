@@ -5,7 +5,6 @@
  * change begins when any broker has it, and ends when the coordinator has its result. */
 #include "sim/run/operator/scaling.h"
 
-#include "sim/run/faults/active.h"
 #include "sim/run/operator/failback.h"
 #include "sim/world/spec/cluster_request.h"
 #include "waggle/base/bytes.h"
@@ -142,7 +141,6 @@ void sim_scaling_observe(struct sim_cluster *c, const struct sim_broker *broker)
     struct sim_scaling *scaling = c->operator->scaling;
     const struct wg_cluster_state *state = wg_node_cluster(broker->node);
     scaling->brokers[broker->id].revision = state->revision;
-    sim_broker_note_absent_replicas(c->brokers[broker->id]);
     if (is_newest(c, state)) {
         take_newest(c, state);
     }

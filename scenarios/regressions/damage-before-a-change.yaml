@@ -1,10 +1,10 @@
-# Question: does a replica count as intact if its broker's disk was damaged before it joined?
+# Question: does the fault budget allow for the members that a partition will have?
 #
-# Broker 2 cannot leave until its failed replica is wiped. That is safe only if three of the four members hold the log,
-# and one of them is broker 4, whose disk was damaged while it had no replica.
+# Broker 4 has no replica when its disk is to be damaged. It later joins the partition in which broker 2 has a damaged one,
+# and two of four members are no majority. The second fault must therefore do no damage.
 apiVersion: waggle/v1alpha1
-name: damaged-broker-joins
-question: Does a replica count as intact if its broker's disk was damaged before it joined?
+name: damage-before-a-change
+question: Does the fault budget allow for the members that a partition will have?
 cluster: { partitions: 2 }
 faults:
   - { at: 1s, fault: disk.misdirectedWrite, target: { broker: 2 }, for: 10s, budget: keep, writes: 59 }

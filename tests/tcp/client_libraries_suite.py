@@ -136,7 +136,7 @@ def defects_of_a_position_table_are_found():
     ]:
         exporter = position_table(bug)
         exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
-        marks = card(exporter, "--only", f"steady,{name}")
+        marks = card(exporter, "--only", f"steady,{name}", "--shrink", "off")
         assert marks["steady"]["verdict"] == "passed", marks["steady"]
         assert "(blame: plugin)" in marks[name]["happened"], (bug, marks[name])
 

@@ -211,18 +211,24 @@ static void a_half_open_connection_expires(void **state) {
 
 static void a_delayed_request_arrives_when_its_retry_is_blocked(void **state) {
     (void)state;
-    struct fixture f = open_all();
-    int old_client = f.client, old_server = f.server;
-    put(f.client, "COMMIT");
-    act(&f, SIM_TCP_REQUEST, SIM_TCP_DELAY);
-    expect(&f, f.client, NULL);
-    connect_client(&f);
-    assert_false(sim_tcp_wait(old_server, POLLIN, 0));
-    request(&f, "INSERT");
-    expect(&f, old_server, "COMMIT");
-    close(old_client);
-    close(old_server);
-    close_all(&f);
+    for (int responds_in_part = 0; responds_in_part <= 1; responds_in_part++) {
+        struct fixture f = open_all();
+        int old_client = f.client, old_server = f.server;
+        put(f.client, "COMMIT");
+        act(&f, SIM_TCP_REQUEST, SIM_TCP_DELAY);
+        expect(&f, f.client, NULL);
+        connect_client(&f);
+        assert_false(sim_tcp_wait(old_server, POLLIN, 0));
+        request(&f, "BEGIN; INSERT");
+        if (responds_in_part) {
+            put(f.server, "begun");
+            act(&f, SIM_TCP_RESPONSE, SIM_TCP_PASS);
+        }
+        expect(&f, old_server, "COMMIT");
+        close(old_client);
+        close(old_server);
+        close_all(&f);
+    }
 }
 
 static void a_dead_owner_loses_only_a_request_that_was_handed_out(void **state) {

@@ -16,6 +16,7 @@
 
 #define WAIT_FOR_OWNER (20 * SIM_TCP_MS)
 #define BLOCKED_AFTER (100 * SIM_TCP_MS) /* without a response while a request is delayed */
+#define MAYBE_BLOCKED_AFTER (3000 * SIM_TCP_MS) /* without any operation */
 #define NEVER INT64_MAX
 
 enum { EVENTS_AT_ONCE = 64 };
@@ -30,7 +31,7 @@ struct listener {
 struct sim_tcp_proxy {
     struct sim_tcp_endpoint server;
     int epoll, timer;
-    int64_t timer_at, silence_limit;
+    int64_t timer_at, silence_limit, decided_at;
     bool timer_has_fired;
     struct listener *listeners;
     struct sim_tcp_connection *connections; /* the oldest first */
@@ -180,6 +181,22 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
     connection->was_replaced = false;
     connection->expiries = 0;
     sim_tcp_connection_decide(connection, action);
+    proxy->decided_at = connection->since;
+}
+
+/* A delayed request may hold a lock for which this connection waits, also after a part of its
+ * response has arrived. Only a protocol that is followed shows that a response is incomplete. */
+static int64_t blocked_at(const struct sim_tcp_proxy *proxy,
+                          const struct sim_tcp_connection *connection) {
+    if (connection->mode != SIM_TCP_MODE_FORWARDING || connection->request_bytes == 0 ||
+        connection->is_in_background) {
+        return NEVER;
+    }
+    bool is_followed = connection->wire.view == SIM_WIRE_FOLLOWED;
+    if (connection->awaits_response || (is_followed && sim_wire_owes_response(&connection->wire))) {
+        return connection->heard_at + BLOCKED_AFTER;
+    }
+    return is_followed ? NEVER : proxy->decided_at + MAYBE_BLOCKED_AFTER;
 }
 
 /* When the proxy acts on its own for that connection. */
@@ -193,9 +210,7 @@ static int64_t deadline_of(const struct sim_tcp_proxy *proxy,
     if (is_silent(connection)) {
         return connection->since + (connection->expiries + 1) * proxy->silence_limit;
     }
-    bool waits = connection->mode == SIM_TCP_MODE_FORWARDING && connection->awaits_response &&
-                 connection->request_bytes > 0;
-    return waits && has_delayed ? connection->heard_at + BLOCKED_AFTER : NEVER;
+    return has_delayed ? blocked_at(proxy, connection) : NEVER;
 }
 
 static void act_on_deadline(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {

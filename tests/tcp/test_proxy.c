@@ -209,26 +209,75 @@ static void a_half_open_connection_expires(void **state) {
     close_all(&f);
 }
 
+/* Returns the server's side of the connection whose request "COMMIT" is delayed. */
+static int delay_commit_and_reconnect(struct fixture *f) {
+    int old_server = f->server;
+    put(f->client, "COMMIT");
+    act(f, SIM_TCP_REQUEST, SIM_TCP_DELAY);
+    expect(f, f->client, NULL);
+    close(f->client);
+    connect_client(f);
+    assert_false(sim_tcp_wait(old_server, POLLIN, 0));
+    return old_server;
+}
+
 static void a_delayed_request_arrives_when_its_retry_is_blocked(void **state) {
     (void)state;
     for (int responds_in_part = 0; responds_in_part <= 1; responds_in_part++) {
         struct fixture f = open_all();
-        int old_client = f.client, old_server = f.server;
-        put(f.client, "COMMIT");
-        act(&f, SIM_TCP_REQUEST, SIM_TCP_DELAY);
-        expect(&f, f.client, NULL);
-        connect_client(&f);
-        assert_false(sim_tcp_wait(old_server, POLLIN, 0));
+        int old_server = delay_commit_and_reconnect(&f);
         request(&f, "BEGIN; INSERT");
         if (responds_in_part) {
             put(f.server, "begun");
             act(&f, SIM_TCP_RESPONSE, SIM_TCP_PASS);
         }
         expect(&f, old_server, "COMMIT");
-        close(old_client);
         close(old_server);
         close_all(&f);
     }
+}
+
+static void a_known_protocol_shows_that_a_retry_lacks_part_of_its_response(void **state) {
+    (void)state;
+    struct fixture f = open_all();
+    int old_server = delay_commit_and_reconnect(&f);
+    const char *two_commands = "*2\r\n$3\r\nGET\r\n$1\r\na\r\n*2\r\n$3\r\nGET\r\n$1\r\nb\r\n";
+    put(f.client, two_commands);
+    sim_tcp_proxy_decide(f.proxy, await(&f, SIM_TCP_REQUEST).id, SIM_TCP_PASS);
+    for (int command = 0; command < 2; command++) {
+        sim_tcp_proxy_decide_database(f.proxy, await(&f, SIM_TCP_DATABASE).id, SIM_WIRE_NO_FAULT);
+    }
+    expect(&f, f.server, two_commands);
+    put(f.server, "$-1\r\n");
+    act(&f, SIM_TCP_RESPONSE, SIM_TCP_PASS);
+    assert_int_not_equal(sim_tcp_proxy_sightings(f.proxy).protocols, 0);
+    expect(&f, old_server, "COMMIT");
+    close(old_server);
+    close_all(&f);
+}
+
+static void unattended_traffic_does_not_postpone_a_delayed_request(void **state) {
+    (void)state;
+    struct fixture f = open_all();
+    int old_server = delay_commit_and_reconnect(&f);
+    int retry_client = f.client, retry_server = f.server;
+    request(&f, "BEGIN; INSERT");
+    put(f.server, "begun");
+    act(&f, SIM_TCP_RESPONSE, SIM_TCP_PASS);
+    connect_client(&f);
+    int64_t deadline = cli_monotonic_ns() + PATIENCE;
+    while (!sim_tcp_wait(old_server, POLLIN, 0)) {
+        assert_true(cli_monotonic_ns() < deadline);
+        put(f.client, "heartbeat");
+        expect(&f, f.server, "heartbeat");
+        put(f.server, "alive");
+        expect(&f, f.client, "alive");
+    }
+    expect(&f, old_server, "COMMIT");
+    close(old_server);
+    close(retry_client);
+    close(retry_server);
+    close_all(&f);
 }
 
 static void a_dead_owner_loses_only_a_request_that_was_handed_out(void **state) {
@@ -267,6 +316,8 @@ int main(void) {
         cmocka_unit_test(a_stall_ends_when_the_client_sends_again),
         cmocka_unit_test(a_half_open_connection_expires),
         cmocka_unit_test(a_delayed_request_arrives_when_its_retry_is_blocked),
+        cmocka_unit_test(a_known_protocol_shows_that_a_retry_lacks_part_of_its_response),
+        cmocka_unit_test(unattended_traffic_does_not_postpone_a_delayed_request),
         cmocka_unit_test(a_dead_owner_loses_only_a_request_that_was_handed_out),
         cmocka_unit_test(a_server_that_is_gone_is_an_error)};
     return cmocka_run_group_tests(tests, NULL, NULL);

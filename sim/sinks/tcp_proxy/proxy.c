@@ -12,11 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/param.h>
 #include <sys/timerfd.h>
 
 #define WAIT_FOR_OWNER (20 * SIM_TCP_MS)
 #define BLOCKED_AFTER (100 * SIM_TCP_MS) /* without a response while a request is delayed */
-#define MAYBE_BLOCKED_AFTER (3000 * SIM_TCP_MS) /* without any operation */
+#define MAYBE_BLOCKED_AFTER (3000 * SIM_TCP_MS) /* without an operation that an owner took */
 #define NEVER INT64_MAX
 
 enum { EVENTS_AT_ONCE = 64 };
@@ -181,7 +182,9 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
     connection->was_replaced = false;
     connection->expiries = 0;
     sim_tcp_connection_decide(connection, action);
-    proxy->decided_at = connection->since;
+    if (!connection->is_unattended) {
+        proxy->decided_at = connection->since;
+    }
 }
 
 /* A delayed request may hold a lock for which this connection waits, also after a part of its
@@ -189,14 +192,14 @@ static void decide(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *conne
 static int64_t blocked_at(const struct sim_tcp_proxy *proxy,
                           const struct sim_tcp_connection *connection) {
     if (connection->mode != SIM_TCP_MODE_FORWARDING || connection->request_bytes == 0 ||
-        connection->is_in_background) {
+        connection->is_in_background || connection->server.has_ended) {
         return NEVER;
     }
     bool is_followed = connection->wire.view == SIM_WIRE_FOLLOWED;
     if (connection->awaits_response || (is_followed && sim_wire_owes_response(&connection->wire))) {
-        return connection->heard_at + BLOCKED_AFTER;
+        return MAX(connection->heard_at, connection->responded_at) + BLOCKED_AFTER;
     }
-    return is_followed ? NEVER : proxy->decided_at + MAYBE_BLOCKED_AFTER;
+    return is_followed ? NEVER : MAX(proxy->decided_at, connection->since) + MAYBE_BLOCKED_AFTER;
 }
 
 /* When the proxy acts on its own for that connection. */

@@ -76,6 +76,7 @@ static void on_damage(struct sim_judges *b, const struct sim_fact *fact) {
         return;
     }
     wg_partition_id only = judge_path_of(b, fact).partition;
+    b->brokers[fact->node].has_lost_own_files |= only == 0;
     for (wg_partition_id p = 1; p <= b->partition_count; p++) {
         if (only == 0 || only == p) {
             note_corrupted(judge_life(b, fact->node, p), fact->a);
@@ -120,6 +121,7 @@ static void on_open(struct sim_judges *b, const struct sim_fact *fact) {
 static void on_wiped(struct sim_judges *b, const struct sim_fact *fact) {
     for (wg_partition_id p = 1; judge_knows(b, fact->node, p); p++) {
         if (fact->partition == 0 || fact->partition == p) {
+            b->brokers[fact->node].has_lost_own_files |= fact->partition == 0;
             judge_life(b, fact->node, p)->corrupted_count = 0;
             hit(b, fact->node, p, SIM_CAUSE_WIPED);
         }

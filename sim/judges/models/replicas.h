@@ -74,6 +74,7 @@ struct judge_replica_life {
 struct judge_broker {
     bool up;
     bool is_frozen, has_twin; /* the latter: an older process still runs */
+    bool has_lost_own_files;  /* those outside its partitions, by a wipe or damage at any time */
     uint32_t slow_faults;     /* active faults that freeze or delay its process */
     uint32_t late_notes;      /* those of them that delay posts, and their last period */
     wg_time notes_from, notes_until;

@@ -403,6 +403,10 @@ void world_fact(struct world *w, enum sim_fact_kind kind, wg_node_id node, uint6
                     .d = d});
 }
 
+void world_wipe(struct world *w, wg_node_id node, wg_partition_id p) {
+    tell(w, (struct sim_fact){.kind = SIM_FACT_DISK_WIPED, .node = node, .partition = p});
+}
+
 void world_commit(struct world *w, const struct world_frame *frame) {
     for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
         if (w->late != node + 1) {

@@ -96,6 +96,8 @@ void world_claim(struct world *w, wg_node_id node, enum wg_claim_kind kind, uint
                  uint64_t c, uint64_t d);
 void world_fact(struct world *w, enum sim_fact_kind kind, wg_node_id node, uint64_t a, uint64_t b,
                 uint64_t c, uint64_t d);
+/* Partition 0 stands for the whole disk. */
+void world_wipe(struct world *w, wg_node_id node, wg_partition_id p);
 /* The number stands for the file of that name from now on. */
 void world_open_file(struct world *w, wg_node_id node, uint64_t file, const char *path);
 /* Writes and syncs the frame on brokers 0 to 2, and all of them announce it, 0 first. */

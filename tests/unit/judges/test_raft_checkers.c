@@ -253,7 +253,8 @@ static void a_leader_installs_its_services(void **state) {
 
 static void only_a_broker_without_the_topology_may_wait_for_others(void **state) {
     (void)state;
-    for (int is_wiped = 0; is_wiped < 2; is_wiped++) {
+    enum { NOTHING, ONE_PARTITION, WHOLE_DISK };
+    for (int wiped = NOTHING; wiped <= WHOLE_DISK; wiped++) {
         struct world *w = followers();
         w->setup.observed = &w->partition;
         judge_membership_restored(w->judges);
@@ -261,12 +262,12 @@ static void only_a_broker_without_the_topology_may_wait_for_others(void **state)
         for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
             world_end(w, node, SIM_END_KILL);
         }
-        if (is_wiped) {
-            world_fact(w, SIM_FACT_DISK_WIPED, 0, 0, 0, 0, 0);
+        if (wiped != NOTHING) {
+            world_wipe(w, 0, wiped == ONE_PARTITION ? 1 : 0);
         }
         world_start(w, 0);
         wait_seconds(w, 15);
-        expect(w, "role-transition", is_wiped ? NULL : "not-running");
+        expect(w, "role-transition", wiped == WHOLE_DISK ? NULL : "not-running");
     }
 }
 

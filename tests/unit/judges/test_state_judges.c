@@ -1309,6 +1309,28 @@ static void judge_disk_space_stays_silent_when_commands_are_taken_again(void **s
     assert_int_equal(violations_behind_a_backlog(true, 7), 1);
 }
 
+static int run_disk_space_tests(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(judge_disk_space_fires_when_a_full_leader_writes),
+        cmocka_unit_test(judge_disk_space_waits_until_the_leader_goes_on),
+        cmocka_unit_test(judge_disk_space_waits_for_a_slow_job),
+        cmocka_unit_test(judge_disk_space_stays_silent_on_what_was_taken_before),
+        cmocka_unit_test(judge_disk_space_knows_that_the_clock_was_put_back),
+        cmocka_unit_test(segments_are_cuttable_once_the_bound_is_over),
+        cmocka_unit_test(segments_that_an_exporter_holds_are_not_cuttable),
+        cmocka_unit_test(a_leader_waits_for_what_it_has_written),
+        cmocka_unit_test(exporting_stands_still_if_records_wait_and_nobody_is_called),
+        cmocka_unit_test(segments_are_cuttable_once_the_replica_knows_what_is_in_them),
+        cmocka_unit_test(segments_are_cuttable_only_a_bound_after_services_started),
+        cmocka_unit_test(a_snapshot_that_the_disk_refused_had_no_room),
+        cmocka_unit_test(other_files_and_a_later_snapshot_are_no_want_of_room),
+        cmocka_unit_test(what_was_cut_and_old_snapshots_should_be_gone),
+        cmocka_unit_test(judge_disk_space_fires_when_exporting_stops_as_well),
+        cmocka_unit_test(judge_disk_space_fires_when_nothing_is_taken_again),
+        cmocka_unit_test(judge_disk_space_stays_silent_when_commands_are_taken_again)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_snapshot_stays_silent_when_its_files_say_the_same),
@@ -1360,23 +1382,6 @@ int main(void) {
         cmocka_unit_test(judge_timers_fires_when_a_timer_triggers_too_early),
         cmocka_unit_test(judge_timers_fires_when_a_timer_never_triggers),
         cmocka_unit_test(judge_timers_stays_silent_when_a_timer_triggers),
-        cmocka_unit_test(judge_timers_counts_from_the_event_that_names_the_date),
-        cmocka_unit_test(judge_disk_space_fires_when_a_full_leader_writes),
-        cmocka_unit_test(judge_disk_space_waits_until_the_leader_goes_on),
-        cmocka_unit_test(judge_disk_space_waits_for_a_slow_job),
-        cmocka_unit_test(judge_disk_space_stays_silent_on_what_was_taken_before),
-        cmocka_unit_test(judge_disk_space_knows_that_the_clock_was_put_back),
-        cmocka_unit_test(segments_are_cuttable_once_the_bound_is_over),
-        cmocka_unit_test(segments_that_an_exporter_holds_are_not_cuttable),
-        cmocka_unit_test(a_leader_waits_for_what_it_has_written),
-        cmocka_unit_test(exporting_stands_still_if_records_wait_and_nobody_is_called),
-        cmocka_unit_test(segments_are_cuttable_once_the_replica_knows_what_is_in_them),
-        cmocka_unit_test(segments_are_cuttable_only_a_bound_after_services_started),
-        cmocka_unit_test(a_snapshot_that_the_disk_refused_had_no_room),
-        cmocka_unit_test(other_files_and_a_later_snapshot_are_no_want_of_room),
-        cmocka_unit_test(what_was_cut_and_old_snapshots_should_be_gone),
-        cmocka_unit_test(judge_disk_space_fires_when_exporting_stops_as_well),
-        cmocka_unit_test(judge_disk_space_fires_when_nothing_is_taken_again),
-        cmocka_unit_test(judge_disk_space_stays_silent_when_commands_are_taken_again)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+        cmocka_unit_test(judge_timers_counts_from_the_event_that_names_the_date)};
+    return cmocka_run_group_tests(tests, NULL, NULL) + run_disk_space_tests();
 }

@@ -66,19 +66,23 @@ static struct unfinished find_unfinished(const struct sim_judges *b, wg_node_id 
                : (struct unfinished){"director-not-opened", "has not opened its exporter director"};
 }
 
-/* A broker opens no replica before it has read the topology. It depends on the other brokers only
- * if it has lost that file, or has yet to store one that lists the replica. */
+/* Whether the broker's disk has a topology that lists the replica. */
+static bool has_stored_topology(const struct sim_judges *b, wg_node_id node, wg_partition_id p) {
+    const struct judge_replica_membership *replica = judge_replica_membership(b, node, p);
+    return replica->opened_at != 0 && !replica->is_removed && !b->brokers[node].has_lost_own_files;
+}
+
+/* A broker opens no replica before it has read the topology, or received it from the others. */
 static struct judge_disturbance find_disturbance(const struct sim_judges *b, wg_node_id node,
                                                  wg_partition_id p) {
-    if (!judge_members_change(b) || judge_replica_membership(b, node, p)->is_open) {
-        return judge_disturbed(b, judge_at_replica(node, p), JUDGE_SLOWNESS);
+    struct judge_place place = judge_at_replica(node, p);
+    uint64_t causes = JUDGE_SLOWNESS;
+    if (judge_members_change(b) && !judge_replica_membership(b, node, p)->is_open) {
+        bool is_local = has_stored_topology(b, node, p);
+        place = is_local ? judge_at_broker(node) : judge_at_cluster();
+        causes |= JUDGE_DISK_CALLS | (is_local ? 0 : SIM_BY(SETTINGS_MESSAGE) | SIM_BY(DOWN));
     }
-    uint64_t local = JUDGE_SLOWNESS | JUDGE_DISK_CALLS;
-    const struct judge_replica_membership *replica = judge_replica_membership(b, node, p);
-    if (replica->opened_at != 0 && !replica->is_removed && !judge_has_lost_data(b, node)) {
-        return judge_disturbed(b, judge_at_broker(node), local);
-    }
-    return judge_disturbed(b, judge_at_cluster(), local | SIM_BY(SETTINGS_MESSAGE) | SIM_BY(DOWN));
+    return judge_disturbed(b, place, causes);
 }
 
 /* NULL = nothing delays it now. */

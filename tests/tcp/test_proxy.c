@@ -243,13 +243,9 @@ static void a_known_protocol_shows_that_a_retry_lacks_part_of_its_response(void 
     int old_server = delay_commit_and_reconnect(&f);
     const char *two_commands = "*2\r\n$3\r\nGET\r\n$1\r\na\r\n*2\r\n$3\r\nGET\r\n$1\r\nb\r\n";
     put(f.client, two_commands);
-    sim_tcp_proxy_decide(f.proxy, await(&f, SIM_TCP_REQUEST).id, SIM_TCP_PASS);
-    for (int command = 0; command < 2; command++) {
-        sim_tcp_proxy_decide_database(f.proxy, await(&f, SIM_TCP_DATABASE).id, SIM_WIRE_NO_FAULT);
-    }
     expect(&f, f.server, two_commands);
     put(f.server, "$-1\r\n");
-    act(&f, SIM_TCP_RESPONSE, SIM_TCP_PASS);
+    expect(&f, f.client, "$-1\r\n");
     assert_int_not_equal(sim_tcp_proxy_sightings(f.proxy).protocols, 0);
     expect(&f, old_server, "COMMIT");
     close(old_server);

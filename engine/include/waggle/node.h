@@ -41,8 +41,8 @@ enum wg_message_kind {
     WG_MSG_COMMAND,  /* from one partition's leader to another's (engine/stream/peer.h) */
     WG_MSG_TOPOLOGY, /* who leads what; of brokers, not of one partition: a broker without a replica
                         of `partition` gets it at any actor PARTITION (engine/partition/topology.h) */
-    WG_MSG_SETTINGS, /* the exporters' settings, between brokers as TOPOLOGY
-                        (engine/partition/exporter_settings.h) */
+    WG_MSG_SETTINGS, /* the exporters' settings, between brokers: always for the actor PARTITION
+                        that started first (engine/partition/exporter_settings.h) */
     WG_MSG_CONFIGURE_REQUEST, /* of raft: a new leader to each follower, before its first entries */
     WG_MSG_CONFIGURE_RESPONSE,
     WG_MSG_RECONFIGURE_REQUEST, /* of raft: a replica joins, leaves or forces a configuration */

@@ -34,12 +34,13 @@ void sim_transport_send(struct sim_cluster *c, const struct sim_actor *from,
 }
 
 /* What brokers tell each other is for the broker, whether or not it has a replica of the
- * partition. */
+ * partition. One actor gets all settings, because another would see them before they are synced. */
 static struct sim_actor *receiver_of(struct sim_broker *broker, const struct wg_message *message) {
     struct sim_actor *actor =
         sim_broker_actor(broker, message->partition, (enum wg_actor)message->actor);
-    bool of_brokers = message->kind == WG_MSG_TOPOLOGY || message->kind == WG_MSG_SETTINGS;
-    return actor == NULL && of_brokers && broker->partition_count > 0
+    bool is_for_first =
+        message->kind == WG_MSG_SETTINGS || (actor == NULL && message->kind == WG_MSG_TOPOLOGY);
+    return is_for_first && broker->partition_count > 0
                ? sim_broker_actor(broker, broker->partitions[0].id, WG_ACTOR_PARTITION)
                : actor;
 }

@@ -46,10 +46,13 @@ static void start_partition(struct sim_judges *b, wg_partition_id p) {
     for (uint32_t i = 0; i < members->member_count; i++) {
         give_seat(b, members->members[i], p);
     }
-    if (judge_members_change(b)) {
-        *judge_membership(b, p) =
-            (struct judge_partition_membership){.current.members = *members,
-                                                .entries.elem = sizeof(struct judge_configuration)};
+    if (!judge_members_change(b)) {
+        return;
+    }
+    *judge_membership(b, p) = (struct judge_partition_membership){
+        .current.members = *members, .entries.elem = sizeof(struct judge_configuration)};
+    for (uint32_t i = 0; i < members->member_count; i++) { /* until each replica has opened */
+        judge_replica_membership(b, members->members[i], p)->priority = members->priorities[i];
     }
 }
 

@@ -228,9 +228,21 @@ static void a_removed_replica_does_nothing_and_a_voter_is_not_removed(void **sta
     expect(w, "voter-deleted", SIM_BLAME_ENGINE);
 }
 
+static void a_replica_keeps_its_priority_until_it_opens(void **state) {
+    (void)state;
+    struct world *w = world_new();
+    w->partition.priorities[1] = 2;
+    w->setup.observed = &w->partition;
+    judge_membership_restored(w->judges);
+    world_claim(w, 0, WG_CLAIM_REPLICA, WG_REPLICA_OPEN, 3, 3, 0);
+    assert_int_equal(judge_members(w->judges, 1)->priorities[1], 2);
+    world_free(w);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_correct_leave_passes_and_changes_the_members),
+        cmocka_unit_test(a_replica_keeps_its_priority_until_it_opens),
         cmocka_unit_test(each_configuration_must_follow_from_the_last),
         cmocka_unit_test(a_joint_commit_needs_both_majorities),
         cmocka_unit_test(a_completed_change_must_have_its_result),

@@ -285,6 +285,23 @@ static void a_follower_learns_the_commit_index(void **state) {
     }
 }
 
+static void the_time_to_learn_the_commit_index_starts_with_each_leader(void **state) {
+    (void)state;
+    for (uint32_t seconds = 10; seconds <= 20; seconds += 10) {
+        struct world *w = led_by_broker_0();
+        commit_on_leader(w, true, true);
+        world_claim(w, 1, WG_CLAIM_COMMIT, 1, 1, 1, 0);
+        wait_seconds(w, 10);
+        world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
+        struct world_frame first = world_frame(w, 2, NULL, 0);
+        world_write(w, 0, &first);
+        world_write(w, 2, &first);
+        wait_seconds(w, seconds);
+        assert_int_equal(world_count(w, "follower-progress"), seconds == 20);
+        world_free(w);
+    }
+}
+
 /* Broker 2 has synced the entry, and a fault corrupts it while that broker is down. */
 static void a_corrupted_entry_may_go_unless_it_was_acknowledged(void **state) {
     (void)state;
@@ -490,6 +507,7 @@ int main(void) {
         cmocka_unit_test(a_leader_installs_its_services),
         cmocka_unit_test(only_a_broker_without_the_topology_may_wait_for_others),
         cmocka_unit_test(a_follower_learns_the_commit_index),
+        cmocka_unit_test(the_time_to_learn_the_commit_index_starts_with_each_leader),
         cmocka_unit_test(a_corrupted_entry_may_go_unless_it_was_acknowledged),
         cmocka_unit_test(the_response_to_a_resume_does_not_end_a_later_pause),
         cmocka_unit_test(a_replica_takes_snapshots_unless_its_own_disk_fails),

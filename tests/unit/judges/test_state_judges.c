@@ -506,6 +506,43 @@ static void recovery_accepts_a_replay_only_once_the_old_services_are_closing(voi
     }
 }
 
+static void recovery_accepts_a_replay_after_a_late_installation(void **state) {
+    (void)state;
+    for (int still_leads = 0; still_leads < 2; still_leads++) {
+        struct world *w = with_records(5);
+        world_claim(w, 1, WG_CLAIM_ROLE, still_leads ? WG_ROLE_LEADER : WG_ROLE_FOLLOWER, 2, 0, 0);
+        world_claim(w, 1, WG_CLAIM_TRANSITION, WG_ROLE_LEADER, 2, 0, 0);
+        world_claim(w, 1, WG_CLAIM_PROCESSED, 3, 0xA, 1, 0);
+        world_claim(w, 1, WG_CLAIM_PROCESSED, 1, 0xB, 1, 0);
+        assert_int_equal(world_count(w, "recovery"), still_leads);
+        world_free(w);
+    }
+}
+
+/* Broker 1 replaces its state with a received snapshot, in which an exporter may be at 4 at most.
+ * It takes a snapshot of its own before its new director has started, and restarts. */
+static void a_snapshot_may_keep_positions_that_no_director_has_loaded(void **state) {
+    (void)state;
+    for (wg_position position = 4; position <= 5; position++) {
+        struct world *w = with_records(5);
+        world_open(w, 0, 0, 1, -1);
+        world_deliver_all(w, 0, 1, 4);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_POSITION, 0, 4, 2, 0);
+        world_claim(w, 1, WG_CLAIM_EXPORTER_START, 0, (uint64_t)-1, 0, 0);
+        world_claim(w, 1, WG_CLAIM_SNAPSHOT_RECEIVED, 3, 1, 3, 2);
+        world_claim(w, 1, WG_CLAIM_TRANSITION, WG_ROLE_FOLLOWER, 1, 0, 0);
+        struct exporter_row rows[] = {{"elastic", position, ""}, {"mine", 2, ""}};
+        write_state(w, 1, 5, 7, rows, 2);
+        world_snapshot(w, 1, 5, 5, 2);
+        world_end(w, 1, SIM_END_KILL);
+        world_start(w, 1);
+        world_claim(w, 1, WG_CLAIM_TRANSITION, WG_ROLE_FOLLOWER, 1, 0, 0);
+        world_claim(w, 1, WG_CLAIM_EXPORTER_START, 0, (uint64_t)position, 0, 0);
+        assert_int_equal(world_count(w, "export-position"), position == 5);
+        world_free(w);
+    }
+}
+
 /* The job that processed it is slow, and claims at its end. */
 static void judge_recovery_stays_silent_on_a_snapshot_of_a_job_under_way(void **state) {
     (void)state;
@@ -1361,6 +1398,8 @@ int main(void) {
         cmocka_unit_test(judge_recovery_fires_when_the_snapshot_is_not_used),
         cmocka_unit_test(judge_recovery_fires_when_processed_falls),
         cmocka_unit_test(recovery_accepts_a_replay_only_once_the_old_services_are_closing),
+        cmocka_unit_test(recovery_accepts_a_replay_after_a_late_installation),
+        cmocka_unit_test(a_snapshot_may_keep_positions_that_no_director_has_loaded),
         cmocka_unit_test(judge_recovery_stays_silent_when_state_is_built_anew),
         cmocka_unit_test(judge_recovery_stays_silent_on_a_snapshot_of_a_job_under_way),
         cmocka_unit_test(judge_retention_fires_when_a_replica_keeps_what_it_need_not),

@@ -266,8 +266,8 @@ static bool rejects_all(const struct sim_judges *b, wg_partition_id p, uint32_t 
     return rejects;
 }
 
-/* A running step may have earned a position, and a director that starts late may not yet have
- * removed one that came from the previous snapshot. */
+/* A running step may have earned a position. Until a new director has started, the state may also
+ * have one from the previous snapshot that no claim has named. */
 static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
                     const struct judge_snapshot_state *state) {
     for (uint32_t e = 0; e < b->exporter_count; e++) {
@@ -278,11 +278,11 @@ static void on_rows(struct sim_judges *b, wg_node_id node, wg_partition_id p,
         if (e < b->exporter_count) {
             struct row *row = row_of(b, node, p, e);
             wg_position at = state->exporters[i].position;
-            bool is_valid = row->live ? at > row->position &&
-                                            (at <= judge_ledger_earned(b, node, p, e) ||
-                                             rejects_all(b, p, e, row->position, at))
-                                      : row->starts && includes(row->loaded, at);
-            row->unclaimed = is_valid ? at : 0;
+            bool is_earned = row->live && at > row->position &&
+                             (at <= judge_ledger_earned(b, node, p, e) ||
+                              rejects_all(b, p, e, row->position, at));
+            bool is_loaded = row->starts && includes(row->loaded, at);
+            row->unclaimed = is_earned || is_loaded ? at : 0;
         }
     }
 }

@@ -4,7 +4,7 @@
  * Why a correct engine passes: once a follower's log ends in an entry of the leader's term, it
  * accepts every heartbeat, and with it the commit index. Each commit wakes its stream processor.
  * Evidence: the logs on the disks, messages, claims COMMIT, PROCESSED and TRANSITION.
- * Memory: 72 bytes per replica. */
+ * Memory: 80 bytes per replica. */
 #include "sim/judges/rule.h"
 
 #define LIMIT (15 * WG_SECOND)
@@ -18,6 +18,7 @@ struct stall {
 
 struct follower {
     struct stall commit, replay;
+    wg_term commit_term;   /* of the leader from which it has to learn the commit index */
     wg_position processed; /* the highest in this process: the state can outlive its services */
     wg_position goal;      /* what a replay up to the commit index `goal_of` has processed */
     wg_index goal_of;
@@ -41,11 +42,15 @@ static void check_commit(struct sim_judges *b, wg_node_id node, wg_partition_id 
     const struct judge_mirror_frame *last = judge_mirror_at(mirror, judge_mirror_last(mirror));
     wg_node_id leader = judge_raft_leader(b, p);
     wg_index commit = judge_replica(b, node, p)->commit, goal = 0;
-    struct stall *stall = &follower_of(b, node, p)->commit;
+    struct follower *follower = follower_of(b, node, p);
+    struct stall *stall = &follower->commit;
     if (leader != WG_NODE_NONE && last != NULL && last->term == judge_replica(b, leader, p)->term &&
         !judge_life(b, node, p)->receiving) {
         goal = judge_replica(b, leader, p)->commit;
         goal = goal < mirror->durable ? goal : mirror->durable;
+        /* Only this leader's link is examined, so the wait for an earlier one does not count. */
+        stall->since = follower->commit_term == last->term ? stall->since : b->now;
+        follower->commit_term = last->term;
     }
     if (has_stalled(b, stall, (int64_t)commit, (int64_t)goal)) {
         stall->is_reported = judge_violate(

@@ -153,6 +153,8 @@ static void begin(struct sim_cluster *c, const struct sim_active_fault *fault, h
     struct sim_broker *broker = c->brokers[fault->action.node];
     if (kills(fault)) {
         sim_broker_kill(broker, SIM_END_KILL);
+    } else if (!sim_fault_ignores_budget(c, &fault->action) && may_join_damaged_broker(broker)) {
+        sim_fault_plan_counters(c->faults)->skipped[fault->row->kind]++;
     } else {
         harm(broker, fault);
     }

@@ -258,7 +258,8 @@ bool sim_overload_restarts_transfers(const struct sim_cluster *c, wg_partition_i
     }
     wg_time round_trip = 2 * (o->network.base + o->network.jitter);
     wg_time transfer = (wg_time)(bytes / o->snapshot_chunk_bytes) * round_trip;
-    if (transfer <= o->snapshot_period) {
+    bool is_sending = sim_gauge_transfer_advanced(c->judges, p) > c->now - o->snapshot_period;
+    if (!is_sending || transfer <= o->snapshot_period) {
         return false;
     }
     snprintf(story, size,

@@ -28,7 +28,7 @@ bool sim_overload_is_held(const struct sim_cluster *c, wg_partition_id p, char *
  * though they go on: its disks or links are slower than its load. */
 bool sim_overload_is_slow(const struct sim_cluster *c, wg_partition_id p, char *story, size_t size);
 
-/* Whether the network needs longer than a snapshot period to send the leader's snapshot. */
+/* Whether the leader is sending a snapshot that takes longer than a snapshot period. */
 bool sim_overload_restarts_transfers(const struct sim_cluster *c, wg_partition_id p, char *story,
                                      size_t size);
 

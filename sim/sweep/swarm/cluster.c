@@ -153,6 +153,7 @@ static void draw_network(struct swarm_draw *d) {
                   swarm_favour(d, SWARM_ELECTIONS, 60, 2) ? slow_network : network);
     const char *drawn = text_terminate(&d->w.out) + before;
     d->has_slow_network = strstr(drawn, "200ms") != NULL || strstr(drawn, "300ms") != NULL;
+    d->has_slow_transfers = d->has_slow_network || strstr(drawn, "jitter: 50ms") != NULL;
 }
 
 static void draw_store(struct swarm_draw *d) {

@@ -68,7 +68,7 @@ struct swarm_draw {
     /* cluster */
     uint32_t brokers, partitions, replication, segment_kib, disk_mib;
     uint32_t version; /* enum wg_zeebe_version */
-    bool has_version, has_store, is_continuous, distributes, has_slow_network;
+    bool has_version, has_store, is_continuous, distributes, has_slow_network, has_slow_transfers;
     /* processes */
     struct swarm_process processes[SWARM_LIST_MAX];
     uint32_t process_count;

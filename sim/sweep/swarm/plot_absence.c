@@ -47,7 +47,7 @@ static void load_absences(struct swarm_draw *d) {
         uint32_t instances = swarm_number(&d->w, "20|30|40") * d->partitions;
         swarm_open_load(d, round * ROUND_S + 7, RETURNS_S - 8, instances);
         /* The snapshot has hundreds of chunks, which a slow network cannot send in one period. */
-        if (swarm_chance(&d->w, 25) && !d->has_slow_network) {
+        if (swarm_chance(&d->w, 25) && !d->has_slow_transfers) {
             swarm_put(&d->w, "variables", "8KiB");
             swarm_put(&d->w, "failures", "100%%");
             d->load_bytes += (uint64_t)instances << 18;

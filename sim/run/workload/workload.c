@@ -223,7 +223,7 @@ static void poll_answered(struct sim_workload *w, const struct request_slot *r,
     if (reply == NULL && !refused) {
         w->last_work = now; /* nobody said that there is none */
         w->silent_partition = r->partition;
-    } else if (r->partition == w->silent_partition) {
+    } else if (reply != NULL && r->partition == w->silent_partition) {
         w->silent_partition = 0;
     }
     wg_time delay = poller->empty_polls > 0 ? NEXT_TYPE_DELAY : poller->delay;
@@ -543,7 +543,8 @@ void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, ch
 
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
-    if (w->silent_partition != 0 && !have_workers_left(w, now)) {
+    bool is_polled = w->silent_partition <= w->partitions && !have_workers_left(w, now);
+    if (w->silent_partition != 0 && is_polled) {
         beyond = -1; /* each poll without a response would begin the wait again */
     }
     return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&

@@ -241,7 +241,7 @@ struct sim_workload {
     wg_time chaos_over; /* 0 = not yet */
     bool trickle, is_trickle_thin, quiesced, stopped;
     wg_time restarted_at; /* when the worker that crashed last is back */
-    wg_partition_id silent_partition; /* its last poll got no response; 0 = none */
+    wg_partition_id silent_partition; /* its polls have failed since a timeout; 0 = none */
     wg_time last_work; /* when something was there to do last */
     struct sim_workload_counters counters;
     uint8_t *scratch;

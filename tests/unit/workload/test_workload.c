@@ -239,10 +239,11 @@ static void polls_without_a_response_do_not_prolong_a_run(void **state) {
     (void)state;
     struct fake *fake = started(&plain, 9);
     fake_run(fake, 10 * WG_SECOND);
-    fake->lose_every = 1;
     sim_workload_quiesce(fake->workload, fake->now);
+    fake_run(fake, 25 * WG_SECOND);
+    fake->lose_every = 1;
     fake_run(fake, WG_MINUTE);
-    for (wg_time later = 0; later < WG_MINUTE; later += WG_SECOND) {
+    for (wg_time later = 0; later < 2 * WG_MINUTE; later += WG_SECOND) {
         assert_false(sim_workload_lingers(fake->workload, fake->now + later));
     }
     fake_free(fake);

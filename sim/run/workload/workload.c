@@ -543,8 +543,8 @@ void sim_workload_describe_pending(const struct sim_workload *w, wg_time now, ch
 
 bool sim_workload_lingers(const struct sim_workload *w, wg_time now) {
     wg_time beyond = now - w->last_work - QUIET_FOR(w);
-    bool is_polled = w->silent_partition <= w->partitions && !have_workers_left(w, now);
-    if (w->silent_partition != 0 && is_polled) {
+    if (w->silent_partition != 0 && w->silent_partition <= w->partitions &&
+        !have_workers_left(w, now)) {
         beyond = -1; /* each poll without a response would begin the wait again */
     }
     return w->quiesced && !w->stopped && w->jobs_used == 0 && w->messages_used == 0 &&

@@ -16,6 +16,7 @@ struct wg_figure_source {
     const char *unknown_if; /* apart from a run that ended early; NULL = never */
 };
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct wg_named_figure {
     const char *name;
     enum wg_unit unit;

@@ -22,7 +22,8 @@ WAGGLE, ROOT = os.path.abspath(sys.argv[1]), os.path.abspath(sys.argv[2])
 # Folders are run whole, so that new scenarios of a feature count by themselves.
 SCENARIOS = ["scenarios/processes", "scenarios/clients-and-workers.yaml",
              "scenarios/back-pressure.yaml", "scenarios/backup-over-a-failover.yaml", "scenarios/quickstart.yaml",
-             "scenarios/versions/continuous-backups-hold-the-log.yaml"]
+             "scenarios/versions/continuous-backups-hold-the-log.yaml",
+             "scenarios/scaling/repeated-scale-commands.yaml"]
 SEEDS = "1..2"
 IDENTITY_EVENTS = {"CREATE": "CREATED", "ADD_ENTITY": "ENTITY_ADDED"}
 VALUE_TYPES = {"creation": "PROCESS_INSTANCE_CREATION", "listener": "PROCESS_INSTANCE",

@@ -294,8 +294,10 @@ static void the_time_to_learn_the_commit_index_starts_with_each_leader(void **st
         wait_seconds(w, 10);
         world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 2, 0, 0);
         struct world_frame first = world_frame(w, 2, NULL, 0);
-        world_write(w, 0, &first);
-        world_write(w, 2, &first);
+        for (wg_node_id node = 0; node < WORLD_BROKERS; node++) {
+            world_write(w, node, &first);
+            world_sync(w, node);
+        }
         wait_seconds(w, seconds);
         assert_int_equal(world_count(w, "follower-progress"), seconds == 20);
         world_free(w);

@@ -235,7 +235,7 @@ static void not_idle_while_nobody_answers(void **state) {
 }
 
 /* However long the next poll takes, the time until then is no wait for timers. */
-static void polls_without_a_response_do_not_prolong_a_run(void **state) {
+static void unanswered_polls_do_not_prolong_a_run(void **state) {
     (void)state;
     struct fake *fake = started(&plain, 9);
     fake_run(fake, 10 * WG_SECOND);
@@ -523,7 +523,7 @@ int main(void) {
         cmocka_unit_test(trickle_is_thin_in_most_runs),
                                        cmocka_unit_test(trickle_as_slow_as_a_workload_says),
                                        cmocka_unit_test(not_idle_while_nobody_answers),
-                                       cmocka_unit_test(polls_without_a_response_do_not_prolong_a_run),
+                                       cmocka_unit_test(unanswered_polls_do_not_prolong_a_run),
         cmocka_unit_test(refusals_now_and_then_are_no_work),
         cmocka_unit_test(not_idle_while_all_are_refused),
                                        cmocka_unit_test(without_generators_there_is_nothing_to_do),

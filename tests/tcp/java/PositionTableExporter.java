@@ -210,10 +210,13 @@ public class PositionTableExporter implements Exporter {
 
   /** After a failover, the connection may lead to a replica, so a pool must not keep it either. */
   private void disconnect() {
-    try (Connection closed = connection) {
-      connection = null;
-      if (pool != null && closed != null) {
-        pool.evictConnection(closed);
+    Connection old = connection;
+    connection = null;
+    try {
+      if (old != null && pool != null) {
+        pool.evictConnection(old); // closes it; closing it again can throw a NullPointerException
+      } else if (old != null) {
+        old.close();
       }
     } catch (SQLException failure) {
       context.getLogger().debug("Close failed", failure);

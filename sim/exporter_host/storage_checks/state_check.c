@@ -499,8 +499,9 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
     if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
-        /* A race can leave data that the command cannot read. */
-        if (!sim_sink_is_absent(message) && !sim_subject_is_concurrent(subject)) {
+        /* A race, or whatever has lost records, can leave data that the command cannot read. */
+        bool may_be_damaged = check->has_lost_records || sim_subject_is_concurrent(subject);
+        if (!sim_sink_is_absent(message) && !may_be_damaged) {
             return false;
         }
         c.absence = message;

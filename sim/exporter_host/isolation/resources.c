@@ -117,8 +117,8 @@ static const struct sim_resource_kind *take_sample(struct sim_resources *sample,
                                                    const struct sim_resources *history) {
     const struct sim_resource_kind *leaked = NULL;
     add_process(sample, pid == 0 ? getpid() : pid, pid != 0);
-    for (struct sim_resource_kind *kind = sample->kinds; kind < sample->kinds + sample->count;
-         kind++) {
+    for (uint32_t i = 0; i < sample->count; i++) {
+        struct sim_resource_kind *kind = &sample->kinds[i];
         const struct sim_resource_kind *before = find(history, kind->name);
         bool has_fallen = before == NULL || kind->count < before->count;
         bool has_risen = !has_fallen && kind->count > before->count;

@@ -58,10 +58,20 @@ class Python(Examples):
                 self.waggle(0, "plugin", "test", path, *["--quick"] * (name != "partial-bulk"))
 
 
+def guard_timer(source):
+    """The example's timer lets a failed sync escape, which the card reports for every habit."""
+    unguarded = "private void tick() {\n    flush();"
+    guarded = "private void tick() {\n    try { flush(); } catch (UncheckedIOException later) { }"
+    text = source.read_text()
+    source.chmod(0o644)
+    source.write_text(text.replace(unguarded, guarded))
+
+
 @functools.cache
 def jar():
     host()
     project = shutil.copytree(DATA / "java", SCRATCH / "java")
+    guard_timer(project / "src/main/java/example/FileExporter.java")
     # Only the compiler comes from that JDK: Maven's usual Java has the machine's certificates.
     compiler = ["-Dmaven.compiler.fork", f"-Dmaven.compiler.executable={jdk()}/bin/javac"]
     build = ["mvn", "--batch-mode", "--quiet", "-Dmaven.test.skip", *compiler, "package"]

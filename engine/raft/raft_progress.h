@@ -35,6 +35,8 @@ struct raft_progress {
     wg_time latencies[RAFT_LATENCY_WINDOW];
     struct raft_in_flight in_flight[RAFT_MAX_IN_FLIGHT]; /* only its first few are touched */
     struct raft_in_flight configure;
+    uint32_t append_rejections; /* in a row, all with the last index `rejected_after` */
+    wg_index rejected_after;
 
     bool installing;          /* an install request is in flight */
     struct raft_in_flight install;

@@ -7,6 +7,10 @@
  * timeouts steps down at the next failure. */
 #include "raft/raft_internal.h"
 
+/* A follower with a full disk rejects the same entries again and again. After this many such
+ * rejections, the next attempt waits for a heartbeat or a new entry. */
+#define REJECTIONS_BEFORE_PAUSE 10u
+
 /* What the entries sent next follow. Moves `next` up if the entries before it are gone here and the
  * follower is known to have the snapshot that replaced them. */
 static struct raft_last previous_of(const struct wg_raft *raft, const struct raft_progress *peer) {
@@ -197,6 +201,16 @@ static void on_refused(struct wg_raft *raft, struct raft_progress *peer,
     peer->snapshot_index = response->snapshot_index;
 }
 
+static void count_rejections(struct raft_progress *peer, const struct raft_response *response) {
+    if (response->accepted) {
+        peer->append_rejections = 0;
+        return;
+    }
+    bool is_repeated = peer->rejected_after == response->last_index;
+    peer->append_rejections = is_repeated ? peer->append_rejections + 1 : 1;
+    peer->rejected_after = response->last_index;
+}
+
 void raft_on_append_response(struct wg_raft *raft, const struct raft_response *response) {
     int at = raft_peer_index(raft, response->base.from);
     if (raft->role != WG_ROLE_LEADER || response->id.term != raft->meta.term || at < 0) {
@@ -224,12 +238,13 @@ void raft_on_append_response(struct wg_raft *raft, const struct raft_response *r
     } else {
         on_refused(raft, peer, response);
     }
+    count_rejections(peer, response);
     if (raft->members_change && response->membership_index < raft->members.stored.index) {
         peer->configured = false; /* it has lost its disk */
     }
     /* What cannot be read now waits for the next beat; nothing goes before the configuration. */
     if (raft->role == WG_ROLE_LEADER && has_more(raft, peer) && peer->configured &&
-        !raft_snapshot_must_wait(raft, peer)) {
+        peer->append_rejections < REJECTIONS_BEFORE_PAUSE && !raft_snapshot_must_wait(raft, peer)) {
         raft_replicate(raft, peer);
     }
 }

@@ -37,6 +37,7 @@ def query(select, db=OWN):
 ROWS = query("SELECT * FROM rows")
 SEEN = query("SELECT * FROM seen") + " 2>/dev/null || true"
 DOCUMENTS = query("SELECT data FROM rows") + " 2>/dev/null || true"
+FAILS_ONCE = "mkdir tried 2>/dev/null && { echo cannot read >&2; exit 1; }; "
 LISTED = {"contents": DOCUMENTS}
 SHARED = {"design": "counter", "db": "shared.db"}
 SHARED_ROWS = query("SELECT * FROM rows", "shared.db")
@@ -192,6 +193,13 @@ class State(Case):
             self.assertNotIn("blame", self.said)
         self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)
 
+    def test_unreadable_storage_does_not_hide_records_that_disappeared(self):
+        second_is_empty = "{ mkdir first || { mkdir second && exit 0; }; } 2>/dev/null; " + SEEN
+        sink = {"contents": second_is_empty, "state": FAILS_ONCE + ROWS, "assert": "exit 3"}
+        violations = self.play({"design": "counter"}, sink, code=1)["violations"]
+        self.assertIn("stored-record-disappeared", [each["reason"] for each in violations])
+        self.assertIn("the storage cannot be read", self.said)
+
     def test_disabled_range_is_left_out(self):
         steps = [
             {"at": "3s", "do": "disableExporter", "exporter": "it"},
@@ -241,6 +249,11 @@ class Selection(Case):
     def test_selected_records_can_still_be_lost(self):
         args = {"design": "select", "keep": "jobs", "bug": True}
         self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost")
+
+    def test_a_failing_command_is_not_blamed_on_an_exporter_that_selects(self):
+        sink = {"contents": SEEN, "state": FAILS_ONCE + ROWS}
+        self.play({"design": "select", "keep": "jobs"}, sink, code=2)
+        self.assertNotIn("blame", self.said)
 
     def test_state_needs_no_rule(self):
         self.passes(

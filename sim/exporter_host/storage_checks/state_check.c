@@ -26,7 +26,7 @@ struct comparison {
     struct sim_subject *subject;
     const struct sim_state_check *check;
     struct sim_lines state; /* after the run */
-    const char *absence;    /* how the command failed on a missing table or file, or NULL */
+    const char *absence;    /* how the command failed on missing or damaged data, or NULL */
     const char *error;      /* in the scenario, or NULL */
     struct sim_state_tables tables;
 };
@@ -510,7 +510,11 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
         c.tables = sim_state_tables_of(subject, c.state.count);
     }
     char why[512];
-    if (!sim_run_assertions(subject, check->asserted, why, sizeof why)) {
+    bool is_unreadable = c.absence != NULL && check->has_lost_records;
+    if (is_unreadable && check->asserted != NULL) {
+        report_unchecked(subject, SIM_UNCHECKED_ASSERTION, "the storage cannot be read");
+    }
+    if (!is_unreadable && !sim_run_assertions(subject, check->asserted, why, sizeof why)) {
         c.error = why;
     } else if (check->old_build == NULL ||
                !sim_check_upgrade(check->old_build, subject, check->settled, &c.state)) {

@@ -26,6 +26,8 @@ struct logs {
 struct family_run {
     const struct kit_points *points;
     struct kit_mark first_mark; /* what is known before any run; no name = not on the card */
+    struct kit_mark *mark;      /* on the card */
+    uint64_t runs_before;       /* of the family, while an earlier point is tried */
     bool can_run;
     const char *unmet; /* why some point did not count, or NULL */
     bool is_decided;   /* by a failure, or by a run that took too long */
@@ -156,11 +158,48 @@ static bool make_point(struct kit_test *test, const struct kit_trials *trials,
     uint64_t index = trial->index;
     const struct kit_point_group *group = group_of(trials, &index);
     struct kit_plan plan = kit_point_plan(&bench->target, group, index, bench->seed);
-    char *name = cli_text("%s-%" PRIu64, group->family->name, trial->index + 1);
+    uint64_t number = ((struct family_run *)trials->ctx)->runs_before + trial->index + 1;
+    char *name = cli_text("%s-%" PRIu64, group->family->name, number);
     bool is_made = cli_bench_job(bench, &plan, name, true, &trial->job);
     kit_plan_done(&plan);
     free(name);
     return is_made;
+}
+
+/* If the family's last run ends without any fault having taken effect, an earlier point may do. */
+static bool find_earlier_point(const struct kit_trials *trials, const struct kit_trial *trial,
+                               struct kit_point_group *ret_group) {
+    const struct family_run *run = trials->ctx;
+    uint64_t index = trial->index;
+    const struct kit_point_group *group = group_of(trials, &index);
+    return trial->index + 1 == trials->count && run->mark->tried == 0 && !run->is_unchecked &&
+           !was_injected(group->injection, &trial->job.result) &&
+           kit_earlier_point(group, &trial->job.result, ret_group);
+}
+
+static bool has_earlier_point(const struct kit_test *test, const struct kit_trials *trials,
+                              const struct kit_trial *trial) {
+    struct kit_point_group earlier;
+    (void)test;
+    return find_earlier_point(trials, trial, &earlier);
+}
+
+static void try_earlier_point(struct kit_test *test, const struct kit_trials *trials,
+                              const struct kit_trial *trial) {
+    struct family_run *run = trials->ctx;
+    struct kit_point_group earlier;
+    if (!find_earlier_point(trials, trial, &earlier)) {
+        return;
+    }
+    const struct kit_points *all = run->points, one = {&earlier, 1};
+    struct kit_trials again = *trials;
+    again.mark = NULL; /* the end of the first runs shows it */
+    again.end = NULL;
+    again.count = 1;
+    run->points = &one;
+    run->runs_before += trials->count;
+    kit_run_trials(test, &again, 1);
+    run->points = all;
 }
 
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,
@@ -169,7 +208,7 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
         return false;
     }
     struct family_run *run = trials->ctx;
-    struct kit_mark *mark = trials->mark;
+    struct kit_mark *mark = run->mark;
     const struct wg_run_result *result = &trial->job.result;
     uint64_t index = trial->index;
     const struct kit_point_group *group = group_of(trials, &index);
@@ -199,6 +238,7 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
     }
     mark->tried += counts;
     test->card.tried += counts;
+    try_earlier_point(test, trials, trial);
     return !run->is_decided;
 }
 
@@ -350,9 +390,11 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
     *mark = run->first_mark;
     card->points += mark->points;
     run->points = &enumeration->points;
+    run->mark = mark;
     *ret_trials = (struct kit_trials){.mark = mark,
                                       .make = make_point,
                                       .take = take_point,
+                                      .starts_more = has_earlier_point,
                                       .end = end_family,
                                       .subject = family,
                                       .ctx = run};

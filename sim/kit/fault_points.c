@@ -138,13 +138,17 @@ static uint64_t points_of(const struct kit_injection *injection, uint64_t events
     return injection->replay == KIT_REPLAY_EACH ? events * SNAPSHOT_MOMENTS : events;
 }
 
+static uint64_t events_in(const struct wg_run_result *run, const struct kit_injection *injection) {
+    char counter[64];
+    snprintf(counter, sizeof counter, "reached.%s", injection->event);
+    return kit_counter(run, counter);
+}
+
 static void add_groups(struct kit_points *points, const struct kit_family *family,
                        const struct kit_injection *injection,
                        const struct wg_run_result *const runs[KIT_LOG_COUNT]) {
-    char counter[64];
-    snprintf(counter, sizeof counter, "reached.%s", injection->event);
     for (uint32_t log = 0; log < KIT_LOG_COUNT; log++) {
-        uint64_t events = (injection->logs >> log & 1) == 0 ? 0 : kit_counter(runs[log], counter);
+        uint64_t events = (injection->logs >> log & 1) == 0 ? 0 : events_in(runs[log], injection);
         if (events > 0 &&
             (!kit_family_needs_database(family) || fits_protocol(injection, runs[log]))) {
             points->groups =
@@ -178,6 +182,16 @@ void kit_points_add_of_database(struct kit_points *points,
             add_groups(points, family, each, runs);
         }
     }
+}
+
+bool kit_earlier_point(const struct kit_point_group *group, const struct wg_run_result *run,
+                       struct kit_point_group *ret_group) {
+    uint64_t events = events_in(run, group->injection);
+    *ret_group = *group;
+    ret_group->events = (events + 1) / 2;
+    ret_group->points = points_of(group->injection, ret_group->events);
+    ret_group->chosen = 1;
+    return events > 0 && events < group->events && !group->injection->after_backlog;
 }
 
 void kit_points_drop(struct kit_points *points, const struct kit_family *family) {

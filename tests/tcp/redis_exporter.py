@@ -11,7 +11,9 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
   writes_directly  a port to which it sends each batch, after a PING through the proxy
-  bug         no-timeout, acks-without-response, loses-next-on-timeout, purges-nothing"""
+  remembers   a folder; a record that no earlier run has noted there costs a further request
+  bug         no-timeout, acks-without-response, loses-next-on-timeout, drops-batch-on-timeout,
+              purges-nothing"""
 
 import collections
 import contextlib
@@ -35,6 +37,13 @@ class Exporter:
         self.reconnects_at = 0.0
         self.accepted = self.stored = self.acknowledged = -1
         self.is_open = False
+        self.new_records = 0
+
+    def remember(self, record):
+        name = f"{self.partition}-{record['position']}-{record['timestamp']}"
+        with contextlib.suppress(FileExistsError):
+            os.mkdir(os.path.join(self.args["remembers"], name))
+            self.new_records += 1
 
     def send(self, *words):
         parts = [f"*{len(words)}\r\n"] + [f"${len(word.encode())}\r\n{word}\r\n" for word in words]
@@ -75,12 +84,18 @@ class Exporter:
             else:
                 if self.connection is None:
                     self.connect()
+                while self.new_records > 0:
+                    self.new_records -= 1
+                    self.send("PING")
+                    self.receive()
                 self.send("RPUSH", self.args["key"], *(f"{self.partition} {one}" for one in batch))
                 self.receive()
         except OSError as error:
             is_timeout = isinstance(error, TimeoutError)
             if self.bug == "loses-next-on-timeout" and is_timeout and len(self.queue) > BATCH:
                 del self.queue[BATCH]
+            if self.bug == "drops-batch-on-timeout" and is_timeout:
+                self.queue.clear()
             if self.connection is not None:
                 self.connection.close()
             self.connection = None
@@ -115,6 +130,8 @@ class Exporter:
             if call["record"]["position"] > self.accepted:
                 self.accepted = call["record"]["position"]
                 self.queue.append(self.accepted)
+            if "remembers" in self.args:
+                self.remember(call["record"])
             if len(self.queue) >= BATCH:
                 self.flush()
         elif call["do"] == "timer":

@@ -409,6 +409,19 @@ def redis_card_does_not_pass_a_bypass():
 
 
 @case
+def redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
+    for bug, expected in (("none", "passed"), ("drops-batch-on-timeout", "FAILED")):
+        exporter = redis(remembers=str(harness.new_folder()), timeout=MEDIUM, bug=bug)
+        clear = [*sink_servers.redis().client, "DEL", exporter["args"]["key"]]
+        exporter["sink"]["clear"] = shlex.join(clear)
+        path = scenario(exporter)
+        options = ["--quick", "--only", "steady,each-half-open", "--out", f"{path}.card"]
+        done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
+        assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
+    assert os.path.exists(f"{path}.card/each-half-open-2.yaml")
+
+
+@case
 def redis_requests_from_before_an_outage_are_no_bypass():
     down = {"after": {"event": "tcp.response", "nth": 3}, "fault": "sink.down", "for": "3s"}
     for design in ("sync", "retrying"):

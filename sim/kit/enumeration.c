@@ -200,6 +200,9 @@ static void try_earlier_point(struct kit_test *test, const struct kit_trials *tr
     run->runs_before += trials->count;
     kit_run_trials(test, &again, 1);
     run->points = all;
+    if (kit_test_is_over(test)) {
+        run->unmet = "not run to its end";
+    }
 }
 
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,

@@ -188,7 +188,8 @@ bool kit_earlier_point(const struct kit_point_group *group, const struct wg_run_
                        struct kit_point_group *ret_group) {
     uint64_t events = events_in(run, group->injection);
     *ret_group = *group;
-    ret_group->events = (events + 1) / 2;
+    /* Slow points leave a margin already, and must stay clear of the login. */
+    ret_group->events = group->family->slow_points != 0 ? events : (events + 1) / 2;
     ret_group->points = points_of(group->injection, ret_group->events);
     ret_group->chosen = 1;
     return events > 0 && events < group->events && !group->injection->after_backlog;

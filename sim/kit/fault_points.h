@@ -91,7 +91,7 @@ struct kit_points kit_points_of(const struct kit_target *target,
 void kit_points_add_of_database(struct kit_points *points,
                                 const struct wg_run_result *const runs[KIT_LOG_COUNT]);
 /* Whether `run` had fewer events than the group expects, as when an exporter's thread forms batches
- * in real time. `ret_group` then has one chosen point among the first half of them. */
+ * in real time. `ret_group` then has one chosen point well before the last of them. */
 bool kit_earlier_point(const struct kit_point_group *group, const struct wg_run_result *run,
                        struct kit_point_group *ret_group);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);

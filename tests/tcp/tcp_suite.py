@@ -418,7 +418,8 @@ def redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
         options = ["--quick", "--only", "steady,each-half-open", "--out", f"{path}.card"]
         done = harness.execute(harness.WAGGLE, "plugin", "test", path, *options)
         assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
-    assert os.path.exists(f"{path}.card/each-half-open-2.yaml")
+    repeated = re.search(r"repeat: .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)
+    assert repeated and os.path.exists(repeated[1]), done.stdout
 
 
 @case

@@ -79,8 +79,6 @@ bool sim_judges_is_lost(const struct sim_judges *b, uint32_t exporter, wg_partit
                         wg_position position);
 /* Whether a listing of the exporter's storage has lacked an acknowledged record. */
 bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter);
-/* Whether an earlier listing had that record, so that the exporter does not just omit it. */
-bool sim_judges_found_disappearance(const struct sim_judges *b, uint32_t exporter);
 /* The exporter leaves that record out on purpose. Follow these calls with a review, which withdraws
  * the losses reported so far and reports those that remain. */
 void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,

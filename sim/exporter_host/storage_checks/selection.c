@@ -396,7 +396,7 @@ static void doubt_losses(struct sim_subject *subject, const struct sim_judges *j
     census_done(&census);
 }
 
-static bool drops_some(const struct sim_subject *subject, const struct sim_reference *reference,
+bool sim_omits_records(const struct sim_subject *subject, const struct sim_reference *reference,
                        const struct sim_feed *feed) {
     for (size_t i = 0; i < feed->count; i++) {
         if (!holds(reference, feed->records[i])) {
@@ -410,7 +410,7 @@ static bool drops_some(const struct sim_subject *subject, const struct sim_refer
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-    if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
+    if (last->problem[0] == '\0' && sim_omits_records(subject, last, feed)) {
         const struct sim_reference *plain = last;
         last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
         if (last->problem[0] == '\0') {

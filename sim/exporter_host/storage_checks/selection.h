@@ -5,6 +5,11 @@
 #include "sim/exporter_host/storage_checks/subject.h"
 #include "sim/judges/judge.h"
 
+struct sim_reference;
+
+/* Whether the exporter stores something in a reference run, but not every record of its `feed`. */
+bool sim_omits_records(const struct sim_subject *subject, const struct sim_reference *reference,
+                       const struct sim_feed *feed);
 /* For an exporter whose `contents` lacks acknowledged records: adds findings for those of `feed`
  * that it does not store by design. false: the scenario is at fault, and `message` says why. */
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,

@@ -9,6 +9,7 @@
 #include "sim/exporter_host/storage_checks/quotes.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/rewritten_copies.h"
+#include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_cells.h"
 #include "sim/exporter_host/storage_checks/state_shapes.h"
 #include "sim/exporter_host/storage_checks/state_tables.h"
@@ -493,15 +494,25 @@ static void compare(struct comparison *c) {
     }
 }
 
+/* Records that the exporter omits or removes without any fault are no sign of damage. */
+static bool has_lost_records(struct comparison *c) {
+    if (!c->check->lacks_records) {
+        return false;
+    }
+    const struct sim_reference *plain = run(c, c->check->settled, SIM_REFERENCE_PLAIN);
+    return has_result(plain) && !sim_omits_records(c->subject, plain, c->check->settled);
+}
+
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
                      char *message, size_t size) {
     struct comparison c = {.subject = subject, .check = check};
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
+    bool is_unreadable = false;
     if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
         /* A race, or whatever has lost records, can leave data that the command cannot read. */
-        bool may_be_damaged = check->has_lost_records || sim_subject_is_concurrent(subject);
-        if (!sim_sink_is_absent(message) && !may_be_damaged) {
+        is_unreadable = !sim_sink_is_absent(message) && !sim_subject_is_concurrent(subject);
+        if (is_unreadable && !has_lost_records(&c)) {
             return false;
         }
         c.absence = message;
@@ -510,7 +521,6 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
         c.tables = sim_state_tables_of(subject, c.state.count);
     }
     char why[512];
-    bool is_unreadable = c.absence != NULL && check->has_lost_records;
     if (is_unreadable && check->asserted != NULL) {
         report_unchecked(subject, SIM_UNCHECKED_ASSERTION, "the storage cannot be read");
     }

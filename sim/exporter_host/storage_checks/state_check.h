@@ -10,7 +10,7 @@ struct sim_state_check {
     const char *output_dir;         /* for the file with the differing lines, or NULL */
     const struct sim_feed *asserted; /* for `sink.assert`, once the state has been read; or NULL */
     struct sim_subject *old_build;   /* that wrote to the sink before an upgrade, or NULL */
-    bool has_lost_records;           /* that `sink.contents` had listed before */
+    bool lacks_records;              /* in `sink.contents`, perhaps on purpose */
 };
 
 /* Adds findings. false: the scenario is at fault, and `message` says why. */

@@ -231,15 +231,6 @@ bool sim_judges_found_loss(const struct sim_judges *b, uint32_t exporter) {
     return false;
 }
 
-bool sim_judges_found_disappearance(const struct sim_judges *b, uint32_t exporter) {
-    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
-        if (losses_of(b, p, exporter)->reported_removed > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void sim_judges_unselected(struct sim_judges *b, uint32_t exporter, wg_partition_id partition,
                            wg_position position) {
     if (partition >= 1 && position >= 1 && position <= judge_canon(b, partition)->last_position) {

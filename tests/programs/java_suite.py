@@ -229,10 +229,11 @@ def records_of_real_brokers_are_read():
 def every_value_type_of_the_new_versions_has_typed_values():
     for version, types in (("8.8", 55), ("8.10", 73)):
         out = new_folder() / "out"
-        options = ["--zeebe-version", version, "--only", "every-type", "--out", out]
+        options = ["--zeebe-version", version, "--only", "every-type", "--seed", 7, "--out", out]
         must(WAGGLE, "plugin", "test", probe_jar(), "--class", "probe.Looking", *options)
         lines = Run(out / "every-type.yaml").passes().stored("records")
-        assert len(check_getters(lines, version)) == types
+        kinds = check_getters(lines, version)
+        assert len(kinds) == types, (version, len(kinds), sorted(kinds))
 
 
 @case

@@ -169,11 +169,13 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
         steady->repetition.scenario != NULL ? &steady->repetition : &steady->job.result;
     learn_from(run, test->bench);
     kit_find_bypass(test, run);
+    test->steady = steady->job.scenario != NULL ? &steady->job : NULL;
     if (own->count > 0) {
         kit_own_scenarios_run(test, own);
     } else {
         run_other_cases(test, run);
     }
+    test->steady = NULL;
     kit_mark_done(&hidden);
 }
 

@@ -213,9 +213,10 @@ static void replace_result(struct cli_job *job, const struct cli_job *again) {
     job->time_verdict = again->time_verdict;
 }
 
-/* Whether the job fails again in a process that has done it before. Reuse is then switched off. */
-static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
-    struct cli_job twice[2] = {{.scenario = job->scenario, .seed = job->seed},
+/* Whether the job fails again in a process that has done `before`. Reuse is then switched off. */
+static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
+                        const struct cli_job *job) {
+    struct cli_job twice[2] = {{.scenario = before->scenario, .seed = before->seed},
                                {.scenario = job->scenario, .seed = job->seed}};
     struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .activity = CONFIRMING};
     sweep.worker.reuses_programs = true;
@@ -237,6 +238,12 @@ static bool reuse_explains(struct cli_bench *bench, const struct cli_job *job) {
     return explains;
 }
 
+/* Some runs, such as that of `purge`, end by killing their processes, and leave none to reuse. */
+static bool reuse_explains(const struct kit_test *test, const struct cli_job *job) {
+    return fails_after(test->bench, job, job) ||
+           (test->steady != NULL && fails_after(test->bench, test->steady, job));
+}
+
 /* Whether the job has failed although it passes in new processes. */
 static bool is_in_doubt(struct state *state, struct kit_trial *trial) {
     struct cli_job *job = &trial->job;
@@ -245,7 +252,7 @@ static bool is_in_doubt(struct state *state, struct kit_trial *trial) {
         struct cli_job again = kit_repeat_job(test->bench, job);
         /* A reused process keeps globals and environment: only the new ones count then. */
         bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused && !has_threads(job) &&
-                         reuse_explains(test->bench, job);
+                         reuse_explains(test, job);
         if (has_failed(&again) || was_reuse || again.time_verdict == CLI_TOO_SLOW) {
             replace_result(job, &again);
             return false;

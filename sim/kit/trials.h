@@ -10,6 +10,7 @@
 struct kit_test {
     struct cli_bench *bench;
     struct kit_card card;
+    const struct cli_job *steady; /* while the other cases run, or NULL */
     uint32_t printed; /* marks so far */
     uint32_t hangs;
     uint32_t shrink_runs;

@@ -63,7 +63,8 @@ static struct wg_replica_change wanted_of(const struct wg_cluster_replicas *repl
     } else if (is_due && operation.kind == WG_PARTITION_FORCE_RECONFIGURE) {
         change.kind = WG_REPLICA_FORCE;
         wg_operation_apply(&operation, &change.members);
-    } else if (is_due && state->has_begun) {
+    } else if (is_due &&
+               (state->has_begun || operation.kind == WG_PARTITION_RECONFIGURE_PRIORITY)) {
         change.kind = operation.kind == WG_PARTITION_JOIN ? WG_REPLICA_JOIN : WG_REPLICA_OPEN;
         wg_operation_apply(&operation, &change.members);
     } else if (!wg_brokers_have(wg_brokers_of(&change.members), replicas->shared->env->node)) {

@@ -110,7 +110,6 @@ struct taken {
 };
 
 #define ANSWER_WITHIN (25 * WG_SECOND) /* two commands and their results, each up to 5 s late */
-#define GOSSIP_EVERY (10 * WG_SECOND)
 
 struct message_correlation {
     struct correlation correlation;
@@ -144,12 +143,6 @@ static uint64_t both(uint64_t a, uint64_t b) {
 
 /* --- the first attempt ------------------------------------------------------------------------ */
 
-/* How long after a disruption all brokers know the leaders. Each tells the others in turn, so a
- * lost message is repeated after a whole round. */
-static wg_time leaders_known(const struct sim_judges *b) {
-    return JUDGE_AFTERMATH + GOSSIP_EVERY * (b->broker_count > 3 ? b->broker_count - 1 : 2);
-}
-
 /* Rule 8: `record` is the answer to what was asked of partition `other` at `asked`. */
 static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_id other,
                          const struct judge_record *record, wg_time asked) {
@@ -159,7 +152,7 @@ static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_i
     judge_weigh(b, RULE_MESSAGE_CORRELATION);
     judge_violate(b, RULE_MESSAGE_CORRELATION,
                   JUDGE_WHERE(judge_reason("response-late", record), judge_at_partitions(p, other),
-                              asked - leaders_known(b) + 1),
+                              asked - judge_leaders_known(b) + 1),
                   SIM_BLAME_ENGINE, p, -1,
                   "record %lld is the response of partition %u to a request that is %lld s old, "
                   "although nothing disrupted either partition",
@@ -792,7 +785,7 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
     struct judge_context context = context_of(b, p, item->home);
     if (item->offered < 0 && item->stray_since != 0) { /* its closing is sent only once */
         context = (struct judge_context){.place = context.place,
-                                         .since = item->stray_since - leaders_known(b),
+                                         .since = item->stray_since - judge_leaders_known(b),
                                          .except = SIM_BY(RAFT_NETWORK)};
     }
     if (item->offered >= 0) {

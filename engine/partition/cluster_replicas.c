@@ -56,12 +56,13 @@ static struct wg_replica_change wanted_of(const struct wg_cluster_replicas *repl
     const struct wg_cluster_state *state = &replicas->state;
     struct wg_cluster_operation operation;
     struct wg_replica_change change = {
-        .kind = WG_REPLICA_OPEN, .id = state->version, .members = state->partitions[id - 1]};
+        .kind = WG_REPLICA_OPEN, .id = state->revision, .members = state->partitions[id - 1]};
     bool is_due = own_operation(replicas, &operation) && operation.partition == id;
     if (is_due && operation.kind == WG_PARTITION_LEAVE) {
         change.kind = WG_REPLICA_LEAVE;
     } else if (is_due && operation.kind == WG_PARTITION_FORCE_RECONFIGURE) {
         change.kind = WG_REPLICA_FORCE;
+        change.id = state->version;
         wg_operation_apply(&operation, &change.members);
     } else if (is_due &&
                (state->has_begun || operation.kind == WG_PARTITION_RECONFIGURE_PRIORITY)) {

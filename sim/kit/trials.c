@@ -7,6 +7,7 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
 #include "sim/kit/findings/cause.h"
+#include "sim/kit/findings/reduction.h"
 #include "sim/kit/known_cases.h"
 #include "sim/kit/order.h"
 #include "sim/kit/output.h"
@@ -225,7 +226,8 @@ static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
     cli_workers_end_kept();
     cli_bench_run(bench, &sweep);
     bench->workers = workers;
-    bool explains = has_failed(&twice[1]);
+    bool explains =
+        before == job ? has_failed(&twice[1]) : kit_fail_alike(&job->result, &twice[1].result);
     if (explains && bench->reuses_programs) {
         const struct wg_result_violation *violation = kit_main_violation(&twice[1].result);
         fprintf(stderr,
@@ -240,8 +242,9 @@ static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
 
 /* Some runs, such as that of `purge`, end by killing their processes, and leave none to reuse. */
 static bool reuse_explains(const struct kit_test *test, const struct cli_job *job) {
+    bool has_steady = test->steady != NULL && test->steady->result.verdict == WG_PASSED;
     return fails_after(test->bench, job, job) ||
-           (test->steady != NULL && fails_after(test->bench, test->steady, job));
+           (has_steady && test->bench->stopped == 0 && fails_after(test->bench, test->steady, job));
 }
 
 /* Whether the job has failed although it passes in new processes. */

@@ -194,11 +194,15 @@ class State(Case):
         self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)
 
     def test_unreadable_storage_does_not_hide_records_that_disappeared(self):
-        second_is_empty = "{ mkdir first || { mkdir second && exit 0; }; } 2>/dev/null; " + SEEN
-        sink = {"contents": second_is_empty, "state": FAILS_ONCE + ROWS, "assert": "exit 3"}
-        violations = self.play({"design": "counter"}, sink, code=1)["violations"]
-        self.assertIn("stored-record-disappeared", [each["reason"] for each in violations])
-        self.assertIn("the storage cannot be read", self.said)
+        selective = {"design": "select", "keep": "jobs"}
+        cases = (({"design": "counter"}, "cannot read"), (selective, "cannot read"))
+        for n, (args, error) in enumerate((*cases, (selective, "no such table: rows"))):
+            second_is_empty = f"{{ mkdir a{n} || {{ mkdir b{n} && exit 0; }}; }} 2>/dev/null; "
+            fails_once = f"mkdir c{n} 2>/dev/null && {{ echo {error} >&2; exit 1; }}; "
+            sink = {"contents": second_is_empty + SEEN, "state": fails_once + ROWS}
+            violations = self.play(args, {**sink, "assert": "exit 3"}, code=1)["violations"]
+            self.assertIn("stored-record-disappeared", [each["reason"] for each in violations])
+            self.assertIn("the storage cannot be read", self.said)
 
     def test_disabled_range_is_left_out(self):
         steps = [

@@ -396,7 +396,7 @@ static void doubt_losses(struct sim_subject *subject, const struct sim_judges *j
     census_done(&census);
 }
 
-bool sim_omits_records(const struct sim_subject *subject, const struct sim_reference *reference,
+static bool drops_some(const struct sim_subject *subject, const struct sim_reference *reference,
                        const struct sim_feed *feed) {
     for (size_t i = 0; i < feed->count; i++) {
         if (!holds(reference, feed->records[i])) {
@@ -407,10 +407,22 @@ bool sim_omits_records(const struct sim_subject *subject, const struct sim_refer
     return false;
 }
 
+bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim_judges *judges,
+                             const struct sim_reference *reference, const struct sim_feed *feed) {
+    for (size_t i = 0; i < feed->count; i++) {
+        const struct sim_offered_record *each = feed->records[i];
+        if (holds(reference, each) &&
+            sim_judges_is_lost(judges, subject->index, each->partition, each->record.position)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-    if (last->problem[0] == '\0' && sim_omits_records(subject, last, feed)) {
+    if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
         const struct sim_reference *plain = last;
         last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
         if (last->problem[0] == '\0') {

@@ -7,9 +7,9 @@
 
 struct sim_reference;
 
-/* Whether the exporter stores something in a reference run, but not every record of its `feed`. */
-bool sim_omits_records(const struct sim_subject *subject, const struct sim_reference *reference,
-                       const struct sim_feed *feed);
+/* Whether `contents` has lacked a record of `feed` that the reference run stores. */
+bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim_judges *judges,
+                             const struct sim_reference *reference, const struct sim_feed *feed);
 /* For an exporter whose `contents` lacks acknowledged records: adds findings for those of `feed`
  * that it does not store by design. false: the scenario is at fault, and `message` says why. */
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,

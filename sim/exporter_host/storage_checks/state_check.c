@@ -496,11 +496,32 @@ static void compare(struct comparison *c) {
 
 /* Records that the exporter omits or removes without any fault are no sign of damage. */
 static bool has_lost_records(struct comparison *c) {
-    if (!c->check->lacks_records) {
+    const struct sim_state_check *check = c->check;
+    if (!sim_judges_found_loss(check->judges, c->subject->index)) {
         return false;
     }
-    const struct sim_reference *plain = run(c, c->check->settled, SIM_REFERENCE_PLAIN);
-    return has_result(plain) && !sim_omits_records(c->subject, plain, c->check->settled);
+    const struct sim_reference *plain = run(c, check->settled, SIM_REFERENCE_PLAIN);
+    return has_result(plain) &&
+           sim_lacks_stored_record(c->subject, check->judges, plain, check->settled);
+}
+
+/* Sets `error` if `state` or `assert` has failed, unless a missing table, a race or a loss of
+ * records explains that. The assertions come first, because a reference run may empty the sink. */
+static void run_assertions(struct comparison *c, char *why, size_t size) {
+    bool is_unexplained = c->absence != NULL && !sim_sink_is_absent(c->absence) &&
+                          !sim_subject_is_concurrent(c->subject);
+    bool has_asserted = sim_run_assertions(c->subject, c->check->asserted, why, size);
+    if (has_asserted && !is_unexplained) {
+        return;
+    }
+    if (c->absence == NULL || !has_lost_records(c)) {
+        if (is_unexplained) {
+            snprintf(why, size, "%s", c->absence);
+        }
+        c->error = why;
+    } else if (!has_asserted) {
+        report_unchecked(c->subject, SIM_UNCHECKED_ASSERTION, "the storage cannot be read");
+    }
 }
 
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
@@ -508,26 +529,17 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     struct comparison c = {.subject = subject, .check = check};
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->state, subject->run);
-    bool is_unreadable = false;
     if (!sim_lines_read(&command, &subject->state_ignore, &c.state, message, size)) {
-        /* A race, or whatever has lost records, can leave data that the command cannot read. */
-        is_unreadable = !sim_sink_is_absent(message) && !sim_subject_is_concurrent(subject);
-        if (is_unreadable && !has_lost_records(&c)) {
-            return false;
-        }
         c.absence = message;
     }
     if (sim_is_implied(subject->options->state)) {
         c.tables = sim_state_tables_of(subject, c.state.count);
     }
-    char why[512];
-    if (is_unreadable && check->asserted != NULL) {
-        report_unchecked(subject, SIM_UNCHECKED_ASSERTION, "the storage cannot be read");
-    }
-    if (!is_unreadable && !sim_run_assertions(subject, check->asserted, why, sizeof why)) {
-        c.error = why;
-    } else if (check->old_build == NULL ||
-               !sim_check_upgrade(check->old_build, subject, check->settled, &c.state)) {
+    char why[1024];
+    run_assertions(&c, why, sizeof why);
+    if (c.error == NULL &&
+        (check->old_build == NULL ||
+         !sim_check_upgrade(check->old_build, subject, check->settled, &c.state))) {
         compare(&c);
     }
     sim_state_tables_done(&c.tables);

@@ -4,13 +4,15 @@
 
 #include "sim/exporter_host/storage_checks/subject.h"
 
+struct sim_judges;
+
 struct sim_state_check {
     const struct sim_feed *offered; /* every record that the exporter got */
     const struct sim_feed *settled; /* those that it also acknowledged */
     const char *output_dir;         /* for the file with the differing lines, or NULL */
     const struct sim_feed *asserted; /* for `sink.assert`, once the state has been read; or NULL */
     struct sim_subject *old_build;   /* that wrote to the sink before an upgrade, or NULL */
-    bool lacks_records;              /* in `sink.contents`, perhaps on purpose */
+    const struct sim_judges *judges;
 };
 
 /* Adds findings. false: the scenario is at fault, and `message` says why. */

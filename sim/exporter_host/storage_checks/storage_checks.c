@@ -287,7 +287,7 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     struct sim_feed uncapped = sim_excuse_capped(subject, judges);
     check.offered = &offered;
     check.settled = &settled;
-    check.lacks_records = sim_judges_found_loss(judges, subject->index);
+    check.judges = judges;
     check.asserted = can_assert(subject, judges, &accepted, is_settled) ? &accepted : NULL;
     const char *hindrance = obstacle(subject, judges, &offered);
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */

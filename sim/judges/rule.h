@@ -61,12 +61,6 @@ static inline wg_time judge_next_scan(wg_time now, uint64_t entries) {
     return now + 10 * WG_SECOND + (wg_time)entries * WG_MS;
 }
 
-/* How long after a disruption all brokers know the leaders. Each tells the others in turn, every
- * 10 s, so a lost message is repeated after a whole round. */
-static inline wg_time judge_leaders_known(const struct sim_judges *b) {
-    return JUDGE_AFTERMATH + 10 * WG_SECOND * (b->broker_count > 3 ? b->broker_count - 1 : 2);
-}
-
 /* Where and when a cause would have had to occur to explain a deviation. */
 struct judge_context {
     struct judge_place place;

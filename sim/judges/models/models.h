@@ -130,6 +130,11 @@ static inline bool judge_members_change(const struct sim_judges *b) {
 static inline uint32_t judge_seat(const struct sim_judges *b, wg_partition_id p, wg_node_id node) {
     return node < b->broker_count ? b->membership.seats[judge_replica_number(b, node, p)] : 0;
 }
+/* How long after a disruption all brokers know the leaders. Each tells the others in turn, every
+ * 10 s, so a lost message is repeated after a whole round. */
+static inline wg_time judge_leaders_known(const struct sim_judges *b) {
+    return JUDGE_AFTERMATH + 10 * WG_SECOND * (b->broker_count > 3 ? b->broker_count - 1 : 2);
+}
 static inline bool judge_has_probe(const struct sim_judges *b) {
     return b->setup->probe.ctx != NULL;
 }

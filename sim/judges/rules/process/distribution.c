@@ -225,7 +225,7 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
         is_finishing && (part->acknowledged || own->parts.count <= b->setup->append_limit);
     struct judge_context context = {.place =
                                         judge_at_partitions(DEPLOYMENT_PARTITION, part->partition),
-                                    .since = last_pause_began(b, part) - judge_leaders_known(b),
+                                    .since = last_pause_began(b, part),
                                     .except = is_light ? JUDGE_LOAD : 0};
     judge_weigh(b, RULE_DISTRIBUTION);
     if (part->acknowledged) {
@@ -272,9 +272,8 @@ const struct judge_rule judge_distribution_rule = {
         "it once. The distribution finishes when no partition is pending.",
     .scope =
         "Clusters with `deployments: distributed`. Pending distributions are checked during "
-        "the run and at its end, if the time since all brokers have learned the leaders after the "
-        "last disruption exceeds the retry interval, and flow control cannot have dropped a "
-        "command or an acknowledgement.",
+        "the run and at its end, if the time since the last disruption exceeds the retry interval "
+        "and flow control cannot have dropped a command or an acknowledgement.",
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),
     .release = release,

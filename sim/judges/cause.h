@@ -23,6 +23,8 @@
     X(RAFT_NETWORK, "the configured network lost or delayed a Raft message")                       \
     X(PEER_FAULT, "a fault lost or delayed a message between partitions")                          \
     X(PEER_NETWORK, "the configured network lost or delayed a message between partitions")         \
+    X(GOSSIP_FAULT, "a fault lost or delayed gossip about leaders")                                \
+    X(GOSSIP_NETWORK, "the configured network lost or delayed gossip about leaders")               \
     X(INSTALL_MESSAGE, "a message of a snapshot transfer was lost")                                \
     X(POSITIONS_MESSAGE, "a message with exporter positions was lost or late")                     \
     X(SETTINGS_MESSAGE, "a message with exporter settings was lost or late")                       \

@@ -147,7 +147,10 @@ __attribute__((noinline)) void sim_judges_message_hit(struct sim_judges *judges,
     if (message->kind == WG_MSG_SETTINGS) {
         sim_judges_hit(judges, message->to, 0, SIM_CAUSE_SETTINGS_MESSAGE, until);
     } else if (message->kind == WG_MSG_TOPOLOGY && leads_any(judges, message->from)) {
-        sim_judges_hit(judges, message->to, 0, of_peers, until + judge_leaders_known(judges));
+        sim_judges_hit(judges, message->to, 0, of_peers, until);
+        sim_judges_hit(judges, message->to, 0,
+                       by_fault ? SIM_CAUSE_GOSSIP_FAULT : SIM_CAUSE_GOSSIP_NETWORK,
+                       until + judge_leaders_known(judges));
     } else if (message->kind == WG_MSG_COMMAND) {
         sim_judges_hit(judges, WG_NODE_NONE, p, of_peers, until);
     } else if (message->kind == WG_MSG_EXPORTER_STATE) {

@@ -756,6 +756,55 @@ static void a_full_log_may_drop_a_distribution(void **unused) {
     }
 }
 
+/* --- lost gossip, which is repeated within 30 s in this cluster ------------------------------- */
+
+static struct rig *rig_after_lost_gossip(wg_time ago, bool by_fault) {
+    struct rig *r = rig_new();
+    struct wg_message gossip = {.kind = WG_MSG_TOPOLOGY, .partition = HOME};
+    sim_judges_message_hit(r->judges, &gossip, r->now, by_fault);
+    r->now += ago;
+    return r;
+}
+
+static void lost_gossip_excuses_a_late_response_for_one_round(void **unused) {
+    (void)unused;
+    for (uint32_t i = 0; i < 4; i++) {
+        bool is_repeated = i >= 2;
+        struct rig *r = rig_after_lost_gossip((is_repeated ? 31 : 29) * WG_SECOND, i % 2);
+        instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
+        commit(r, HOME);
+        r->now += 30 * WG_SECOND;
+        instance(r, WG_PROCESS_SUBSCRIPTION_CREATED, 1, -1);
+        commit(r, HOME);
+        assert_int_equal(violations(r, "message-correlation"), is_repeated);
+        rig_free(r);
+    }
+}
+
+static void lost_gossip_excuses_an_orphaned_subscription_for_one_round(void **unused) {
+    (void)unused;
+    for (uint32_t i = 0; i < 4; i++) {
+        bool is_repeated = i >= 2;
+        struct rig *r = rig_after_lost_gossip((is_repeated ? 31 : 29) * WG_SECOND, i % 2);
+        subscription(r, WG_MESSAGE_SUBSCRIPTION_CREATED, 11, 1, -1);
+        commit(r, MESSAGES);
+        assert_int_equal(at_the_end(r, 120 * WG_SECOND, "message-correlation"), is_repeated);
+        rig_free(r);
+    }
+}
+
+static void only_a_gossip_fault_extends_the_time_for_retries(void **unused) {
+    (void)unused;
+    for (uint32_t by_fault = 0; by_fault < 2; by_fault++) {
+        struct rig *r = rig_after_lost_gossip(0, by_fault);
+        instance(r, WG_PROCESS_SUBSCRIPTION_CREATING, 1, -1);
+        commit(r, HOME);
+        assert_int_equal(at_the_end(r, 119 * WG_SECOND, "message-correlation"), !by_fault);
+        assert_int_equal(at_the_end(r, 2 * WG_SECOND, "message-correlation"), by_fault ? 1 : 2);
+        rig_free(r);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_message_correlation_fires_when_a_message_goes_to_two),
@@ -786,6 +835,9 @@ int main(void) {
         cmocka_unit_test(what_is_pending_is_not_finished),
         cmocka_unit_test(a_full_log_may_drop_a_distribution),
         cmocka_unit_test(judge_distribution_fires_when_a_deployment_is_lost),
+        cmocka_unit_test(lost_gossip_excuses_a_late_response_for_one_round),
+        cmocka_unit_test(lost_gossip_excuses_an_orphaned_subscription_for_one_round),
+        cmocka_unit_test(only_a_gossip_fault_extends_the_time_for_retries),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

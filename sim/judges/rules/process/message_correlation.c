@@ -143,6 +143,14 @@ static uint64_t both(uint64_t a, uint64_t b) {
 
 /* --- the first attempt ------------------------------------------------------------------------ */
 
+/* For a single attempt. Any disruption can hide a leader for a round of gossip, so the period
+ * starts that much earlier. Causes that already include this round must not add a second one. */
+static struct judge_context attempt_context(const struct sim_judges *b, struct judge_place place,
+                                            wg_time sent) {
+    return (struct judge_context){
+        .place = place, .since = sent - judge_leaders_known(b) + 1, .except = JUDGE_MISSED_GOSSIP};
+}
+
 /* Rule 8: `record` is the answer to what was asked of partition `other` at `asked`. */
 static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_id other,
                          const struct judge_record *record, wg_time asked) {
@@ -150,9 +158,9 @@ static void check_prompt(struct sim_judges *b, wg_partition_id p, wg_partition_i
         return;
     }
     judge_weigh(b, RULE_MESSAGE_CORRELATION);
+    struct judge_context context = attempt_context(b, judge_at_partitions(p, other), asked);
     judge_violate(b, RULE_MESSAGE_CORRELATION,
-                  JUDGE_WHERE(judge_reason("response-late", record), judge_at_partitions(p, other),
-                              asked - judge_leaders_known(b) + 1),
+                  judge_in_context(judge_reason("response-late", record), &context),
                   SIM_BLAME_ENGINE, p, -1,
                   "record %lld is the response of partition %u to a request that is %lld s old, "
                   "although nothing disrupted either partition",
@@ -734,7 +742,7 @@ static struct judge_context context_of(struct sim_judges *b, wg_partition_id one
     return (struct judge_context){.place = judge_at_partitions(one, other),
                                   .since = b->now - PATIENCE + 1,
                                   .except = SIM_BY(PEER_NETWORK) | SIM_BY(RAFT_NETWORK) |
-                                            SIM_BY(LOG_FULL) |
+                                            SIM_BY(GOSSIP_NETWORK) | SIM_BY(LOG_FULL) |
                                             (run->is_finishing ? JUDGE_LOAD : 0)};
 }
 
@@ -784,9 +792,8 @@ static void check_open(struct sim_judges *b, wg_partition_id p,
     const struct judge_wait *wait = other_side(b, item);
     struct judge_context context = context_of(b, p, item->home);
     if (item->offered < 0 && item->stray_since != 0) { /* its closing is sent only once */
-        context = (struct judge_context){.place = context.place,
-                                         .since = item->stray_since - judge_leaders_known(b),
-                                         .except = SIM_BY(RAFT_NETWORK)};
+        context = attempt_context(b, context.place, item->stray_since);
+        context.except |= SIM_BY(RAFT_NETWORK);
     }
     if (item->offered >= 0) {
         context.except &= ~SIM_BY(LOG_FULL);

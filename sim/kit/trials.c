@@ -214,9 +214,9 @@ static void replace_result(struct cli_job *job, const struct cli_job *again) {
     job->time_verdict = again->time_verdict;
 }
 
-/* Whether the job fails again in a process that has done `before`. Reuse is then switched off. */
-static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
-                        const struct cli_job *job) {
+/* Repeats the job in a process that has done `before`. */
+static struct cli_job repeat_after(struct cli_bench *bench, const struct cli_job *before,
+                                   const struct cli_job *job) {
     struct cli_job twice[2] = {{.scenario = before->scenario, .seed = before->seed},
                                {.scenario = job->scenario, .seed = job->seed}};
     struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .activity = CONFIRMING};
@@ -226,18 +226,47 @@ static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
     cli_workers_end_kept();
     cli_bench_run(bench, &sweep);
     bench->workers = workers;
-    bool explains =
-        before == job ? has_failed(&twice[1]) : kit_fail_alike(&job->result, &twice[1].result);
-    if (explains && bench->reuses_programs) {
-        const struct wg_result_violation *violation = kit_main_violation(&twice[1].result);
-        fprintf(stderr,
-                "waggle: the exporter keeps something from one run to the next, so each run now "
-                "gets a new process. In a reused one: %s\n",
-                violation != NULL ? violation->message : twice[1].result.error);
-        bench->reuses_programs = false;
+    cli_jobs_done(twice, 1);
+    return twice[1];
+}
+
+/* Compares them up to the first path, because each run can have another folder. */
+static bool is_same_error(const char *one, const char *other) {
+    return one != NULL && other != NULL && strncmp(one, other, strcspn(one, "/") + 1) == 0;
+}
+
+static bool is_same_failure(const struct cli_job *one, const struct cli_job *other) {
+    if (kit_main_violation(&one->result) == NULL && kit_main_violation(&other->result) == NULL) {
+        return one->status == other->status &&
+               is_same_error(one->result.error, other->result.error);
     }
-    cli_jobs_done(twice, 2);
-    return explains;
+    return kit_fail_alike(&one->result, &other->result);
+}
+
+static void stop_reusing(struct cli_bench *bench, const struct wg_run_result *failed) {
+    const struct wg_result_violation *violation = kit_main_violation(failed);
+    fprintf(stderr,
+            "waggle: the exporter keeps something from one run to the next, so each run now "
+            "gets a new process. In a reused one: %s\n",
+            violation != NULL ? violation->message : failed->error);
+    bench->reuses_programs = false;
+}
+
+/* Whether the job always fails after `before`, and at least once as it did at first. One failure
+ * could be chance. If it always fails, in whatever way, reuse is switched off. */
+static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
+                        const struct cli_job *job) {
+    bool always_fails = true, is_reproduced = false;
+    for (uint32_t i = 1; i <= CONFIRMATIONS && always_fails; i++) {
+        struct cli_job again = repeat_after(bench, before, job);
+        always_fails = bench->stopped == 0 && has_failed(&again);
+        is_reproduced |= is_same_failure(job, &again);
+        if (always_fails && i == CONFIRMATIONS && bench->reuses_programs) {
+            stop_reusing(bench, &again.result);
+        }
+        cli_jobs_done(&again, 1);
+    }
+    return always_fails && is_reproduced;
 }
 
 /* Some runs, such as that of `purge`, end by killing their processes, and leave none to reuse. */
@@ -254,9 +283,9 @@ static bool is_in_doubt(struct state *state, struct kit_trial *trial) {
     for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
         struct cli_job again = kit_repeat_job(test->bench, job);
         /* A reused process keeps globals and environment: only the new ones count then. */
-        bool was_reuse = i + 1 == CONFIRMATIONS && state->has_reused && !has_threads(job) &&
-                         reuse_explains(test, job);
-        if (has_failed(&again) || was_reuse || again.time_verdict == CLI_TOO_SLOW) {
+        bool may_be_reuse = i + 1 == CONFIRMATIONS && state->has_reused && !has_threads(job);
+        if (has_failed(&again) || again.time_verdict == CLI_TOO_SLOW ||
+            (may_be_reuse && reuse_explains(test, job))) {
             replace_result(job, &again);
             return false;
         }

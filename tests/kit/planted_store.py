@@ -46,6 +46,11 @@ class Exporter:
     def open(self, call):
         if self.bug == "dies-in-first-open":
             self.fail_once()
+        if self.bug == "crashes-twice" and self.partition == 2 and self.is_remembered(0):
+            self.marker += "-reused"  # as if a race happened to recur in a reused process
+            self.fail_once()
+        if self.bug == "creates-folder":
+            os.makedirs(self.folder, exist_ok=True)
         self.is_open = True
         if self.bug == "leaks-thread":
             threading.Thread(target=threading.Event().wait, daemon=True).start()

@@ -254,10 +254,26 @@ class Honesty(Card):
         done = self.waggle(0, "plugin", "test", "--out", "out", *words, *PROGRAM)
         self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
 
-    def test_a_failure_that_does_not_repeat_is_not_passed(self):
-        words = [*planted(once=str(self.folder / "once")), *CONTENTS, "--only", "two-partitions"]
-        mark = self.card(4, *words)[1]["two-partitions"]
+    def crash_is_unconfirmed(self, bug="none"):
+        words = [*planted(bug, once=str(self.folder / "once")), *CONTENTS]
+        mark = self.card(4, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertRegex(mark["happened"], "failed, but 3 repetitions did not: plugin-crash")
+
+    def test_a_failure_that_does_not_repeat_is_not_passed(self):
+        self.crash_is_unconfirmed()
+
+    def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
+        self.crash_is_unconfirmed("crashes-twice")
+        self.assertTrue((self.folder / "once-reused").exists())
+
+    def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
+        self.crash_is_unconfirmed("remembers")
+
+    def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
+        listing = 'test -e "${run.folder}/sink.db" || { echo broken >&2; exit 5; }; ' + CONTENTS[1]
+        words = [*planted("creates-folder", folder=""), "--contents", listing, "--only", "gaps"]
+        done = self.waggle(0, "plugin", "test", "--out", "out", "-j1", *words, *PROGRAM)
+        self.assertRegex(done.stderr, r"keeps something from one run to the next.*broken")
 
     def test_a_scenario_offers_its_own_workload(self):
         (self.folder / "s.yaml").write_text(

@@ -230,9 +230,20 @@ static struct cli_job repeat_after(struct cli_bench *bench, const struct cli_job
     return twice[1];
 }
 
-/* Compares them up to the first path, because each run can have another folder. */
+static const char *after_character_or_path(const char *text) {
+    return text + (*text == '/' ? strcspn(text, " \t\n\"'`,:;") : 1);
+}
+
+/* Ignores paths, because each run can have another folder. */
 static bool is_same_error(const char *one, const char *other) {
-    return one != NULL && other != NULL && strncmp(one, other, strcspn(one, "/") + 1) == 0;
+    if (one == NULL || other == NULL) {
+        return false;
+    }
+    while (*one == *other && *one != '\0') {
+        one = after_character_or_path(one);
+        other = after_character_or_path(other);
+    }
+    return *one == *other;
 }
 
 static bool is_same_failure(const struct cli_job *one, const struct cli_job *other) {

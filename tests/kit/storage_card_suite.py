@@ -269,11 +269,18 @@ class Honesty(Card):
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 
+    def listing_fails_with_reuse(self, code, complaint):
+        listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
+        words = [*planted("creates-folder", folder=""), "--contents", listing + CONTENTS[1]]
+        words += ["--out", "out", "-j1", "--only", "gaps"]
+        done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
+        self.assertRegex(done.stderr, r"keeps something from one run to the next.*code 5: broken")
+
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
-        listing = 'test -e "${run.folder}/sink.db" || { echo broken >&2; exit 5; }; ' + CONTENTS[1]
-        words = [*planted("creates-folder", folder=""), "--contents", listing, "--only", "gaps"]
-        done = self.waggle(0, "plugin", "test", "--out", "out", "-j1", *words, *PROGRAM)
-        self.assertRegex(done.stderr, r"keeps something from one run to the next.*broken")
+        self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
+
+    def test_an_error_from_reuse_does_not_excuse_another_error(self):
+        self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')
 
     def test_a_scenario_offers_its_own_workload(self):
         (self.folder / "s.yaml").write_text(

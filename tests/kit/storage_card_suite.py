@@ -274,10 +274,13 @@ class Honesty(Card):
         words = [*planted("creates-folder", folder=""), "--contents", listing + CONTENTS[1]]
         words += ["--out", "out", "-j1", "--only", "gaps"]
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
-        self.assertRegex(done.stderr, r"keeps something from one run to the next.*code 5: broken")
+        self.assertRegex(done.stderr, r"keeps something from one run to the next.*code 5: .*broken")
 
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
         self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
+
+    def test_an_error_that_is_truncated_inside_a_path_is_still_recognized(self):
+        self.listing_fails_with_reuse(0, 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0')
 
     def test_an_error_from_reuse_does_not_excuse_another_error(self):
         self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')

@@ -70,6 +70,17 @@ static bool listen_to(pid_t pid, int out, int err, struct text *ret_out, struct 
     return !is_over_limit;
 }
 
+/* Skips a truncated word, unless it is very long. It could be the end of the run folder's random
+ * name, which would make the same error look different in each run. */
+static size_t excerpt_start(const struct text *err) {
+    if (err->len <= COMPLAINT) {
+        return 0;
+    }
+    size_t from = err->len - COMPLAINT;
+    size_t end = from - 1 + strcspn(err->ptr + from - 1, " \t\n:/");
+    return end < from + COMPLAINT / 2 ? end + (err->ptr[end] != '/') : from;
+}
+
 /* Why the program's answer is no answer; NULL = it is one. */
 static const char *describe_end(int status, const struct text *err, char *text, size_t size) {
     int used = 0;
@@ -81,7 +92,7 @@ static const char *describe_end(int status, const struct text *err, char *text, 
     } else {
         used = snprintf(text, size, "died of signal %d", WTERMSIG(status));
     }
-    size_t from = err->len > COMPLAINT ? err->len - COMPLAINT : 0;
+    size_t from = excerpt_start(err);
     if (err->len > 0) {
         int len = (int)(err->len - from);
         len -= err->ptr[err->len - 1] == '\n';

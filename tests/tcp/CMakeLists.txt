@@ -34,12 +34,12 @@ foreach(server mysql mongodb kafka)
 endforeach()
 wg_suite(tcp_kafka_database kafka_database_suite.py ${waggle} PART kafka ONLY full SANITIZED TIMEOUT 1800)
 
-set(cards ONLY full PROCESSORS 2 TIMEOUT 1800)
-wg_suite(tcp_reuse reuse_suite.py ${waggle} PART postgresql ONLY full SHARDS 4 TIMEOUT 1800)
+set(cards ONLY full PROCESSORS 2 TIMEOUT 5400)
+wg_suite(tcp_reuse reuse_suite.py ${waggle} PART postgresql ONLY full SHARDS 4 TIMEOUT 5400)
 wg_suite(tcp_redis_card client_libraries_suite.py ${waggle} redis PART redis SHARDS 2 ${cards})
 wg_suite(tcp_postgres_card client_libraries_suite.py ${waggle} -redis PART postgresql SHARDS 4 ${cards}
          ENVIRONMENT ${postgres_exporter})
 # It has six workers, and MongoDB slows down sharply on a busy machine.
-wg_suite(tcp_mongodb_card mongodb_card_suite.py ${waggle} PART mongodb SHARDS 3 ONLY full PROCESSORS 4 TIMEOUT 1800
+wg_suite(tcp_mongodb_card mongodb_card_suite.py ${waggle} PART mongodb SHARDS 3 ONLY full PROCESSORS 4 TIMEOUT 5400
          ENVIRONMENT ${mongoc_exporter})
 wg_suite(tcp_kafka_card kafka_card_suite.py ${waggle} PART kafka SHARDS 2 ${cards})

@@ -5,12 +5,12 @@ import json
 import os
 
 from designs import harness, scenario
-from designs_suite import add_cases
+from designs_suite import add_cases, run_timeout
 
 
 def survives_fuzzing(name):
     words = ["--time", os.environ.get("WAGGLE_FUZZ_TIME", "2m"), "--quiet", "--format", "json"]
-    words += ["--out", harness.new_folder() / "out"]
+    words += ["--out", harness.new_folder() / "out", *run_timeout(name)]
     done = harness.execute(harness.WAGGLE, "plugin", "fuzz", scenario(name), *words)
     assert done.returncode == 0, done.stdout + done.stderr
     result = json.loads(done.stdout)

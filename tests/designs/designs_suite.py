@@ -14,9 +14,15 @@ NEED_VARIABLES = ("variable_filter", "hashed_values")
 SEND_AT_ONCE = ("redis_protobuf", "kafka_protobuf")  # their threads decide where a batch begins
 
 
+def run_timeout(name):
+    """Flyway and Hibernate start within one call, which can take 30 s on shared cores."""
+    return ["--run-timeout", "2m"] if name == "hibernate" else []
+
+
 def card(name, *options, drop_every=0):
     workload = ["--workload", "own"] if name in NEED_VARIABLES else []
-    return run_card(scenario(name, drop_every), "--no-code-coverage", *workload, *options)
+    usual = ["--no-code-coverage", *workload, *run_timeout(name)]
+    return run_card(scenario(name, drop_every), *usual, *options)
 
 
 def passes(name):

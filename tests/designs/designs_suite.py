@@ -15,7 +15,7 @@ SEND_AT_ONCE = ("redis_protobuf", "kafka_protobuf")  # their threads decide wher
 
 
 def run_timeout(name):
-    """Flyway and Hibernate start within one call, which can take 30 s on shared cores."""
+    """Flyway and Hibernate start within one call, which is slow on shared cores."""
     return ["--run-timeout", "2m"] if name == "hibernate" else []
 
 

@@ -269,18 +269,19 @@ class Honesty(Card):
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
         self.crash_is_unconfirmed("remembers")
 
-    def listing_fails_with_reuse(self, code, complaint):
+    def listing_fails_with_reuse(self, code, complaint, shown="broken"):
         listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
         words = [*planted("creates-folder", folder=""), "--contents", listing + CONTENTS[1]]
         words += ["--out", "out", "-j1", "--only", "gaps"]
         done = self.waggle(code, "plugin", "test", *words, *PROGRAM)
-        self.assertRegex(done.stderr, r"keeps something from one run to the next.*code 5: .*broken")
+        self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
     def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
         self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
 
     def test_an_error_that_is_truncated_inside_a_path_is_still_recognized(self):
-        self.listing_fails_with_reuse(0, 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0')
+        complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
+        self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")
 
     def test_an_error_from_reuse_does_not_excuse_another_error(self):
         self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')

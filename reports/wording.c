@@ -99,7 +99,7 @@ static const struct {
     {"position-distribution", "a follower did not learn the exporters' positions"},
     {"restored-log", "a restored log differs from its backup"},
     {"restored-sinks", "a restored sink was ahead of the backup"},
-    {"safe-operations", "an operator's mistake damaged data"},
+    {"safe-operations", "an operator's action was unsafe"},
     {"retention", "the log was not compacted although it was no longer needed"},
     {"role-transition", "a replica did not finish starting, stopping or changing its role"},
     {"search-layout", "the search indices differ from the exporter's arguments"},

@@ -7,7 +7,11 @@
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+
+#define MIB (UINT64_C(1) << 20)
 
 static const struct sim_yaml_node *child(const struct sim_yaml_node *node, const char *key) {
     return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
@@ -62,6 +66,10 @@ void sim_reserve_spares(struct sim_loader *loader) {
 
 /* --- checking --------------------------------------------------------------------------------- */
 
+uint64_t sim_least_disk_bytes(const struct sim_cluster_options *cluster, uint64_t replicas) {
+    return replicas * 4 * cluster->segment_bytes;
+}
+
 static void warn(struct sim_loader *loader, uint32_t step, const char *outcome,
                  const char *reason) {
     for (uint32_t i = 0; i < loader->scenario->expect_count; i++) {
@@ -86,6 +94,34 @@ static bool is_vacuous(const struct sim_scenario *scenario,
     uint64_t existing = wg_broker_bit(scenario->cluster.brokers) - 1;
     return (request->wanted | request->added | (request->removed & existing)) == 0 &&
            request->partitions == 0 && request->replication_factor == 0;
+}
+
+static uint32_t most_replicas_per_broker(const struct wg_cluster_state *state) {
+    uint32_t most = 0;
+    for (uint32_t broker = 0; broker < WG_CHANGE_MAX_BROKERS; broker++) {
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < state->partition_count; i++) {
+            count += (wg_brokers_of(&state->partitions[i]) & wg_broker_bit(broker)) != 0;
+        }
+        most = count > most ? count : most;
+    }
+    return most;
+}
+
+static void warn_of_small_disk(struct sim_loader *loader, uint32_t step,
+                               const struct wg_cluster_state *before,
+                               const struct wg_cluster_state *after) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    uint32_t replicas = most_replicas_per_broker(after);
+    uint64_t least = sim_least_disk_bytes(cluster, replicas);
+    if (replicas > most_replicas_per_broker(before) && cluster->disk_bytes < least) {
+        char reason[160];
+        snprintf(reason, sizeof reason,
+                 "%u replicas on one broker need %" PRIu64 "MiB (four log segments each); raise "
+                 "`disk.size` or lower `logSegmentSize`",
+                 replicas, (least + MIB - 1) / MIB);
+        warn(loader, step, "can fill a disk", reason);
+    }
 }
 
 /* Assumes that each change completes before the next. */
@@ -115,6 +151,7 @@ static void rehearse(struct sim_loader *loader, uint32_t index, uint32_t version
         wg_cluster_advance(&after);
     }
     if (!request.dry_run) {
+        warn_of_small_disk(loader, index, state, &after);
         *state = after;
     }
 }

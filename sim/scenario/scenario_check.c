@@ -58,12 +58,12 @@ static bool rejects_every_command(const struct sim_cluster_options *cluster) {
            cluster->min_free_processing + empty_log_bytes(cluster) >= cluster->disk_bytes;
 }
 
-/* Twice the empty logs leave room for what is not compacted yet. A scenario with `freeSpace` may
- * describe real brokers that have less, and then gets a warning instead. */
+/* A scenario with `freeSpace` may describe real brokers whose disks are too small, and then gets a
+ * warning instead of an error. */
 static void check_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     uint64_t replicas = replicas_per_broker(cluster);
-    uint64_t least = 2 * empty_log_bytes(cluster);
+    uint64_t least = sim_least_disk_bytes(cluster, replicas);
     bool has_free_space = sim_find_key(place(root, "cluster", "disk"), "freeSpace") != NULL;
     if (cluster->disk_bytes < least && !(has_free_space && rejects_every_command(cluster))) {
         size_t length = sim_path_push_key(loader, "cluster.disk.size");

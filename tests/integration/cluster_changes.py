@@ -121,6 +121,8 @@ class Requests(Case):
     def test_impossible_changes_get_400_and_a_warning(self):
         calls = {
             "PATCH /cluster": "must be JSON",
+            f"POST /cluster/brokers [{2**32}]": "from 0 to 2147483647",
+            f"POST /cluster/brokers [{10**30}]": "byte 32 of the body is out of range",
             "POST /cluster/brokers []": "at least one broker",
             "POST /cluster/brokers [0,-1]": "whole number",
             "POST /cluster/brokers [0]": "exceed the number of brokers",
@@ -145,6 +147,27 @@ class Requests(Case):
     def test_a_misspelt_member_gets_a_warning(self):
         file = self.write(brief("8.8", requests(ADD.replace("Factor", "factor"))))
         self.assertIn("in its body that is ignored", self.waggle("check", file).stderr)
+
+    def test_a_change_that_outgrows_a_disk_gets_a_warning(self):
+        def warnings(size, call):
+            cluster = {"brokers": 4, "partitions": 4, "logSegmentSize": "1MiB"}
+            cluster["disk"] = {"size": size}
+            file = self.write(brief("8.8", requests(call), cluster=cluster))
+            done = self.waggle("check", file)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stderr
+
+        for body in (
+            '{"partitions":{"count":5}}',
+            '{"partitions":{"replicationFactor":4}}',
+            '{"brokers":{"remove":[3]}}',
+        ):
+            self.assertIn(
+                "step 1 can fill a disk. 4 replicas on one broker need 16MiB",
+                warnings("15MiB", f"PATCH /cluster {body}"),
+            )
+            self.assertEqual(warnings("16MiB", f"PATCH /cluster {body}"), "")
+            self.assertEqual(warnings("15MiB", f"PATCH /cluster?dryRun=true {body}"), "")
 
     def test_two_requests_at_once(self):
         run = self.run_one(brief("8.8", requests(ADD) + requests(GROW)))

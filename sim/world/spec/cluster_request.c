@@ -35,7 +35,7 @@ static uint32_t read_number(struct sim_cluster_request *request, const json_t *v
         number = strtol(json_string_value(value), NULL, 10);
     }
     if (number < least || number > INT32_MAX) {
-        reject(request, "%s must be a whole number of at least %u", name, least);
+        reject(request, "%s must be a whole number from %u to %d", name, least, INT32_MAX);
         return 0;
     }
     return (uint32_t)number;
@@ -125,8 +125,12 @@ bool sim_cluster_request_parse(const char *request, const char *body,
         !wg_query_boolean(request, "force", &ret_request->force)) {
         reject(ret_request, "`dryRun` and `force` must be true or false");
     }
-    json_t *json = json_loads(body == NULL ? "" : body, 0, NULL);
-    if (json == NULL) {
+    json_error_t error;
+    json_t *json = json_loads(body == NULL ? "" : body, 0, &error);
+    if (json == NULL && json_error_code(&error) == json_error_numeric_overflow) {
+        reject(ret_request, "The number that ends at byte %d of the body is out of range",
+               error.position);
+    } else if (json == NULL) {
         reject(ret_request, "The body must be JSON, such as %s",
                is_patch ? "{\"brokers\":{\"add\":[3]}}" : "[0,1,2,3]");
     } else if (is_patch) {

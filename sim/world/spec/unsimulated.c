@@ -48,7 +48,7 @@ static const char *why_change_is_unsimulated(const struct sim_cluster_options *c
         request->partitions > WG_CHANGE_MAX_PARTITIONS ||
         (request->replication_factor > WG_MAX_REPLICAS &&
          request->replication_factor <= cluster->brokers)) {
-        return "Waggle does not simulate changes beyond 64 brokers, 64 partitions or 7 replicas";
+        return "Waggle does not simulate changes beyond broker ID 63, 64 partitions or 7 replicas";
     }
     if (request->partitions > cluster->partitions) {
         return "Set cluster.sparePartitions in the scenario to the number of partitions that "

@@ -3,15 +3,12 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
+#include "sim/scenario/disk_room.h"
 #include "sim/world/spec/cluster_request.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
-
-#define MIB (UINT64_C(1) << 20)
 
 static const struct sim_yaml_node *child(const struct sim_yaml_node *node, const char *key) {
     return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
@@ -66,10 +63,6 @@ void sim_reserve_spares(struct sim_loader *loader) {
 
 /* --- checking --------------------------------------------------------------------------------- */
 
-uint64_t sim_least_disk_bytes(const struct sim_cluster_options *cluster, uint64_t replicas) {
-    return replicas * 4 * cluster->segment_bytes;
-}
-
 static void warn(struct sim_loader *loader, uint32_t step, const char *outcome,
                  const char *reason) {
     for (uint32_t i = 0; i < loader->scenario->expect_count; i++) {
@@ -108,19 +101,13 @@ static uint32_t most_replicas_per_broker(const struct wg_cluster_state *state) {
     return most;
 }
 
-static void warn_of_small_disk(struct sim_loader *loader, uint32_t step,
-                               const struct wg_cluster_state *before,
-                               const struct wg_cluster_state *after) {
-    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
-    uint32_t replicas = most_replicas_per_broker(after);
-    uint64_t least = sim_least_disk_bytes(cluster, replicas);
-    if (replicas > most_replicas_per_broker(before) && cluster->disk_bytes < least) {
-        char reason[160];
-        snprintf(reason, sizeof reason,
-                 "%u replicas on one broker need %" PRIu64 "MiB (four log segments each); raise "
-                 "`disk.size` or lower `logSegmentSize`",
-                 replicas, (least + MIB - 1) / MIB);
-        warn(loader, step, "can fill a disk", reason);
+/* Stays silent unless the step raises the replicas per broker, so that one cause warns once. */
+static void warn_of_small_disk(struct sim_loader *loader, uint32_t step, const char *outcome,
+                               const struct wg_cluster_state *before, uint32_t replicas) {
+    struct sim_disk_shortage shortage;
+    if (replicas > most_replicas_per_broker(before) &&
+        sim_disk_is_too_small(&loader->scenario->cluster, replicas, &shortage)) {
+        warn(loader, step, outcome, shortage.text);
     }
 }
 
@@ -151,9 +138,20 @@ static void rehearse(struct sim_loader *loader, uint32_t index, uint32_t version
         wg_cluster_advance(&after);
     }
     if (!request.dry_run) {
-        warn_of_small_disk(loader, index, state, &after);
+        warn_of_small_disk(loader, index, "can fill a disk", state,
+                           most_replicas_per_broker(&after));
         *state = after;
     }
+}
+
+/* Only the run shows how many partitions the backup has. */
+static void rehearse_restore(struct sim_loader *loader, uint32_t index,
+                             struct wg_cluster_state *state) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    uint32_t replicas = sim_most_initial_replicas(cluster, state->partition_count);
+    sim_initial_topology(cluster, state);
+    warn_of_small_disk(loader, index, "can fill a disk if its backup has the added partitions",
+                       state, replicas);
 }
 
 struct turn {
@@ -183,7 +181,7 @@ void sim_check_cluster_changes(struct sim_loader *loader) {
         const struct sim_step_options *step = &scenario->steps[turns[i].step];
         version = step->version > version ? step->version : version;
         if (step->action == SIM_STEP_RESTORE_BACKUP) {
-            sim_initial_topology(&scenario->cluster, &state);
+            rehearse_restore(loader, turns[i].step, &state);
         } else if (step->action == SIM_STEP_REQUEST) {
             rehearse(loader, turns[i].step, version, &state);
         }

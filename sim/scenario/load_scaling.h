@@ -7,9 +7,6 @@
 /* Adds the spare brokers and partitions to the cluster, so that faults can name them. It is called
  * when `cluster` has been read, and looks ahead at `steps`. */
 void sim_reserve_spares(struct sim_loader *loader);
-/* For that many replicas on a broker. An empty log takes two segments, and two more leave room for
- * what is not compacted yet. */
-uint64_t sim_least_disk_bytes(const struct sim_cluster_options *cluster, uint64_t replicas);
 /* Warns of changes that will be rejected, do nothing or outgrow a disk, unless the scenario expects
  * their rejection. */
 void sim_check_cluster_changes(struct sim_loader *loader);

@@ -2,6 +2,7 @@
  * that one mistake gives one message. */
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/check_copies.h"
+#include "sim/scenario/disk_room.h"
 #include "sim/scenario/load_scaling.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/search_versions.h"
@@ -48,9 +49,8 @@ static uint64_t replicas_per_broker(const struct sim_cluster_options *cluster) {
            initial.brokers;
 }
 
-/* Each replica keeps a live segment and the next one preallocated. */
 static uint64_t empty_log_bytes(const struct sim_cluster_options *cluster) {
-    return replicas_per_broker(cluster) * 2 * cluster->segment_bytes;
+    return sim_empty_log_bytes(cluster, replicas_per_broker(cluster));
 }
 
 static bool rejects_every_command(const struct sim_cluster_options *cluster) {
@@ -99,6 +99,22 @@ static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_no
                        "`replication` must not be more than `processing`");
     }
     sim_path_pop(loader, length);
+}
+
+/* The checks above use the average broker. The cluster may still work if only some have too little
+ * room, so this is a warning. */
+static void check_fullest_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    uint32_t most = sim_most_initial_replicas(cluster, sim_initial_cluster(cluster).partitions);
+    struct sim_disk_shortage shortage;
+    if (!sim_disk_is_too_small(cluster, (uint32_t)replicas_per_broker(cluster), &shortage) &&
+        sim_disk_is_too_small(cluster, most, &shortage)) {
+        size_t length = sim_path_push_key(loader, "cluster.disk.size");
+        struct sim_diagnostic *entry = sim_load_error(loader, place(root, "cluster", "disk"),
+                                                      SIM_WG_RANGE, "%s", shortage.text);
+        sim_diagnostics_only_warn(loader->diagnostics, entry);
+        sim_path_pop(loader, length);
+    }
 }
 
 static void check_exporter_ids(struct sim_loader *loader, const struct sim_yaml_node *root) {
@@ -316,6 +332,7 @@ void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *r
     check_replication(loader, root);
     check_disk(loader, root);
     check_watermarks(loader, root);
+    check_fullest_disk(loader, root);
     check_exporter_ids(loader, root);
     sim_adapt_search_args(loader, root);
     check_something_happens(loader, root);

@@ -121,6 +121,7 @@ class Requests(Case):
     def test_impossible_changes_get_400_and_a_warning(self):
         calls = {
             "PATCH /cluster": "must be JSON",
+            f"POST /cluster/brokers?replicationFactor={10**9} [0,1,2]": "1000000000",
             f"POST /cluster/brokers [{2**32}]": "from 0 to 2147483647",
             f"POST /cluster/brokers [{10**30}]": "byte 32 of the body is out of range",
             "POST /cluster/brokers []": "at least one broker",
@@ -147,27 +148,6 @@ class Requests(Case):
     def test_a_misspelt_member_gets_a_warning(self):
         file = self.write(brief("8.8", requests(ADD.replace("Factor", "factor"))))
         self.assertIn("in its body that is ignored", self.waggle("check", file).stderr)
-
-    def test_a_change_that_outgrows_a_disk_gets_a_warning(self):
-        def warnings(size, call):
-            cluster = {"brokers": 4, "partitions": 4, "logSegmentSize": "1MiB"}
-            cluster["disk"] = {"size": size}
-            file = self.write(brief("8.8", requests(call), cluster=cluster))
-            done = self.waggle("check", file)
-            self.assertEqual(done.returncode, 0, done.stderr)
-            return done.stderr
-
-        for body in (
-            '{"partitions":{"count":5}}',
-            '{"partitions":{"replicationFactor":4}}',
-            '{"brokers":{"remove":[3]}}',
-        ):
-            self.assertIn(
-                "step 1 can fill a disk. 4 replicas on one broker need 16MiB",
-                warnings("15MiB", f"PATCH /cluster {body}"),
-            )
-            self.assertEqual(warnings("16MiB", f"PATCH /cluster {body}"), "")
-            self.assertEqual(warnings("15MiB", f"PATCH /cluster?dryRun=true {body}"), "")
 
     def test_two_requests_at_once(self):
         run = self.run_one(brief("8.8", requests(ADD) + requests(GROW)))
@@ -199,6 +179,42 @@ class Requests(Case):
         )
         run = self.run_one(brief("8.10", steps + requests("POST /cluster/purge", start=20)))
         self.assertEqual(statuses(run), [501, 501, 501, 501, 202, 501])
+
+
+class DiskRoom(Case):
+    def warnings(self, mib, steps, disk=None, **cluster):
+        cluster = {"brokers": 4, "partitions": 4, "logSegmentSize": "1MiB", **cluster}
+        cluster["disk"] = {"size": f"{mib}MiB", **(disk or {})}
+        done = self.waggle("check", self.write(brief("8.8", steps, cluster=cluster)))
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stderr
+
+    def needs(self, mib, steps, **cluster):
+        self.assertIn(f"on one broker need {mib}MiB", self.warnings(mib - 1, steps, **cluster))
+        self.assertEqual(self.warnings(mib, steps, **cluster), "")
+
+    def test_each_kind_of_change(self):
+        for body in (
+            '{"partitions":{"count":5}}',
+            '{"partitions":{"replicationFactor":4}}',
+            '{"brokers":{"remove":[3]}}',
+        ):
+            self.needs(16, requests(f"PATCH /cluster {body}"))
+            self.assertEqual(self.warnings(15, requests(f"PATCH /cluster?dryRun=true {body}")), "")
+
+    def test_uneven_replicas_with_and_without_a_change(self):
+        self.needs(12, requests(GROW), brokers=6, partitions=2)
+        self.needs(12, [], brokers=6, partitions=3)
+
+    def test_free_space(self):
+        disk = {"freeSpace": {"processing": "20MiB", "replication": "1MiB"}}
+        self.needs(27, requests(GROW), disk=disk, partitions=2)
+
+    def test_a_restore_onto_the_initial_brokers(self):
+        steps = requests('PATCH /cluster {"brokers":{"count":8},"partitions":{"count":8}}')
+        steps += [{"at": "50s", "do": "takeBackup", "backup": 1}]
+        steps += [{"at": "70s", "do": "restoreBackup", "backup": 1}]
+        self.needs(24, steps, backup={"store": "simulated"})
 
 
 class Costs(Case):

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MOST_DIGITS 9
+#define MOST_DIGITS 10
 
 /* Keeps the first reason. */
 __attribute__((format(printf, 2, 3))) static void reject(struct sim_cluster_request *request,
@@ -32,7 +32,7 @@ static uint32_t read_number(struct sim_cluster_request *request, const json_t *v
     json_int_t number = json_is_integer(value) ? json_integer_value(value) : -1;
     size_t len = json_string_length(value);
     if (len > 0 && len <= MOST_DIGITS && strspn(json_string_value(value), "0123456789") == len) {
-        number = strtol(json_string_value(value), NULL, 10);
+        number = strtoll(json_string_value(value), NULL, 10);
     }
     if (number < least || number > INT32_MAX) {
         reject(request, "%s must be a whole number from %u to %d", name, least, INT32_MAX);

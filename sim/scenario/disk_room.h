@@ -12,8 +12,8 @@ struct sim_disk_shortage {
 uint64_t sim_empty_log_bytes(const struct sim_cluster_options *cluster, uint64_t replicas);
 /* Twice the empty logs leave room for what is not compacted yet. */
 uint64_t sim_least_disk_bytes(const struct sim_cluster_options *cluster, uint64_t replicas);
-/* On any one broker, if the initial brokers have that many partitions. */
-uint32_t sim_most_initial_replicas(const struct sim_cluster_options *cluster, uint32_t partitions);
+/* On any one broker, before the cluster changes. */
+uint32_t sim_most_initial_replicas(const struct sim_cluster_options *cluster);
 bool sim_disk_is_too_small(const struct sim_cluster_options *cluster, uint32_t replicas,
                            struct sim_disk_shortage *ret_shortage);
 

@@ -102,12 +102,16 @@ static uint32_t most_replicas_per_broker(const struct wg_cluster_state *state) {
 }
 
 /* Stays silent unless the step raises the replicas per broker, so that one cause warns once. */
-static void warn_of_small_disk(struct sim_loader *loader, uint32_t step, const char *outcome,
-                               const struct wg_cluster_state *before, uint32_t replicas) {
+static void warn_of_small_disk(struct sim_loader *loader, uint32_t step,
+                               const struct wg_cluster_state *before,
+                               const struct wg_cluster_state *after) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
+    uint32_t replicas = most_replicas_per_broker(after);
     struct sim_disk_shortage shortage;
     if (replicas > most_replicas_per_broker(before) &&
-        sim_disk_is_too_small(&loader->scenario->cluster, replicas, &shortage)) {
-        warn(loader, step, outcome, shortage.text);
+        replicas > sim_most_initial_replicas(cluster) &&
+        sim_disk_is_too_small(cluster, replicas, &shortage)) {
+        warn(loader, step, "can fill a disk", shortage.text);
     }
 }
 
@@ -138,26 +142,34 @@ static void rehearse(struct sim_loader *loader, uint32_t index, uint32_t version
         wg_cluster_advance(&after);
     }
     if (!request.dry_run) {
-        warn_of_small_disk(loader, index, "can fill a disk", state,
-                           most_replicas_per_broker(&after));
+        warn_of_small_disk(loader, index, state, &after);
         *state = after;
     }
-}
-
-/* Only the run shows how many partitions the backup has. */
-static void rehearse_restore(struct sim_loader *loader, uint32_t index,
-                             struct wg_cluster_state *state) {
-    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
-    uint32_t replicas = sim_most_initial_replicas(cluster, state->partition_count);
-    sim_initial_topology(cluster, state);
-    warn_of_small_disk(loader, index, "can fill a disk if its backup has the added partitions",
-                       state, replicas);
 }
 
 struct turn {
     wg_time at;
     uint32_t step;
+    uint32_t partitions; /* before the step */
 };
+
+/* Assumes the initial partitions unless the restore names the backup of a `takeBackup` step: only
+ * the run shows what another backup has. */
+static void rehearse_restore(struct sim_loader *loader, const struct turn *turns, uint32_t now,
+                             struct wg_cluster_state *state) {
+    const struct sim_step_options *steps = loader->scenario->steps;
+    struct sim_cluster_options restored = sim_initial_cluster(&loader->scenario->cluster);
+    int64_t backup = steps[turns[now].step].backup;
+    for (uint32_t i = 0; backup > 0 && i < now; i++) {
+        const struct sim_step_options *step = &steps[turns[i].step];
+        if (step->action == WG_ADMIN_TAKE_BACKUP && step->backup == backup) {
+            restored.partitions = turns[i].partitions;
+        }
+    }
+    struct wg_cluster_state before = *state;
+    wg_cluster_init(state, restored.brokers, restored.partitions, restored.replication_factor);
+    warn_of_small_disk(loader, turns[now].step, &before, state);
+}
 
 static bool is_earlier(const void *a, const void *b) {
     const struct turn *one = a, *other = b;
@@ -173,15 +185,16 @@ void sim_check_cluster_changes(struct sim_loader *loader) {
     struct wg_cluster_state state;
     uint32_t version = scenario->cluster.version;
     for (uint32_t i = 0; i < scenario->step_count; i++) {
-        turns[i] = (struct turn){scenario->steps[i].at, i};
+        turns[i] = (struct turn){.at = scenario->steps[i].at, .step = i};
     }
     sim_sort(turns, scenario->step_count, sizeof *turns, is_earlier);
     sim_initial_topology(&scenario->cluster, &state);
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         const struct sim_step_options *step = &scenario->steps[turns[i].step];
         version = step->version > version ? step->version : version;
+        turns[i].partitions = state.partition_count;
         if (step->action == SIM_STEP_RESTORE_BACKUP) {
-            rehearse_restore(loader, turns[i].step, &state);
+            rehearse_restore(loader, turns, i, &state);
         } else if (step->action == SIM_STEP_REQUEST) {
             rehearse(loader, turns[i].step, version, &state);
         }

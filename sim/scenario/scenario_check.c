@@ -105,10 +105,9 @@ static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_no
  * room, so this is a warning. */
 static void check_fullest_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
-    uint32_t most = sim_most_initial_replicas(cluster, sim_initial_cluster(cluster).partitions);
+    uint32_t most = sim_most_initial_replicas(cluster);
     struct sim_disk_shortage shortage;
-    if (!sim_disk_is_too_small(cluster, (uint32_t)replicas_per_broker(cluster), &shortage) &&
-        sim_disk_is_too_small(cluster, most, &shortage)) {
+    if (most > replicas_per_broker(cluster) && sim_disk_is_too_small(cluster, most, &shortage)) {
         size_t length = sim_path_push_key(loader, "cluster.disk.size");
         struct sim_diagnostic *entry = sim_load_error(loader, place(root, "cluster", "disk"),
                                                       SIM_WG_RANGE, "%s", shortage.text);

@@ -207,14 +207,31 @@ class DiskRoom(Case):
         self.needs(12, [], brokers=6, partitions=3)
 
     def test_free_space(self):
-        disk = {"freeSpace": {"processing": "20MiB", "replication": "1MiB"}}
-        self.needs(27, requests(GROW), disk=disk, partitions=2)
+        for mib, processing, replication in (
+            (27, "20MiB", "1MiB"),
+            (27, "0B", "20MiB"),
+            (29, "79%", "1MiB"),
+        ):
+            disk = {"freeSpace": {"processing": processing, "replication": replication}}
+            self.needs(mib, requests(GROW), disk=disk, partitions=2)
+        self.assertIn("need 29MiB", self.warnings(20, requests(GROW), disk, partitions=2))
 
-    def test_a_restore_onto_the_initial_brokers(self):
-        steps = requests('PATCH /cluster {"brokers":{"count":8},"partitions":{"count":8}}')
-        steps += [{"at": "50s", "do": "takeBackup", "backup": 1}]
-        steps += [{"at": "70s", "do": "restoreBackup", "backup": 1}]
-        self.needs(24, steps, backup={"store": "simulated"})
+    def test_only_the_restore_that_adds_replicas_to_a_broker(self):
+        def warned_steps(brokers):
+            body = {"brokers": {"count": brokers}, "partitions": {"count": 8}}
+            steps = [
+                {"at": "5s", "do": "takeBackup", "backup": 1},
+                {**requests(f"PATCH /cluster {json.dumps(body)}")[0], "at": "20s"},
+                {"at": "50s", "do": "takeBackup", "backup": 2},
+                {"at": "70s", "do": "restoreBackup", "backup": 2},
+                {"at": "90s", "do": "restoreBackup", "backup": 1},
+                {"at": "110s", "do": "restoreBackup", "backup": 2},
+            ]
+            warnings = self.warnings(23, steps, backup={"store": "simulated"})
+            return re.findall(r"step (\d) can fill a disk", warnings)
+
+        self.assertEqual(warned_steps(8), ["4", "6"])
+        self.assertEqual(warned_steps(4), ["2", "6"])
 
 
 class Costs(Case):

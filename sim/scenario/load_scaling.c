@@ -153,16 +153,18 @@ struct turn {
     uint32_t partitions; /* before the step */
 };
 
-/* Assumes the initial partitions unless the restore names the backup of a `takeBackup` step: only
+/* Assumes the initial partitions unless the restore uses the backup of a `takeBackup` step: only
  * the run shows what another backup has. */
 static void rehearse_restore(struct sim_loader *loader, const struct turn *turns, uint32_t now,
                              struct wg_cluster_state *state) {
     const struct sim_step_options *steps = loader->scenario->steps;
     struct sim_cluster_options restored = sim_initial_cluster(&loader->scenario->cluster);
-    int64_t backup = steps[turns[now].step].backup;
-    for (uint32_t i = 0; backup > 0 && i < now; i++) {
+    const struct sim_step_options *restore = &steps[turns[now].step];
+    bool takes_newest = restore->backup == 0 && restore->to == 0 && restore->from_dump == 0;
+    for (uint32_t i = 0; i < now; i++) {
         const struct sim_step_options *step = &steps[turns[i].step];
-        if (step->action == WG_ADMIN_TAKE_BACKUP && step->backup == backup) {
+        if (step->action == WG_ADMIN_TAKE_BACKUP &&
+            (takes_newest || step->backup == restore->backup)) {
             restored.partitions = turns[i].partitions;
         }
     }

@@ -103,11 +103,13 @@ static void check_watermarks(struct sim_loader *loader, const struct sim_yaml_no
 
 /* The checks above use the average broker. The cluster may still work if only some have too little
  * room, so this is a warning. */
-static void check_fullest_disk(struct sim_loader *loader, const struct sim_yaml_node *root) {
+static void check_fullest_disk(struct sim_loader *loader, const struct sim_yaml_node *root,
+                               bool is_average_reported) {
     const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     uint32_t most = sim_most_initial_replicas(cluster);
     struct sim_disk_shortage shortage;
-    if (most > replicas_per_broker(cluster) && sim_disk_is_too_small(cluster, most, &shortage)) {
+    if ((!is_average_reported || most > replicas_per_broker(cluster)) &&
+        sim_disk_is_too_small(cluster, most, &shortage)) {
         size_t length = sim_path_push_key(loader, "cluster.disk.size");
         struct sim_diagnostic *entry = sim_load_error(loader, place(root, "cluster", "disk"),
                                                       SIM_WG_RANGE, "%s", shortage.text);
@@ -328,10 +330,11 @@ static void check_continuous(struct sim_loader *loader, const struct sim_yaml_no
 }
 
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root) {
+    size_t reported = loader->diagnostics->count;
     check_replication(loader, root);
     check_disk(loader, root);
     check_watermarks(loader, root);
-    check_fullest_disk(loader, root);
+    check_fullest_disk(loader, root, loader->diagnostics->count > reported);
     check_exporter_ids(loader, root);
     sim_adapt_search_args(loader, root);
     check_something_happens(loader, root);

@@ -216,6 +216,9 @@ class DiskRoom(Case):
             self.needs(mib, requests(GROW), disk=disk, partitions=2)
         self.assertIn("need 29MiB", self.warnings(20, requests(GROW), disk, partitions=2))
 
+    def test_the_replication_watermark_without_a_change(self):
+        self.needs(27, [], disk={"freeSpace": {"processing": "0B", "replication": "20MiB"}})
+
     def test_only_the_restore_that_adds_replicas_to_a_broker(self):
         def warned_steps(brokers):
             body = {"brokers": {"count": brokers}, "partitions": {"count": 8}}
@@ -223,7 +226,7 @@ class DiskRoom(Case):
                 {"at": "5s", "do": "takeBackup", "backup": 1},
                 {**requests(f"PATCH /cluster {json.dumps(body)}")[0], "at": "20s"},
                 {"at": "50s", "do": "takeBackup", "backup": 2},
-                {"at": "70s", "do": "restoreBackup", "backup": 2},
+                {"at": "70s", "do": "restoreBackup"},
                 {"at": "90s", "do": "restoreBackup", "backup": 1},
                 {"at": "110s", "do": "restoreBackup", "backup": 2},
             ]

@@ -153,6 +153,17 @@ struct turn {
     uint32_t partitions; /* before the step */
 };
 
+static bool is_deleted(const struct sim_step_options *steps, const struct turn *taken,
+                       const struct turn *end) {
+    for (const struct turn *turn = taken; turn < end; turn++) {
+        const struct sim_step_options *step = &steps[turn->step];
+        if (step->action == WG_ADMIN_DELETE_BACKUP && step->backup == steps[taken->step].backup) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Assumes the initial partitions unless the restore uses the backup of a `takeBackup` step: only
  * the run shows what another backup has. */
 static void rehearse_restore(struct sim_loader *loader, const struct turn *turns, uint32_t now,
@@ -161,11 +172,13 @@ static void rehearse_restore(struct sim_loader *loader, const struct turn *turns
     struct sim_cluster_options restored = sim_initial_cluster(&loader->scenario->cluster);
     const struct sim_step_options *restore = &steps[turns[now].step];
     bool takes_newest = restore->backup == 0 && restore->to == 0 && restore->from_dump == 0;
-    for (uint32_t i = 0; i < now; i++) {
+    for (uint32_t i = now; i-- > 0;) {
         const struct sim_step_options *step = &steps[turns[i].step];
-        if (step->action == WG_ADMIN_TAKE_BACKUP &&
-            (takes_newest || step->backup == restore->backup)) {
+        bool is_named = restore->backup > 0 && step->backup == restore->backup;
+        if (step->action == WG_ADMIN_TAKE_BACKUP && (takes_newest || is_named) &&
+            !is_deleted(steps, &turns[i], &turns[now])) {
             restored.partitions = turns[i].partitions;
+            break;
         }
     }
     struct wg_cluster_state before = *state;

@@ -236,6 +236,24 @@ class DiskRoom(Case):
         self.assertEqual(warned_steps(8), ["4", "6"])
         self.assertEqual(warned_steps(4), ["2", "6"])
 
+    def test_a_restore_that_does_not_use_the_last_backup(self):
+        def warnings(ids, *last):
+            steps = [
+                {"at": "5s", "do": "takeBackup", **({"backup": 1} if ids else {})},
+                {**requests(f"PATCH /cluster {body}")[0], "at": "20s"},
+                {"at": "50s", "do": "takeBackup", **({"backup": 2} if ids else {})},
+            ]
+            backup = {"store": "simulated", "continuous": not ids}
+            return self.warnings(23, [*steps, *last], backup=backup, version="8.9")
+
+        body = '{"brokers":{"count":8},"partitions":{"count":8}}'
+        restore = {"at": "70s", "do": "restoreBackup"}
+        delete = {"at": "60s", "do": "deleteBackup", "backup": 2}
+        self.assertIn("can fill a disk", warnings(False, restore))
+        self.assertEqual(warnings(False, {**restore, "to": "6s"}), "")
+        self.assertIn("can fill a disk", warnings(True, {**delete, "backup": 1}, restore))
+        self.assertEqual(warnings(True, delete, restore), "")
+
 
 class Costs(Case):
     """One partition moves to three other brokers. The figures are counted again from the trace."""

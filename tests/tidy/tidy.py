@@ -50,7 +50,8 @@ OLD_LINES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "old_lines.
 # what the engine may ask of the C library
 ENGINE_SYMBOLS = {"memcpy", "memset", "memcmp", "memmove", "strlen", "strcmp", "strncmp", "memchr",
                   "__stack_chk_fail", "__memcpy_chk", "__memset_chk", "__cpu_model",
-                  "__cpu_indicator_init", "_GLOBAL_OFFSET_TABLE_", "strchr", "strrchr", "bcmp"}
+                  "__cpu_indicator_init", "_GLOBAL_OFFSET_TABLE_", "strchr", "strrchr", "bcmp",
+                  "__popcountdi2"}  # what gcc makes of __builtin_popcount
 
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.S)
 STRING = re.compile(r'"(?:\\.|[^"\\\n])*"')

@@ -153,11 +153,13 @@ struct turn {
     uint32_t partitions; /* before the step */
 };
 
-static bool is_deleted(const struct sim_step_options *steps, const struct turn *taken,
-                       const struct turn *end) {
+/* A continuous backup gets its ID in the run, so any deletion may refer to it. */
+static bool may_be_deleted(const struct sim_step_options *steps, const struct turn *taken,
+                           const struct turn *end) {
+    int64_t id = steps[taken->step].backup;
     for (const struct turn *turn = taken; turn < end; turn++) {
         const struct sim_step_options *step = &steps[turn->step];
-        if (step->action == WG_ADMIN_DELETE_BACKUP && step->backup == steps[taken->step].backup) {
+        if (step->action == WG_ADMIN_DELETE_BACKUP && (id == 0 || step->backup == id)) {
             return true;
         }
     }
@@ -176,7 +178,7 @@ static void rehearse_restore(struct sim_loader *loader, const struct turn *turns
         const struct sim_step_options *step = &steps[turns[i].step];
         bool is_named = restore->backup > 0 && step->backup == restore->backup;
         if (step->action == WG_ADMIN_TAKE_BACKUP && (takes_newest || is_named) &&
-            !is_deleted(steps, &turns[i], &turns[now])) {
+            !may_be_deleted(steps, &turns[i], &turns[now])) {
             restored.partitions = turns[i].partitions;
             break;
         }

@@ -253,6 +253,7 @@ class DiskRoom(Case):
         self.assertEqual(warnings(False, {**restore, "to": "6s"}), "")
         self.assertIn("can fill a disk", warnings(True, {**delete, "backup": 1}, restore))
         self.assertEqual(warnings(True, delete, restore), "")
+        self.assertEqual(warnings(False, delete, restore), "")
 
 
 class Costs(Case):

@@ -151,19 +151,16 @@ struct turn {
     wg_time at;
     uint32_t step;
     uint32_t partitions; /* before the step */
+    bool has_backup;     /* the step took one, and no deletion so far can refer to it */
 };
 
 /* A continuous backup gets its ID in the run, so any deletion may refer to it. */
-static bool may_be_deleted(const struct sim_step_options *steps, const struct turn *taken,
-                           const struct turn *end) {
-    int64_t id = steps[taken->step].backup;
-    for (const struct turn *turn = taken; turn < end; turn++) {
-        const struct sim_step_options *step = &steps[turn->step];
-        if (step->action == WG_ADMIN_DELETE_BACKUP && (id == 0 || step->backup == id)) {
-            return true;
-        }
+static void rehearse_deletion(const struct sim_step_options *steps, struct turn *turns,
+                              uint32_t now) {
+    for (uint32_t i = 0; i < now; i++) {
+        int64_t id = steps[turns[i].step].backup;
+        turns[i].has_backup &= id != 0 && id != steps[turns[now].step].backup;
     }
-    return false;
 }
 
 /* Assumes the initial partitions unless the restore uses the backup of a `takeBackup` step: only
@@ -177,8 +174,7 @@ static void rehearse_restore(struct sim_loader *loader, const struct turn *turns
     for (uint32_t i = now; i-- > 0;) {
         const struct sim_step_options *step = &steps[turns[i].step];
         bool is_named = restore->backup > 0 && step->backup == restore->backup;
-        if (step->action == WG_ADMIN_TAKE_BACKUP && (takes_newest || is_named) &&
-            !may_be_deleted(steps, &turns[i], &turns[now])) {
+        if (turns[i].has_backup && (takes_newest || is_named)) {
             restored.partitions = turns[i].partitions;
             break;
         }
@@ -210,8 +206,11 @@ void sim_check_cluster_changes(struct sim_loader *loader) {
         const struct sim_step_options *step = &scenario->steps[turns[i].step];
         version = step->version > version ? step->version : version;
         turns[i].partitions = state.partition_count;
+        turns[i].has_backup = step->action == WG_ADMIN_TAKE_BACKUP;
         if (step->action == SIM_STEP_RESTORE_BACKUP) {
             rehearse_restore(loader, turns, i, &state);
+        } else if (step->action == WG_ADMIN_DELETE_BACKUP) {
+            rehearse_deletion(scenario->steps, turns, i);
         } else if (step->action == SIM_STEP_REQUEST) {
             rehearse(loader, turns[i].step, version, &state);
         }

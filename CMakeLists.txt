@@ -33,6 +33,7 @@ option(WG_COVERAGE "count line and branch coverage" OFF)
 option(WG_FUZZ "build libFuzzer targets (clang)" OFF)
 option(WG_WERROR "treat compiler warnings as errors, as script/test does" OFF)
 option(WG_LTO "link-time optimisation" OFF)
+option(WG_QUICK_BUILD "do not optimise the libraries in which tests spend little time" OFF)
 # With link-time optimisation, each test program would optimise the libraries again.
 include(CMakeDependentOption)
 cmake_dependent_option(WG_UNIT_TESTS "build the C unit tests and the fuzz replays" ON "NOT WG_LTO" OFF)
@@ -185,13 +186,14 @@ add_subdirectory(sim/base) # exporters and reports use it too
 add_subdirectory(exporters)
 add_subdirectory(reports)
 add_subdirectory(sim)
-if(WG_SANITIZE AND NOT WG_FUZZ)
-  # Tests spend little time in these, and without optimisation they compile twice as fast.
+if(WG_QUICK_BUILD)
+  # Without optimisation, these compile twice as fast.
   foreach(library sim_capacity sim_cli sim_cli_reference sim_database sim_deployment sim_file_faults sim_kit
                   sim_real_sink sim_shrink sim_spring sim_storage_checks sim_store sim_swarm sim_sweep
                   sim_tcp_proxy sim_tools_backup sim_tools_formats wg_audit wg_dumps wg_html wg_import wg_reports)
     target_compile_options(${library} PRIVATE -O0)
   endforeach()
+  wg_link_as_is(waggle)
 endif()
 if(WG_LTO AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
   # The first build is a user's first wait, so only the inner loops of a run get -O3.

@@ -5,6 +5,7 @@
 #include "reports/failure_groups.h"
 #include "reports/failure_sentence.h"
 #include "reports/headline.h"
+#include "reports/markdown.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -21,50 +22,6 @@
 #define ROWS_SHOWN 500u
 #define FAILURES_SHOWN 50u
 #define LOGS_SHOWN 5u
-#define MESSAGE_SHOWN 1000u
-
-/* Everything that Markdown or HTML could read as its own; control characters become spaces. */
-static void put_text(const char *text, FILE *out) {
-    size_t len = text == NULL ? 0 : strlen(text);
-    len = len < MESSAGE_SHOWN ? len : MESSAGE_SHOWN;
-    for (size_t i = 0; i < len;) {
-        size_t n = wg_utf8_length(text + i, len - i);
-        unsigned char c = (unsigned char)text[i];
-        if (n == 0) {
-            fputs("\xef\xbf\xbd", out);
-        } else if (c < 0x20 || c == 0x7f) {
-            fputc(' ', out);
-        } else if (c == '&' || c == '<' || c == '>' || c == '@') {
-            fprintf(out, "&#%d;", c); /* @ would call people */
-        } else if (strchr("\\`*_{}[]()#+!|~:", c) != NULL) {
-            fprintf(out, "\\%c", c);
-        } else {
-            fwrite(text + i, 1, n, out);
-        }
-        i += n == 0 ? 1 : n;
-    }
-    fputs(text != NULL && text[len] != '\0' ? "..." : "", out);
-}
-
-/* A fence that the text cannot close. */
-static void put_code(const char *text, FILE *out) {
-    size_t longest = 2;
-    for (const char *at = text; *at != '\0'; at++) {
-        size_t ticks = strspn(at, "`");
-        longest = ticks > longest ? ticks : longest;
-        at += ticks > 0 ? ticks - 1 : 0;
-    }
-    for (size_t i = 0; i <= longest; i++) {
-        fputc('`', out);
-    }
-    fputs("sh\n", out);
-    wg_print_safe(text, out);
-    fputc('\n', out);
-    for (size_t i = 0; i <= longest; i++) {
-        fputc('`', out);
-    }
-    fputs("\n", out);
-}
 
 static void put_table(const struct wg_report *report, FILE *out) {
     for (uint32_t column = 0; column < WG_TABLE_COLUMNS; column++) {
@@ -81,7 +38,7 @@ static void put_table(const struct wg_report *report, FILE *out) {
         struct wg_table_row row = wg_table_row_at(report, i);
         for (uint32_t column = 0; column < WG_TABLE_COLUMNS; column++) {
             fputs("| ", out);
-            put_text(row.cells[column], out);
+            wg_markdown_text(row.cells[column], out);
             fputc(' ', out);
         }
         fputs("|\n", out);
@@ -94,7 +51,7 @@ static void put_table(const struct wg_report *report, FILE *out) {
 
 static void put_item(const char *line, FILE *out) {
     fputs("- ", out);
-    put_text(line, out);
+    wg_markdown_text(line, out);
     fputc('\n', out);
 }
 
@@ -105,7 +62,7 @@ static void put_summaries(const struct wg_report *report, FILE *out) {
         struct wg_summary summary = wg_summary_of(&report->runs[i], wg_table_part(report, i));
         if (summary.largest != NULL || summary.uncounted_runs > 0) {
             fputs(shown++ == 0 ? "\n## Duplicates and retention\n\n**" : "\n**", out);
-            put_text(summary.scenario, out);
+            wg_markdown_text(summary.scenario, out);
             fputs("**\n\n", out);
             wg_summary_lines(&summary, put_item, out);
         }
@@ -129,9 +86,9 @@ static void put_violation(const struct wg_failure_group *group, uint32_t i, FILE
     char at[32];
     wg_format_time(violation->at_ns, at, sizeof at);
     fputs("- **", out);
-    put_text(violation->invariant, out);
+    wg_markdown_text(violation->invariant, out);
     fputs("** (blame: ", out);
-    put_text(violation->blame, out);
+    wg_markdown_text(violation->blame, out);
     fprintf(out, ") at %s", at);
     if (group->shown[i].run != group->example) {
         fprintf(out, ", seed %" PRIu64, group->shown[i].run->seed);
@@ -141,25 +98,25 @@ static void put_violation(const struct wg_failure_group *group, uint32_t i, FILE
     }
     if (violation->exporter != NULL) {
         fputs(", exporter ", out);
-        put_text(violation->exporter, out);
+        wg_markdown_text(violation->exporter, out);
     }
     fputs(": ", out);
-    put_text(violation->message, out);
+    wg_markdown_text(violation->message, out);
     fputc('\n', out);
 }
 
 static void put_failure(const struct wg_failure_group *group, FILE *out) {
     const struct wg_run_result *run = group->example;
     fputs("\n### ", out);
-    put_text(run->scenario, out);
+    wg_markdown_text(run->scenario, out);
     fprintf(out, ", %s\n\n", wg_group_seeds(group).text);
     if (group->shown_count > 0) {
-        put_text(wg_failure_sentence(group->shown[0].run, group->shown[0].violation).text, out);
+        wg_markdown_text(wg_failure_sentence(group->shown[0].run, group->shown[0].violation).text, out);
         fputs("\n\n", out);
     }
     if (run->error != NULL) {
         fputs("- **error**: ", out);
-        put_text(run->error, out);
+        wg_markdown_text(run->error, out);
         fputc('\n', out);
     }
     for (uint32_t i = 0; i < group->shown_count; i++) {
@@ -176,7 +133,7 @@ static void put_failure(const struct wg_failure_group *group, FILE *out) {
     }
     put_logs(run, out);
     fputc('\n', out);
-    put_code(run->replay == NULL ? "" : run->replay, out);
+    wg_markdown_code(run->replay == NULL ? "" : run->replay, out);
 }
 
 static void put_failures(const struct wg_report *report, FILE *out) {
@@ -196,11 +153,11 @@ static void put_tolerated(const struct wg_report *report, FILE *out) {
     for (uint32_t i = 0; i < list.count; i++) {
         const struct wg_tolerated *entry = &list.entries[i];
         fputs("- ", out);
-        put_text(entry->scenario, out);
+        wg_markdown_text(entry->scenario, out);
         fprintf(out, ": %" PRIu64 " of ", entry->violations);
-        put_text(entry->invariant, out);
+        wg_markdown_text(entry->invariant, out);
         fprintf(out, " in %u %s: ", entry->runs, entry->runs == 1 ? "run" : "runs");
-        put_text(entry->reason, out);
+        wg_markdown_text(entry->reason, out);
         fputc('\n', out);
     }
     wg_tolerated_done(&list);
@@ -208,9 +165,9 @@ static void put_tolerated(const struct wg_report *report, FILE *out) {
 
 static void put_unseen(const char *scenario, const char *exporter, FILE *out) {
     fputs("\n", out);
-    put_text(scenario, out);
+    wg_markdown_text(scenario, out);
     fputs(", exporter ", out);
-    put_text(exporter, out);
+    wg_markdown_text(exporter, out);
     fputs(": " WG_SINK_NOT_SEEN ".\n", out);
 }
 
@@ -247,7 +204,7 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     struct wg_phrase caveats = wg_headline_caveats(report->runs, report->run_count);
     if (totals.failed + totals.errors == 0 && caveats.text[0] != '\0') {
         fputs("; ", out);
-        put_text(caveats.text, out);
+        wg_markdown_text(caveats.text, out);
     }
     fputs("\n\n", out);
     if (report->run_count > 0) {

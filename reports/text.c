@@ -115,14 +115,36 @@ size_t wg_utf8_length(const char *text, size_t len) {
     return bad ? 0 : need;
 }
 
+/* `n` is the result of wg_utf8_length. */
+static bool is_unsafe(const char *character, size_t n) {
+    unsigned char c = (unsigned char)character[0];
+    /* C1 controls are two bytes in UTF-8 and move cursors as well. */
+    bool c1 = n == 2 && c == 0xc2 && (unsigned char)character[1] < 0xa0;
+    return n == 0 || c1 || c < 0x20 || c == 0x7f;
+}
+
+char *wg_safe_copy(const char *text) {
+    size_t len = strlen(text), used = 0;
+    char *copy = sim_must_alloc(len + 1);
+    for (size_t i = 0; i < len;) {
+        size_t n = wg_utf8_length(text + i, len - i);
+        if (is_unsafe(text + i, n)) {
+            copy[used++] = strchr("\t\n\r", text[i]) != NULL ? ' ' : '?';
+        } else {
+            memcpy(copy + used, text + i, n);
+            used += n;
+        }
+        i += n == 0 ? 1 : n;
+    }
+    copy[used] = '\0';
+    return copy;
+}
+
 void wg_print_safe(const char *text, FILE *out) {
     size_t len = strlen(text);
     for (size_t i = 0; i < len;) {
         size_t n = wg_utf8_length(text + i, len - i);
-        unsigned char c = (unsigned char)text[i];
-        /* C1 controls are two bytes in UTF-8 and move cursors as well. */
-        bool c1 = n == 2 && c == 0xc2 && (unsigned char)text[i + 1] < 0xa0;
-        if (n == 0 || c1 || c < 0x20 || c == 0x7f) {
+        if (is_unsafe(text + i, n)) {
             fputc('?', out);
             i += n == 0 ? 1 : n;
             continue;

@@ -31,6 +31,8 @@ void wg_format_count(uint64_t count, char *out, size_t size);
 size_t wg_utf8_length(const char *text, size_t len);
 /* Text safe for a terminal: control characters and bytes that are not UTF-8 become '?'. */
 void wg_print_safe(const char *text, FILE *out);
+/* The same as a string, in which tabs and line breaks become spaces. To be freed. */
+char *wg_safe_copy(const char *text);
 /* One word of a command line: in single quotes unless all its characters are harmless. To be freed.
  */
 char *wg_shell_word(const char *text);

@@ -68,6 +68,11 @@ typedef bool (*cli_take)(void *ctx, const struct cli_option *option, const char 
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,
                int *ret_exit);
 
+/* cli_parse handles this option itself; sim_is_verbose() returns the setting. */
+#define CLI_VERBOSE_OPTION                                                                         \
+    {"verbose", 'v', NULL, "Print all details before the summary (or set WAGGLE_VERBOSE=1)",       \
+     CLI_ON_OUTPUT}
+
 /* --zeebe-version, for commands that take a BPMN file in place of a scenario. */
 #define CLI_ZEEBE_VERSIONS "8.6|8.7|8.8|8.9|8.10"
 #define CLI_BPMN_VERSION_OPTION                                                                    \

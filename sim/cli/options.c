@@ -2,6 +2,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/help.h"
 
+#include "sim/base/verbose.h"
 #include "sim/os/bpmn_version.h"
 #include "waggle/zeebe_version.h"
 
@@ -62,6 +63,10 @@ static bool parse_one(const struct cli_command *command, int argc, char **argv, 
             return false;
         }
         value = argv[++*i];
+    }
+    if (strcmp(option->name, "verbose") == 0) {
+        sim_set_verbose();
+        return true;
     }
     return take(ctx, option, value);
 }

@@ -21,6 +21,8 @@ SUITE = os.path.relpath(Path(sys.argv[0]).resolve(), ROOT)
 ONLY_FULL = "tier: only with --full"
 # Removed from the environment, because a suite may start other suites.
 SHARD, SHARDS = map(int, os.environ.pop("WAGGLE_TEST_SHARD", "1/1").split("/"))
+# Most suites read the details. Tests of the summary and of the manual set this to 0.
+os.environ.setdefault("WAGGLE_VERBOSE", "1")
 
 
 def missing_data(name):

@@ -93,7 +93,7 @@ def follow(
             done = subprocess.run(
                 ["bash", "-c", exports + step.line],
                 cwd=folder,
-                env=environment,
+                env={**environment, "WAGGLE_VERBOSE": "0"},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,

@@ -5,6 +5,8 @@ add_executable(print_decisions print_decisions.c)
 target_link_libraries(print_decisions PRIVATE sim_kit)
 wg_link_as_is(print_decisions)
 
+wg_test(reports_overview SOURCES test_overview.c DEPS wg_reports)
+
 set(usual ${waggle} $<TARGET_FILE:render_results> PART reports)
 foreach(suite figures records usage growth headlines reasons failures availability mistakes)
   wg_suite(reports_${suite} ${suite}_suite.py ${usual})

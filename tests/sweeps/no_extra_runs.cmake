@@ -2,3 +2,5 @@
 # repeated, unless its command line asks for it.
 set(ENV{WAGGLE_SHRINK} off)
 set(ENV{WAGGLE_REPEAT} off)
+# Most tests read the details that precede the summary.
+set(ENV{WAGGLE_VERBOSE} 1)

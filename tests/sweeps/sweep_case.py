@@ -35,6 +35,7 @@ class Case(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         self.env = {key: value for key, value in os.environ.items() if "SAN_" in key}
         self.env |= {"PATH": f"{REAL.parent}:{os.environ['PATH']}", "WAGGLE_SHRINK": "off"}
+        self.env["WAGGLE_VERBOSE"] = "1"
 
     def write(self, name, text):
         path = self.folder / name

@@ -25,11 +25,17 @@ const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *r
     return first;
 }
 
+static bool break_same_limit(const struct wg_result_bound *a, const struct wg_result_bound *b) {
+    return is_same(a->subject, b->subject) && (a->value > a->limit) == (b->value > b->limit) &&
+           is_same(a->leading_cause, b->leading_cause);
+}
+
 bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b) {
     const struct wg_result_violation *x = wg_failure_cause(a), *y = wg_failure_cause(b);
     return x != NULL && y != NULL && is_same(x->invariant, y->invariant) &&
            is_same(x->reason, y->reason) && is_same(x->location, y->location) &&
            is_same(x->blame, y->blame) && !wg_assertions_differ(x, y) &&
+           break_same_limit(&x->bound, &y->bound) &&
            (is_same(x->blame, "engine") || is_same(x->exporter, y->exporter));
 }
 

@@ -8,7 +8,8 @@
  * before a fault that found no target. NULL = none. */
 const struct wg_result_violation *wg_failure_cause(const struct wg_run_result *run);
 /* Both have failed, and their causes have the same invariant, reason, location and blame, and the
- * same exporter unless the engine is to blame. */
+ * same exporter unless the engine is to blame. A broken limit must be on the same figure, with the
+ * same leading cause. */
 bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b);
 /* Whether a shrunk scenario, as the shrinker writes it, has no faults and no nemesis. */
 bool wg_shrunk_has_no_faults(const char *yaml);

@@ -257,6 +257,14 @@ const struct wg_named_figure *wg_figure_named(const char *name) {
     return NULL;
 }
 
+const char *wg_record_figure_name(enum wg_figure_kind kind) {
+    const struct wg_named_figure *figure = wg_named_figures;
+    while (figure->source->read != read_records || figure->which != kind) {
+        figure++;
+    }
+    return figure->name;
+}
+
 struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter) {
     bool is_complete = run->availability != NULL && run->usage != NULL;

@@ -30,6 +30,8 @@ extern const uint32_t wg_named_figure_count;
 
 /* NULL if there is none of that name. */
 const struct wg_named_figure *wg_figure_named(const char *name);
+/* The name of a count of records: "deliveredAgain". */
+const char *wg_record_figure_name(enum wg_figure_kind kind);
 struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter);
 

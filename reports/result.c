@@ -50,6 +50,7 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].location);
         free(result->violations[i].bound.subject);
         free(result->violations[i].bound.unit);
+        free(result->violations[i].bound.leading_cause);
     }
     free(result->violations);
 }

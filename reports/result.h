@@ -28,6 +28,7 @@ struct wg_result_bound {
     char *subject; /* "the size of a log at its peak"; NULL = there is no such figure */
     char *unit;    /* wg_unit_key */
     uint64_t value, limit;
+    char *leading_cause; /* of a value above its limit (leading_cause.h), or NULL */
 };
 
 struct wg_result_violation {

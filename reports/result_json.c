@@ -84,6 +84,9 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
         set(object, "value", number(violation->bound.value));
         set(object, "limit", number(violation->bound.limit));
     }
+    if (violation->bound.leading_cause != NULL) {
+        set(object, "leading_cause", wg_json_text(violation->bound.leading_cause));
+    }
 }
 
 static json_t *violations(const struct wg_run_result *result) {

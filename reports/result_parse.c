@@ -49,7 +49,8 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->count = number_of(object, "count");
     violation->bound =
         (struct wg_result_bound){text_of(object, "subject"), text_of(object, "unit"),
-                                 number_of(object, "value"), number_of(object, "limit")};
+                                 number_of(object, "value"), number_of(object, "limit"),
+                                 text_of(object, "leading_cause")};
 }
 
 static void parse_violations(const json_t *list, struct wg_run_result *result) {

@@ -259,28 +259,28 @@ static uint64_t held_bytes(const struct wg_result_peak *peak) {
 }
 
 /* An exporter that collects a bulk holds a little all the time: that explains no peak. */
-static bool is_held(const struct wg_result_peak *peak) {
+bool wg_peak_is_held(const struct wg_result_peak *peak) {
     return held_bytes(peak) > 0 && held_bytes(peak) >= peak->used_bytes / 10;
 }
 
 static struct wg_phrase holder_of(const struct wg_result_peak *peak) {
-    if (is_held(peak) && peak->unsaved_bytes > 0) {
+    if (wg_peak_is_held(peak) && peak->unsaved_bytes > 0) {
         return wg_phrase("held for the next continuous backup");
     }
-    if (is_held(peak) && peak->removed) {
+    if (wg_peak_is_held(peak) && peak->removed) {
         return wg_phrase("held by %s, which was removed from the configuration", peak->held_by);
     }
-    if (is_held(peak) && peak->held_by == NULL) {
+    if (wg_peak_is_held(peak) && peak->held_by == NULL) {
         return wg_phrase("held by outdated exporter positions on a follower");
     }
-    if (is_held(peak)) {
+    if (wg_peak_is_held(peak)) {
         return wg_phrase("held by %s", peak->paused ? "an exporting pause" : peak->held_by);
     }
     return wg_phrase("%s", peak->backup ? "kept for a backup" : "kept until the next snapshot");
 }
 
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak) {
-    return is_held(peak)
+    return wg_peak_is_held(peak)
                ? wg_phrase("up to %s %s", wg_size(held_bytes(peak)).text, holder_of(peak).text)
                : holder_of(peak);
 }
@@ -303,7 +303,7 @@ static struct wg_phrase log_line(const struct wg_result_retention *log) {
                   wg_size(log->log_bytes_peak).text, wg_size(log->peak.used_bytes).text,
                   log->broker, log->partition, wg_clock(log->peak.at_ns).text,
                   holder_of(&log->peak).text);
-    if (is_held(&log->peak)) {
+    if (wg_peak_is_held(&log->peak)) {
         wg_phrase_add(&line, " (up to %s%s)", wg_size(held_bytes(&log->peak)).text,
                       held_bytes(&log->peak) < log->peak.used_bytes / 2
                           ? "; the rest were kept until the next snapshot"

@@ -71,6 +71,8 @@ bool wg_summary_stands_out(const struct wg_summary *summary, enum wg_figure_kind
 struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 /* "power loss" */
 struct wg_phrase wg_cause_phrase(uint32_t cause);
+/* Whether something kept a notable part of the log beyond the last snapshot. */
+bool wg_peak_is_held(const struct wg_result_peak *peak);
 /* "up to 7.2 MiB held by slow", "kept until the next snapshot" */
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
 /* "restore rejected at 1:00: no backup is complete"; there must be a refusal. */

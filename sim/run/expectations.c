@@ -5,6 +5,7 @@
 
 #include "reports/figure_table.h"
 #include "reports/figures.h"
+#include "reports/leading_cause.h"
 #include "reports/text.h"
 #include "sim/run/operator/operator.h"
 #include "sim/sinks/services/services.h"
@@ -45,7 +46,13 @@ static void add_expectation(struct wg_run_result *r, const char *reason, uint32_
 static void set_bound(struct wg_run_result *r, const struct sim_expect_options *e, uint64_t value,
                       const char *unit, struct wg_phrase subject) {
     r->violations[r->violation_count - 1].bound = (struct wg_result_bound){
-        copy_text(subject.text), copy_text(unit), value, value < e->min ? e->min : e->max};
+        copy_text(subject.text), copy_text(unit), value, value < e->min ? e->min : e->max, NULL};
+}
+
+/* Of the bound that was set last. A value that is too low has no cause. */
+static void set_leading_cause(struct wg_run_result *r, const char *cause) {
+    struct wg_result_bound *bound = &r->violations[r->violation_count - 1].bound;
+    bound->leading_cause = cause != NULL && bound->value > bound->limit ? copy_text(cause) : NULL;
 }
 
 static bool is_within(const struct sim_expect_options *e, uint64_t value) {
@@ -73,6 +80,7 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
                             delivery_text);
             set_bound(r, e, per_delivery, "per_million",
                       wg_phrase("the share of duplicates in deliveries to %s", id));
+            set_leading_cause(r, wg_leading_cause("deliveredAgain", r, id));
         }
     } else if (ratios.per_record_unknown) {
         add_expectation(r, "duplicates-unknown", e->line, "duplicates.ratio",
@@ -86,6 +94,7 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
                         record_text, delivery_text);
         set_bound(r, e, per_record, "per_million",
                   wg_phrase("the ratio of duplicates to records of %s", id));
+        set_leading_cause(r, wg_leading_cause("deliveredAgain", r, id));
     }
 }
 
@@ -101,6 +110,7 @@ static void expect_records(struct wg_run_result *r, const struct sim_expect_opti
             set_bound(r, e, figure.value, "count",
                       wg_phrase("the number of records %s (%s)", wg_figure_label(e->record_figure),
                                 id));
+            set_leading_cause(r, wg_leading_cause(wg_record_figure_name(e->record_figure), r, id));
         }
     }
 }
@@ -126,6 +136,7 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
                             t->partition, (unsigned long long)bytes, e->at_peak ? "peak" : "end");
             set_bound(r, e, bytes, "bytes",
                       wg_phrase("the %s size of a log", e->at_peak ? "peak" : "final"));
+            set_leading_cause(r, e->at_peak ? wg_leading_cause_of_peak(&t->peak) : NULL);
         }
     }
 }
@@ -258,6 +269,7 @@ static void limit_figure(struct wg_run_result *r, const struct sim_expect_option
         add_expectation(r, "figure-limit", e->line, figure->name, "%s was %s", subject.text,
                         wg_amount_phrase(figure->unit, amount).text);
         set_bound(r, e, amount.value, wg_unit_key(figure->unit), subject);
+        set_leading_cause(r, wg_leading_cause(figure->name, r, exporter));
     }
 }
 

@@ -52,6 +52,23 @@ expect:
         self.assertEqual(small["workload"], yaml.safe_load(LOAD)["workload"])
         self.assertEqual(set(self.tree("o")), {"s.yaml", "big-shrunk.1.bpmn"})
 
+    def test_under_a_limit_the_leading_cause_stays(self):
+        """A kill of one second breaks the limit too, but through a restart of the same leader."""
+        body = """cluster: { logSegmentSize: 64KiB }
+workload: [{ process: one-task, rate: 2/s, until: 30s }]
+exporters: [{ id: mine, type: recorder }]
+faults:
+  - { at: 2s, fault: sink.down, for: 1s }
+  - { at: 20s, fault: broker.kill, target: { leaderOf: 1 }, for: %s }
+expect: [{ that: figure, name: deliveredAgain, max: 0 }]
+verify: brief
+"""
+        for down, cause in (("30s", "failover"), ("1s", "restart")):
+            self.assertEqual(len(self.shrunk(body % down, "expectation")["faults"]), 1)
+            run = json.loads(self.waggle("replay o/s.yaml --seed 1 --format json", 1))["runs"][0]
+            self.assertEqual(run["violations"][0]["leading_cause"], cause)
+            self.assertEqual(run["duplicates"][0]["causes"][cause], run["records"]["duplicates"])
+
     def test_a_fault_that_keeps_the_budget_spares_the_last_copy(self):
         wipe = "faults: [{ at: 3s, fault: broker.wipe, target: all, for: 10s%s }]\n"
         self.waggle(f"run {self.scenario('a', GREEN + wipe % '')} --seed 1", 1)

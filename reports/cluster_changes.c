@@ -35,11 +35,31 @@ static uint32_t next_worst(const struct wg_run_result *runs, uint32_t count, uin
     return found;
 }
 
+struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost) {
+    const struct {
+        uint32_t from, to;
+        const char *noun;
+    } sizes[] = {{cost->before.brokers, cost->planned.brokers, "broker"},
+                 {cost->before.partitions, cost->planned.partitions, "partition"},
+                 {cost->before.replication_factor, cost->planned.replication_factor, "replica"}};
+    struct wg_phrase text = {""};
+    for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
+        if (sizes[i].from != sizes[i].to) {
+            wg_phrase_add(&text, "%s %u to %s", text.text[0] == '\0' ? "from" : ",", sizes[i].from,
+                          wg_counted(sizes[i].to, sizes[i].noun).text);
+        }
+    }
+    return text;
+}
+
 static struct wg_phrase line_of(const char *scenario, const struct wg_change_cost *cost,
                                 uint32_t runs) {
-    struct wg_phrase line =
-        wg_phrase("step %u of %s (a change with %s at %s)", cost->step, scenario,
-                  wg_counted(cost->operations, "operation").text, wg_clock(cost->at_ns).text);
+    struct wg_phrase change = wg_change_phrase(cost);
+    if (change.text[0] == '\0') {
+        change = wg_phrase("a change with %s", wg_counted(cost->operations, "operation").text);
+    }
+    struct wg_phrase line = wg_phrase("step %u of %s (%s at %s)", cost->step, scenario,
+                                      change.text, wg_clock(cost->at_ns).text);
     if (runs > 1) {
         wg_phrase_add(&line, ", at worst in %s,", wg_counted(runs, "run").text);
     }
@@ -86,6 +106,18 @@ bool wg_any_change_cost(const struct wg_run_result *runs, uint32_t count) {
     return false;
 }
 
+static json_t *size_to_json(struct wg_cluster_size size) {
+    return json_pack("{s:I, s:I, s:I}", "brokers", (json_int_t)size.brokers, "partitions",
+                     (json_int_t)size.partitions, "replication_factor",
+                     (json_int_t)size.replication_factor);
+}
+
+static struct wg_cluster_size size_from_json(const json_t *object) {
+    return (struct wg_cluster_size){(uint32_t)wg_count_field(object, "brokers"),
+                                    (uint32_t)wg_count_field(object, "partitions"),
+                                    (uint32_t)wg_count_field(object, "replication_factor")};
+}
+
 json_t *wg_change_costs_to_json(const struct wg_run_result *run) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < run->cluster_change_count; i++) {
@@ -96,6 +128,10 @@ json_t *wg_change_costs_to_json(const struct wg_run_result *run) {
             cost->completed, "during_faults", cost->has_faults));
         for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
             json_object_set_new(object, keys[kind], json_integer((json_int_t)cost->of[kind]));
+        }
+        if (cost->before.brokers > 0) {
+            json_object_set_new(object, "before", size_to_json(cost->before));
+            json_object_set_new(object, "planned", size_to_json(cost->planned));
         }
         if (cost->sinks_equal) {
             json_object_set_new(object, "sinks_equal", json_true());
@@ -114,6 +150,8 @@ void wg_change_costs_from_json(const json_t *list, struct wg_run_result *run) {
         run->cluster_changes[i] = (struct wg_change_cost){
             .step = (uint32_t)wg_count_field(object, "step"),
             .operations = (uint32_t)wg_count_field(object, "operations"),
+            .before = size_from_json(json_object_get(object, "before")),
+            .planned = size_from_json(json_object_get(object, "planned")),
             .at_ns = wg_int_field(object, "at_ns"),
             .completed = json_is_true(json_object_get(object, "completed")),
             .sinks_equal = json_is_true(json_object_get(object, "sinks_equal")),

@@ -3,6 +3,7 @@
 #ifndef WG_REPORTS_CLUSTER_CHANGES_H
 #define WG_REPORTS_CLUSTER_CHANGES_H
 
+#include "reports/phrase.h"
 #include "reports/result.h"
 
 #include <stdio.h>
@@ -19,9 +20,15 @@ enum wg_cost_kind {
     WG_COST_KINDS
 };
 
+/* All 0 in results of earlier versions. */
+struct wg_cluster_size {
+    uint32_t brokers, partitions, replication_factor;
+};
+
 struct wg_change_cost {
     uint32_t step; /* from 1 */
     uint32_t operations;
+    struct wg_cluster_size before, planned;
     int64_t at_ns;
     bool completed;
     bool has_faults; /* whose effects are part of the figures */
@@ -34,6 +41,8 @@ static inline void wg_change_cost_raise(struct wg_change_cost *cost, enum wg_cos
     cost->of[kind] = value > cost->of[kind] ? value : cost->of[kind];
 }
 
+/* "from 3 to 6 brokers"; empty if no size changes, or the sizes are unknown. */
+struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost);
 /* As wg_step_lines: a line for each step, with its worst figures in any of the runs. */
 void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
                           void (*put)(const char *line, FILE *out), FILE *out);

@@ -130,12 +130,14 @@ void wg_run_faults(const struct wg_run_view *view) {
                        wg_phrase("%s (%u)", view->faults[i].name, count).text);
         }
     }
-    const struct wg_result_violation *violation = view->finding.violation;
-    if (violation != NULL) {
-        double x = wg_view_x(view, violation->at_ns);
-        struct wg_phrase at = wg_phrase("found at %s", wg_clock(violation->at_ns).text);
-        wg_view_row(view, "Violation", "", 20, at.text);
-        wg_chart_text(view->out, "bad", x, x, 14, at.text);
+    const struct wg_result_violation *marks[WG_VIEW_MARKS];
+    for (uint32_t i = 0, count = wg_view_marks(view, marks); i < count; i++) {
+        double x = wg_view_x(view, marks[i]->at_ns);
+        const char *what = i + 1 < count ? "first" : view->finding.loss != NULL ? "loss found"
+                                                                                : "found";
+        struct wg_phrase at = wg_phrase("%s at %s", what, wg_clock_ms(marks[i]->at_ns).text);
+        wg_view_row(view, i == 0 ? "Violation" : "", "", 20, at.text);
+        wg_chart_text(view->out, "bad halo", x, x, 14, at.text);
         wg_view_row_end(view);
     }
 }

@@ -2,6 +2,8 @@
  * closes with minutes of calm, which would squeeze the rest. */
 #include "reports/html/run_view.h"
 
+#include "reports/failure.h"
+#include "reports/step_label.h"
 #include "reports/wording.h"
 #include "sim/base/memory.h"
 
@@ -43,8 +45,8 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
         (last != NULL && last->number == -(int64_t)answer->step)) {
         return;
     }
-    const char *name = strcmp(answer->action, "request") == 0 ? answer->request : answer->action;
-    struct wg_phrase label = wg_phrase("%s%s", name, answer->status >= 400 ? " rejected" : "");
+    struct wg_phrase label = wg_step_label(view->run, answer);
+    wg_phrase_add(&label, "%s", answer->status >= 400 ? " (rejected)" : "");
     if (answer->status == 501) {
         label = wg_phrase("step %u not simulated", answer->step);
     }
@@ -114,7 +116,9 @@ static int64_t last_high(const struct wg_run_view *view, const json_t *rows, con
 static int64_t last_effect(const struct wg_run_view *view) {
     const json_t *partitions = json_object_get(view->files.story, "partitions");
     const json_t *bursts = json_object_get(view->files.story, "bursts");
-    int64_t last = view->finding.violation == NULL ? 0 : view->finding.violation->at_ns;
+    const struct wg_result_violation *marks[WG_VIEW_MARKS];
+    uint32_t count = wg_view_marks(view, marks);
+    int64_t last = count == 0 ? 0 : marks[count - 1]->at_ns;
     for (size_t i = 0; i < json_array_size(partitions); i++) {
         const json_t *partition = json_array_get(partitions, i);
         last = later(last, last_high(view, json_object_get(partition, "exporters"), "behind"));
@@ -237,9 +241,26 @@ void wg_view_row(const struct wg_run_view *view, const char *label, const char *
     }
 }
 
+uint32_t wg_view_marks(const struct wg_run_view *view,
+                       const struct wg_result_violation *marks[WG_VIEW_MARKS]) {
+    const struct wg_result_violation *first = wg_failure_cause(view->run);
+    const struct wg_result_violation *found = view->finding.violation;
+    uint32_t count = 0;
+    /* Expectations are checked after the run, so their time says nothing. */
+    if (found == NULL || strcmp(found->invariant, "expectation") == 0) {
+        return 0;
+    }
+    if (first != NULL && first->at_ns != found->at_ns) {
+        marks[count++] = first;
+    }
+    marks[count++] = found;
+    return count;
+}
+
 void wg_view_row_end(const struct wg_run_view *view) {
-    if (view->finding.violation != NULL) {
-        wg_chart_upright(view->out, "bad", wg_view_x(view, view->finding.violation->at_ns));
+    const struct wg_result_violation *marks[WG_VIEW_MARKS];
+    for (uint32_t i = 0, count = wg_view_marks(view, marks); i < count; i++) {
+        wg_chart_upright(view->out, "bad", wg_view_x(view, marks[i]->at_ns));
     }
     wg_chart_row_end(view->out);
 }

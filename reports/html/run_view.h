@@ -44,7 +44,11 @@ const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows
 void wg_view_axis(const struct wg_run_view *view);
 /* A row for the liveness phase, if the run had one. */
 void wg_view_liveness_phase(const struct wg_run_view *view);
-/* As wg_chart_row, with the faults behind it and the violation in front. */
+/* The violations that are marked on the axis: the first, and a later one that is the finding. */
+#define WG_VIEW_MARKS 2
+uint32_t wg_view_marks(const struct wg_run_view *view,
+                       const struct wg_result_violation *marks[WG_VIEW_MARKS]);
+/* As wg_chart_row, with the faults behind it and the violations in front. */
 void wg_view_row(const struct wg_run_view *view, const char *label, const char *detail, int height,
                  const char *meaning);
 void wg_view_row_end(const struct wg_run_view *view);

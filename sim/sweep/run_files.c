@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_size.h"
+#include "sim/sweep/setup_sentence.h"
 #include "sim/sweep/sweep.h"
 
 #include <jansson.h>
@@ -96,6 +97,29 @@ static void make_again(const struct sim_scenario *scenario, const struct wg_run_
     free(scratch);
 }
 
+/* To be freed; NULL if it is gone or cannot be loaded. */
+static struct sim_scenario *scenario_of(const char *run_dir, const struct wg_run_result *run) {
+    char path[PATH_MAX];
+    struct sim_scenario *scenario = NULL;
+    struct sim_diagnostics diagnostics = {0};
+    cli_run_dir_scenario_of(run_dir, run, path, sizeof path);
+    if (cli_is_scenario_name(run->scenario) &&
+        sim_scenario_load(path, &scenario, &diagnostics) != 0) {
+        sim_scenario_free(scenario);
+        scenario = NULL;
+    }
+    sim_diagnostics_done(&diagnostics);
+    return scenario;
+}
+
+struct wg_phrase cli_run_setup(const char *run_dir, const struct wg_run_result *run) {
+    struct sim_scenario *scenario = scenario_of(run_dir, run);
+    struct wg_phrase setup = scenario != NULL ? sim_setup_sentence(scenario)
+                                              : (struct wg_phrase){""};
+    sim_scenario_free(scenario);
+    return setup;
+}
+
 struct wg_run_files cli_run_files(const char *run_dir, const struct wg_run_result *run) {
     struct wg_run_files files = {0};
     if (!cli_is_scenario_name(run->scenario)) {
@@ -109,15 +133,10 @@ struct wg_run_files cli_run_files(const char *run_dir, const struct wg_run_resul
         run->committed >= SIM_LONG_RUN_RECORDS) {
         return files;
     }
-    char path[PATH_MAX];
-    struct sim_scenario *scenario = NULL;
-    struct sim_diagnostics diagnostics = {0};
-    cli_run_dir_scenario_of(run_dir, run, path, sizeof path);
-    if (sim_scenario_load(path, &scenario, &diagnostics) == 0 && !cli_is_foreign(scenario) &&
-        cli_stayed_inside(scenario, run)) {
+    struct sim_scenario *scenario = scenario_of(run_dir, run);
+    if (scenario != NULL && !cli_is_foreign(scenario) && cli_stayed_inside(scenario, run)) {
         make_again(scenario, run, &files);
     }
-    sim_diagnostics_done(&diagnostics);
     sim_scenario_free(scenario);
     return files;
 }

@@ -11,5 +11,7 @@ struct wg_run_files cli_run_files(const char *run_dir, const struct wg_run_resul
 /* The last moments of a run whose worker has died, from its black box. */
 void cli_run_files_from_box(const char *run_dir, const struct wg_run_result *run,
                             const struct sim_black_box *box);
+/* The sentence of setup_sentence.h; empty if the run directory lacks the scenario. */
+struct wg_phrase cli_run_setup(const char *run_dir, const struct wg_run_result *run);
 
 #endif

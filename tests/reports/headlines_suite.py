@@ -124,6 +124,16 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         self.assertIn(tile, words(page.find("dl[@class='figures']")))
         self.assertNotIn("`", words(page))
 
+    def test_steps_are_labelled_in_words(self):
+        steps = """steps:
+  - { at: 2s, do: request, request: PATCH /cluster, body: '{"brokers":{"add":[3]}}' }
+  - { at: 30s, do: request, request: POST /exporters/b/disable }
+  - { at: 35s, do: takeSnapshot }
+"""
+        self.run_scenario(SMALL + VERSION + steps, "--seed", 1, *PAGE)
+        labels = "from 3 to 4 brokers, then disable exporter b, then take snapshot"
+        self.assertIn(labels, words(self.page(self.text("page.html"))))
+
     def test_the_liveness_phase_is_drawn(self):
         self.run_scenario(f"{SMALL}{kill(2)}heal: coreFirst\n", "--seed", 1, *PAGE)
         self.assertRegex(words(self.page(self.text("page.html"))), "From 0:40 to .*Liveness phase")

@@ -113,12 +113,25 @@ void sim_change_costs_measure(struct sim_cluster *c) {
     }
 }
 
-void sim_change_costs_begin(struct sim_cluster *c, uint32_t step, uint32_t operations) {
+/* After a forced removal, partitions can differ in their number of replicas: the least counts. */
+static struct wg_cluster_size size_of(const struct wg_cluster_state *state) {
+    uint32_t replicas = WG_MAX_MEMBERS;
+    for (uint32_t i = 0; i < state->partition_count; i++) {
+        uint32_t members = state->partitions[i].member_count;
+        replicas = members < replicas ? members : replicas;
+    }
+    return (struct wg_cluster_size){(uint32_t)__builtin_popcountll(state->brokers),
+                                    state->partition_count, replicas};
+}
+
+void sim_change_costs_begin(struct sim_cluster *c, uint32_t step, uint32_t operations,
+                            const struct wg_cluster_state *planned) {
     struct sim_change_costs *costs = c->operator->scaling->costs;
     sim_change_costs_measure(c);
     costs->list = sim_must_realloc(costs->list, (costs->count + 1) * sizeof *costs->list);
     costs->list[costs->count++] = (struct wg_change_cost){
-        .step = step + 1, .operations = operations, .at_ns = c->now - c->t0};
+        .step = step + 1, .operations = operations, .at_ns = c->now - c->t0,
+        .before = size_of(&c->operator->scaling->newest), .planned = size_of(planned)};
     costs->before = totals_of(c);
     costs->ended = WG_TIME_NEVER;
 }

@@ -90,7 +90,7 @@ static void begin_change(struct sim_cluster *c, const struct wg_cluster_goal *go
                                                      .kind = WG_ADMIN_CHANGE_CLUSTER});
     sim_judges_change_accepted(c->judges, c->now, goal->id, goal->force, result.partitions,
                                result.partition_count);
-    sim_change_costs_begin(c, step, operations);
+    sim_change_costs_begin(c, step, operations, &result);
     sim_failback_cluster_changes(c, step, &scaling->start);
 }
 

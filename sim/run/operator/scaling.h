@@ -59,7 +59,8 @@ json_t *sim_operations_json(struct wg_cluster_state *state, uint32_t most);
 /* --- change_costs.c --------------------------------------------------------------------------- */
 struct sim_change_costs *sim_change_costs_new(void);
 void sim_change_costs_free(struct sim_change_costs *costs);
-void sim_change_costs_begin(struct sim_cluster *c, uint32_t step, uint32_t operations);
+void sim_change_costs_begin(struct sim_cluster *c, uint32_t step, uint32_t operations,
+                            const struct wg_cluster_state *planned);
 void sim_change_costs_end(struct sim_cluster *c, bool completed);
 void sim_change_costs_measure(struct sim_cluster *c);
 /* After a failback, both regions have the same documents. */

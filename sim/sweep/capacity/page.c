@@ -3,6 +3,7 @@
 
 #include "reports/html/chart.h"
 #include "reports/text.h"
+#include "sim/sweep/setup_sentence.h"
 
 #include <stdlib.h>
 
@@ -12,7 +13,6 @@
 
 static void put_head(const struct capacity_answer *answer, FILE *out) {
     const struct sim_scenario *scenario = answer->scenario;
-    const struct sim_cluster_options *cluster = &scenario->cluster;
     struct capacity_verdict verdict = capacity_verdict_of(answer);
     struct capacity_figure figures[CAPACITY_FIGURES];
     wg_html(out, "<p class=\"meta\">Capacity estimate for %s</p>\n<h1 class=\"%s\">%s</h1>\n",
@@ -23,11 +23,9 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
     if (!answer->rates.known) {
         return;
     }
-    wg_html(out, "<p class=\"lead\">Camunda %s with %s, %s and replication factor %u, at %s "
-                 "process instances per second.%s</p>\n<dl class=\"figures\">\n",
-            wg_zeebe_version_names[cluster->version], wg_counted(cluster->brokers, "broker").text,
-            wg_counted(cluster->partitions, "partition").text, cluster->replication_factor,
-            capacity_count(answer->rates.instances).text,
+    wg_html(out, "<p class=\"lead\">%s, at %s process instances per second.%s</p>\n"
+                 "<dl class=\"figures\">\n",
+            sim_cluster_phrase(scenario).text, capacity_count(answer->rates.instances).text,
             scenario->exporter_count > 0 ? " In an outage, nothing can be exported." : "");
     for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {
         wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s", wg_sentence(figures[i].label).text,

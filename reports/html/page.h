@@ -2,6 +2,7 @@
 #ifndef WG_REPORTS_HTML_PAGE_H
 #define WG_REPORTS_HTML_PAGE_H
 
+#include "reports/phrase.h"
 #include "reports/result.h"
 
 #include <stdio.h>
@@ -33,6 +34,8 @@ struct wg_page {
     const char *(*situation)(const char *name);
     /* The page frees them. */
     struct wg_run_files (*files_of)(void *ctx, const struct wg_run_result *run);
+    /* A sentence on the cluster and load of the run; empty if they are unknown. */
+    struct wg_phrase (*setup_of)(void *ctx, const struct wg_run_result *run);
     void *ctx;
 };
 

@@ -3,6 +3,7 @@
 #include "sim/cli/cli.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
+#include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
 
 #include <stdlib.h>
@@ -39,9 +40,6 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 }
 
 static int report(struct arguments *arguments) {
-    if (arguments->count == 0) {
-        return cli_usage_error("report needs a run directory or a result file");
-    }
     for (uint32_t i = 0; i < arguments->count && arguments->request.out != NULL; i++) {
         cli_run_dir_add_as_input(arguments->paths[i]);
     }
@@ -55,12 +53,24 @@ static int report(struct arguments *arguments) {
     return cli_page_write(&arguments->request);
 }
 
+static int report_on_last_run(struct arguments *arguments) {
+    char *last = cli_page_last_run();
+    if (last == NULL) {
+        return cli_usage_error("there is no run in ./" CLI_OUT_FOLDER ": start one with `waggle "
+                               "run`, or name a run directory with `waggle report DIR`");
+    }
+    arguments->paths[arguments->count++] = last;
+    int status = report(arguments);
+    free(last);
+    return status;
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {.paths = sim_must_zeros((size_t)argc * sizeof *arguments.paths)};
     int status;
     (void)cli;
     if (cli_parse(&cli_command_report, argc, argv, take, &arguments, &status)) {
-        status = report(&arguments);
+        status = arguments.count == 0 ? report_on_last_run(&arguments) : report(&arguments);
     }
     free(arguments.paths);
     return status;
@@ -68,8 +78,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
 
 const struct cli_command cli_command_report = {
     "report",
-    "RUN...",
-    "Write an HTML report on the last run directory given, compared with the earlier ones",
+    "[RUN...]",
+    "Open the HTML report of the last run, or of the last RUN compared with the earlier ones",
     options,
     sizeof options / sizeof options[0],
     run};

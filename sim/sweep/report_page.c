@@ -8,6 +8,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
+#include "sim/os/browser.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/situations.h"
 #include "sim/sweep/run_dir.h"
@@ -45,6 +46,42 @@ static bool exists(const char *folder, const char *name) {
     bool found = access(path, F_OK) == 0;
     free(path);
     return found;
+}
+
+/* --- the last run ----------------------------------------------------------------------------- */
+
+/* In nanoseconds; 0 if there is no such file. */
+static int64_t written_at(const char *folder, const char *name) {
+    char *path = cli_text("%s/%s", folder, name);
+    struct stat info;
+    bool found = stat(path, &info) == 0;
+    free(path);
+    return found ? info.st_mtim.tv_sec * WG_SECOND + info.st_mtim.tv_nsec : 0;
+}
+
+static bool is_card(const char *folder) {
+    return written_at(folder, CLI_CARD_FILE) > written_at(folder, "results.ndjson") &&
+           written_at(folder, CLI_CARD_FILE) > written_at(folder, "results.json");
+}
+
+char *cli_page_last_run(void) {
+    /* A sweep that was killed has only results.ndjson. */
+    static const char *const files[] = {"results.json", "results.ndjson", CLI_CARD_FILE};
+    struct sim_listing listing = sim_list_folder(CLI_OUT_FOLDER, SIM_BY_VERSION);
+    const char *last = NULL;
+    int64_t newest = 1;
+    for (size_t i = 0; i < listing.count; i++) {
+        char *folder = cli_text(CLI_OUT_FOLDER "/%s", listing.names[i]);
+        for (size_t k = 0; k < sizeof files / sizeof *files; k++) {
+            int64_t at = written_at(folder, files[k]);
+            last = at >= newest ? listing.names[i] : last;
+            newest = at > newest ? at : newest;
+        }
+        free(folder);
+    }
+    char *path = last == NULL ? NULL : cli_text(CLI_OUT_FOLDER "/%s", last);
+    free(listing.names);
+    return path;
 }
 
 /* --- the runs before -------------------------------------------------------------------------- */
@@ -147,6 +184,10 @@ static struct wg_run_files files_of(void *run_dir, const struct wg_run_result *r
     return cli_run_files(run_dir, run);
 }
 
+static struct wg_phrase setup_of(void *run_dir, const struct wg_run_result *run) {
+    return cli_run_setup(run_dir, run);
+}
+
 /* Drops the runs that were not asked for, and marks those that were shrunk. */
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
@@ -197,6 +238,35 @@ int cli_page_put(const char *path, const char *text, size_t len) {
                : cli_usage_error("cannot write %s: %s", path, strerror(errno));
 }
 
+static void announce(const struct cli_page_request *request, const char *path) {
+    if (request->says_where && strcmp(path, "-") != 0) {
+        puts(path);
+    }
+    if (request->says_where && request->out == NULL) {
+        sim_browser_open(path);
+    }
+}
+
+/* The card has written its page already. */
+static int show_card(const struct cli_page_request *request) {
+    if (request->scenario != NULL || request->seed != NULL || request->earlier_count > 0) {
+        return cli_usage_error("%s holds a report card, which has no runs to select or compare",
+                               request->run);
+    }
+    char *path = cli_text("%s/" CLI_CARD_FILE, request->run);
+    size_t len = 0;
+    char *text = cli_file_bytes(path, &len);
+    int status = text == NULL ? cli_usage_error("cannot read %s: %s", path, strerror(errno))
+                 : request->out != NULL ? cli_page_put(request->out, text, len)
+                                        : CLI_OK;
+    if (status == CLI_OK) {
+        announce(request, request->out != NULL ? request->out : path);
+    }
+    free(text);
+    free(path);
+    return status;
+}
+
 static int render(const struct cli_page_request *request, const struct wg_page *page,
                   const char *run_dir) {
     char *text = NULL;
@@ -207,8 +277,8 @@ static int render(const struct cli_page_request *request, const struct wg_page *
     char *path =
         request->out != NULL ? cli_text("%s", request->out) : cli_text("%s/" WG_PAGE_FILE, run_dir);
     int status = cli_page_put(path, text, len);
-    if (status == CLI_OK && request->says_where && strcmp(path, "-") != 0) {
-        puts(path);
+    if (status == CLI_OK) {
+        announce(request, path);
     }
     free(path);
     free(text);
@@ -216,6 +286,9 @@ static int render(const struct cli_page_request *request, const struct wg_page *
 }
 
 int cli_page_write(const struct cli_page_request *request) {
+    if (request->says_where && is_card(request->run)) {
+        return show_card(request);
+    }
     struct wg_result_file file;
     char message[PATH_MAX + 300];
     if (!wg_result_file_read(request->run, &file, message, sizeof message)) {
@@ -235,7 +308,7 @@ int cli_page_write(const struct cli_page_request *request) {
         struct borrowed before = runs_before(runs, &earlier);
         struct wg_page page = {file.version, runs,      {before.all, before.count},
                                file.reached, situation, files_of,
-                               run_dir};
+                               setup_of,     run_dir};
         status = render(request, &page, run_dir);
         free(before.all);
     }
@@ -261,7 +334,8 @@ char *cli_page_of_run(char *run_dir, const struct wg_run_result *run) {
     char *folder = cli_run_dir_of_run(run_dir, run);
     struct wg_run_result shown = *run;
     shown.replay = wg_replay_line_in(run, run_dir);
-    struct wg_page page = {CLI_VERSION, {&shown, 1}, {NULL, 0}, NULL, situation, files_of, run_dir};
+    struct wg_page page = {CLI_VERSION, {&shown, 1}, {NULL, 0}, NULL,
+                           situation,   files_of,    setup_of,  run_dir};
     bool is_written = render(&(struct cli_page_request){0}, &page, folder) == CLI_OK;
     char *path = is_written ? cli_text("%s/" WG_PAGE_FILE, folder) : NULL;
     free(shown.replay);

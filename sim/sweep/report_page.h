@@ -5,19 +5,23 @@
 
 #include "reports/report.h"
 
+#define CLI_CARD_FILE "card.html"
+
 struct cli_page_request {
-    const char *run; /* a run directory or a file of results */
+    const char *run; /* a run directory, a file of results, or the folder of a report card */
     /* To compare with, the oldest first; without any, those that the run directory names. */
     const char *const *earlier;
     uint32_t earlier_count;
     const char *scenario; /* only this one; NULL = all */
     const uint64_t *seed; /* likewise */
     const char *out;      /* "-" = stdout; NULL = WG_PAGE_FILE beside the results */
-    bool says_where;      /* on stdout */
+    bool says_where;      /* on stdout; without `out`, a browser may open it too */
 };
 
 /* An exit code, after a message unless it is CLI_OK. */
 int cli_page_write(const struct cli_page_request *request);
+/* The folder in CLI_OUT_FOLDER with the newest results or report card, to be freed; or NULL. */
+char *cli_page_last_run(void);
 /* Puts a finished page where it was asked for; likewise. */
 int cli_page_put(const char *path, const char *text, size_t len);
 /* In a run directory that is named by its time: notes which neighbours ran its scenarios last. */

@@ -106,7 +106,7 @@ char *cli_run_dir_new(const char *wanted) {
     } else {
         char now[32];
         cli_utc_now(true, now, sizeof now);
-        snprintf(path, sizeof path, "waggle-out/%s-%ld", now, (long)getpid());
+        snprintf(path, sizeof path, CLI_OUT_FOLDER "/%s-%ld", now, (long)getpid());
     }
     if (!cli_make_folders(path)) {
         cli_run_dir_complain(path);

@@ -9,6 +9,9 @@
 /* Names the version and what went in; its presence makes a folder a run directory. */
 #define CLI_RUN_DIR_MARK "waggle-run.json"
 
+/* Holds the folders of the commands that are not given --out. */
+#define CLI_OUT_FOLDER "waggle-out"
+
 /* UTC, "2024-05-01T12:00:00Z" or, for folder names, "20240501T120000Z". */
 void cli_utc_now(bool compact, char *out, size_t size);
 bool cli_is_run_dir(const char *folder);

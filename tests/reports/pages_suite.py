@@ -2,11 +2,15 @@
 
 import copy
 import json
+import os
+import pty
 import random
 import shutil
+import subprocess
+import time
 from xml.etree import ElementTree
 
-from report_case import FIRST_SEED, FULL, RENDER, STORED, Case, main, words
+from report_case import FIRST_SEED, FULL, RENDER, STORED, WAGGLE, Case, main, words
 
 RESULTS = json.loads((STORED / "results.json").read_text())
 RUN = next(run for run in RESULTS["runs"] if run["seed"] == FIRST_SEED)
@@ -135,10 +139,49 @@ class Pages(Case):
         self.page(self.report(self.results("r", [RUN])))
         self.assertIn("timeline.ndjson:2: ", self.stderr)
 
+    def test_without_arguments_the_last_run(self):
+        def finish(name, file, at):
+            os.utime(self.folder / "waggle-out" / name / file, (at, at))
+
+        for at, name in enumerate(("z-first", "a-second"), 1):
+            self.results(f"waggle-out/{name}", [seed(at)])
+            finish(name, "results.json", at)
+        self.write("waggle-out/fuzzing/finding.yaml", "")
+        self.waggle("report", "waggle-out/z-first")  # a new page is not a new run
+        self.assertEqual(self.waggle("report"), "waggle-out/a-second/report.html\n")
+        self.assertIn("seed 2", (self.folder / "waggle-out/a-second/report.html").read_text())
+        self.write("waggle-out/card/card.html", "a card")
+        finish("card", "card.html", 3)
+        self.assertEqual(self.waggle("report"), "waggle-out/card/card.html\n")
+        self.assertEqual(self.report(), "a card")
+
+    def test_a_browser_starts_only_on_a_terminal_with_a_display(self):
+        self.results("waggle-out/r", [seed(1)])
+        self.write("bin/xdg-open", '#!/bin/sh\necho "$CASE $1" >> opened\n')
+        (self.folder / "bin/xdg-open").chmod(0o755)
+        keyboard, terminal = pty.openpty()
+        for descriptor in (keyboard, terminal):
+            self.addCleanup(os.close, descriptor)
+        for case, stdout, display, args in (
+            ("pipe", subprocess.PIPE, ":0", []),
+            ("ssh", terminal, "", []),
+            ("file", terminal, ":0", ["--out", "page.html"]),
+            ("desktop", terminal, ":0", []),
+        ):
+            env = {"PATH": str(self.folder / "bin"), "DISPLAY": display, "CASE": case}
+            command = [WAGGLE, "report", *args]
+            subprocess.run(command, cwd=self.folder, env=env, stdout=stdout, check=True)
+        opened, deadline = self.folder / "opened", time.monotonic() + 30
+        while not (opened.exists() and "desktop" in opened.read_text()):
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.01)
+        page = self.folder.resolve() / "waggle-out/r/report.html"
+        self.assertEqual(opened.read_text(), f"desktop {page}\n")
+
     def test_refusals(self):
         self.write("file", "")
         for args, code, said in (
-            ([], 2, "needs a run directory"),
+            ([], 2, "there is no run in ./waggle-out"),
             (["nowhere", STORED], 2, "nowhere: No such file"),
             ([STORED, "--seed", "5"], 4, "no such run"),
             ([STORED, "--scenario", "other"], 4, "no such run"),

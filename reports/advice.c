@@ -219,12 +219,11 @@ static const struct row {
     {"sink-state", "assertion", ANY,
      "Correct the exporter, unless the assertion does not hold for this run's records.", true},
     {"sink-state", "differs-from-approved", ANY,
-     "If the change is intended, approve it with `waggle plugin approve`, or in JUnit with "
-     "-Dwaggle.approve=true, and commit the changed file.",
+     "If the change is intended, approve it with `waggle plugin approve`, and commit the changed "
+     "file.",
      true},
     {"sink-state", "not-approved", ANY,
-     "Run `waggle plugin approve`, or in JUnit pass -Dwaggle.approve=true; then "
-     "review its files and commit them.",
+     "Run `waggle plugin approve`; then review its files and commit them.",
      true},
     {"sink-state", "blocking-record", ANY,
      "A broker would offer this record for ever. Store it, or skip and acknowledge it.", true},

@@ -2,6 +2,7 @@
 #include "reports/failure_sentence.h"
 
 #include "reports/figures.h"
+#include "reports/state_difference.h"
 #include "reports/wording.h"
 
 #include <string.h>
@@ -87,6 +88,11 @@ static struct wg_phrase blame_exporter(const struct wg_result_violation *violati
     struct wg_phrase who = violation->exporter == NULL
                                ? wg_phrase("An exporter")
                                : wg_phrase("Exporter %s", violation->exporter);
+    struct wg_state_difference difference;
+    if (wg_state_difference_of(violation, &difference)) {
+        return wg_phrase(difference.is_missing ? "%s lost %s" : "%s stored %s too many", who.text,
+                         wg_state_difference_rows(&difference).text);
+    }
     for (const struct deed *deed = deeds; deed < deeds + sizeof deeds / sizeof *deeds; deed++) {
         if (is(violation->invariant, deed->invariant) &&
             (deed->reason == NULL || is(violation->reason, deed->reason))) {

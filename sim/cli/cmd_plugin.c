@@ -46,6 +46,7 @@ enum option {
     RUN_TIMEOUT,
     CASE_TIMEOUT,
     QUIET,
+    VERBOSE,
     OUT,
     SEED,
     WORKERS,
@@ -142,7 +143,7 @@ static const struct cli_option options[] = {
                          "The version if neither --zeebe-version nor a target scenario names one",
                          CLI_ON_EXPORTER},
     [FORMAT] = {"format", 0, "human|json|ndjson",
-                "Format of the standard output; ndjson only for test (default: human)",
+                "Format of the standard output; ndjson not for info (default: human)",
                 CLI_ON_OUTPUT, "info, test, fuzz"},
     [RUN_TIMEOUT] =
         {"run-timeout", 0, "D",
@@ -152,6 +153,7 @@ static const struct cli_option options[] = {
                       "Stop a run that takes more real time than this (default: 5m)",
                       CLI_ON_EXECUTION, "test, fuzz, approve"},
     [QUIET] = {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT, "test, fuzz, approve"},
+    [VERBOSE] = CLI_VERBOSE_OPTION,
     [OUT] = {"out", 0, "DIR", "Folder for scenarios and findings (default: waggle-out/TIME-PID)",
              CLI_ON_OUTPUT, "test, fuzz, approve"},
     [SEED] = {"seed", 0, "S", "Seed that selects the runs and fault points (default: 1)",
@@ -464,7 +466,7 @@ static int run_verb(struct arguments *arguments) {
                                    options[i].name);
         }
     }
-    if (arguments->bench.ndjson && verb->run != cli_plugin_test) {
+    if (arguments->bench.ndjson && verb->run == cli_plugin_info) {
         return cli_usage_error("--format of plugin %s takes human|json, not 'ndjson'", verb->name);
     }
     if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->bench.known)) {

@@ -2,6 +2,7 @@
 #include "sim/kit/advice.h"
 
 #include "sim/base/text.h"
+#include "sim/kit/junit_wording.h"
 
 #include <string.h>
 
@@ -108,7 +109,9 @@ char *kit_word_options(const char *text, bool is_scenario) {
         text_put(&out, wording != NULL ? text_of(wording->with_scenario) : (text_view){text, 1});
         text += wording != NULL ? strlen(wording->with_options) : 1;
     }
-    return text_terminate(&out);
+    char *worded = kit_word_for_junit(text_terminate(&out));
+    text_free(&out);
+    return worded;
 }
 
 char *kit_describe_unseen_sink(bool has_state, bool is_scenario) {

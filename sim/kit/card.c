@@ -5,17 +5,30 @@
 #include "reports/logs.h"
 #include "reports/result_json.h"
 #include "reports/text.h"
-#include "reports/wording.h"
 #include "sim/kit/advice.h"
-#include "sim/kit/text_stream.h"
+#include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
 
-#include <inttypes.h>
+#include <stdlib.h>
 
 #define INDENT 11
 
-static bool is_not_tested(const struct kit_mark *mark) {
+bool kit_mark_is_not_tested(const struct kit_mark *mark) {
     return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
+}
+
+static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
+    return later->cause.first == first ||
+           (first->verdict == WG_ERROR && later->verdict == WG_ERROR &&
+            strcmp(first->happened, later->happened) == 0);
+}
+
+bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark) {
+    bool is_first = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+    for (const struct kit_mark *each = card->marks; is_first && each < mark; each++) {
+        is_first = !has_same_cause(each, mark);
+    }
+    return is_first;
 }
 
 struct kit_card_totals kit_card_totals(const struct kit_card *card) {
@@ -24,11 +37,12 @@ struct kit_card_totals kit_card_totals(const struct kit_card *card) {
         totals.passed += mark->verdict == WG_PASSED;
         totals.failed += mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
         totals.skipped += mark->verdict == WG_SKIPPED;
-        totals.not_tested += is_not_tested(mark);
+        totals.not_tested += kit_mark_is_not_tested(mark);
         totals.known += mark->known_failure != NULL;
         totals.errors += mark->verdict == WG_ERROR;
-        totals.causes += mark->verdict == WG_FAILED && mark->cause.first == NULL;
+        totals.findings += kit_mark_is_finding(card, mark);
     }
+    totals.not_applicable = totals.skipped - totals.not_tested - totals.known;
     for (size_t i = 0; i < card->left_out.len; i++) {
         totals.left_out += card->left_out.ptr[i] == ',';
     }
@@ -95,156 +109,18 @@ const char *kit_mark_word(const struct kit_mark *mark) {
                                        : words[mark->verdict];
 }
 
-const char *kit_card_class(const struct kit_card *card, const char *otherwise) {
-    const char *dot = card->class_name != NULL ? strrchr(card->class_name, '.') : NULL;
-    return dot != NULL ? dot + 1 : card->class_name != NULL ? card->class_name : otherwise;
-}
-
-struct wg_phrase kit_mark_headline(const struct kit_card *card, const struct kit_mark *mark) {
-    struct wg_phrase sentence = wg_failure_sentence(&mark->job.result, kit_mark_violation(mark));
-    struct wg_phrase by_id = wg_phrase("Exporter %s ", mark->job.scenario->exporters->id);
-    size_t len = strlen(by_id.text);
-    return card->class_name != NULL && strncmp(sentence.text, by_id.text, len) == 0
-               ? wg_phrase("%s %s", kit_card_class(card, ""), sentence.text + len)
-               : sentence;
-}
-
-char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark) {
+char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark,
+                     uint32_t *ret_count) {
     struct text names = {0};
     text_add(&names, mark->name);
-    for (const struct kit_mark *each = mark; each < card->marks + card->count; each++) {
-        if (each->cause.first == mark) {
+    *ret_count = 1;
+    for (const struct kit_mark *each = mark + 1; each < card->marks + card->count; each++) {
+        if (has_same_cause(mark, each)) {
             text_format(&names, ", %s", each->name);
+            ++*ret_count;
         }
     }
     return text_terminate(&names);
-}
-
-/* --- what was not checked --------------------------------------------------------------------- */
-
-static bool has_same_remedy(const struct kit_mark *a, const struct kit_mark *b) {
-    if (!is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
-        return false;
-    }
-    return a->option != NULL ? strcmp(a->option, b->option) == 0
-                             : strcmp(a->happened, b->happened) == 0;
-}
-
-/* The cases that share the remedy of `first`; NULL if an earlier one has it. To be freed. */
-static char *describe_untested(const struct kit_card *card, const struct kit_mark *first) {
-    for (const struct kit_mark *mark = card->marks; mark < first; mark++) {
-        if (has_same_remedy(first, mark)) {
-            return NULL;
-        }
-    }
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    fputs("not tested", out);
-    for (const struct kit_mark *mark = first; mark < card->marks + card->count; mark++) {
-        if (has_same_remedy(first, mark)) {
-            fprintf(out, "%s %s", mark == first ? ":" : ",", mark->name);
-        }
-    }
-    fprintf(out, first->option != NULL ? "; use %s" : "; %s",
-            first->option != NULL ? first->option : first->happened);
-    return kit_text_close(&text);
-}
-
-/* Whether the entry is the first of its check among the runs that passed. */
-static bool is_first_of_check(const struct kit_card *card,
-                              const struct wg_result_not_checked *entry) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        const struct wg_run_result *run = &mark->job.result;
-        bool counts = mark->verdict == WG_PASSED && !mark->claims_no_storage;
-        for (uint32_t i = 0; counts && i < run->not_checked_count; i++) {
-            if (strcmp(run->not_checked[i].check, entry->check) == 0) {
-                return &run->not_checked[i] == entry;
-            }
-        }
-    }
-    return false;
-}
-
-static char *describe_unchecked(const struct kit_card *card, const struct kit_mark *mark,
-                                const struct wg_result_not_checked *entry) {
-    char *reason = kit_word_options(entry->reason, card->is_scenario);
-    struct wg_phrase effect = {""};
-    if (wg_has_rule_phrase(entry->check)) {
-        effect = wg_phrase(". It is therefore not fully known whether %s",
-                           wg_rule_phrase(entry->check).text);
-    }
-    char *line = cli_text("not checked in the case %s: %s: %s%s", mark->name, entry->check, reason,
-                          effect.text);
-    free(reason);
-    return line;
-}
-
-/* NULL if no case has passed on its documents alone. */
-static char *describe_documents_only(const struct kit_card *card) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
-            return kit_word_options("only the listed documents were compared; if the exporter also "
-                                    "keeps counters or other state, use --state COMMAND",
-                                    card->is_scenario);
-        }
-    }
-    return NULL;
-}
-
-static void put_owned(char *line, void (*put)(const char *line, FILE *out), FILE *out) {
-    if (line != NULL) {
-        put(line, out);
-    }
-    free(line);
-}
-
-static char *describe_unvaried(const struct kit_card *card) {
-    struct text line = {0};
-    for (size_t i = 0; i < json_array_size(card->unvaried); i++) {
-        text_add(&line, i == 0 ? "settings that were never varied: " : ", ");
-        text_add(&line, json_string_value(json_array_get(card->unvaried, i)));
-    }
-    if (line.len == 0) {
-        return NULL;
-    }
-    text_add(&line, "; see --vary and --vary-settings");
-    return text_terminate(&line);
-}
-
-void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
-                     FILE *out) {
-    const struct kit_mark *end = card->marks + card->count;
-    for (size_t i = 0; i < card->known->count; i++) {
-        put_owned(kit_known_describe(&card->known->items[i]), put, out);
-    }
-    if (card->is_enumerated) {
-        bool has_more = card->tried < card->points && !card->is_exhaustive;
-        put_owned(cli_text("faults at single operations: %" PRIu64 " of %" PRIu64 " tried%s",
-                           card->tried, card->points, has_more ? "; --exhaustive tries all" : ""),
-                  put, out);
-    }
-    if (card->left_out.len > 0) {
-        put_owned(cli_text("not tested, because of --quick:%.*s%s", (int)card->left_out.len - 1,
-                           card->left_out.ptr + 1,
-                           card->class_name != NULL ? "; in JUnit, whole() tests them" : ""),
-                  put, out);
-    }
-    if (!kit_card_sees_sink(card)) {
-        put_owned(kit_describe_unseen_sink(card->has_state, card->is_scenario), put, out);
-    }
-    put_owned(describe_documents_only(card), put, out);
-    put_owned(describe_unvaried(card), put, out);
-    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
-        const struct wg_run_result *run = &mark->job.result;
-        for (uint32_t i = 0; i < run->not_checked_count; i++) {
-            if (is_first_of_check(card, &run->not_checked[i])) {
-                put_owned(describe_unchecked(card, mark, &run->not_checked[i]), put, out);
-            }
-        }
-    }
-    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
-        put_owned(is_not_tested(mark) ? describe_untested(card, mark) : NULL, put, out);
-    }
 }
 
 /* --- text ------------------------------------------------------------------------------------- */
@@ -319,29 +195,11 @@ static void print_model(const struct kit_card *card, FILE *out) {
     json_decref(lines);
 }
 
-static void print_causes(const struct kit_card *card, FILE *out) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_FAILED && mark->cause.first == NULL) {
-            char *names = kit_mark_group(card, mark);
-            put_owned(cli_text("finding in %s: %s", names, kit_mark_headline(card, mark).text),
-                      print_line, out);
-            free(names);
-        }
-    }
-}
-
 void kit_card_print_end(const struct kit_card *card, FILE *out) {
-    struct kit_card_totals totals = kit_card_totals(card);
     fprintf(out, "\ntested with Zeebe %s\n", card->zeebe_version);
     print_model(card, out);
-    kit_card_limits(card, print_line, out);
     kit_coverage_print(card->coverage, out);
-    if (totals.failed > 1) {
-        print_causes(card, out);
-    }
-    kit_card_print_unchecked_sink(card, out);
-    fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed,
-            totals.skipped);
+    fputc('\n', out);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */
@@ -366,7 +224,7 @@ static json_t *cause_json(const struct kit_cause *cause) {
                      "same_cause_as", cause->first != NULL ? cause->first->name : NULL);
 }
 
-json_t *kit_mark_json(const struct kit_mark *mark) {
+json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) {
     const struct wg_run_result *run = &mark->job.result;
     json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
                             wg_verdict_name(mark->verdict), "expected", mark->expected, "happened",
@@ -378,8 +236,9 @@ json_t *kit_mark_json(const struct kit_mark *mark) {
                                               "logged", logged_json(run)));
         json_object_update_new(one, cause_json(&mark->cause));
         json_object_set_new(one, "failure", wg_json_text(mark->failure));
-        json_object_set_new(one, "headline",
-                            wg_json_text(wg_failure_sentence(run, kit_mark_violation(mark)).text));
+        char *headline = kit_story_headline(&card->naming, mark);
+        json_object_set_new(one, "headline", wg_json_text(wg_phrase("%s.", headline).text));
+        free(headline);
     } else if (mark->verdict == WG_SKIPPED) {
         json_object_update_new(
             one, json_pack("{sbss?}", "applies", !mark->does_not_apply, "option", mark->option));
@@ -399,7 +258,7 @@ json_t *kit_mark_json(const struct kit_mark *mark) {
 json_t *kit_card_json(const struct kit_card *card) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < card->count; i++) {
-        json_array_append_new(list, kit_mark_json(&card->marks[i]));
+        json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
     }
     bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
                        card->unchecked_sink == NULL;

@@ -6,13 +6,15 @@
 #include "sim/kit/coverage/coverage.h"
 #include "sim/kit/known_failures.h"
 #include "sim/kit/marks.h"
+#include "sim/kit/summary/naming.h"
 
 #define KIT_LOGS_SHOWN 3u
 
 struct kit_card {
-    const char *exporter; /* what the user named */
-    char *class_name;     /* of a Java exporter, or NULL */
-    const char *html;     /* the page's path, if it is not in the folder of the runs */
+    struct kit_naming naming;
+    const char *extent; /* such as "quick card" */
+    const char *skip;   /* the value of --skip, or NULL */
+    const char *html;   /* the page's path, if it is not in the folder of the runs */
     const char *zeebe_version;
     uint64_t seed;
     struct kit_mark *marks;
@@ -23,7 +25,8 @@ struct kit_card {
     char steady_invariant[64]; /* that it violates, or "" */
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     char *sink_model;          /* that of `steady`, or NULL */
-    bool is_exhaustive;
+    bool is_exhaustive, requires_complete, is_interrupted;
+    const char *missed_handlers; /* why --require-handlers fails the card, or NULL */
     struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
@@ -35,10 +38,10 @@ struct kit_card {
 
 struct kit_card_totals {
     uint32_t passed, failed, skipped;
-    uint32_t errors, causes; /* of the failed ones */
-    uint32_t left_out;       /* by --quick */
-    uint32_t known;          /* those of the skipped that have a known failure */
-    uint32_t not_tested; /* those of the skipped that apply to the exporter */
+    uint32_t errors;   /* of the failed ones */
+    uint32_t findings; /* the distinct causes of the failed ones */
+    uint32_t left_out; /* by --quick; they are not among the skipped */
+    uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
@@ -46,22 +49,21 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "known", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);
-/* The failure in one sentence, which calls a Java exporter by its class. */
-struct wg_phrase kit_mark_headline(const struct kit_card *card, const struct kit_mark *mark);
+/* Whether it is skipped although it applies, and has no known failure. */
+bool kit_mark_is_not_tested(const struct kit_mark *mark);
+/* Whether it is the first case that fails, or ends in an error, for its cause. */
+bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark);
 /* Its name, and those of the later cases with the same cause. To be freed. */
-char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark);
-/* The simple name of the exporter's class, or `otherwise`. */
-const char *kit_card_class(const struct kit_card *card, const char *otherwise);
+char *kit_mark_group(const struct kit_card *card, const struct kit_mark *mark, uint32_t *ret_count);
 /* The sink's model as an array with a line for each table. */
 json_t *kit_card_model(const struct kit_card *card);
-/* Calls `put` with each sentence about what the card did not check. */
-void kit_card_limits(const struct kit_card *card, void (*put)(const char *line, FILE *out),
-                     FILE *out);
 
+/* The details that --verbose prints before the summary. */
 void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
 void kit_card_print_mark(const struct kit_mark *mark, FILE *out);
 void kit_card_print_end(const struct kit_card *card, FILE *out);
-json_t *kit_mark_json(const struct kit_mark *mark);
+
+json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark);
 json_t *kit_card_json(const struct kit_card *card);
 void kit_card_html(const struct kit_card *card, FILE *out);
 

@@ -1,63 +1,40 @@
-/* The report card as one HTML page: failures first, then the limits, then every case. */
+/* The report card as one HTML page: the summary, a diagram of each finding, then every case. */
 #include "reports/html/html.h"
+#include "reports/html/overview.h"
 #include "reports/logs.h"
 #include "reports/report.h"
 #include "sim/base/version.h"
-#include "sim/kit/card.h"
+#include "sim/kit/summary/card_summary.h"
+#include "sim/kit/summary/story.h"
 #include "sim/kit/text_stream.h"
+#include "sim/os/files.h"
 
 #include <inttypes.h>
 
-static void put_head(const struct kit_card *card, FILE *out) {
-    struct kit_card_totals totals = kit_card_totals(card);
-    wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s</p>\n",
-            card->class_name != NULL ? card->class_name : card->exporter, card->zeebe_version,
-            wg_phrase("seed %" PRIu64, card->seed).text);
-    if (totals.failed > totals.errors) {
-        wg_html(out, "<h1><span class=\"bad\">%u of %u test cases failed</span>%s</h1>\n",
-                totals.failed - totals.errors, card->count,
-                totals.causes < totals.failed - totals.errors
-                    ? wg_phrase(", for %s", wg_counted(totals.causes, "cause").text).text
-                    : "");
-    } else if (totals.errors > 0) {
-        wg_html(out, "<h1><span class=\"bad\">%u of %u test cases ended in an error</span></h1>\n",
-                totals.errors, card->count);
-    } else if (card->unchecked_sink != NULL) {
-        fputs("<h1><span class=\"bad\">The sink was not checked</span></h1>\n", out);
-    } else if (totals.known > 0) {
-        wg_html(out, "<h1>No new failures, but known ones in %u of %u cases</h1>\n", totals.known,
-                card->count);
-    } else if (totals.not_tested > 0) {
-        wg_html(out, "<h1>No failures, but %u of %u cases were not tested</h1>\n",
-                totals.not_tested, card->count);
-    } else if (card->left_out.len > 0) {
-        wg_html(out, "<h1>The %u test cases of the quick card passed</h1>\n", totals.passed);
-    } else {
-        wg_html(out, "<h1>All %u test cases that apply passed</h1>\n", totals.passed);
+static void put_summary(const struct kit_card *card, FILE *out) {
+    struct wg_overview summary = kit_card_summary(card, NULL);
+    wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s · %s</p>\n", card->naming.name,
+            card->zeebe_version, card->extent, wg_phrase("seed %" PRIu64, card->seed).text);
+    wg_html_overview_headline(&summary, "h1", out);
+    wg_html_overview_rows(&summary, out);
+    wg_overview_done(&summary);
+}
+
+static void put_tile(const char *name, uint32_t count, const char *detail, FILE *out) {
+    if (count > 0) {
+        wg_html_figure(out, name, wg_count(count).text, detail);
     }
-    if (card->unchecked_sink != NULL) {
-        wg_html(out, "<p>This card cannot pass: %s</p>\n", card->unchecked_sink);
-    }
+}
+
+static void put_tiles(struct kit_card_totals totals, FILE *out) {
     fputs("<dl class=\"figures\">\n", out);
-    wg_html_figure(out, "Passed", wg_phrase("%u", totals.passed).text, "");
-    wg_html_figure(out, "Failed", wg_phrase("%u", totals.failed - totals.errors).text,
-                   totals.errors > 0 ? wg_phrase("and %u ended in an error", totals.errors).text
-                                     : "");
-    if (totals.known > 0) {
-        wg_html_figure(out, "Known failures", wg_phrase("%u", totals.known).text, "");
-    }
-    wg_html_figure(out, "Not tested", wg_phrase("%u", totals.not_tested + totals.left_out).text,
-                   totals.left_out > 0
-                       ? wg_phrase("%u only on the whole card", totals.left_out).text
-                       : "");
-    if (totals.skipped > totals.not_tested + totals.known) {
-        wg_html_figure(out, "Not applicable",
-                       wg_phrase("%u", totals.skipped - totals.not_tested - totals.known).text, "");
-    }
-    if (card->is_enumerated) {
-        wg_html_figure(out, "Faults at single operations", wg_phrase("%" PRIu64, card->tried).text,
-                       wg_phrase("tried, of %" PRIu64 " possible", card->points).text);
-    }
+    put_tile("Passed", totals.passed, "", out);
+    put_tile("Failed", totals.failed,
+             totals.errors > 0 ? wg_phrase("%u ended in an error", totals.errors).text : "", out);
+    put_tile("Not tested", totals.not_tested, "", out);
+    put_tile("Known failures", totals.known, "", out);
+    put_tile("Not applicable", totals.not_applicable, "", out);
+    put_tile("Left out", totals.left_out, "only on the whole card", out);
     fputs("</dl>\n", out);
 }
 
@@ -65,12 +42,18 @@ static void put_entry(const char *term, const char *text, FILE *out) {
     wg_html(out, "<dt>%s</dt><dd>%s</dd>\n", term, text);
 }
 
-static void put_heading(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
-    char *names = kit_mark_group(card, mark);
-    wg_html(out, "<h2 id=\"%s\">%s</h2>\n<dl class=\"news\">\n", mark->name,
-            mark->verdict == WG_FAILED ? kit_mark_headline(card, mark).text
-                                       : "A run ended in an error.");
-    put_entry(strchr(names, ',') != NULL ? "Cases" : "Case", names, out);
+/* `text` is a message of a run. */
+static void put_message(const struct kit_card *card, const char *term, const char *text,
+                        FILE *out) {
+    char *named = kit_with_name(&card->naming, text);
+    put_entry(term, named, out);
+    free(named);
+}
+
+static void put_situation(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+    uint32_t count;
+    char *names = kit_mark_group(card, mark, &count);
+    put_entry(count > 1 ? "Cases" : "Case", names, out);
     wg_html(out, "<dt>Expected</dt><dd>It %s.</dd>\n", mark->expected);
     if (mark->cause.needs != NULL) {
         put_entry(mark->cause.is_minimal ? "Needs" : "Inputs", mark->cause.needs, out);
@@ -89,11 +72,11 @@ static void put_link(const struct kit_card *card, const struct kit_mark *mark, F
     }
 }
 
-static void put_failure(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+static void put_evidence(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
     const struct wg_run_result *run = &mark->job.result;
     struct kit_text text;
-    put_heading(card, mark, out);
-    for (uint32_t i = 0; i < run->hit_count; i++) {
+    /* The diagram has the hit that caused the damage; the result has only the last ones. */
+    for (uint32_t i = 0; i < run->hit_count && mark->cause.steps.count == 0; i++) {
         wg_hit_print(&run->hits[i], kit_text_open(&text));
         put_entry("Injected", kit_text_close(&text), out);
         free(text.bytes);
@@ -101,7 +84,7 @@ static void put_failure(const struct kit_card *card, const struct kit_mark *mark
     if (mark->cause.steps.handler != NULL) {
         put_entry("Handler", mark->cause.steps.handler, out);
     }
-    put_entry("Happened", mark->happened, out);
+    put_message(card, "Happened", mark->happened, out);
     if (mark->printed != NULL) {
         put_entry("Printed", mark->printed, out);
     }
@@ -110,68 +93,70 @@ static void put_failure(const struct kit_card *card, const struct kit_mark *mark
             put_entry("Logged", run->logs[i].text, out);
         }
     }
-    if (mark->verdict == WG_FAILED) {
-        put_entry("Advice", mark->remedy, out);
-    }
+}
+
+static void put_finding(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+    char *headline = kit_story_headline(&card->naming, mark);
+    wg_html(out, "<h2 id=\"%s\">What happened in %s</h2>\n", mark->name, mark->name);
+    kit_steps_html(&mark->cause.steps, &card->naming, headline, out);
+    fputs("<dl class=\"news apart\">\n", out);
+    put_situation(card, mark, out);
+    put_evidence(card, mark, out);
     if (mark->failure != NULL) {
         put_entry("Failure", mark->failure, out);
     }
     put_link(card, mark, out);
     fputs("</dl>\n", out);
-    if (mark->verdict == WG_FAILED) {
-        kit_steps_html(&mark->cause.steps, kit_card_class(card, "Exporter"),
-                       kit_mark_headline(card, mark).text, out);
-    }
-    wg_html_copy(out, mark->repeat);
-}
-
-static void put_limit(const char *line, FILE *out) {
-    wg_html(out, "<li>%s</li>\n", line);
+    free(headline);
 }
 
 static void put_model(const struct kit_card *card, FILE *out) {
     json_t *lines = kit_card_model(card);
     for (size_t i = 0; i < json_array_size(lines); i++) {
         fputs(i == 0 ? "<h2>What the exporter stores</h2>\n<ul class=\"seeds\">\n" : "", out);
-        put_limit(json_string_value(json_array_get(lines, i)), out);
+        wg_html(out, "<li>%s</li>\n", json_string_value(json_array_get(lines, i)));
     }
     fputs(json_array_size(lines) > 0 ? "</ul>\n" : "", out);
     json_decref(lines);
 }
 
 static void put_cases(const struct kit_card *card, FILE *out) {
-    fputs("<h2>All test cases</h2>\n<div class=\"table\"><table class=\"cases\">\n"
+    fputs("<h2>All test cases</h2>\n", out);
+    put_tiles(kit_card_totals(card), out);
+    fputs("<div class=\"table\"><table class=\"cases\">\n"
           "<thead><tr><th>Result</th><th>Case</th><th>The exporter ...</th></tr></thead>\n",
           out);
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
         bool failed = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+        char *happened = kit_with_name(&card->naming, mark->happened);
         wg_html(out, "<tr><td class=\"%s\">%s</td><td>%s</td><td>%s<br><span class=\"soft\">%s",
                 failed ? "bad" : "", kit_mark_word(mark), mark->name, mark->expected,
-                mark->happened);
+                happened);
+        free(happened);
         if (mark->option != NULL) {
             wg_html(out, "; use <code>%s</code>", mark->option);
         }
         fputs("</span></td></tr>\n", out);
     }
     fputs("</table></div>\n", out);
+    if (card->left_out.len > 0) {
+        char *names = cli_text("%.*s", (int)card->left_out.len - 1, card->left_out.ptr + 1);
+        wg_html(out, "<p class=\"apart\">The quick card leaves out%s.</p>\n", names);
+        free(names);
+    }
 }
 
 void kit_card_html(const struct kit_card *card, FILE *out) {
-    struct kit_text limits;
-    wg_html_begin(out, wg_phrase("Report card of %s", kit_card_class(card, card->exporter)).text);
-    put_head(card, out);
+    wg_html_begin(out, wg_phrase("Report card of %s", card->naming.name).text);
+    put_summary(card, out);
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if ((mark->verdict == WG_FAILED || mark->verdict == WG_ERROR) &&
-            mark->cause.first == NULL) {
-            put_failure(card, mark, out);
+        if (kit_mark_is_finding(card, mark)) {
+            put_finding(card, mark, out);
         }
     }
-    put_model(card, out);
-    kit_card_limits(card, put_limit, kit_text_open(&limits));
-    if (kit_text_close(&limits)[0] != '\0') {
-        fprintf(out, "<h2>Limits of this card</h2>\n<ul class=\"seeds\">\n%s</ul>\n", limits.bytes);
+    if (kit_card_totals(card).findings > 0) { /* otherwise the summary has it */
+        put_model(card, out);
     }
-    free(limits.bytes);
     kit_coverage_html(card->coverage, out);
     put_cases(card, out);
     wg_html_end(out, "waggle " CLI_VERSION);

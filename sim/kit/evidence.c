@@ -55,7 +55,7 @@ static bool is_newer(const char *path, const char *other) {
                                                  : a.st_mtim.tv_nsec >= b.st_mtim.tv_nsec);
 }
 
-static char *exception_of(const struct cli_job *job, const struct cli_bench *bench) {
+char *kit_exception_of(const struct cli_job *job, const struct cli_bench *bench) {
     char *path = cli_text("%s/runs/%s/%" PRIu64 "/exporters.txt", bench->folder,
                           job->scenario->name, job->seed);
     char *line = is_newer(path, job->scenario->path) ? find_line(path, sim_exception_in) : NULL;
@@ -121,7 +121,7 @@ static void reword(char **text, const struct kit_card *card) {
 void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
                       const struct cli_bench *bench) {
     if (mark->verdict == WG_FAILED) {
-        mark->printed = exception_of(&mark->job, bench);
+        mark->printed = kit_exception_of(&mark->job, bench);
         mark->remedy = advice_for(mark, card, &bench->target);
     } else if (mark->verdict == WG_ERROR) {
         mark->printed = last_words_of(&mark->job, bench);

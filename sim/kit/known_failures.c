@@ -188,7 +188,7 @@ static const struct status *status_of(const struct kit_known_failure *entry) {
 }
 
 char *kit_known_describe(const struct kit_known_failure *entry) {
-    return cli_text("known failure `%s` %s: %s", entry->entry, status_of(entry)->words,
+    return cli_text("`%s` %s: %s", entry->entry, status_of(entry)->words,
                     entry->reason);
 }
 

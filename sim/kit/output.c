@@ -3,9 +3,11 @@
 #include "sim/kit/output.h"
 
 #include "reports/result_json.h"
+#include "sim/base/verbose.h"
+#include "sim/kit/summary/card_summary.h"
 #include "sim/kit/text_stream.h"
 
-/* Frees `fields` and `text`. */
+/* Frees `fields` and `text`, which people get only with --verbose. */
 static void put_part(const struct cli_bench *bench, const char *type, json_t *fields, char *text) {
     if (bench->ndjson) {
         json_t *line = sim_must(json_pack("{ss}", "type", type));
@@ -14,7 +16,7 @@ static void put_part(const struct cli_bench *bench, const char *type, json_t *fi
         json_dumpf(line, stdout, JSON_COMPACT);
         fputc('\n', stdout);
         json_decref(line);
-    } else if (!bench->json) {
+    } else if (!bench->json && sim_is_verbose()) {
         fputs(text, stdout);
     }
     fflush(stdout);
@@ -32,28 +34,87 @@ void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_c
     put_part(bench, "unchecked_sink", fields, kit_text_close(&text));
 }
 
-void kit_output_case(const struct cli_bench *bench, const struct kit_mark *mark, bool has_text) {
+void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
+                     const struct kit_mark *mark, bool has_text) {
     struct kit_text text;
+    json_t *fields = kit_mark_json(card, mark);
+    if (bench->ndjson && kit_mark_is_finding(card, mark)) {
+        struct wg_overview finding = kit_case_summary(card, mark);
+        char *story = wg_overview_plain(&finding);
+        json_object_set_new(fields, "story", wg_json_text(story));
+        free(story);
+        wg_overview_done(&finding);
+    }
     FILE *out = kit_text_open(&text);
     if (has_text) {
         kit_card_print_mark(mark, out);
     }
-    put_part(bench, "case", kit_mark_json(mark), kit_text_close(&text));
+    put_part(bench, "case", fields, kit_text_close(&text));
 }
 
-void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card) {
-    json_t *fields = kit_card_json(card);
+static void print_end(const struct wg_overview *summary, const char *details,
+                      const char *closing_line, FILE *out) {
+    fputs(sim_is_verbose() ? details : "", out);
+    wg_overview_print(summary, kit_summary_lines(summary), out);
+    fprintf(out, "%s\n", closing_line);
+}
+
+void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
+                         json_t *fields, const char *details, const char *closing_line) {
+    char *headline = wg_overview_headline(summary);
+    json_object_set_new(fields, "headline", wg_json_text(headline));
+    json_object_set_new(fields, "summary", wg_overview_json(summary));
+    free(headline);
     if (bench->json) {
         cli_bench_print_json(fields);
-        fflush(stdout);
-        return;
+    } else if (bench->ndjson) {
+        struct kit_text text;
+        print_end(summary, details, closing_line, kit_text_open(&text));
+        put_part(bench, "summary", fields, kit_text_close(&text));
+    } else {
+        print_end(summary, details, closing_line, stdout);
+        json_decref(fields);
     }
+    fflush(stdout);
+}
+
+static struct wg_phrase closing_line_of(const struct kit_card *card) {
     struct kit_card_totals totals = kit_card_totals(card);
-    json_object_del(fields, "situations");
-    json_object_set_new(fields, "passed", json_integer(totals.passed));
-    json_object_set_new(fields, "failed", json_integer(totals.failed));
-    json_object_set_new(fields, "skipped", json_integer(totals.skipped));
+    return wg_phrase("%u passed, %u failed, %u skipped", totals.passed, totals.failed,
+                     totals.skipped);
+}
+
+/* To be freed. */
+static char *details_of(const struct kit_card *card) {
     struct kit_text text;
     kit_card_print_end(card, kit_text_open(&text));
-    put_part(bench, "summary", fields, kit_text_close(&text));
+    return kit_text_close(&text);
+}
+
+void kit_output_end(const struct kit_card *card, const char *page, FILE *out) {
+    struct wg_overview summary = kit_card_summary(card, page);
+    char *details = details_of(card);
+    print_end(&summary, details, closing_line_of(card).text, out);
+    free(details);
+    wg_overview_done(&summary);
+}
+
+void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card,
+                        const char *page) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    struct wg_overview summary = kit_card_summary(card, page);
+    json_t *fields = kit_card_json(card);
+    char *details = details_of(card);
+    if (bench->ndjson) {
+        json_object_del(fields, "situations");
+    }
+    json_object_update_new(
+        fields, json_pack("{sisisisisisisisi}", "passed", (int)totals.passed, "failed",
+                          (int)totals.failed, "skipped", (int)totals.skipped, "not_tested",
+                          (int)totals.not_tested, "not_applicable", (int)totals.not_applicable,
+                          "known", (int)totals.known, "left_out", (int)totals.left_out, "findings",
+                          (int)totals.findings));
+    kit_output_overview(bench, &summary, fields, details, closing_line_of(card).text);
+    free(details);
+    wg_overview_done(&summary);
 }

@@ -7,8 +7,17 @@
 
 /* Writes nothing if the sink was checked. */
 void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_card *card);
-/* Without `has_text`, the text card names the case only in its summary. */
-void kit_output_case(const struct cli_bench *bench, const struct kit_mark *mark, bool has_text);
-void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card);
+/* Without `has_text`, even --verbose names the case only in the summary. */
+void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
+                     const struct kit_mark *mark, bool has_text);
+/* `page` is the path of the card's page. */
+void kit_output_summary(const struct cli_bench *bench, const struct kit_card *card,
+                        const char *page);
+/* The summary and the closing line, as a file gets them. */
+void kit_output_end(const struct kit_card *card, const char *page, FILE *out);
+/* Ends the output of a card or a search in the bench's format. Frees `fields`, which are those of
+ * its JSON. */
+void kit_output_overview(const struct cli_bench *bench, const struct wg_overview *summary,
+                         json_t *fields, const char *details, const char *closing_line);
 
 #endif

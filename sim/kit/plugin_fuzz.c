@@ -10,15 +10,22 @@
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/evidence.h"
+#include "sim/kit/findings/needs.h"
+#include "sim/kit/findings/reduction.h"
 #include "sim/kit/findings/saved.h"
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/series.h"
 #include "sim/kit/generator/variants.h"
-#include "sim/kit/marks.h"
+#include "sim/kit/output.h"
+#include "sim/kit/summary/fuzz_summary.h"
+#include "sim/kit/text_stream.h"
+#include "sim/kit/trials.h"
 #include "sim/run/run.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
+#include "sim/sweep/run_dir.h"
 #include "sim/sweep/shrink/shrinking.h"
 
 #include <inttypes.h>
@@ -334,14 +341,15 @@ static bool write_finding(struct fuzz *fuzz, struct cli_job *ret_job) {
     return again;
 }
 
-/* From the beginning of a sanitizer's report, if there is one; else the last lines. */
-static void show_printed(const struct cli_bench *bench) {
-    char path[PATH_MAX], line[400];
+/* From the beginning of a sanitizer's report, if there is one; else the last lines. Returns the
+ * first line of that report, to be freed, or NULL. */
+static char *show_printed(const struct cli_bench *bench, FILE *out) {
+    char path[PATH_MAX], line[400], *diagnosis = NULL;
     uint64_t count = 0, report = UINT64_MAX;
     cli_bench_path(bench, CLI_BENCH_OUTPUT, path);
     FILE *in = fopen(path, "r");
     if (in == NULL) {
-        return;
+        return NULL;
     }
     for (; report == UINT64_MAX && fgets(line, sizeof line, in) != NULL; count++) {
         bool begins = strstr(line, "==ERROR: ") != NULL || strstr(line, "runtime error: ") != NULL;
@@ -352,13 +360,17 @@ static void show_printed(const struct cli_bench *bench) {
     rewind(in);
     for (uint64_t i = 0; i < first + PRINTED_SHOWN && fgets(line, sizeof line, in) != NULL; i++) {
         line[strcspn(line, "\n")] = '\0';
+        if (i == report) {
+            diagnosis = sim_must_copy(line);
+        }
         if (i >= first) {
-            fputs("  | ", stdout);
-            wg_print_safe(line, stdout);
-            fputc('\n', stdout);
+            fputs("  | ", out);
+            wg_print_safe(line, out);
+            fputc('\n', out);
         }
     }
     fclose(in);
+    return diagnosis;
 }
 
 static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *job) {
@@ -388,81 +400,128 @@ static json_t *describe_finding(const struct fuzz *fuzz, const struct cli_job *j
     return finding;
 }
 
-static void print_changes(const struct fuzz *fuzz, const struct sim_rewrites *rewrites) {
+static void print_changes(const struct fuzz *fuzz, const struct sim_rewrites *rewrites, FILE *out) {
     if (fuzz->plan.variant != NULL) {
         char *args = kit_variant_text(fuzz->plan.variant);
-        printf("  with: %s\n", args);
+        fprintf(out, "  with: %s\n", args);
         free(args);
     }
     for (uint32_t i = 0; rewrites != NULL && i < rewrites->count; i++) {
         char *change = sim_rewrite_describe(&rewrites->items[i]);
-        fputs("  with: ", stdout);
-        wg_print_safe(change, stdout);
-        fputc('\n', stdout);
+        fputs("  with: ", out);
+        wg_print_safe(change, out);
+        fputc('\n', out);
         free(change);
     }
 }
 
-static void print_own_checks(const struct fuzz *fuzz) {
-    for (size_t i = 0; i < fuzz->bench->known.count; i++) {
-        char *line = kit_known_describe(&fuzz->bench->known.items[i]);
-        wg_print_safe(line, stdout);
-        fputc('\n', stdout);
-        free(line);
+/* The details for --verbose. Returns what show_printed does. */
+static char *print_finding(const struct fuzz *fuzz, const struct cli_job *job,
+                           const json_t *finding, bool ran_last, FILE *out) {
+    fprintf(out, "FOUND %s (blame: %s): ", kit_text_in(finding, "invariant"),
+            kit_text_in(finding, "blame"));
+    wg_print_safe(kit_text_in(finding, "happened"), out);
+    fputc('\n', out);
+    print_changes(fuzz, job->scenario->rewrites, out);
+    wg_hits_print(&fuzz->result, 2, out);
+    wg_logs_print(&fuzz->result, LOGS_SHOWN, 2, out);
+    char *diagnosis = ran_last ? show_printed(fuzz->bench, out) : NULL;
+    if (finding_in(&fuzz->result) != NULL) {
+        fprintf(out, "  failure: %s\n", kit_text_in(finding, "failure"));
     }
-    if (fuzz->bench->target.exporter->assertion != NULL) {
-        printf("the assertions ran after %" PRIu64 " run(s)\n", fuzz->asserted_runs);
+    fprintf(out, "  advice: %s\n  repeat: %s\n", kit_text_in(finding, "advice"),
+            kit_text_in(finding, "repeat"));
+    if (json_is_string(json_object_get(finding, "saved"))) {
+        fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
     }
+    return diagnosis;
 }
 
-static void print_human(const struct fuzz *fuzz, const struct cli_job *job, const json_t *finding,
-                        bool ran_last) {
-    if (finding != NULL) {
-        printf("FOUND %s (blame: %s): ", kit_text_in(finding, "invariant"),
-               kit_text_in(finding, "blame"));
-        wg_print_safe(kit_text_in(finding, "happened"), stdout);
-        fputc('\n', stdout);
-        print_changes(fuzz, job->scenario->rewrites);
-        wg_hits_print(&fuzz->result, 2, stdout);
-        wg_logs_print(&fuzz->result, LOGS_SHOWN, 2, stdout);
-        if (ran_last) {
-            show_printed(fuzz->bench);
-        }
-        if (finding_in(&fuzz->result) != NULL) {
-            printf("  failure: %s\n", kit_text_in(finding, "failure"));
-        }
-        printf("  advice: %s\n  repeat: %s\n", kit_text_in(finding, "advice"),
-               kit_text_in(finding, "repeat"));
-        if (json_is_string(json_object_get(finding, "saved"))) {
-            printf("  saved: %s\n", kit_text_in(finding, "saved"));
-        }
+/* Runs the finding once more, because only a run that keeps its files records its steps. */
+static void read_steps(struct cli_bench *bench, const struct cli_job *job, struct kit_mark *mark) {
+    struct cli_job again = kit_repeat_job(bench, job);
+    if (kit_fail_alike(&mark->job.result, &again.result)) {
+        char *folder = cli_run_dir_of_run(bench->folder, &again.result);
+        mark->cause.steps = kit_steps_read(folder, kit_main_violation(&again.result));
+        mark->printed = mark->printed != NULL ? mark->printed : kit_exception_of(&again, bench);
+        free(folder);
     }
-    if (fuzz->sink_unseen) {
-        char *line = kit_describe_unseen_sink(fuzz->bench->target.exporter->state != NULL,
-                                              kit_target_is_scenario(&fuzz->bench->given));
-        puts(line);
-        free(line);
+    cli_jobs_done(&again, 1);
+}
+
+/* The finding as a failed case of a card. It borrows the search's result. */
+static struct kit_mark mark_of(const struct fuzz *fuzz, const struct cli_job *job,
+                               const json_t *finding, bool ran_last, FILE *details) {
+    struct cli_bench *bench = fuzz->bench;
+    struct kit_mark mark = {.verdict = finding_in(&fuzz->result) != NULL ? WG_FAILED : WG_ERROR,
+                            .job.result = fuzz->result,
+                            .variant = fuzz->plan.variant,
+                            .happened = sim_must_copy(kit_text_in(finding, "happened")),
+                            .remedy = sim_must_copy(kit_text_in(finding, "advice")),
+                            .repeat = sim_must_copy(kit_text_in(finding, "repeat")),
+                            .printed = print_finding(fuzz, job, finding, ran_last, details),
+                            .cause.needs = kit_needs_of(job->scenario, true)};
+    if (ran_last && bench->stopped == 0 && kit_target_can_repeat(&bench->target) &&
+        fuzz->result.wall_ns < bench->run_timeout_ns) {
+        read_steps(bench, job, &mark);
     }
-    print_own_checks(fuzz);
-    if (fuzz->unchecked_runs > 0) {
-        printf("%" PRIu64 " run(s) were not fully checked; the first: ", fuzz->unchecked_runs);
-        wg_print_safe(fuzz->why_unchecked, stdout);
-        fputc('\n', stdout);
-    }
-    if (fuzz->guided.screened > 0) {
-        printf("%" PRIu64 " of the libFuzzer runs were only screened, without faults\n",
-               fuzz->guided.screened);
-    }
+    return mark;
+}
+
+static struct wg_phrase closing_line_of(const struct fuzz *fuzz) {
     const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
-    fputs(fuzz->found ? "found after " : without, stdout);
+    struct wg_phrase line = wg_phrase("%s", fuzz->found ? "found after " : without);
     if (fuzz->bench->has_libfuzzer) {
-        printf("%" PRIu64 " libFuzzer runs and ", fuzz->guided.all);
+        wg_phrase_add(&line, "%" PRIu64 " libFuzzer runs and ", fuzz->guided.all);
     }
-    printf("%" PRIu64 " seeded runs", fuzz->seeded_runs);
+    wg_phrase_add(&line, "%" PRIu64 " seeded runs", fuzz->seeded_runs);
     if (fuzz->unfit_runs > 0) {
-        printf("; %" PRIu64 " of them failed with blame: configuration", fuzz->unfit_runs);
+        wg_phrase_add(&line, "; %" PRIu64 " of them failed with blame: configuration",
+                      fuzz->unfit_runs);
     }
-    puts(fuzz->bench->target.checks_leaks ? "" : "; small leaks were not checked");
+    wg_phrase_add(&line, "%s",
+                  fuzz->bench->target.checks_leaks ? "" : "; small leaks were not checked");
+    return line;
+}
+
+static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
+    return json_pack(
+        "{sssIsIsIsIsIsIsbsbsO?sIso*}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
+        (json_int_t)fuzz->unchecked_runs, "libfuzzer_runs", (json_int_t)fuzz->guided.all,
+        "screened_runs", (json_int_t)fuzz->guided.screened, "seeded_runs",
+        (json_int_t)fuzz->seeded_runs, "unfit_runs", (json_int_t)fuzz->unfit_runs, "records",
+        (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
+        fuzz->bench->target.checks_leaks, "finding", finding, "asserted_runs",
+        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
+}
+
+/* `job` has no scenario if nothing was found. */
+static void report(const struct fuzz *fuzz, const struct cli_job *job, bool ran_last, int status) {
+    json_t *finding = job->scenario == NULL ? NULL : describe_finding(fuzz, job);
+    struct kit_text details;
+    FILE *out = kit_text_open(&details);
+    struct kit_mark mark = {0};
+    if (finding != NULL) {
+        mark = mark_of(fuzz, job, finding, ran_last, out);
+    }
+    struct kit_search_outcome outcome = {
+        .finding = finding != NULL ? &mark : NULL,
+        .saved = json_string_value(json_object_get(finding, "saved")),
+        .has_checked = status == CLI_OK,
+        .is_sink_unseen = fuzz->sink_unseen,
+        .runs = fuzz->guided.all + fuzz->seeded_runs,
+        .screened_runs = fuzz->guided.screened,
+        .asserted_runs = fuzz->asserted_runs,
+        .unchecked_runs = fuzz->unchecked_runs,
+        .why_unchecked = fuzz->why_unchecked};
+    struct wg_overview summary = kit_fuzz_summary(fuzz->bench, &outcome);
+    kit_output_overview(fuzz->bench, &summary, search_json(fuzz, finding), kit_text_close(&details),
+                        closing_line_of(fuzz).text);
+    wg_overview_done(&summary);
+    mark.job.result = (struct wg_run_result){0};
+    kit_mark_done(&mark);
+    free(details.bytes);
+    json_decref(finding);
 }
 
 static int exit_of(const struct fuzz *fuzz) {
@@ -497,22 +556,8 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     search_by_seeds(&fuzz);
     fuzz.sink_unseen &= !fuzz.sink_seen;
     bool ran_last = fuzz.found && write_finding(&fuzz, &job);
-    json_t *finding = job.scenario == NULL ? NULL : describe_finding(&fuzz, &job);
-    if (bench->json) {
-        cli_bench_print_json(json_pack(
-            "{sssIsIsIsIsIsIsbsbsO?sIso*}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
-            (json_int_t)fuzz.unchecked_runs, "libfuzzer_runs",
-            (json_int_t)fuzz.guided.all, "screened_runs", (json_int_t)fuzz.guided.screened,
-            "seeded_runs", (json_int_t)fuzz.seeded_runs, "unfit_runs",
-            (json_int_t)fuzz.unfit_runs, "records", (json_int_t)fuzz.records, "sink_seen",
-            !fuzz.sink_unseen, "leaks_checked", bench->target.checks_leaks, "finding", finding,
-            "asserted_runs", (json_int_t)fuzz.asserted_runs, "known_failures",
-            kit_known_json(&bench->known)));
-    } else {
-        print_human(&fuzz, &job, finding, ran_last);
-    }
     int status = exit_of(&fuzz);
-    json_decref(finding);
+    report(&fuzz, &job, ran_last, status);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
     cli_bench_job_done(&job, true);

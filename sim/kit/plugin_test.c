@@ -4,6 +4,7 @@
 #include "reports/figures.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/base/verbose.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/enumeration.h"
@@ -16,6 +17,7 @@
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
+#include "sim/scenario/diagnostics.h"
 #include "sim/sweep/outcome.h"
 #include "sim/world/spec/storage.h"
 
@@ -50,19 +52,36 @@ bool kit_is_case(const char *name) {
     return each != NULL;
 }
 
-static bool is_known(text_view wanted) {
-    const char *name, *expected;
-    for (uint32_t i = 0; (name = name_at(i, &expected)) != NULL; i++) {
-        if (text_is(wanted, name)) {
-            return true;
+static void print_names(const char *const *names, size_t count) {
+    int column = fprintf(stderr, "The cases are:");
+    for (size_t i = 0; i < count; i++) {
+        if (column + (int)strlen(names[i]) + 2 > WG_OVERVIEW_COLUMNS) {
+            column = fprintf(stderr, "\n ") - 1;
         }
+        column += fprintf(stderr, " %s%s", names[i], i + 1 < count ? "," : "\n");
     }
-    fprintf(stderr, "waggle: unknown test case '%.*s'; the cases are:\n", (int)wanted.len,
-            wanted.ptr);
-    for (uint32_t i = 0; (name = name_at(i, &expected)) != NULL; i++) {
-        fprintf(stderr, "  %-21s %s\n", name, expected);
+}
+
+static bool is_known(text_view wanted) {
+    const char **names = sim_must_zeros((kit_case_count() + kit_family_count + 2) * sizeof *names);
+    const char *expected;
+    size_t count = 0;
+    while ((names[count] = name_at((uint32_t)count, &expected)) != NULL) {
+        count++;
     }
-    return false;
+    char *word = sim_must(strndup(wanted.ptr, wanted.len));
+    bool is_case = kit_is_case(word);
+    const char *nearest = is_case ? NULL : sim_nearest(word, names, count);
+    if (!is_case) {
+        fprintf(stderr, "waggle: unknown test case '%s'%s\n", word,
+                nearest != NULL ? wg_phrase("; did you mean %s?", nearest).text : "");
+    }
+    if (!is_case && nearest == NULL) {
+        print_names(names, count);
+    }
+    free(word);
+    free(names);
+    return is_case;
 }
 
 bool kit_are_cases(const char *list) {
@@ -211,7 +230,7 @@ static void put_junit(const struct kit_test *test, FILE *out) {
 static void put_html(const struct kit_test *test, FILE *out) { kit_card_html(&test->card, out); }
 
 static void put_summary(const struct kit_test *test, FILE *out) {
-    kit_card_print_end(&test->card, out);
+    kit_output_end(&test->card, test->page, out);
 }
 
 static int write_report(const struct kit_test *test, const char *path,
@@ -227,20 +246,15 @@ static int write_report(const struct kit_test *test, const char *path,
     return CLI_OK;
 }
 
-static bool misses_required_handlers(const struct cli_bench *bench) {
+/* Why --require-handlers fails the card, or NULL. */
+static const char *missed_handlers(const struct cli_bench *bench) {
     const struct kit_coverage *coverage = &bench->coverage;
-    if (!bench->requires_handlers) {
-        return false;
-    }
     bool is_unknown = coverage->problem != NULL || coverage->handlers == NULL ||
                       json_array_size(coverage->unmeasured) > 0;
-    bool is_missed = kit_coverage_unreached_handlers(coverage) > 0;
-    if (is_missed || is_unknown) {
-        fprintf(stderr, "waggle: --require-handlers fails the card: %s\n",
-                is_missed ? "an error handler never ran"
-                          : "it is not known whether all error handlers ran");
-    }
-    return is_missed || is_unknown;
+    return !bench->requires_handlers                       ? NULL
+           : kit_coverage_unreached_handlers(coverage) > 0 ? "an error handler never ran"
+           : is_unknown ? "it is not known whether all error handlers ran"
+                        : NULL;
 }
 
 static int exit_of_case(struct kit_mark *mark) {
@@ -262,32 +276,40 @@ static int exit_of(const struct kit_test *test) {
     return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
-static int write_card(const struct kit_test *test, const char *html) {
+static int write_card(const struct kit_test *test) {
     char summary[PATH_MAX];
     cli_bench_path(test->bench, SUMMARY_FILE, summary);
-    int status = write_report(test, html, put_html);
+    int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
 
 static int report(struct kit_test *test) {
     struct cli_bench *bench = test->bench;
-    char path[PATH_MAX];
-    cli_bench_path(bench, CARD_FILE, path);
-    const char *html = bench->html != NULL ? bench->html : path;
     if (test->card.count > 0) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
     kit_known_review(test);
+    test->card.is_interrupted = bench->stopped != 0;
     if (bench->stopped != 0 && bench->coverage.is_wanted) {
         struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
         early.card.coverage = &(struct kit_coverage){0};
-        write_card(&early, html);
+        write_card(&early);
     }
     kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
-    int status = cli_worse(exit_of(test), write_card(test, html));
-    fprintf(stderr, "waggle: the report card in HTML: %s\n", html);
-    kit_output_summary(bench, &test->card);
-    status = misses_required_handlers(bench) ? cli_worse(status, CLI_FAILED) : status;
+    test->card.missed_handlers = missed_handlers(bench);
+    int status = cli_worse(exit_of(test), write_card(test));
+    if (test->progress.terminal) {
+        fputs("\r\033[K", stderr);
+    }
+    if (bench->json) {
+        fprintf(stderr, "waggle: the report card in HTML: %s\n", test->page);
+    }
+    if (test->card.missed_handlers != NULL) {
+        fprintf(stderr, "waggle: --require-handlers fails the card: %s\n",
+                test->card.missed_handlers);
+        status = cli_worse(status, CLI_FAILED);
+    }
+    kit_output_summary(bench, &test->card, test->page);
     return bench->junit == NULL ? status
                                 : cli_worse(status, write_report(test, bench->junit, put_junit));
 }
@@ -325,12 +347,11 @@ static void outlast_launcher(struct cli_bench *bench) {
     signal(SIGPIPE, SIG_IGN);
 }
 
-static char *class_of(const struct sim_exporter_options *exporter) {
-    json_t *program = json_loads(exporter->program_json, 0, NULL);
-    const char *name = json_string_value(json_object_get(program, "className"));
-    char *copy = name != NULL ? sim_must_copy(name) : NULL;
-    json_decref(program);
-    return copy;
+static const char *extent_of(const struct cli_bench *bench) {
+    return bench->scenarios[0] != NULL ? "your scenarios"
+           : bench->only != NULL       ? "selected cases"
+           : bench->is_quick           ? "quick card"
+                                       : "whole card";
 }
 
 int cli_plugin_test(struct cli_bench *bench) {
@@ -340,8 +361,13 @@ int cli_plugin_test(struct cli_bench *bench) {
         return CLI_USAGE;
     }
     struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
-    test.card.exporter = kit_target_name(&bench->given);
-    test.card.class_name = class_of(bench->target.exporter);
+    char page[PATH_MAX];
+    cli_bench_path(bench, CARD_FILE, page);
+    test.page = bench->html != NULL ? bench->html : page;
+    test.card.naming = kit_naming_of(&bench->given, &bench->target);
+    test.card.extent = extent_of(bench);
+    test.card.skip = bench->skip;
+    test.card.requires_complete = bench->requires_complete;
     test.card.zeebe_version = kit_target_version(&bench->target);
     test.card.is_exhaustive = bench->is_exhaustive;
     test.card.known = &bench->known;
@@ -352,7 +378,10 @@ int cli_plugin_test(struct cli_bench *bench) {
     test.card.has_state = bench->target.exporter->state != NULL;
     uint32_t most_marks = kit_case_count() + kit_family_count + own.count + 1;
     test.card.marks = sim_must_zeros(most_marks * sizeof *test.card.marks);
-    fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n", bench->folder);
+    if (sim_is_verbose()) {
+        fprintf(stderr, "waggle: the scenarios of the test cases are written to %s\n",
+                bench->folder);
+    }
     remove_old_card(bench);
     cli_progress_start(&test.progress, 0, false);
     outlast_launcher(bench);
@@ -365,7 +394,6 @@ int cli_plugin_test(struct cli_bench *bench) {
     }
     free(test.card.unchecked_sink);
     free(test.card.sink_model);
-    free(test.card.class_name);
     json_decref(test.card.unvaried);
     free(test.card.marks);
     text_free(&test.card.left_out);

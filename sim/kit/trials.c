@@ -3,6 +3,7 @@
 #include "sim/kit/trials.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
@@ -110,11 +111,12 @@ static void show(struct kit_test *test, struct kit_mark *mark) {
         mark->repeat = cli_bench_repeat_line(test->bench, &mark->job);
     }
     kit_mark_explain(mark, &test->card, test->bench);
-    if (test->progress.terminal) {
+    if (test->progress.terminal && (sim_is_verbose() || test->bench->ndjson)) {
         dprintf(test->messages, "\r\033[K");
     }
     /* The last lines list what has not run because the card was cut short. */
-    kit_output_case(test->bench, mark, mark->verdict != WG_SKIPPED || !is_cut_short(test));
+    kit_output_case(test->bench, &test->card, mark,
+                    mark->verdict != WG_SKIPPED || !is_cut_short(test));
     test->has_failure |= mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
 }
 

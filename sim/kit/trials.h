@@ -10,6 +10,7 @@
 struct kit_test {
     struct cli_bench *bench;
     struct kit_card card;
+    const char *page;             /* the path of the card's page */
     const struct cli_job *steady; /* while the other cases run, or NULL */
     uint32_t printed; /* marks so far */
     uint32_t hangs;

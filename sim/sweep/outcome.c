@@ -1,6 +1,8 @@
 /* What `run` and `replay` share. */
 #include "sim/sweep/outcome.h"
+#include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/base/version.h"
 #include "sim/os/files.h"
 #include "sim/os/shared_values.h"
@@ -32,10 +34,13 @@ static void warn_about_variables(const struct sim_scenario *scenario,
     }
 }
 
+/* A JUnit test names the code that it runs, and the library supplies the commands. */
+static bool announces_code(void) { return !sim_caller_is_junit() || sim_is_verbose(); }
+
 static void announce_command(const struct sim_scenario *scenario,
                              const struct sim_exporter_options *exporter, const char *what,
                              const char *command) {
-    if (command != NULL && !sim_is_implied(command)) {
+    if (command != NULL && !sim_is_implied(command) && announces_code()) {
         char *masked = cli_text("%s", command);
         sim_secrets_mask_text(scenario->secrets, masked);
         fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path, exporter->id, what,
@@ -53,8 +58,11 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             if (exporter->path == NULL) {
                 continue;
             }
-            fprintf(stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
-                    exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path);
+            if (announces_code()) {
+                fprintf(stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n",
+                        scenario->path, exporter->id,
+                        refuse ? "is rejected because it runs" : "runs", exporter->path);
+            }
             if (!refuse) {
                 sim_shared_values_init();
                 announce_command(scenario, exporter, "command that lists stored records",

@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_COVERAGE_COVERAGE_H
 #define SIM_KIT_COVERAGE_COVERAGE_H
 
+#include "sim/base/text.h"
 #include "sim/kit/coverage/lcov.h"
 #include "sim/kit/target.h"
 
@@ -29,6 +30,8 @@ void kit_coverage_done(struct kit_coverage *coverage);
 
 /* summary.c */
 size_t kit_coverage_unreached_handlers(const struct kit_coverage *coverage);
+/* Appends their places, such as "Store.java:59, Store.java:71". */
+void kit_coverage_list_unreached(const struct kit_coverage *coverage, struct text *out);
 /* Without the current folder in front. */
 const char *kit_coverage_short_path(const char *path);
 void kit_coverage_print(const struct kit_coverage *coverage, FILE *out);

@@ -23,6 +23,17 @@ size_t kit_coverage_unreached_handlers(const struct kit_coverage *coverage) {
     return count;
 }
 
+void kit_coverage_list_unreached(const struct kit_coverage *coverage, struct text *out) {
+    for (size_t i = 0; i < json_array_size(coverage->handlers); i++) {
+        const json_t *handler = json_array_get(coverage->handlers, i);
+        const char *file = json_string_value(json_object_get(handler, "file"));
+        if (!has_run(handler)) {
+            text_format(out, "%s%s:%d", out->len > 0 ? ", " : "", basename(file),
+                        (int)json_integer_value(json_object_get(handler, "line")));
+        }
+    }
+}
+
 const char *kit_coverage_short_path(const char *path) {
     char here[PATH_MAX];
     size_t len = getcwd(here, sizeof here) == NULL ? 0 : strlen(here);

@@ -121,6 +121,7 @@ struct kit_steps kit_steps_read(const char *folder, const struct wg_result_viola
         }
     }
     choose(&steps, violation->position);
+    kit_steps_choose_story(&steps, violation);
     free(bytes);
     free(path);
     return steps;

@@ -6,9 +6,13 @@
 
 #include <stdio.h>
 
+struct kit_naming;
+
 struct kit_step {
     char kind; /* enum sim_sequence_kind */
-    bool is_shown;
+    bool is_shown;           /* in the diagram */
+    bool is_in_story;        /* one of the few that the summary has too */
+    bool is_delivered_again; /* of a record in the story */
     uint32_t times; /* of equal steps, or records, in a row */
     uint32_t partition;
     int64_t at_ns, position, last_position;
@@ -27,8 +31,10 @@ struct kit_steps {
 struct kit_steps kit_steps_read(const char *folder, const struct wg_result_violation *violation);
 bool kit_steps_share_handler(const struct kit_steps *one, const struct kit_steps *other);
 void kit_steps_done(struct kit_steps *steps);
+/* story_steps.c: sets `is_in_story`. */
+void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation);
 /* steps_html.c: a sequence diagram that ends with `outcome`. */
-void kit_steps_html(const struct kit_steps *steps, const char *exporter, const char *outcome,
-                    FILE *out);
+void kit_steps_html(const struct kit_steps *steps, const struct kit_naming *naming,
+                    const char *outcome, FILE *out);
 
 #endif

@@ -3,8 +3,10 @@
 #include "reports/text.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/findings/steps.h"
+#include "sim/kit/summary/naming.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 static const char *classes_of(char kind) {
     switch (kind) {
@@ -43,18 +45,21 @@ static void put_row(const char *time, const char *classes, const char *text, FIL
     wg_html(out, "<li><small>%s</small><span class=\"%s\">%s</span></li>\n", time, classes, text);
 }
 
-static void put_step(const struct kit_step *step, bool names_partition, FILE *out) {
+static void put_step(const struct kit_step *step, const struct kit_naming *naming,
+                     bool names_partition, FILE *out) {
     char time[32];
     struct wg_phrase label = label_of(step);
     wg_format_time(step->at_ns, time, sizeof time);
     if (names_partition && step->partition != 0) {
         wg_phrase_add(&label, ", in partition %u", step->partition);
     }
-    put_row(time, classes_of(step->kind), label.text, out);
+    char *named = kit_with_name(naming, label.text);
+    put_row(time, classes_of(step->kind), named, out);
+    free(named);
 }
 
-void kit_steps_html(const struct kit_steps *steps, const char *exporter, const char *outcome,
-                    FILE *out) {
+void kit_steps_html(const struct kit_steps *steps, const struct kit_naming *naming,
+                    const char *outcome, FILE *out) {
     bool names_partition = false;
     if (steps->count == 0) {
         return;
@@ -62,13 +67,13 @@ void kit_steps_html(const struct kit_steps *steps, const char *exporter, const c
     for (size_t i = 0; i < steps->count; i++) {
         names_partition |= steps->items[i].is_shown && steps->items[i].partition > 1;
     }
-    wg_html(out, "<p class=\"actors\"><b>Broker</b><b>%s</b><b>Sink</b></p>\n", exporter);
+    wg_html(out, "<p class=\"actors\"><b>Broker</b><b>%s</b><b>Sink</b></p>\n", naming->name);
     fputs("<ol class=\"sequence\">\n", out);
     for (size_t i = 0, hidden = 0; i < steps->count; i++) {
         hidden = steps->items[i].is_shown ? 0 : hidden + 1;
         bool ends_gap = i + 1 == steps->count || steps->items[i + 1].is_shown;
         if (hidden == 0 || (hidden == 1 && ends_gap)) {
-            put_step(&steps->items[i], names_partition, out);
+            put_step(&steps->items[i], naming, names_partition, out);
         } else if (ends_gap) {
             put_row("", "gap", wg_phrase("%zu more steps", hidden).text, out);
         }

@@ -15,6 +15,7 @@ record Command(List<String> words, Map<String, String> environment, Callbacks ca
     builder.command().addAll(words);
     builder.command().addAll(List.of(more));
     builder.environment().putIfAbsent("WAGGLE_JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("WAGGLE_JUNIT", "1");
     builder.environment().putAll(environment);
     try {
       Process process = callbacks.start(builder.redirectErrorStream(mergesErrors));

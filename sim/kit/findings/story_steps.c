@@ -1,0 +1,153 @@
+/* Chooses the few steps that explain a violation: the fault that caused it, the handler that ran,
+ * and the acknowledgement. An index of `count` means that there is no such step. */
+#include "sim/kit/findings/steps.h"
+
+#include "sim/exporter_host/sequence.h"
+
+#include <string.h>
+
+#define FAULT_BEGINS "Fault: " /* these texts are those of sim/run/story/sentences.c */
+#define FAULT_ENDS "Healed: "
+#define BROKER_STARTS " started"
+
+static size_t first_of(const struct kit_steps *steps, char kind, size_t from, size_t end) {
+    for (size_t i = from; i < end && i < steps->count; i++) {
+        if (steps->items[i].kind == kind) {
+            return i;
+        }
+    }
+    return steps->count;
+}
+
+static size_t last_of(const struct kit_steps *steps, char kind, size_t end) {
+    for (size_t i = end; i-- > 0;) {
+        if (steps->items[i].kind == kind) {
+            return i;
+        }
+    }
+    return steps->count;
+}
+
+static size_t first_reaching(const struct kit_steps *steps, char kind, size_t from,
+                             int64_t position) {
+    size_t at = first_of(steps, kind, from, steps->count);
+    while (at < steps->count && steps->items[at].last_position < position) {
+        at = first_of(steps, kind, at + 1, steps->count);
+    }
+    return at;
+}
+
+static void include(struct kit_steps *steps, size_t index) {
+    if (index < steps->count) {
+        steps->items[index].is_in_story = steps->items[index].is_shown = true;
+    }
+}
+
+static bool is(const char *text, const char *wanted) {
+    return text != NULL && strcmp(text, wanted) == 0;
+}
+
+static bool begins_with(const char *text, const char *start) {
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* Whether an early acknowledgement can explain the violation. */
+static bool is_loss(const struct wg_result_violation *violation) {
+    return is(violation->invariant, "ack-soundness") ||
+           is(violation->invariant, "export-at-least-once") ||
+           is(violation->reason, "lines-missing");
+}
+
+/* If the lost record is unknown: the first hit after which the exporter acknowledged without
+ * another request to its sink, or else the first hit. */
+static size_t find_ignored_hit(const struct kit_steps *steps) {
+    size_t end = steps->count, first = first_of(steps, SIM_SEQUENCE_HIT, 0, end);
+    for (size_t hit = first; hit < end; hit = first_of(steps, SIM_SEQUENCE_HIT, hit + 1, end)) {
+        size_t request = first_of(steps, SIM_SEQUENCE_REQUEST, hit, end);
+        if (first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, request) < end) {
+            return hit;
+        }
+    }
+    return first;
+}
+
+static size_t find_hit(const struct kit_steps *steps, size_t record, size_t acknowledgement,
+                       bool of_loss) {
+    if (record == steps->count) {
+        return of_loss ? find_ignored_hit(steps) : first_of(steps, SIM_SEQUENCE_HIT, 0, record);
+    }
+    size_t hit = first_of(steps, SIM_SEQUENCE_HIT, record, acknowledgement);
+    hit = hit < steps->count ? hit : last_of(steps, SIM_SEQUENCE_HIT, record);
+    return hit < steps->count ? hit : first_of(steps, SIM_SEQUENCE_HIT, record, steps->count);
+}
+
+static void include_start_of_fault(struct kit_steps *steps, size_t hit) {
+    size_t event = last_of(steps, SIM_SEQUENCE_CLUSTER, hit);
+    if (event < steps->count && begins_with(steps->items[event].text, FAULT_BEGINS) &&
+        steps->items[event].at_ns < steps->items[hit].at_ns) {
+        include(steps, event);
+    }
+}
+
+/* The first disruption of the cluster from `from` on, or else the last one before. */
+static size_t find_disruption(const struct kit_steps *steps, size_t from, bool has_hit) {
+    size_t found = steps->count;
+    for (size_t i = 0; i < steps->count && (found == steps->count || found < from); i++) {
+        const char *text = steps->items[i].text;
+        if (steps->items[i].kind == SIM_SEQUENCE_CLUSTER && !begins_with(text, FAULT_ENDS) &&
+            strstr(text, BROKER_STARTS) == NULL && !(has_hit && begins_with(text, FAULT_BEGINS))) {
+            found = i;
+        }
+    }
+    return found;
+}
+
+static void include_redelivery(struct kit_steps *steps, size_t disruption) {
+    size_t before = last_of(steps, SIM_SEQUENCE_RECORD, disruption);
+    for (size_t i = disruption; before < steps->count && i < steps->count; i++) {
+        struct kit_step *step = &steps->items[i];
+        if (step->kind == SIM_SEQUENCE_RECORD &&
+            step->partition == steps->items[before].partition) {
+            step->is_delivered_again = step->position <= steps->items[before].last_position;
+            include(steps, step->is_delivered_again ? i : steps->count);
+            return;
+        }
+    }
+}
+
+/* The call in which the exporter crashed or hung. */
+static void include_last_call(struct kit_steps *steps) {
+    size_t record = last_of(steps, SIM_SEQUENCE_RECORD, steps->count);
+    size_t call = last_of(steps, SIM_SEQUENCE_CALL, steps->count);
+    bool is_call = record == steps->count || (call < steps->count && call > record);
+    include(steps, is_call ? call : record);
+}
+
+void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation) {
+    size_t none = steps->count;
+    int64_t position = violation->position;
+    size_t record = position > 0 ? first_reaching(steps, SIM_SEQUENCE_RECORD, 0, position) : none;
+    size_t acknowledgement = first_reaching(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, record, position);
+    size_t hit = find_hit(steps, record, acknowledgement, is_loss(violation));
+    size_t start = hit < none ? hit : record < none ? record : 0;
+    if (record == none) {
+        acknowledgement = first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, none);
+    }
+    size_t disruption = find_disruption(steps, record < none ? record : start, hit < none);
+    if (hit < none) {
+        include_start_of_fault(steps, hit);
+    }
+    include(steps, hit);
+    include(steps, hit < none ? none : record);
+    include(steps, disruption);
+    include(steps, first_of(steps, SIM_SEQUENCE_HANDLER, start, acknowledgement));
+    if (is_loss(violation)) {
+        include(steps, acknowledgement);
+    } else if (is(violation->invariant, "plugin-crash") ||
+               is(violation->invariant, "plugin-hang")) {
+        include_last_call(steps);
+    } else {
+        include(steps, first_of(steps, SIM_SEQUENCE_FAILED_CALL, start, none));
+        include_redelivery(steps, disruption == none ? 0 : disruption);
+    }
+}

@@ -1,0 +1,220 @@
+/* Lists the limits of a card, one row for each. */
+#include "sim/kit/summary/card_limits.h"
+
+#include "sim/base/junit_caller.h"
+#include "sim/kit/advice.h"
+#include "sim/os/files.h"
+
+#include <stdlib.h>
+
+/* If the screen is full, the limits that apply to every card are left out first. */
+enum { USUAL = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED), GRAVE = USUAL + 40, MINOR = USUAL - 40 };
+
+/* Frees `text`. */
+static void add_limit(struct wg_overview *overview, const char *label, char *text, int priority) {
+    wg_overview_add(overview, WG_ROW_NOT_CHECKED, label, "%s", text)->priority = priority;
+    free(text);
+}
+
+/* Frees `names` and `after`. */
+static void add_names(struct wg_overview *overview, const char *label, const char *before,
+                      struct text *names, char *after, int priority) {
+    if (names->len > 0) {
+        kit_add_list(overview, WG_ROW_NOT_CHECKED, label, before, text_terminate(names), after)
+            ->priority = priority;
+    }
+    text_free(names);
+    free(after);
+}
+
+static void append_name(struct text *names, const char *name) {
+    text_format(names, "%s%s", names->len > 0 ? ", " : "", name);
+}
+
+void kit_add_known_failures(struct wg_overview *overview, const struct kit_known_failures *known) {
+    for (size_t i = 0; i < known->count; i++) {
+        add_limit(overview, "known", kit_known_describe(&known->items[i]), USUAL);
+    }
+}
+
+void kit_add_unseen_sink(struct wg_overview *overview, bool has_state, bool is_scenario) {
+    add_limit(overview, "not checked", kit_describe_unseen_sink(has_state, is_scenario), GRAVE);
+}
+
+void kit_add_unvaried(struct wg_overview *overview, const json_t *names) {
+    struct text list = {0};
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        append_name(&list, json_string_value(json_array_get(names, i)));
+    }
+    add_names(overview, "not varied", "", &list,
+              kit_word_options("; use --vary or --vary-settings", false), MINOR);
+}
+
+/* --- cases that were not tested --------------------------------------------------------------- */
+
+static bool equal_but_for_numbers(const char *one, const char *other) {
+    for (;; one++, other++) {
+        one += strspn(one, "0123456789");
+        other += strspn(other, "0123456789");
+        if (*one != *other || *one == '\0') {
+            return *one == *other;
+        }
+    }
+}
+
+static bool has_same_remedy(const struct kit_mark *a, const struct kit_mark *b) {
+    if (!kit_mark_is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
+        return false;
+    }
+    return a->option != NULL ? strcmp(a->option, b->option) == 0
+                             : equal_but_for_numbers(a->happened, b->happened);
+}
+
+/* One row for the cases that share the remedy of `first`, unless an earlier case has it. */
+static void add_untested(struct wg_overview *overview, const struct kit_card *card,
+                         const struct kit_mark *first) {
+    struct text names = {0}, after = {0};
+    bool share_reason = true;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if (has_same_remedy(first, mark) && mark < first) {
+            return;
+        }
+        if (has_same_remedy(first, mark)) {
+            append_name(&names, mark->name);
+            share_reason &= equal_but_for_numbers(first->happened, mark->happened);
+        }
+    }
+    if (share_reason) {
+        text_format(&after, ": %s", first->happened);
+    }
+    if (first->option != NULL) {
+        text_format(&after, "; use %s", first->option);
+    }
+    char *named = kit_with_name(&card->naming, text_terminate(&after));
+    add_names(overview, "not tested", "", &names, named, USUAL + 1);
+    text_free(&after);
+}
+
+static void add_left_out(struct wg_overview *overview, const struct kit_card *card) {
+    struct text quick = {0}, skipped = {0};
+    if (card->left_out.len > 0) {
+        char *whole = sim_junit_command(SIM_JUNIT_WHOLE, "");
+        text_put(&quick, (text_view){card->left_out.ptr + 2, card->left_out.len - 2});
+        add_names(overview, "left out",
+                  wg_phrase("%s: ", wg_counted(kit_card_totals(card).left_out, "case").text).text,
+                  &quick,
+                  sim_caller_is_junit() ? cli_text("; run `%s`", whole)
+                                        : sim_must_copy("; run without --quick"),
+                  GRAVE);
+        free(whole);
+    }
+    for (text_view rest = card->skip != NULL ? text_of(card->skip) : TEXT_NONE; rest.len > 0;) {
+        text_view name = text_cut(&rest, ',');
+        text_format(&skipped, "%s%.*s", skipped.len > 0 ? ", " : "", TEXT_ARG(name));
+    }
+    add_names(overview, "left out", "", &skipped, sim_must_copy(", as you asked"), USUAL);
+}
+
+/* --- checks that were not made ---------------------------------------------------------------- */
+
+/* Whether the entry is the first of its check among the runs that passed. */
+static bool is_first_of_check(const struct kit_card *card,
+                              const struct wg_result_not_checked *entry) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        bool counts = mark->verdict == WG_PASSED && !mark->claims_no_storage;
+        for (uint32_t i = 0; counts && i < run->not_checked_count; i++) {
+            if (strcmp(run->not_checked[i].check, entry->check) == 0) {
+                return &run->not_checked[i] == entry;
+            }
+        }
+    }
+    return false;
+}
+
+static void add_unchecked(struct wg_overview *overview, const struct kit_card *card,
+                          const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        const struct wg_result_not_checked *entry = &run->not_checked[i];
+        if (is_first_of_check(card, entry)) {
+            char *worded = kit_word_options(entry->reason, card->is_scenario);
+            char *reason = kit_with_name(&card->naming, worded);
+            add_limit(overview, "not checked",
+                      cli_text("%s in %s: %s", entry->check, mark->name, reason), USUAL);
+            free(reason);
+            free(worded);
+        }
+    }
+}
+
+static void add_documents_only(struct wg_overview *overview, const struct kit_card *card) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
+            add_limit(overview, "not checked",
+                      kit_word_options("counters or other state besides the listed documents; use "
+                                       "--state COMMAND",
+                                       card->is_scenario),
+                      USUAL);
+            return;
+        }
+    }
+}
+
+static void add_fault_points(struct wg_overview *overview, const struct kit_card *card) {
+    if (card->is_enumerated && card->tried < card->points) {
+        char *hint = kit_word_options("; --exhaustive tries all", false);
+        add_limit(overview, "sampled",
+                  cli_text("%s of %s faults at single operations%s", wg_count(card->tried).text,
+                           wg_count(card->points).text, card->is_exhaustive ? "" : hint),
+                  MINOR);
+        free(hint);
+    }
+}
+
+/* --- code that never ran ---------------------------------------------------------------------- */
+
+static void add_coverage(struct wg_overview *overview, const struct kit_coverage *coverage) {
+    struct kit_line_totals lines = kit_lcov_totals(coverage->lines.files, coverage->lines.count);
+    struct text places = {0}, classes = {0};
+    if (coverage->problem != NULL) {
+        char *problem = kit_word_options(coverage->problem, false);
+        add_limit(overview, "not measured", cli_text("code coverage: %s", problem), USUAL);
+        free(problem);
+        return;
+    }
+    size_t handlers = kit_coverage_unreached_handlers(coverage);
+    struct wg_phrase amount = wg_phrase("%u of %u lines", lines.unreached, lines.all);
+    if (handlers > 0) {
+        wg_phrase_add(&amount, ", and the error handler%s at ", handlers > 1 ? "s" : "");
+        kit_coverage_list_unreached(coverage, &places);
+        add_names(overview, "never ran", amount.text, &places, sim_must_copy(""), GRAVE);
+    } else if (lines.unreached > 0) {
+        add_limit(overview, "never ran", cli_text("%s; the page marks them", amount.text), USUAL);
+    }
+    for (size_t i = 0; i < json_array_size(coverage->unmeasured); i++) {
+        append_name(&classes, json_string_value(json_array_get(coverage->unmeasured, i)));
+    }
+    add_names(overview, "not measured", "code coverage of ", &classes, sim_must_copy(""), USUAL);
+}
+
+void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *card) {
+    const struct kit_mark *end = card->marks + card->count;
+    if (!kit_card_sees_sink(card)) {
+        kit_add_unseen_sink(overview, card->has_state, card->is_scenario);
+    }
+    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
+        if (kit_mark_is_not_tested(mark)) {
+            add_untested(overview, card, mark);
+        }
+    }
+    add_documents_only(overview, card);
+    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
+        add_unchecked(overview, card, mark);
+    }
+    kit_add_known_failures(overview, card->known);
+    add_left_out(overview, card);
+    add_fault_points(overview, card);
+    kit_add_unvaried(overview, card->unvaried);
+    add_coverage(overview, card->coverage);
+}

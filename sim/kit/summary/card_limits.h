@@ -1,0 +1,16 @@
+/* What a card or a search has not checked, as rows of its summary. */
+#ifndef SIM_KIT_SUMMARY_CARD_LIMITS_H
+#define SIM_KIT_SUMMARY_CARD_LIMITS_H
+
+#include "reports/overview.h"
+#include "sim/kit/card.h"
+
+void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *card);
+
+/* These also serve the fuzzer. */
+void kit_add_known_failures(struct wg_overview *overview, const struct kit_known_failures *known);
+void kit_add_unseen_sink(struct wg_overview *overview, bool has_state, bool is_scenario);
+/* `names` is an array of settings. */
+void kit_add_unvaried(struct wg_overview *overview, const json_t *names);
+
+#endif

@@ -1,0 +1,187 @@
+/* Builds the summary of a report card: its verdict, each finding once, and its limits. */
+#include "sim/kit/summary/card_summary.h"
+
+#include "sim/base/junit_caller.h"
+#include "sim/kit/summary/card_limits.h"
+#include "sim/kit/summary/story.h"
+#include "sim/os/files.h"
+
+#include <stdlib.h>
+
+enum {
+    FINDINGS_PREFERRED = 4, /* to the limits of the card */
+    FURTHER_FINDING = WG_ROW_PRIORITY(WG_ROW_PAGE) - 50,
+    ALWAYS = WG_ROW_PRIORITY(WG_ROW_FINDING)
+};
+
+uint32_t kit_summary_lines(const struct wg_overview *summary) {
+    bool has_failed = summary->verdict == WG_OVERVIEW_FAILED ||
+                      summary->verdict == WG_OVERVIEW_ERROR;
+    return has_failed ? WG_LINES_STORY : WG_LINES_CARD_PASS;
+}
+
+char *kit_case_repeat(const struct kit_mark *mark) {
+    if (sim_caller_is_junit() && strncmp(mark->name, "scenario-", strlen("scenario-")) == 0) {
+        return sim_junit_command(SIM_JUNIT_TEST, ""); /* --only takes only built-in cases */
+    }
+    if (sim_caller_is_junit()) {
+        return sim_junit_command(SIM_JUNIT_OPTIONS, wg_phrase("--only %s", mark->name).text);
+    }
+    return mark->repeat != NULL ? sim_must_copy(mark->repeat) : NULL;
+}
+
+/* --- findings --------------------------------------------------------------------------------- */
+
+static void add_cases(struct wg_overview *summary, const struct kit_card *card,
+                      const struct kit_mark *mark, int priority) {
+    uint32_t count = 0;
+    char *names = kit_mark_group(card, mark, &count);
+    if (count > 1) {
+        struct wg_phrase amount = wg_phrase("%u cases: ", count);
+        kit_add_list(summary, WG_ROW_FIGURE, "fails", amount.text, names, "")->priority = priority;
+    }
+    free(names);
+}
+
+static void add_story(struct wg_overview *summary, const struct kit_card *card,
+                      const struct kit_mark *mark, bool is_first) {
+    char *repeat = kit_case_repeat(mark);
+    kit_story_add(summary, &card->naming, mark, repeat, is_first);
+    add_cases(summary, card, mark, is_first ? ALWAYS : WG_ROW_PRIORITY(WG_ROW_ADVICE));
+    free(repeat);
+}
+
+static void describe_finding(struct wg_overview *summary, const struct kit_card *card,
+                             const struct kit_mark *mark) {
+    char *headline = kit_story_headline(&card->naming, mark);
+    summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
+    wg_overview_set_subject(summary, "%s", mark->name);
+    wg_overview_set_answer(summary, "%s", headline);
+    add_story(summary, card, mark, true);
+    free(headline);
+}
+
+struct wg_overview kit_case_summary(const struct kit_card *card, const struct kit_mark *mark) {
+    struct wg_overview summary = {0};
+    describe_finding(&summary, card, mark);
+    return summary;
+}
+
+static void add_finding(struct wg_overview *summary, const struct kit_card *card,
+                        const struct kit_mark *mark, uint32_t number) {
+    char *headline = kit_story_headline(&card->naming, mark);
+    wg_overview_add(summary, WG_ROW_FINDING, wg_phrase("finding %u", number).text, "%s: %s",
+                    mark->name, headline)
+        ->priority = number <= FINDINGS_PREFERRED ? ALWAYS : FURTHER_FINDING;
+    add_story(summary, card, mark, number == 1);
+    free(headline);
+}
+
+static void describe_findings(struct wg_overview *summary, const struct kit_card *card,
+                              struct kit_card_totals totals) {
+    uint32_t number = 0;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if (kit_mark_is_finding(card, mark) && totals.findings == 1) {
+            describe_finding(summary, card, mark);
+            return;
+        }
+        if (kit_mark_is_finding(card, mark)) {
+            add_finding(summary, card, mark, ++number);
+        }
+    }
+    summary->verdict = totals.failed > totals.errors ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
+    wg_overview_set_answer(summary, "%u findings in %u of %u cases", totals.findings, totals.failed,
+                           card->count);
+}
+
+/* --- cards without findings ------------------------------------------------------------------- */
+
+static struct wg_phrase describe_pass(struct kit_card_totals totals) {
+    struct wg_phrase text = wg_phrase("%s passed", wg_counted(totals.passed, "case").text);
+    if (totals.not_tested > 0) {
+        wg_phrase_add(&text, ", but %u %s not tested", totals.not_tested,
+                      totals.not_tested == 1 ? "was" : "were");
+    }
+    if (totals.known > 0) {
+        wg_phrase_add(&text, "; %u %s", totals.known,
+                      totals.known == 1 ? "has a known failure" : "have known failures");
+    }
+    return text;
+}
+
+/* In the order in which they decide the exit code. */
+static void describe_outcome(struct wg_overview *summary, const struct kit_card *card,
+                             struct kit_card_totals totals) {
+    struct wg_phrase answer = describe_pass(totals);
+    summary->verdict = WG_OVERVIEW_NOT_TESTED;
+    if (card->is_interrupted) {
+        answer = wg_phrase("interrupted; %s", answer.text);
+    } else if (card->requires_complete && totals.not_tested > 0) {
+        summary->verdict = WG_OVERVIEW_FAILED;
+        wg_phrase_add(&answer, "; --require-complete fails the card");
+    } else if (card->missed_handlers != NULL) {
+        summary->verdict = WG_OVERVIEW_FAILED;
+        answer = wg_phrase("%s; --require-handlers fails the card", card->missed_handlers);
+    } else if (card->unchecked_sink != NULL) {
+        answer = wg_phrase("the sink was not checked");
+    } else if (totals.passed + totals.known == 0) {
+        answer = wg_phrase("no case was tested");
+    } else {
+        summary->verdict = WG_OVERVIEW_PASSED;
+    }
+    wg_overview_set_answer(summary, "%s", answer.text);
+}
+
+static void add_model(struct wg_overview *summary, const struct kit_card *card) {
+    json_t *lines = kit_card_model(card);
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        wg_overview_add(summary, WG_ROW_FIGURE, "stores", "%s",
+                        json_string_value(json_array_get(lines, i)));
+    }
+    json_decref(lines);
+}
+
+/* --- the whole card --------------------------------------------------------------------------- */
+
+/* Explains the last number of the closing line. */
+static void add_skipped(struct wg_overview *summary, struct kit_card_totals totals) {
+    const struct {
+        uint32_t count;
+        const char *words;
+    } parts[] = {{totals.not_tested, "not tested"},
+                 {totals.not_applicable, "not applicable"},
+                 {totals.known, "with a known failure"}};
+    struct wg_phrase text = {""};
+    for (size_t i = 0; i < KIT_COUNT(parts); i++) {
+        if (parts[i].count > 0) {
+            wg_phrase_add(&text, "%s%u %s", text.text[0] == '\0' ? "" : ", ", parts[i].count,
+                          parts[i].words);
+        }
+    }
+    if (totals.skipped > 0) {
+        wg_overview_add(summary, WG_ROW_FIGURE, "skipped", "%s", text.text)->priority = ALWAYS;
+    }
+}
+
+struct wg_overview kit_card_summary(const struct kit_card *card, const char *page) {
+    struct kit_card_totals totals = kit_card_totals(card);
+    struct wg_overview summary = {0};
+    kit_set_verbose_hint(&summary);
+    wg_overview_set_subject(&summary, "%s, Zeebe %s, %s", card->naming.name, card->zeebe_version,
+                            card->extent);
+    if (totals.findings > 0) {
+        describe_findings(&summary, card, totals);
+    } else {
+        describe_outcome(&summary, card, totals);
+        add_model(&summary, card);
+    }
+    if (card->unchecked_sink != NULL) {
+        wg_overview_add(&summary, WG_ROW_NOT_CHECKED, "cannot pass", "%s", card->unchecked_sink);
+    }
+    kit_add_card_limits(&summary, card);
+    add_skipped(&summary, totals);
+    if (page != NULL) {
+        wg_overview_add(&summary, WG_ROW_PAGE, "page", "%s", kit_coverage_short_path(page));
+    }
+    return summary;
+}

@@ -1,0 +1,99 @@
+/* Builds the summary of a search: its finding, or what it has not tried. */
+#include "sim/kit/summary/fuzz_summary.h"
+
+#include "sim/base/junit_caller.h"
+#include "sim/kit/advice.h"
+#include "sim/kit/generator/variants.h"
+#include "sim/kit/summary/card_limits.h"
+#include "sim/kit/summary/story.h"
+
+#include <stdlib.h>
+
+static void describe_finding(struct wg_overview *summary, const struct kit_naming *naming,
+                             const struct kit_search_outcome *outcome) {
+    const struct kit_mark *mark = outcome->finding;
+    char *headline = kit_story_headline(naming, mark);
+    /* Without a duration, the library's test replays the saved findings. */
+    char *repeat = sim_caller_is_junit() && outcome->saved != NULL
+                       ? sim_junit_command(SIM_JUNIT_TEST, "")
+                       : sim_must_copy(mark->repeat);
+    summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
+    wg_overview_set_answer(summary, "%s", headline);
+    kit_story_add(summary, naming, mark, repeat, true);
+    if (outcome->saved != NULL) {
+        wg_overview_add(summary, WG_ROW_PAGE, "saved", "%s",
+                        kit_coverage_short_path(outcome->saved));
+    }
+    free(repeat);
+    free(headline);
+}
+
+static void describe_search(struct wg_overview *summary, const struct cli_bench *bench,
+                            const struct kit_naming *naming,
+                            const struct kit_search_outcome *outcome) {
+    bool has_passed = outcome->has_checked && bench->stopped == 0;
+    summary->verdict = has_passed ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
+    wg_overview_set_subject(summary, "%s, Zeebe %s, fuzzing", naming->name,
+                            kit_target_version(&bench->target));
+    wg_overview_set_answer(summary, "%s %s",
+                           has_passed            ? "no failure in"
+                           : bench->stopped != 0 ? "stopped after"
+                                                 : "the exporter could not be checked in",
+                           wg_counted(outcome->runs, "random run").text);
+    wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not tried", "%s",
+                    bench->target.log_only
+                        ? "unusual records, and the report card's fault at every kind of operation"
+                        : "the report card's full lists of unusual records and faults; random "
+                          "runs can miss them");
+    if (bench->target.variants == NULL) {
+        json_t *unvaried = kit_unvaried_settings(&bench->target, 0);
+        kit_add_unvaried(summary, unvaried);
+        json_decref(unvaried);
+    }
+}
+
+static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
+                       const struct kit_naming *naming, const struct kit_search_outcome *outcome) {
+    bool is_scenario = kit_target_is_scenario(&bench->given);
+    if (outcome->is_sink_unseen) {
+        kit_add_unseen_sink(summary, bench->target.exporter->state != NULL, is_scenario);
+    }
+    if (outcome->unchecked_runs > 0) {
+        char *worded = kit_word_options(outcome->why_unchecked, is_scenario);
+        char *reason = kit_with_name(naming, worded);
+        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not checked", "parts of %s; in the first, %s",
+                        wg_counted(outcome->unchecked_runs, "run").text, reason);
+        free(reason);
+        free(worded);
+    }
+    if (outcome->screened_runs > 0) {
+        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "screened",
+                        "%s of the libFuzzer runs had no cluster and no faults",
+                        wg_count(outcome->screened_runs).text);
+    }
+    kit_add_known_failures(summary, &bench->known);
+    if (bench->target.exporter->assertion != NULL && outcome->finding == NULL) {
+        wg_overview_add(summary, outcome->asserted_runs > 0 ? WG_ROW_FIGURE : WG_ROW_NOT_CHECKED,
+                        "assertions", "ran after %s",
+                        wg_counted(outcome->asserted_runs, "run").text);
+    }
+}
+
+struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
+                                    const struct kit_search_outcome *outcome) {
+    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
+    struct wg_overview summary = {0};
+    kit_set_verbose_hint(&summary);
+    if (outcome->finding != NULL) {
+        describe_finding(&summary, &naming, outcome);
+    } else {
+        describe_search(&summary, bench, &naming, outcome);
+    }
+    add_limits(&summary, bench, &naming, outcome);
+    if (outcome->finding == NULL) {
+        wg_overview_add(&summary, WG_ROW_ADVICE, "next", "run the report card too: %s",
+                        sim_caller_is_junit() ? "a test that returns tests() in place of fuzz()"
+                                              : "`waggle plugin test` with the same exporter");
+    }
+    return summary;
+}

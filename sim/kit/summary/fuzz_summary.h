@@ -1,0 +1,21 @@
+/* The summary of `waggle plugin fuzz`. */
+#ifndef SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
+#define SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
+
+#include "reports/overview.h"
+#include "sim/kit/marks.h"
+#include "sim/kit/plugin.h"
+
+struct kit_search_outcome {
+    const struct kit_mark *finding; /* or NULL */
+    const char *saved;              /* the file of --save, or NULL */
+    bool has_checked;               /* any run */
+    bool is_sink_unseen;
+    uint64_t runs, screened_runs, asserted_runs, unchecked_runs;
+    const char *why_unchecked; /* of the first such run */
+};
+
+struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
+                                    const struct kit_search_outcome *outcome);
+
+#endif

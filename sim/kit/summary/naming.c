@@ -1,0 +1,108 @@
+/* Names the exporter in a summary, and abridges lists of names. */
+#include "sim/kit/summary/naming.h"
+
+#include "reports/phrase.h"
+#include "sim/base/junit_caller.h"
+#include "sim/base/text.h"
+#include "sim/base/verbose.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#define SEPARATOR ", "
+enum { ROW_WIDTH = WG_OVERVIEW_COLUMNS - sizeof "  not checked  " };
+
+static const char *after_last(const char *text, char mark) {
+    const char *found = strrchr(text, mark);
+    return found != NULL && found[1] != '\0' ? found + 1 : text;
+}
+
+struct kit_naming kit_naming_of(const struct kit_target_words *given,
+                                const struct kit_target *target) {
+    struct kit_naming naming = {.id = target->exporter->id};
+    json_t *program = json_loads(target->exporter->program_json, 0, NULL);
+    const char *class_name = json_string_value(json_object_get(program, "className"));
+    snprintf(naming.name, sizeof naming.name, "%s",
+             class_name != NULL              ? after_last(class_name, '.')
+             : kit_target_is_scenario(given) ? naming.id
+                                             : after_last(kit_target_name(given), '/'));
+    json_decref(program);
+    return naming;
+}
+
+/* An ID such as `mine` is also a word, so it is replaced only after one of these. */
+static const struct mention {
+    const char *before, *after, *kept;
+} mentions[] = {{"Exporter ", "", ""},
+                {"exporter ", "", ""},
+                {"exporter \"", "\"", ""},
+                {"sink of ", "", "sink of "},
+                {" on ", "", " on "}};
+
+static size_t length_of_mention(const struct mention *mention, const char *id, const char *text) {
+    struct wg_phrase words = wg_phrase("%s%s%s", mention->before, id, mention->after);
+    size_t len = strlen(words.text);
+    bool is_found = strncmp(text, words.text, len) == 0 && !isalnum((unsigned char)text[len]) &&
+                    text[len] != '-' && text[len] != '_';
+    return is_found ? len : 0;
+}
+
+char *kit_with_name(const struct kit_naming *naming, const char *text) {
+    size_t count = strcmp(naming->id, naming->name) == 0 ? 0 : sizeof mentions / sizeof *mentions;
+    struct text out = {0};
+    while (*text != '\0') {
+        size_t len = 0;
+        for (size_t i = 0; i < count && len == 0; i++) {
+            len = length_of_mention(&mentions[i], naming->id, text);
+            if (len > 0) {
+                text_format(&out, "%s%s", mentions[i].kept, naming->name);
+            }
+        }
+        text_put(&out, (text_view){text, len == 0});
+        text += len == 0 ? 1 : len;
+    }
+    return text_terminate(&out);
+}
+
+static size_t count_separators(const char *names) {
+    size_t count = 0;
+    for (names = strstr(names, SEPARATOR); names != NULL; names = strstr(names + 1, SEPARATOR)) {
+        count++;
+    }
+    return count;
+}
+
+/* The end of the names that are shown, which are at least two. */
+static const char *end_of_shown(const char *names, size_t used) {
+    const char *end = names + strlen(names);
+    if (sim_is_verbose() || used + strlen(names) <= ROW_WIDTH || count_separators(names) < 3) {
+        return end;
+    }
+    end = strstr(strstr(names, SEPARATOR) + 1, SEPARATOR);
+    for (const char *at = end; at != NULL; at = strstr(at + 1, SEPARATOR)) {
+        end = used + (size_t)(at - names) + strlen(" and 100 more") <= ROW_WIDTH ? at : end;
+    }
+    return end;
+}
+
+struct wg_overview_row *kit_add_list(struct wg_overview *overview, enum wg_row_kind kind,
+                                     const char *label, const char *before, const char *names,
+                                     const char *after) {
+    const char *end = end_of_shown(names, strlen(before) + strlen(after));
+    struct wg_phrase more = {""};
+    if (*end != '\0') {
+        more = wg_phrase(" and %zu more", count_separators(end));
+    }
+    return wg_overview_add(overview, kind, label, "%s%.*s%s%s", before, (int)(end - names), names,
+                           more.text, after);
+}
+
+void kit_set_verbose_hint(struct wg_overview *overview) {
+    static struct wg_phrase hint; /* a summary does not own it */
+    if (sim_caller_is_junit()) {
+        char *command = sim_junit_command(SIM_JUNIT_OPTIONS, "--verbose");
+        hint = wg_phrase("`%s`", command);
+        overview->verbose_hint = hint.text;
+        free(command);
+    }
+}

@@ -1,0 +1,204 @@
+/* Describes a finding in a few rows. findings/steps.c chooses the steps. */
+#include "sim/kit/summary/story.h"
+
+#include "reports/failure_sentence.h"
+#include "reports/logs.h"
+#include "reports/state_difference.h"
+#include "sim/base/verbose.h"
+#include "sim/exporter_host/sequence.h"
+#include "sim/kit/advice.h"
+#include "sim/kit/findings/needs.h"
+#include "sim/kit/generator/variants.h"
+#include "sim/os/files.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { QUOTE_WIDTH = 240, LOG_WIDTH = 160 };
+/* The first story precedes even the limits of the card, except for its supporting rows. */
+enum {
+    FIRST_ESSENTIAL = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 80,
+    FIRST_SUPPORTING = WG_ROW_PRIORITY(WG_ROW_PAGE),
+    LATER_ESSENTIAL = WG_ROW_PRIORITY(WG_ROW_STEP),
+    LATER_SUPPORTING = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD)
+};
+
+struct story {
+    struct wg_overview *overview;
+    const struct kit_naming *naming;
+    const struct kit_mark *mark;
+    const struct wg_result_violation *violation; /* NULL after an error */
+    int essential, supporting;                   /* priorities */
+    int sequence;                                /* that of the steps and the advice */
+};
+
+char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark *mark) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    if (violation == NULL) {
+        return sim_must_copy("the run ended in an error");
+    }
+    struct wg_phrase sentence = wg_failure_sentence(&mark->job.result, violation);
+    sentence.text[strlen(sentence.text) - 1] = '\0';
+    return kit_with_name(naming, sentence.text);
+}
+
+/* Without --verbose, a long text is truncated after a word. */
+static void add_quote(const struct story *story, const char *label, const char *text, size_t width,
+                      int priority) {
+    char *named = kit_with_name(story->naming, text);
+    size_t len = strlen(named);
+    if (len > width && !sim_is_verbose()) {
+        const char *space = memrchr(named + width / 2, ' ', width / 2);
+        len = space != NULL ? (size_t)(space - named) : width;
+    }
+    wg_overview_add(story->overview, WG_ROW_STEP, label, "%.*s%s", (int)len, named,
+                    named[len] != '\0' ? " ..." : "")
+        ->priority = priority;
+    free(named);
+}
+
+/* --- steps ------------------------------------------------------------------------------------ */
+
+static struct wg_phrase describe_hit(const char *fault, size_t fault_len, const char *operation) {
+    return wg_phrase("the fault %.*s hits: %s", (int)fault_len, fault, operation);
+}
+
+static struct wg_phrase describe_records(const char *name, const struct kit_step *step) {
+    const char *again = step->is_delivered_again ? " again" : "";
+    return step->times == 1
+               ? wg_phrase("%s receives record %" PRId64 " (%s)%s", name, step->position,
+                           step->text, again)
+               : wg_phrase("%s receives records %" PRId64 " to %" PRId64 "%s", name,
+                           step->position, step->last_position, again);
+}
+
+/* A handler's place begins with the folders of its package. */
+static const char *without_folders(const char *handler) {
+    const char *slash = memrchr(handler, '/', strcspn(handler, " "));
+    return slash != NULL ? slash + 1 : handler;
+}
+
+static struct wg_phrase describe_step(const char *name, const struct kit_step *step) {
+    size_t fault_len = strcspn(step->text, ":");
+    switch (step->kind) {
+    case SIM_SEQUENCE_RECORD:
+        return describe_records(name, step);
+    case SIM_SEQUENCE_ACKNOWLEDGEMENT:
+        return wg_phrase("%s acknowledges position %" PRId64, name, step->position);
+    case SIM_SEQUENCE_HIT:
+        return describe_hit(step->text, fault_len,
+                            step->text + fault_len + strspn(step->text + fault_len, ": "));
+    case SIM_SEQUENCE_HANDLER:
+        return wg_phrase("%s", without_folders(step->text));
+    case SIM_SEQUENCE_CALL:
+        return wg_phrase("the broker calls %s", step->text);
+    default:
+        return wg_phrase("%s", step->text);
+    }
+}
+
+static void add_step(const struct story *story, int64_t at_ns, struct wg_phrase text) {
+    char *named = kit_with_name(story->naming, text.text);
+    wg_overview_add_step(story->overview, at_ns, "%s", named)->priority = story->sequence;
+    free(named);
+}
+
+/* Returns whether a step shows a fault. A run without a sequence has only its last hits. */
+static bool add_steps(const struct story *story) {
+    const struct kit_steps *steps = &story->mark->cause.steps;
+    const struct wg_run_result *run = &story->mark->job.result;
+    bool has_fault = false;
+    for (size_t i = 0; i < steps->count; i++) {
+        const struct kit_step *step = &steps->items[i];
+        if (step->is_in_story) {
+            add_step(story, step->at_ns, describe_step(story->naming->name, step));
+            has_fault |= step->kind == SIM_SEQUENCE_HIT || step->kind == SIM_SEQUENCE_CLUSTER;
+        }
+    }
+    if (steps->count == 0 && run->hit_count > 0 &&
+        (story->violation == NULL || run->hits->at_ns <= story->violation->at_ns)) {
+        add_step(story, run->hits->at_ns,
+                 describe_hit(run->hits->fault, strlen(run->hits->fault), run->hits->operation));
+        has_fault = true;
+    }
+    return has_fault;
+}
+
+/* --- the damage ------------------------------------------------------------------------------- */
+
+static void add_rows(const struct story *story, const struct wg_state_difference *difference) {
+    struct wg_phrase text = wg_phrase("`%.*s`", TEXT_ARG(difference->example));
+    if (difference->count > 1) {
+        wg_phrase_add(&text, " and %s more", wg_count(difference->count - 1).text);
+    }
+    add_quote(story, difference->is_missing ? "missing" : "extra", text.text, QUOTE_WIDTH,
+              story->essential);
+}
+
+static void add_damage(const struct story *story) {
+    const struct wg_result_violation *violation = story->violation;
+    struct wg_state_difference difference;
+    if (violation == NULL) {
+        add_quote(story, "error", story->mark->happened, (size_t)2 * QUOTE_WIDTH, story->essential);
+    } else if (wg_state_difference_of(violation, &difference)) {
+        add_rows(story, &difference);
+    } else {
+        char *message = kit_word_options(violation->message, false);
+        add_quote(story, "happened", message, QUOTE_WIDTH, story->essential);
+        free(message);
+    }
+}
+
+/* The exception, or else the most relevant line of the exporter's log. */
+static void add_output(const struct story *story) {
+    const struct wg_run_result *run = &story->mark->job.result;
+    if (story->mark->printed != NULL) {
+        add_quote(story, "printed", story->mark->printed, LOG_WIDTH, story->supporting);
+        return;
+    }
+    for (uint32_t i = 0; i < run->log_count; i++) {
+        const struct wg_result_log *line = &run->logs[i];
+        bool is_problem = strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0;
+        if (is_problem && wg_log_is_shown(run, i, 1) &&
+            strstr(story->mark->happened, line->text) == NULL) {
+            add_quote(story, "logged", line->text, LOG_WIDTH, story->supporting);
+        }
+    }
+}
+
+/* A single fault needs no row if the steps have shown it. */
+static void add_inputs(const struct story *story, bool steps_show_fault) {
+    const struct kit_cause *cause = &story->mark->cause;
+    if (story->mark->variant != NULL) {
+        char *args = kit_variant_text(story->mark->variant);
+        add_quote(story, "with args", args, LOG_WIDTH, story->essential);
+        free(args);
+    }
+    if (cause->needs != NULL && (!steps_show_fault || strchr(cause->needs, ';') != NULL)) {
+        add_quote(story, cause->is_minimal ? "needs" : "inputs", cause->needs, QUOTE_WIDTH,
+                  story->supporting);
+    }
+}
+
+void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
+                   const struct kit_mark *mark, const char *repeat, bool is_first) {
+    struct story story = {.overview = overview,
+                          .naming = naming,
+                          .mark = mark,
+                          .violation = kit_mark_violation(mark),
+                          .essential = is_first ? FIRST_ESSENTIAL : LATER_ESSENTIAL,
+                          .supporting = is_first ? FIRST_SUPPORTING : LATER_SUPPORTING,
+                          .sequence = is_first ? FIRST_ESSENTIAL - 1 : LATER_SUPPORTING};
+    bool shows_fault = add_steps(&story);
+    add_damage(&story);
+    add_output(&story);
+    add_inputs(&story, shows_fault);
+    if (mark->remedy != NULL) {
+        wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", mark->remedy)->priority =
+            story.sequence;
+    }
+    if (repeat != NULL) {
+        wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
+            story.essential;
+    }
+}

@@ -1,0 +1,16 @@
+/* One finding as rows of a summary: the fault, the handler that ran, the acknowledgement, the
+ * damage, advice, and the command that reproduces it. */
+#ifndef SIM_KIT_SUMMARY_STORY_H
+#define SIM_KIT_SUMMARY_STORY_H
+
+#include "sim/kit/marks.h"
+#include "sim/kit/summary/naming.h"
+
+/* What the exporter did, as in "MyExporter lost 5 rows of jobs". The mark has failed or has ended
+ * in an error. To be freed. */
+char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark *mark);
+/* `repeat` may be NULL. The rows of a story that is not the first are left out sooner. */
+void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming,
+                   const struct kit_mark *mark, const char *repeat, bool is_first);
+
+#endif

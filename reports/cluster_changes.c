@@ -9,9 +9,8 @@ static const char *const keys[WG_COST_KINDS] = {
     "duration_ns",     "duplicates",         "without_leader_ns",
     "failed_requests", "broker_extra_bytes", "cluster_extra_bytes"};
 
-/* Combines the changes of the first step after `after`. Returns how many runs have it. */
-static uint32_t next_worst(const struct wg_run_result *runs, uint32_t count, uint32_t after,
-                           struct wg_change_cost *worst) {
+uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
+                             struct wg_change_cost *worst) {
     uint32_t found = 0;
     for (uint32_t r = 0; r < count; r++) {
         for (uint32_t i = 0; i < runs[r].cluster_change_count; i++) {
@@ -87,7 +86,7 @@ void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
         while (end < count && strcmp(runs[end].scenario, runs[first].scenario) == 0) {
             end++;
         }
-        while ((found = next_worst(runs + first, end - first, worst.step, &worst)) > 0) {
+        while ((found = wg_next_change_cost(runs + first, end - first, worst.step, &worst)) > 0) {
             put(line_of(runs[first].scenario, &worst, found).text, out);
             if (worst.sinks_equal && found == end - first) {
                 put(wg_phrase("after the failback in %s, both sinks hold the same documents",

@@ -43,6 +43,9 @@ static inline void wg_change_cost_raise(struct wg_change_cost *cost, enum wg_cos
 
 /* "from 3 to 6 brokers"; empty if no size changes, or the sizes are unknown. */
 struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost);
+/* The worst figures of the first step after `after`. Returns how many runs have that step. */
+uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
+                             struct wg_change_cost *worst);
 /* As wg_step_lines: a line for each step, with its worst figures in any of the runs. */
 void wg_change_cost_lines(const struct wg_run_result *runs, uint32_t count,
                           void (*put)(const char *line, FILE *out), FILE *out);

@@ -2,6 +2,7 @@
 #include "reports/failure_groups.h"
 
 #include "reports/failure.h"
+#include "reports/figures.h"
 #include "reports/finding.h"
 #include "sim/base/memory.h"
 
@@ -100,6 +101,26 @@ void wg_failure_groups_done(struct wg_failure_groups *groups) {
     }
     free(groups->all);
     *groups = (struct wg_failure_groups){0};
+}
+
+static uint64_t damage_of(const struct wg_run_result *run) {
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    if (cause == NULL) {
+        return 0;
+    }
+    const struct wg_result_bound *bound = &cause->bound;
+    if (bound->subject == NULL) {
+        return wg_run_figures(run, cause->exporter).of[WG_FIGURE_LOST].value;
+    }
+    return bound->value > bound->limit ? bound->value - bound->limit : bound->limit - bound->value;
+}
+
+const struct wg_run_result *wg_group_worst(const struct wg_failure_group *group) {
+    const struct wg_run_result *worst = group->example;
+    for (uint32_t i = 0; i < group->run_count; i++) {
+        worst = damage_of(group->runs[i]) > damage_of(worst) ? group->runs[i] : worst;
+    }
+    return worst;
 }
 
 struct wg_phrase wg_group_seeds(const struct wg_failure_group *group) {

@@ -33,6 +33,8 @@ struct wg_failure_groups {
 
 struct wg_failure_groups wg_failure_groups_of(const struct wg_run_result *runs, uint32_t count);
 void wg_failure_groups_done(struct wg_failure_groups *groups);
+/* The run that is furthest from its limit or has lost the most records; of equals, the example. */
+const struct wg_run_result *wg_group_worst(const struct wg_failure_group *group);
 /* "seed 7", or "3 seeds: 7, 8, 9"; a long list is abbreviated. */
 struct wg_phrase wg_group_seeds(const struct wg_failure_group *group);
 /* "reproducible: 2 of 2 retries failed in the same way", or "flaky: ..." */

@@ -53,7 +53,7 @@ static bool is(const char *text, const char *wanted) {
     return text != NULL && strcmp(text, wanted) == 0;
 }
 
-static struct wg_phrase amount(const struct wg_result_bound *bound, uint64_t value) {
+struct wg_phrase wg_bound_amount(const struct wg_result_bound *bound, uint64_t value) {
     if (is(bound->unit, "per_million")) {
         return wg_phrase("%.8g%%", (double)value / 1e4);
     }
@@ -80,8 +80,8 @@ struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation
     bool is_above = bound->value > bound->limit;
     return wg_phrase("%s was %s%s, but should be at %s %s", bound->subject,
                      !is_worst ? "" : is_above ? "up to " : "as low as ",
-                     amount(bound, bound->value).text, is_above ? "most" : "least",
-                     amount(bound, bound->limit).text);
+                     wg_bound_amount(bound, bound->value).text, is_above ? "most" : "least",
+                     wg_bound_amount(bound, bound->limit).text);
 }
 
 static struct wg_phrase blame_exporter(const struct wg_result_violation *violation) {

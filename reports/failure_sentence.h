@@ -12,5 +12,7 @@ struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
 /* What it means that the invariant did not hold. An expectation is named, with its limit and the
  * value; `is_worst` says that the value is the worst of several. */
 struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation, bool is_worst);
+/* The value or the limit of `bound`, with enough digits to tell the two apart. */
+struct wg_phrase wg_bound_amount(const struct wg_result_bound *bound, uint64_t value);
 
 #endif

@@ -91,12 +91,18 @@ struct wg_overview_row *wg_overview_add_limit(struct wg_overview *overview, bool
                   sim_must_copy(name), value, bound);
 }
 
+void wg_overview_remove(struct wg_overview *overview, uint32_t index) {
+    struct wg_overview_row *row = &overview->rows[index];
+    free(row->label);
+    free(row->text);
+    free(row->value);
+    free(row->bound);
+    memmove(row, row + 1, (--overview->row_count - index) * sizeof *row);
+}
+
 void wg_overview_done(struct wg_overview *overview) {
-    for (uint32_t i = 0; i < overview->row_count; i++) {
-        free(overview->rows[i].label);
-        free(overview->rows[i].text);
-        free(overview->rows[i].value);
-        free(overview->rows[i].bound);
+    while (overview->row_count > 0) {
+        wg_overview_remove(overview, overview->row_count - 1);
     }
     free(overview->rows);
     free(overview->subject);

@@ -70,6 +70,7 @@ struct wg_overview_row *wg_overview_add_step(struct wg_overview *overview, int64
 struct wg_overview_row *wg_overview_add_limit(struct wg_overview *overview, bool held,
                                               const char *name, const char *value,
                                               const char *bound);
+void wg_overview_remove(struct wg_overview *overview, uint32_t index);
 void wg_overview_done(struct wg_overview *overview);
 
 /* "PASSED", "FAILED", "ERROR", "NOT TESTED" */
@@ -105,7 +106,7 @@ void wg_overview_render(const struct wg_overview *overview, struct wg_overview_s
                         FILE *out);
 /* Renders in the style for `out`. The caller prints the closing line. */
 void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE *out);
-/* All rows, without colours or control characters, as for JUnit XML. To be freed. */
+/* All rows, unwrapped and without colours or control characters, as for JUnit XML. To be freed. */
 char *wg_overview_plain(const struct wg_overview *overview);
 /* All rows, under a heading of this level. */
 void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FILE *out);

@@ -295,5 +295,5 @@ void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE 
 }
 
 char *wg_overview_plain(const struct wg_overview *overview) {
-    return rendered(overview, (struct wg_overview_style){.columns = WG_OVERVIEW_COLUMNS});
+    return rendered(overview, (struct wg_overview_style){.columns = UINT32_MAX});
 }

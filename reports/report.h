@@ -2,6 +2,7 @@
 #ifndef WG_REPORTS_REPORT_H
 #define WG_REPORTS_REPORT_H
 
+#include "reports/phrase.h"
 #include "reports/reached.h"
 
 #include <stdio.h>
@@ -18,6 +19,8 @@ struct wg_report {
     int64_t wall_ns;      /* of all together */
     uint32_t jobs;
     const char *run_dir;  /* NULL = none */
+    const char *stopped_by; /* why runs were skipped; NULL = unknown */
+    bool is_replay;
     const struct wg_reached *reached; /* by all together; NULL = not told */
     bool shows_reached;               /* the terminal report counts it */
     bool list_unreached;              /* the terminal report names what no run reached */
@@ -33,6 +36,8 @@ struct wg_report_totals {
 };
 
 struct wg_report_totals wg_report_count(const struct wg_report *report);
+/* The report about the scenario whose first run is `first`. */
+struct wg_report wg_report_part(const struct wg_report *report, uint32_t first);
 
 /* The object of results.json. Without timing it is a pure function of scenarios and seeds. */
 void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out);
@@ -41,13 +46,15 @@ void wg_report_timing(const struct wg_report *report, FILE *out);
 /* One run per line. */
 void wg_report_ndjson(const struct wg_report *report, FILE *out);
 void wg_report_junit(const struct wg_report *report, FILE *out);
-/* Markdown with a table and the failures, for pull requests and wikis. */
+/* The summary as Markdown, for pull requests and wikis. */
 void wg_report_markdown(const struct wg_report *report, FILE *out);
-/* Annotations of GitHub's workflow commands, at most ten: one per scenario and invariant. */
+/* Annotations of GitHub's workflow commands, at most ten: one per failure. */
 void wg_report_github(const struct wg_report *report, FILE *out);
-/* The table, the failing seeds with the line to paste, and the last line with the sums. */
+/* "3 passed, 0 failed, 0 skipped" */
+struct wg_phrase wg_closing_line(const struct wg_report *report);
+/* The summary and the closing line; with --verbose, after a table and all details. */
 void wg_report_human(const struct wg_report *report, FILE *out);
-/* Everything about one run, for `replay`. */
-void wg_report_run(const struct wg_report *report, const struct wg_run_result *run, FILE *out);
+/* The summary of the only run; with --verbose, after everything that is known about it. */
+void wg_report_replay(const struct wg_report *report, FILE *out);
 
 #endif

@@ -1,14 +1,13 @@
 /* GitHub's workflow commands. A step shows ten annotations of a kind, so failures are put together
- * by scenario and invariant, and the last annotation says how many are left. */
-#include "reports/advice.h"
+ * by scenario and cause, and the last annotation says how many are left. */
 #include "reports/failure.h"
-#include "reports/failure_sentence.h"
+#include "reports/failure_groups.h"
+#include "reports/overview_runs.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
 #include "reports/steps.h"
 #include "reports/text.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -33,77 +32,24 @@ static void put_escaped(const char *text, bool property, FILE *out) {
     }
 }
 
-/* What fails the run first: a violation's invariant, or "error". */
-static const char *cause_of(const struct wg_run_result *run, const char **ret_message) {
-    *ret_message = run->error;
-    if (run->verdict == WG_ERROR) {
-        return "error";
-    }
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        if (wg_violation_counts(&run->violations[i])) {
-            *ret_message = run->violations[i].message;
-            return run->violations[i].invariant;
-        }
-    }
-    return "failed";
-}
-
-static bool is_bad(const struct wg_run_result *run) {
-    return run->verdict == WG_FAILED || run->verdict == WG_ERROR;
-}
-
-static bool same_cause(const struct wg_run_result *a, const struct wg_run_result *b) {
-    const char *message;
-    return is_bad(a) && is_bad(b) && strcmp(a->scenario, b->scenario) == 0 &&
-           strcmp(cause_of(a, &message), cause_of(b, &message)) == 0;
-}
-
-/* Runs of a scenario follow each other: the others of the same cause are between its first and last. */
-static bool is_first(const struct wg_report *report, uint32_t i) {
-    const struct wg_run_result *run = &report->runs[i];
-    for (uint32_t k = i; k > 0 && strcmp(report->runs[k - 1].scenario, run->scenario) == 0; k--) {
-        if (same_cause(&report->runs[k - 1], run)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static uint32_t count_same(const struct wg_report *report, uint32_t first) {
-    uint32_t count = 0;
-    const struct wg_run_result *run = &report->runs[first];
-    for (uint32_t k = first;
-         k < report->run_count && strcmp(report->runs[k].scenario, run->scenario) == 0; k++) {
-        count += same_cause(&report->runs[k], run) ? 1 : 0;
-    }
-    return count;
-}
-
-static void annotate(const struct wg_report *report, uint32_t i, const char *path, FILE *out) {
-    const struct wg_run_result *run = &report->runs[i];
-    const char *message = NULL;
-    const char *cause = cause_of(run, &message);
+/* The summary of the worst seed. */
+static void annotate(const struct wg_report *report, const struct wg_failure_group *group,
+                     FILE *out) {
+    const struct wg_run_result *run = wg_group_worst(group);
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    char *path = report->locate == NULL ? NULL : report->locate(run->scenario_path);
+    char *overview = wg_overview_text_of_runs(run, 1);
     fputs("::error file=", out);
     put_escaped(path != NULL ? path : run->scenario_path, true, out);
-    uint32_t line = wg_failure_cause(run) == NULL ? 0 : wg_failure_cause(run)->line;
-    fprintf(out, ",line=%u,title=", line == 0 ? 1 : line);
+    fprintf(out, ",line=%u,title=", cause == NULL || cause->line == 0 ? 1 : cause->line);
     put_escaped(run->scenario, true, out);
     fputs("%3A ", out);
-    put_escaped(cause, true, out);
+    put_escaped(cause != NULL ? cause->invariant : wg_verdict_name(run->verdict), true, out);
     fputs("::", out);
-    if (wg_failure_cause(run) != NULL) {
-        put_escaped(wg_failure_sentence(run, wg_failure_cause(run)).text, false, out);
-        fputs("%0A", out);
-    }
-    put_escaped(message == NULL ? "the run failed" : message, false, out);
-    if (wg_failure_cause(run) != NULL) {
-        fputs("%0ANext step: ", out);
-        put_escaped(wg_advice(wg_failure_cause(run)), false, out);
-    }
-    fprintf(out, "%%0A%u run(s) failed in this way, the first with seed %" PRIu64 "%%0A",
-            count_same(report, i), run->seed);
-    put_escaped(run->replay, false, out);
-    fputc('\n', out);
+    put_escaped(overview, false, out);
+    fprintf(out, "%s failed in this way\n", wg_counted(group->run_count, "run").text);
+    free(overview);
+    free(path);
 }
 
 static void note_unseen(const char *scenario, const char *exporter, FILE *out) {
@@ -121,7 +67,6 @@ static void note_step(const char *line, FILE *out) {
 }
 
 void wg_report_github(const struct wg_report *report, FILE *out) {
-    uint32_t kinds = 0;
     wg_unseen_sinks(report, note_unseen, out);
     wg_step_lines(report->runs, report->run_count, note_step, out);
     struct wg_phrase steps =
@@ -129,17 +74,12 @@ void wg_report_github(const struct wg_report *report, FILE *out) {
     if (steps.text[0] != '\0') {
         fprintf(out, "::warning title=waggle::%s\n", steps.text);
     }
-    for (uint32_t i = 0; i < report->run_count; i++) {
-        if (is_bad(&report->runs[i]) && is_first(report, i)) {
-            kinds++;
-            if (kinds < ANNOTATIONS_MAX) {
-                const char *given = report->runs[i].scenario_path;
-                char *path = report->locate == NULL ? NULL : report->locate(given);
-                annotate(report, i, path, out);
-                free(path);
-            }
-        }
+    struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
+    uint32_t kinds = groups.count;
+    for (uint32_t i = 0; i < kinds && i + 1 < ANNOTATIONS_MAX; i++) {
+        annotate(report, &groups.all[i], out);
     }
+    wg_failure_groups_done(&groups);
     if (kinds >= ANNOTATIONS_MAX) {
         fprintf(out, "::error title=waggle::%u more kinds of failure are not shown here\n",
                 kinds - ANNOTATIONS_MAX + 1);

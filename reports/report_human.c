@@ -1,4 +1,4 @@
-/* The report that people read: a table with one row per scenario, then what failed, then sums. */
+/* The report in a terminal: the details that were asked for, the summary, and the closing line. */
 #include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
@@ -6,6 +6,7 @@
 #include "reports/limit_lines.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
+#include "reports/overview_runs.h"
 #include "reports/report_coverage.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -13,6 +14,7 @@
 #include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/text.h"
+#include "sim/base/verbose.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -200,7 +202,7 @@ static void print_summaries(const struct wg_report *report, FILE *out) {
     }
 }
 
-void wg_report_human(const struct wg_report *report, FILE *out) {
+static void print_details(const struct wg_report *report, FILE *out) {
     struct wg_report_totals totals = wg_report_count(report);
     if (report->run_count > 0) {
         print_table(report, out);
@@ -225,13 +227,43 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
         print_failure(report, &groups.all[i], out);
     }
     wg_failure_groups_done(&groups);
-    struct wg_phrase steps =
-        wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);
-    if (steps.text[0] != '\0') {
-        fprintf(out, "%s\n", steps.text);
+}
+
+static void print_requested_lists(const struct wg_report *report, FILE *out) {
+    if (report->reached != NULL && report->shows_reached) {
+        wg_reached_print(report->reached, report->list_unreached, out);
     }
-    fprintf(out, "%u passed, %u failed, %u skipped\n", totals.passed, totals.failed + totals.errors,
-            totals.skipped);
+    wg_report_coverage(report, out);
+    if (report->lists_limits) {
+        wg_step_lines(report->runs, report->run_count, print_line, out);
+        wg_unseen_sinks(report, print_unseen, out);
+    }
+    if (report->lists_limits || report->shows_reached) {
+        wg_print_limits(report, out);
+    }
+}
+
+static void print_overview(const struct wg_report *report, FILE *out) {
+    struct wg_overview overview = wg_overview_of_runs(report);
+    bool has_failed =
+        overview.verdict == WG_OVERVIEW_FAILED || overview.verdict == WG_OVERVIEW_ERROR;
+    fputs(sim_is_verbose() ? "\n" : "", out);
+    wg_overview_print(&overview,
+                      !has_failed         ? WG_LINES_PASS
+                      : report->is_replay ? WG_LINES_STORY
+                                          : WG_LINES_FAILURE,
+                      out);
+    wg_overview_done(&overview);
+}
+
+void wg_report_human(const struct wg_report *report, FILE *out) {
+    if (sim_is_verbose()) {
+        print_details(report, out);
+    } else {
+        print_requested_lists(report, out);
+    }
+    print_overview(report, out);
+    fprintf(out, "%s\n", wg_closing_line(report).text);
 }
 
 static void print_situations(const struct wg_reached *reached, FILE *out) {
@@ -315,7 +347,8 @@ static void print_answers(const struct wg_run_result *run, FILE *out) {
     }
 }
 
-void wg_report_run(const struct wg_report *report, const struct wg_run_result *run, FILE *out) {
+static void print_run_details(const struct wg_report *report, const struct wg_run_result *run,
+                              FILE *out) {
     char time[32];
     wg_format_time(run->sim_ns, time, sizeof time);
     fprintf(out, "%s, seed %" PRIu64 ": %s\n", run->scenario, run->seed,
@@ -369,4 +402,13 @@ void wg_report_run(const struct wg_report *report, const struct wg_run_result *r
     if (run->verdict != WG_PASSED) {
         print_replay(report, run, out);
     }
+}
+
+void wg_report_replay(const struct wg_report *report, FILE *out) {
+    struct wg_report replay = *report;
+    replay.is_replay = true;
+    if (sim_is_verbose()) {
+        print_run_details(report, report->runs, out);
+    }
+    print_overview(&replay, out);
 }

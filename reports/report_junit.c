@@ -1,17 +1,16 @@
 /* JUnit XML by the schema of Jenkins: one suite per scenario, one case per seed, and in it at most
  * one failure (violations) or error (what the harness could not do). */
-#include "reports/advice.h"
 #include "reports/failure.h"
-#include "reports/failure_sentence.h"
-#include "reports/failure_groups.h"
 #include "reports/logs.h"
 #include "reports/not_checked.h"
+#include "reports/overview_runs.h"
 #include "reports/report.h"
 #include "reports/sinks.h"
 #include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -65,11 +64,11 @@ static void describe_violation(const struct wg_result_violation *violation, FILE
 /* All of it, as some readers do not show the attribute `message`. */
 static void describe(const struct wg_run_result *run, FILE *out) {
     uint32_t count = 0;
-    if (wg_failure_cause(run) != NULL) {
-        fprintf(out, "%s\n", wg_failure_sentence(run, wg_failure_cause(run)).text);
-    }
-    if (run->error != NULL) {
-        fprintf(out, "%s\n", run->error);
+    char *overview = wg_overview_text_of_runs(run, 1);
+    fputs(overview, out);
+    free(overview);
+    if (!sim_is_verbose()) {
+        return;
     }
     for (uint32_t i = 0; i < run->violation_count; i++) {
         if (wg_violation_counts(&run->violations[i]) && count++ < VIOLATIONS_SHOWN) {
@@ -79,23 +78,8 @@ static void describe(const struct wg_run_result *run, FILE *out) {
     if (count > VIOLATIONS_SHOWN) {
         fprintf(out, "and %u more\n", count - VIOLATIONS_SHOWN);
     }
-    if (wg_failure_cause(run) != NULL) {
-        fprintf(out, "next step: %s\n", wg_advice(wg_failure_cause(run)));
-    }
     wg_hits_print(run, 0, out);
     wg_logs_print(run, LOGS_SHOWN, 0, out);
-    if (run->retries > 0) {
-        fprintf(out, "%s\n", wg_retries_phrase(run->retries_alike, run->retries).text);
-    }
-    if (run->shrunk) {
-        fprintf(out,
-                "smaller scenario: runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE " in the run directory\n",
-                run->scenario, run->seed);
-    }
-    if (run->shrunk_without_faults) {
-        fputs(WG_NO_FAULT_NEEDED "\n", out);
-    }
-    fprintf(out, "replay: %s", run->replay == NULL ? "" : run->replay);
 }
 
 static void print_red(const struct wg_run_result *run, FILE *out) {
@@ -157,21 +141,26 @@ static void print_unseen(const char *scenario, const char *exporter, FILE *out) 
     print_line(wg_phrase("exporter %s: " WG_SINK_NOT_SEEN, exporter).text, out);
 }
 
-/* The figures of a scenario, and what its passes do not claim. */
-static void print_output(const struct wg_report *part, FILE *out) {
+static void print_details(const struct wg_report *part, FILE *out) {
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
-    if (summary.exporter_count > 0 || wg_any_step_issue(part->runs, part->run_count) ||
-        wg_not_checked_phrase(part->runs, part->run_count).text[0] != '\0') {
-        fputs("    <system-out>", out);
-        wg_unseen_sinks(part, print_unseen, out);
-        print_escaped(part->runs->sink_model != NULL ? part->runs->sink_model : "", out);
-        wg_summary_figure_lines(&summary, print_line, out);
-        wg_growth_lines(&summary.growth, print_line, out);
-        wg_step_lines(part->runs, part->run_count, print_line, out);
-        wg_not_checked_lines(part->runs, part->run_count, print_line, out);
-        fputs("</system-out>\n", out);
-    }
+    wg_unseen_sinks(part, print_unseen, out);
+    wg_summary_figure_lines(&summary, print_line, out);
+    wg_growth_lines(&summary.growth, print_line, out);
+    wg_step_lines(part->runs, part->run_count, print_line, out);
+    wg_not_checked_lines(part->runs, part->run_count, print_line, out);
     wg_summary_done(&summary);
+}
+
+static void print_output(const struct wg_report *part, FILE *out) {
+    char *overview = wg_overview_text_of_runs(part->runs, part->run_count);
+    fputs("    <system-out>", out);
+    print_escaped(overview, out);
+    free(overview);
+    print_escaped(part->runs->sink_model != NULL ? part->runs->sink_model : "", out);
+    if (sim_is_verbose()) {
+        print_details(part, out);
+    }
+    fputs("</system-out>\n", out);
 }
 
 /* Runs of one scenario follow each other; prints those from `first` and returns the next first. */

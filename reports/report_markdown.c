@@ -1,12 +1,8 @@
-/* Markdown: the table, then the failures. Text that came from runs is escaped, so that it can
- * neither make links nor HTML. Bounded: what pull requests show is cut off far below a megabyte. */
-#include "reports/advice.h"
-#include "reports/failure.h"
-#include "reports/failure_groups.h"
-#include "reports/failure_sentence.h"
-#include "reports/headline.h"
+/* Markdown: the summary and, with --verbose, the details. It is bounded, because pull requests
+ * truncate comments far below a megabyte. */
 #include "reports/markdown.h"
 #include "reports/not_checked.h"
+#include "reports/overview_runs.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
 #include "reports/sinks.h"
@@ -14,14 +10,14 @@
 #include "reports/summary.h"
 #include "reports/text.h"
 #include "reports/tolerated.h"
+#include "sim/base/verbose.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #define EXCUSES_SHOWN 10u
 #define ROWS_SHOWN 500u
-#define FAILURES_SHOWN 50u
-#define LOGS_SHOWN 5u
+#define SCENARIOS_SHOWN 100u
 
 static void put_table(const struct wg_report *report, FILE *out) {
     for (uint32_t column = 0; column < WG_TABLE_COLUMNS; column++) {
@@ -68,83 +64,6 @@ static void put_summaries(const struct wg_report *report, FILE *out) {
         }
         wg_summary_done(&summary);
     }
-}
-
-static void put_logs(const struct wg_run_result *run, FILE *out) {
-    uint32_t first = run->log_count > LOGS_SHOWN ? run->log_count - LOGS_SHOWN : 0;
-    for (uint32_t i = first; i < run->log_count; i++) {
-        const struct wg_result_log *log = &run->logs[i];
-        struct wg_phrase line = wg_phrase("log of %s at %s, broker %u: %s: %s", log->exporter,
-                                          wg_clock(log->at_ns).text, log->broker, log->level,
-                                          log->text);
-        put_item(line.text, out);
-    }
-}
-
-static void put_violation(const struct wg_failure_group *group, uint32_t i, FILE *out) {
-    const struct wg_result_violation *violation = group->shown[i].violation;
-    char at[32];
-    wg_format_time(violation->at_ns, at, sizeof at);
-    fputs("- **", out);
-    wg_markdown_text(violation->invariant, out);
-    fputs("** (blame: ", out);
-    wg_markdown_text(violation->blame, out);
-    fprintf(out, ") at %s", at);
-    if (group->shown[i].run != group->example) {
-        fprintf(out, ", seed %" PRIu64, group->shown[i].run->seed);
-    }
-    if (violation->partition != 0) {
-        fprintf(out, ", partition %u", violation->partition);
-    }
-    if (violation->exporter != NULL) {
-        fputs(", exporter ", out);
-        wg_markdown_text(violation->exporter, out);
-    }
-    fputs(": ", out);
-    wg_markdown_text(violation->message, out);
-    fputc('\n', out);
-}
-
-static void put_failure(const struct wg_failure_group *group, FILE *out) {
-    const struct wg_run_result *run = group->example;
-    fputs("\n### ", out);
-    wg_markdown_text(run->scenario, out);
-    fprintf(out, ", %s\n\n", wg_group_seeds(group).text);
-    if (group->shown_count > 0) {
-        wg_markdown_text(wg_failure_sentence(group->shown[0].run, group->shown[0].violation).text, out);
-        fputs("\n\n", out);
-    }
-    if (run->error != NULL) {
-        fputs("- **error**: ", out);
-        wg_markdown_text(run->error, out);
-        fputc('\n', out);
-    }
-    for (uint32_t i = 0; i < group->shown_count; i++) {
-        put_violation(group, i, out);
-    }
-    if (group->not_shown > 0) {
-        fprintf(out, "- and %s\n", wg_counted(group->not_shown, "more violation").text);
-    }
-    if (group->shown_count > 0) {
-        fprintf(out, "- **Next step**: %s\n", wg_advice(group->shown[0].violation));
-    }
-    if (run->shrunk_without_faults) {
-        put_item(WG_NO_FAULT_NEEDED, out);
-    }
-    put_logs(run, out);
-    fputc('\n', out);
-    wg_markdown_code(run->replay == NULL ? "" : run->replay, out);
-}
-
-static void put_failures(const struct wg_report *report, FILE *out) {
-    struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
-    for (uint32_t i = 0; i < groups.count && i < FAILURES_SHOWN; i++) {
-        put_failure(&groups.all[i], out);
-    }
-    if (groups.count > FAILURES_SHOWN) {
-        fprintf(out, "\n%u more failures are not shown.\n", groups.count - FAILURES_SHOWN);
-    }
-    wg_failure_groups_done(&groups);
 }
 
 static void put_tolerated(const struct wg_report *report, FILE *out) {
@@ -197,22 +116,10 @@ static void put_reached(const struct wg_reached *reached, FILE *out) {
     }
 }
 
-void wg_report_markdown(const struct wg_report *report, FILE *out) {
-    struct wg_report_totals totals = wg_report_count(report);
-    fprintf(out, "# Waggle: %u passed, %u failed, %u skipped", totals.passed,
-            totals.failed + totals.errors, totals.skipped);
-    struct wg_phrase caveats = wg_headline_caveats(report->runs, report->run_count);
-    if (totals.failed + totals.errors == 0 && caveats.text[0] != '\0') {
-        fputs("; ", out);
-        wg_markdown_text(caveats.text, out);
-    }
-    fputs("\n\n", out);
+static void put_details(const struct wg_report *report, FILE *out) {
     if (report->run_count > 0) {
+        fputs("\n## Totals\n\n", out);
         put_table(report, out);
-    }
-    if (totals.failed + totals.errors > 0) {
-        fputs("\n## Failures\n", out);
-        put_failures(report, out);
     }
     if (wg_any_step_issue(report->runs, report->run_count)) {
         fputs("\n## Steps that did not go as planned\n\n", out);
@@ -229,7 +136,45 @@ void wg_report_markdown(const struct wg_report *report, FILE *out) {
     }
     put_tolerated(report, out);
     wg_unseen_sinks(report, put_unseen, out);
-    if (report->reached != NULL) {
+}
+
+static void put_overview(struct wg_report report, uint32_t level, FILE *out) {
+    report.program = NULL; /* the file is read on other machines */
+    report.run_dir = NULL;
+    struct wg_overview overview = wg_overview_of_runs(&report);
+    wg_overview_markdown(&overview, level, out);
+    wg_overview_done(&overview);
+}
+
+static void put_scenarios(const struct wg_report *report, FILE *out) {
+    uint32_t i = 0;
+    fputs("\n<details><summary>Each scenario</summary>\n", out);
+    for (uint32_t shown = 0; i < report->run_count && shown < SCENARIOS_SHOWN;
+         i += wg_table_part(report, i)) {
+        struct wg_report part = wg_report_part(report, i);
+        struct wg_report_totals totals = wg_report_count(&part);
+        if (totals.passed + totals.failed + totals.errors > 0) {
+            fputc('\n', out);
+            put_overview(part, 3, out);
+            shown++;
+        }
+    }
+    if (i < report->run_count) {
+        fprintf(out, "\n%u more runs are not shown.\n", report->run_count - i);
+    }
+    fputs("\n</details>\n", out);
+}
+
+void wg_report_markdown(const struct wg_report *report, FILE *out) {
+    put_overview(*report, 1, out);
+    fprintf(out, "\n%s\n", wg_closing_line(report).text);
+    if (report->run_count > 0 && wg_table_part(report, 0) < report->run_count) {
+        put_scenarios(report, out);
+    }
+    if (sim_is_verbose()) {
+        put_details(report, out);
+    }
+    if (report->reached != NULL && report->shows_reached) {
         put_reached(report->reached, out);
     }
 }

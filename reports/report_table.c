@@ -36,6 +36,12 @@ struct wg_report_totals wg_report_count(const struct wg_report *report) {
     return totals;
 }
 
+struct wg_phrase wg_closing_line(const struct wg_report *report) {
+    struct wg_report_totals totals = wg_report_count(report);
+    return wg_phrase("%u passed, %u failed, %u skipped", totals.passed,
+                     totals.failed + totals.errors, totals.skipped);
+}
+
 static const char *verdict_of(struct wg_report_totals totals) {
     if (totals.errors > 0) {
         return "ERROR";
@@ -104,11 +110,16 @@ uint32_t wg_table_part(const struct wg_report *report, uint32_t first) {
     return n;
 }
 
-struct wg_table_row wg_table_row_at(const struct wg_report *report, uint32_t first) {
+struct wg_report wg_report_part(const struct wg_report *report, uint32_t first) {
     struct wg_report part = *report;
-    struct wg_table_row row;
     part.runs = report->runs + first;
     part.run_count = wg_table_part(report, first);
+    return part;
+}
+
+struct wg_table_row wg_table_row_at(const struct wg_report *report, uint32_t first) {
+    struct wg_report part = wg_report_part(report, first);
+    struct wg_table_row row;
     fill_row(&part, &row);
     return row;
 }

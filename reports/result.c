@@ -2,6 +2,7 @@
 #include "reports/result.h"
 
 #include "reports/availability.h"
+#include "reports/limits.h"
 #include "reports/steps.h"
 #include "reports/usage.h"
 
@@ -81,6 +82,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     }
     free(result->answers);
     wg_step_issues_free(result);
+    wg_limits_free(result);
     free(result->cluster_changes);
     for (uint32_t i = 0; i < result->log_count; i++) {
         free(result->logs[i].exporter);

@@ -162,6 +162,7 @@ struct wg_result_hit { /* a fault that hit an operation on an exporter's sink */
 
 struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
+struct wg_limit;        /* limits.h */
 struct wg_step_issue;   /* steps.h */
 struct wg_usage;        /* usage.h */
 
@@ -178,6 +179,8 @@ struct wg_run_result {
     uint64_t log_bytes_peak, log_bytes_final; /* of the largest replica */
     struct wg_result_violation *violations;
     uint32_t violation_count;
+    struct wg_limit *limits;
+    uint32_t limit_count;
     char *sink_model; /* a line for each table that exporters write, or NULL */
     struct wg_result_not_checked *not_checked;
     uint32_t not_checked_count;

@@ -4,6 +4,7 @@
 #include "reports/cluster_changes.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
+#include "reports/limits.h"
 #include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/usage.h"
@@ -362,6 +363,9 @@ static json_t *numbers(const uint64_t *values, uint32_t count) {
 
 static void set_checks(json_t *object, const struct wg_run_result *result) {
     set(object, "violations", violations(result));
+    if (result->limit_count > 0) {
+        set(object, "limits", wg_limits_to_json(result));
+    }
     if (result->sink_model != NULL) {
         set(object, "sink_model", wg_json_text(result->sink_model));
     }

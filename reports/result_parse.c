@@ -3,6 +3,7 @@
 #include "reports/cluster_changes.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
+#include "reports/limits.h"
 #include "reports/steps.h"
 #include "reports/stored_violation.h"
 #include "reports/text.h"
@@ -324,6 +325,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
         .replay = text_of(object, "replay"),
     };
     parse_violations(json_object_get(object, "violations"), ret_result);
+    wg_limits_from_json(json_object_get(object, "limits"), ret_result);
     ret_result->not_checked =
         parse_not_checked(json_object_get(object, "not_checked"), &ret_result->not_checked_count);
     ret_result->excused =

@@ -90,6 +90,18 @@ void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
     wg_change_cost_lines(runs, count, put, out);
 }
 
+void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
+                             void (*each)(void *ctx, enum wg_step_outcome, const char *line),
+                             void *ctx) {
+    struct groups groups = groups_of(runs, count);
+    for (uint32_t i = 0; i < groups.count; i++) {
+        if (!groups.all[i].issue->expected) {
+            each(ctx, groups.all[i].issue->outcome, line_of(&groups.all[i], count > 1).text);
+        }
+    }
+    free(groups.all);
+}
+
 bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count) {
     struct groups groups = groups_of(runs, count);
     free(groups.all);

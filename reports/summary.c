@@ -213,6 +213,10 @@ void wg_summary_figure_lines(const struct wg_summary *summary,
     if (summary->exporter_count == 0 && summary->uncounted_runs == 0) {
         return;
     }
+    if (summary->runs > 1) {
+        put(wg_phrase("counts of records are sums over %s runs", wg_count(summary->runs).text).text,
+            out);
+    }
     for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
         if (wg_figure_is_shown(&summary->figures, kind)) {
             put(wg_summary_figure_line(summary, kind).text, out);

@@ -193,7 +193,7 @@ struct wg_phrase wg_usage_rejected_line(const struct wg_usage_summary *summary) 
 
 static struct wg_phrase disk_line(const struct wg_usage_summary *summary) {
     const struct wg_usage *usage = summary->largest->usage;
-    struct wg_phrase line = wg_phrase("disk peak of %s:", wg_size(usage->disk_bytes).text);
+    struct wg_phrase line = wg_phrase("peak use of each %s disk:", wg_size(usage->disk_bytes).text);
     bool all = usage->broker_count <= BROKERS_NAMED;
     for (uint32_t i = 0; i < usage->broker_count; i++) {
         if (all || i == summary->largest_broker) {

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* In the order of help. A heading starts a group. */
 static const struct {
@@ -118,6 +119,15 @@ static int help(int argc, char **argv) {
     return CLI_OK;
 }
 
+/* If both streams go to one file or pipe, a message must not land within a line of the result. */
+static void keep_lines_whole(void) {
+    struct stat out, err;
+    if (fstat(fileno(stdout), &out) == 0 && fstat(fileno(stderr), &err) == 0 &&
+        out.st_dev == err.st_dev && out.st_ino == err.st_ino) {
+        setvbuf(stdout, NULL, _IOLBF, 0);
+    }
+}
+
 int cli_main(int argc, char **argv) {
     struct cli cli = {.program = argc > 0 ? argv[0] : "waggle"};
     if (argc < 2) {
@@ -142,6 +152,7 @@ int cli_main(int argc, char **argv) {
     }
     if (strncmp(name, "__", 2) != 0) { /* internal commands end with their parent anyway */
         sim_launcher_note();
+        keep_lines_whole();
     }
     int status = command->run(&cli, argc - 1, argv + 1);
     /* A full disk or a closed pipe must not look like success. */

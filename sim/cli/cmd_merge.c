@@ -25,6 +25,8 @@ static const struct cli_option options[] = {
      CLI_ON_OUTPUT},
     {"reporter", 0, CLI_REPORTER_FORMS, "Also write a report, as `waggle run` does; repeatable",
      CLI_ON_OUTPUT},
+    {"junit", 0, "F", "Short for --reporter junit=F", CLI_ON_OUTPUT},
+    CLI_VERBOSE_OPTION,
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL, "Fail if any run was skipped", CLI_ON_VERDICT},

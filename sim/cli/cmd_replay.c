@@ -40,6 +40,7 @@ static const struct cli_option options[] = {
     {"until", 0, "WHERE", "Stop at " SIM_UNTIL_FORMS, CLI_ON_SELECTION},
     {"trace", 0, NULL, "Print the trace to stdout before the result", CLI_ON_OUTPUT},
     {"format", 0, "human|json", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
+    CLI_VERBOSE_OPTION,
     {"run-timeout", 0, "D",
      "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
      CLI_ON_EXECUTION},
@@ -141,7 +142,7 @@ static void print(const struct arguments *arguments, const struct wg_report *rep
     if (arguments->json) {
         wg_report_json(report, true, stdout);
     } else {
-        wg_report_run(report, &report->runs[0], stdout);
+        wg_report_replay(report, stdout);
     }
 }
 
@@ -295,7 +296,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 const struct cli_command cli_command_replay = {
     "replay",
     "SCENARIO --seed S",
-    "Reproduce one run and show its details",
+    "Reproduce one run and show what happened",
     options,
     sizeof options / sizeof options[0],
     run};

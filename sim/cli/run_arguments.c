@@ -58,6 +58,7 @@ const struct cli_option cli_run_options[] = {
      CLI_ON_OUTPUT},
     {"reporter", 0, CLI_REPORTER_FORMS,
      "Also write a report to file F, or GitHub annotations; repeatable", CLI_ON_OUTPUT},
+    {"junit", 0, "F", "Short for --reporter junit=F", CLI_ON_OUTPUT},
     {"no-foreign-code", 0, NULL, "Reject scenarios that load user-supplied code", CLI_ON_EXECUTION},
     {"out", 0, "DIR", "Run directory (default: waggle-out/<time>-<process>)", CLI_ON_OUTPUT},
     {"timelines", 0, "failed|all", "Which runs save a timeline (default: failed)", CLI_ON_OUTPUT},
@@ -79,6 +80,7 @@ const struct cli_option cli_run_options[] = {
      "--situations`)", CLI_ON_WAGGLE},
     {"require-complete", 0, NULL,
      "Fail if any run was skipped, for example because the time budget ran out", CLI_ON_VERDICT},
+    CLI_VERBOSE_OPTION,
     {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT},
     {"assertions", 0, "stop|report",
      "Whether a failed engine assertion ends the run or is only counted (default: stop)",
@@ -196,6 +198,15 @@ static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_opt
     return complain(option, value);
 }
 
+static bool add_reporter(struct cli_run_arguments *arguments, struct cli_reporter reporter) {
+    if (arguments->reporter_count == CLI_REPORTERS_MAX) {
+        cli_usage_error("more than %d reporters", CLI_REPORTERS_MAX);
+        return false;
+    }
+    arguments->reporters[arguments->reporter_count++] = reporter;
+    return true;
+}
+
 static bool take_reporter(struct cli_run_arguments *arguments, const struct cli_option *option,
                           const char *value) {
     static const struct {
@@ -206,6 +217,10 @@ static bool take_reporter(struct cli_run_arguments *arguments, const struct cli_
                  [CLI_MARKDOWN] = {"md", true},
                  [CLI_HTML] = {"html", true},
                  [CLI_GITHUB] = {"github", false}};
+    if (strcmp(option->name, "junit") == 0) {
+        return value[0] == '\0' ? complain(option, value)
+                                : add_reporter(arguments, (struct cli_reporter){CLI_JUNIT, value});
+    }
     size_t length = strcspn(value, "=");
     const char *path = value[length] == '=' ? value + length + 1 : NULL;
     uint32_t kind = 0;
@@ -217,12 +232,7 @@ static bool take_reporter(struct cli_run_arguments *arguments, const struct cli_
         (!kinds[kind].to_file && path != NULL)) {
         return complain(option, value);
     }
-    if (arguments->reporter_count == CLI_REPORTERS_MAX) {
-        cli_usage_error("more than %d reporters", CLI_REPORTERS_MAX);
-        return false;
-    }
-    arguments->reporters[arguments->reporter_count++] = (struct cli_reporter){kind, path};
-    return true;
+    return add_reporter(arguments, (struct cli_reporter){kind, path});
 }
 
 static bool take_seed(struct cli_run_arguments *arguments, const struct cli_option *option,
@@ -356,7 +366,7 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
     if (is(option, "format")) {
         return take_word(option, value, &arguments->format);
     }
-    if (is(option, "reporter")) {
+    if (is(option, "reporter") || is(option, "junit")) {
         return take_reporter(arguments, option, value);
     }
     if (is(option, "timelines")) {

@@ -6,6 +6,7 @@
 #include "reports/figure_table.h"
 #include "reports/figures.h"
 #include "reports/leading_cause.h"
+#include "reports/limits.h"
 #include "reports/text.h"
 #include "sim/run/operator/operator.h"
 #include "sim/sinks/services/services.h"
@@ -55,6 +56,29 @@ static void set_leading_cause(struct wg_run_result *r, const char *cause) {
     bound->leading_cause = cause != NULL && bound->value > bound->limit ? copy_text(cause) : NULL;
 }
 
+/* Records what was measured for `e`, whether or not it is within the bounds. */
+static void add_limit(struct wg_run_result *r, const struct sim_expect_options *e,
+                      struct wg_phrase name, const char *exporter, enum wg_unit unit,
+                      struct wg_figure value) {
+    struct wg_phrase id = wg_phrase("%s", exporter == NULL ? "" : exporter);
+    bool counts_events = e->kind == SIM_EXPECT_REACHED || e->kind == SIM_EXPECT_ANSWER ||
+                         e->kind == SIM_EXPECT_COVERAGE;
+    wg_limit_add(r, (struct wg_limit){.name = name.text,
+                                      .exporter = exporter == NULL ? NULL : id.text,
+                                      .line = e->line,
+                                      .unit = unit,
+                                      .counts_events = counts_events,
+                                      .value = value,
+                                      .min = e->min,
+                                      .max = e->kind == SIM_EXPECT_COVERAGE ? WG_NO_MAXIMUM
+                                                                            : e->max});
+}
+
+static void add_count_limit(struct wg_run_result *r, const struct sim_expect_options *e,
+                            struct wg_phrase name, uint64_t count) {
+    add_limit(r, e, name, NULL, WG_UNIT_COUNT, (struct wg_figure){count, true});
+}
+
 static bool is_within(const struct sim_expect_options *e, uint64_t value) {
     return value >= e->min && value <= e->max;
 }
@@ -72,6 +96,10 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
     char record_text[40], delivery_text[40];
     wg_format_ratio(per_record, record_text, sizeof record_text);
     wg_format_ratio(per_delivery, delivery_text, sizeof delivery_text);
+    add_limit(r, e, wg_phrase("duplicates per %s", e->per_delivery != 0 ? "delivery" : "record"),
+              id, WG_UNIT_PER_MILLION,
+              e->per_delivery != 0 ? (struct wg_figure){per_delivery, true}
+                                   : (struct wg_figure){per_record, !ratios.per_record_unknown});
     if (e->per_delivery != 0) {
         if (!is_within(e, per_delivery)) {
             add_expectation(r, "duplicates-per-delivery", e->line, "duplicates.ratio",
@@ -101,6 +129,7 @@ static void expect_ratio(struct wg_run_result *r, const struct sim_expect_option
 static void expect_records(struct wg_run_result *r, const struct sim_expect_options *e,
                            const char *id) {
     struct wg_figure figure = wg_run_figures(r, id).of[e->record_figure];
+    add_limit(r, e, wg_phrase("%s", wg_figure_label(e->record_figure)), id, WG_UNIT_COUNT, figure);
     if (!figure.known || !is_within(e, figure.value)) {
         add_expectation(r, figure.known ? "record-count" : "record-count-unknown", e->line,
                         "records", "%s by exporter \"%s\": %s%s", wg_figure_label(e->record_figure),
@@ -129,6 +158,8 @@ static void expect_log_bytes(struct wg_run_result *r, const struct sim_expect_op
     for (uint32_t i = 0; i < r->retention_count; i++) {
         const struct wg_result_retention *t = &r->retention[i];
         uint64_t bytes = e->at_peak ? t->log_bytes_peak : t->log_bytes_final;
+        add_limit(r, e, wg_phrase("log size at the %s", e->at_peak ? "peak" : "end"), NULL,
+                  WG_UNIT_BYTES, (struct wg_figure){bytes, true});
         if (bytes < e->min || bytes > e->max) {
             add_expectation(r, "log-bytes", e->line, "logBytes",
                             "the log of broker %u, partition %u, has %llu bytes at its %s",
@@ -192,6 +223,7 @@ static void tolerate(const struct sim_cluster *c, struct wg_run_result *r,
 static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
                            const struct sim_expect_options *e) {
     uint64_t times = sim_triggers_reached(&c->triggers, e->event, e->exporter);
+    add_count_limit(r, e, wg_phrase("%s events", sim_trigger_row(e->event)->name), times);
     if (times < e->min || times > e->max) {
         add_expectation(r, "event-count", e->line, "reached", "%s happened %llu times",
                         sim_trigger_row(e->event)->name, (unsigned long long)times);
@@ -203,6 +235,7 @@ static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
 static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, uint32_t index) {
     const struct sim_expect_options *e = &c->scenario->expects[index];
     uint64_t times = sim_operator_matches(c, index);
+    add_count_limit(r, e, wg_phrase("matching responses to step %u", e->step), times);
     char seen[200] = "";
     for (uint32_t i = 0; i < r->answer_count; i++) {
         size_t used = strlen(seen);
@@ -233,6 +266,9 @@ static void expect_service(const struct sim_cluster *c, struct wg_run_result *r,
         size_t used = strlen(known);
         snprintf(known + used, sizeof known - used, " %s", figure->name);
     }
+    if (figure != NULL) {
+        add_count_limit(r, e, wg_phrase("%s of %s", e->figure, id), figure->value);
+    }
     if (figure == NULL) {
         add_expectation(r, "service-figure-unknown", e->line, "service",
                         "%s has no metric %s, only%s", id, e->figure, known);
@@ -246,6 +282,7 @@ static void expect_service(const struct sim_cluster *c, struct wg_run_result *r,
 static void expect_coverage(const struct sim_cluster *c, struct wg_run_result *r,
                             const struct sim_expect_options *e) {
     uint64_t count = sim_coverage_count(c->coverage, e->figure);
+    add_count_limit(r, e, wg_phrase("%.160s records", e->figure), count);
     if (count < e->min) {
         add_expectation(r, "coverage-count", e->line, "coverage",
                         "%.160s was exported %llu times (`--coverage` prints all counts)",
@@ -261,6 +298,7 @@ static void limit_figure(struct wg_run_result *r, const struct sim_expect_option
     if (exporter != NULL) {
         wg_phrase_add(&subject, " (%s)", exporter);
     }
+    add_limit(r, e, wg_limit_name(figure->name), exporter, figure->unit, amount);
     if (!amount.known) {
         const char *cause = r->availability == NULL ? NULL : figure->source->unknown_if;
         add_expectation(r, "figure-unknown", e->line, figure->name, "%s is unknown, because %s",

@@ -158,5 +158,6 @@ struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sw
                               .runs = runs,
                               .run_count = sweep->job_count,
                               .jobs = sweep->workers,
+                              .stopped_by = sweep->stopped_by,
                               .reached = &sweep->reached};
 }

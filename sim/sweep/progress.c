@@ -2,6 +2,7 @@
 #include "sim/sweep/progress.h"
 
 #include "reports/phrase.h"
+#include "sim/base/verbose.h"
 #include "sim/os/launcher.h"
 
 #include <poll.h>
@@ -19,6 +20,8 @@
 #define USUAL_COLUMNS 80
 #define TERMINAL_EVERY_NS 100000000
 #define PLAIN_EVERY_NS INT64_C(10000000000)
+#define LONGEST_SILENCE_NS INT64_C(300000000000) /* CI systems stop jobs that print nothing */
+#define ERASE_LINE "\r\033[K"
 #define LONG_AFTER_NS INT64_C(3000000000)
 #define REMIND_AFTER_NS INT64_C(15000000000)
 #define AWAIT_EVERY_MS 5
@@ -27,6 +30,8 @@
 /* Of the whole process, because one silence may span many short sweeps. */
 static struct {
     bool is_off;
+    bool has_status; /* the terminal shows a line that must be erased */
+    bool is_reminder; /* that line */
     int fd;
     int64_t began_ns, shown_ns; /* 0 = no work has begun yet */
 } output = {.fd = STDERR_FILENO};
@@ -34,6 +39,40 @@ static struct {
 static void note_work(int64_t now) {
     if (output.began_ns == 0) {
         output.began_ns = output.shown_ns = now;
+    }
+}
+
+/* The last column stays empty: a line that wraps cannot be overwritten. */
+static int terminal_room(void) {
+    struct winsize size;
+    bool is_known = ioctl(output.fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
+    return (is_known ? size.ws_col : USUAL_COLUMNS) - 1;
+}
+
+/* Lines that cannot be erased become rarer as the work continues, so that they do not bury the
+ * result. */
+static int64_t plain_interval(int64_t least_ns, int64_t elapsed_ns) {
+    return sim_is_verbose() || elapsed_ns < least_ns ? least_ns
+           : elapsed_ns < LONGEST_SILENCE_NS         ? elapsed_ns
+                                                     : LONGEST_SILENCE_NS;
+}
+
+void cli_progress_clear(void) {
+    if (output.has_status) {
+        dprintf(output.fd, ERASE_LINE);
+    }
+    output.has_status = output.is_reminder = false;
+}
+
+void cli_progress_status(const char *line) {
+    if (output.is_off) {
+        return;
+    }
+    if (sim_is_verbose()) {
+        dprintf(output.fd, "%s\n", line);
+    } else if (isatty(output.fd) == 1) {
+        dprintf(output.fd, ERASE_LINE "%.*s\r", terminal_room(), line);
+        output.has_status = true;
     }
 }
 
@@ -49,7 +88,7 @@ void cli_progress_say(const char *format, ...) {
     va_end(arguments);
     output.shown_ns = cli_monotonic_ns();
     if (!output.is_off) {
-        dprintf(output.fd, "%swaggle: %s\n", isatty(output.fd) == 1 ? "\r\033[K" : "", line);
+        dprintf(output.fd, "%swaggle: %s\n", isatty(output.fd) == 1 ? ERASE_LINE : "", line);
     }
 }
 
@@ -60,12 +99,24 @@ void cli_progress_remind(const char *activity, const char *subject,
     if (now - output.shown_ns < REMIND_AFTER_NS) {
         return;
     }
+    bool is_in_place = isatty(output.fd) == 1 && !sim_is_verbose();
+    if (!is_in_place && now - output.shown_ns <
+                            plain_interval(REMIND_AFTER_NS, output.shown_ns - output.began_ns)) {
+        return;
+    }
     struct wg_phrase place = {""};
     if (running != NULL && running->heals_at_ns > 0) {
         place = wg_phrase(", at %s of virtual time", wg_clock(running->virtual_ns).text);
     }
-    cli_progress_say("still %s %s%s (%lld s in total)", activity, subject, place.text,
-                     (long long)((now - output.began_ns) / SECOND_NS));
+    struct wg_phrase line = wg_phrase("still %s %s%s (%lld s in total)", activity, subject,
+                                      place.text, (long long)((now - output.began_ns) / SECOND_NS));
+    if (is_in_place) {
+        cli_progress_status(line.text);
+        output.is_reminder = true;
+        output.shown_ns = now;
+    } else {
+        cli_progress_say("%s", line.text);
+    }
 }
 
 int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *activity,
@@ -78,6 +129,7 @@ int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *ac
         cli_progress_remind(activity, subject, NULL);
         sim_launcher_check();
     }
+    cli_progress_clear();
     return ended == child ? status : -1;
 }
 
@@ -111,13 +163,6 @@ static struct wg_phrase outlook(const struct cli_progress *progress, int64_t now
                       wg_clock((int64_t)(left < 1e9 ? left : 1e9) * SECOND_NS).text);
     }
     return text;
-}
-
-/* The last column stays empty: a line that wraps cannot be overwritten. */
-static int terminal_room(void) {
-    struct winsize size;
-    bool is_known = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
-    return (is_known ? size.ws_col : USUAL_COLUMNS) - 1;
 }
 
 /* Returns the columns that it has taken of `room`. */
@@ -168,14 +213,23 @@ void cli_progress_update(struct cli_progress *progress, uint32_t done, uint32_t 
     progress->done = done;
     progress->failed = failed;
     int64_t now = cli_monotonic_ns();
-    int64_t every = progress->terminal ? TERMINAL_EVERY_NS : PLAIN_EVERY_NS;
+    int64_t every = progress->terminal
+                        ? TERMINAL_EVERY_NS
+                        : plain_interval(PLAIN_EVERY_NS, progress->shown_ns - progress->started_ns);
     if (!progress->quiet && now - progress->shown_ns >= every) {
         show(progress, now, outlook(progress, now));
     }
 }
 
 void cli_progress_end(struct cli_progress *progress) {
+    if (output.is_reminder) {
+        cli_progress_clear();
+    }
     if (progress->quiet) {
+        return;
+    }
+    if (!sim_is_verbose()) {
+        fputs(progress->shown_len > 0 ? ERASE_LINE : "", stderr);
         return;
     }
     progress->running.share = 0;

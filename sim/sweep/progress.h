@@ -1,4 +1,4 @@
-/* How far a sweep is, on stderr: a bar on a terminal, plain lines otherwise. */
+/* How far a sweep is, on stderr: a bar on a terminal, which is erased, or else plain lines. */
 #ifndef SIM_CLI_PROGRESS_H
 #define SIM_CLI_PROGRESS_H
 
@@ -40,6 +40,10 @@ int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *ac
 void cli_progress_switch_off(void);
 /* Where progress goes while standard error is redirected. */
 void cli_progress_redirect(int fd);
+/* Shows what is being done, on a terminal only, until cli_progress_clear erases it. With --verbose,
+ * it prints an ordinary line. */
+void cli_progress_status(const char *line);
+void cli_progress_clear(void);
 /* Prints one line of progress. */
 void cli_progress_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 

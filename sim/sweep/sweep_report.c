@@ -3,6 +3,7 @@
 
 #include "reports/replay_line.h"
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/report_page.h"
@@ -111,14 +112,17 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     if (totals.skipped == 0) {
         return CLI_OK;
     }
-    fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
-            totals.skipped, totals.skipped + completed,
-            sweep->stopped_by == NULL ? "" : " because of ",
-            sweep->stopped_by == NULL ? "" : sweep->stopped_by);
+    bool is_failure = completed == 0 || arguments->require_complete;
+    if (is_failure || arguments->format != CLI_HUMAN || sim_is_verbose()) { /* else summarised */
+        fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
+                totals.skipped, totals.skipped + completed,
+                sweep->stopped_by == NULL ? "" : " because of ",
+                sweep->stopped_by == NULL ? "" : sweep->stopped_by);
+    }
     if (completed == 0) {
         fputs("waggle: no run was completed, so nothing was tested\n", stderr);
     }
-    return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
+    return is_failure ? CLI_FAILED : CLI_OK;
 }
 
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,

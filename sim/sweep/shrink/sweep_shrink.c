@@ -3,6 +3,7 @@
 
 #include "reports/failure.h"
 #include "sim/base/exit_codes.h"
+#include "sim/base/verbose.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
@@ -66,17 +67,20 @@ static void shrink_job(struct cli_sweep *sweep, struct cli_job *job, int64_t bud
                                 .run_timeout_ns = sweep->run_timeout_ns,
                                 .assertions_report = sweep->worker.assertions_report};
     if (!sweep->quiet) {
-        fprintf(stderr,
-                "looking for a smaller scenario that fails like %s, seed %" PRIu64 " (%s)\n",
-                job->scenario->name, job->seed, wg_failure_cause(&job->result)->invariant);
+        cli_progress_status(wg_phrase("looking for a smaller scenario that fails like %s, seed "
+                                      "%" PRIu64 " (%s)",
+                                      job->scenario->name, job->seed,
+                                      wg_failure_cause(&job->result)->invariant)
+                                .text);
     }
     cli_make_folders(folder); /* if it cannot be, the file cannot either, which is told */
     int status = cli_shrink(&shrink);
+    cli_progress_clear();
     job->result.shrunk = shrink.written;
     job->result.shrunk_without_faults = shrink.without_faults;
     if (status == CLI_INTERRUPTED || status == CLI_TERMINATED) {
         sweep->interrupted = status == CLI_INTERRUPTED ? SIGINT : SIGTERM;
-    } else if (!shrink.written && !sweep->quiet) {
+    } else if (!shrink.written && !sweep->quiet && sim_is_verbose()) {
         fprintf(stderr, "no smaller scenario was written: %s\n", shrink.why);
     }
     sim_scenario_free(drawn);
@@ -99,7 +103,7 @@ void cli_sweep_shrink(struct cli_sweep *sweep, int64_t budget_ns) {
         int64_t share = (deadline - cli_monotonic_ns()) / (i + 1 < count ? 2 : 1);
         if (share / RUNS_NEEDED > jobs[i]->result.wall_ns) {
             shrink_job(sweep, jobs[i], share);
-        } else if (!sweep->quiet) {
+        } else if (!sweep->quiet && sim_is_verbose()) {
             fprintf(stderr, "no time to shrink %s, seed %" PRIu64 ": see `waggle help shrink`\n",
                     jobs[i]->scenario->name, jobs[i]->seed);
         }

@@ -1,0 +1,197 @@
+/* The rows of a summary about what a pass does not claim. */
+#include "reports/overview_parts.h"
+
+#include "reports/figures.h"
+#include "reports/not_checked.h"
+#include "reports/steps.h"
+#include "reports/summary.h"
+#include "reports/wording.h"
+
+#include <string.h>
+
+#define SCENARIOS_NAMED 2u
+
+/* Runs of a scenario mostly repeat each other's caveats. */
+static void add_once(struct wg_overview *overview, enum wg_row_kind kind, const char *label,
+                     struct wg_phrase text) {
+    for (uint32_t i = 0; i < overview->row_count; i++) {
+        if (strcmp(overview->rows[i].text, text.text) == 0) {
+            return;
+        }
+    }
+    wg_overview_add(overview, kind, label, "%s", text.text);
+}
+
+static struct wg_phrase about(const char *check, const char *exporter) {
+    return exporter == NULL ? wg_phrase("%s", check) : wg_phrase("%s for %s", check, exporter);
+}
+
+/* An accepted violation of an exporter that lost records; preferably one that reports a loss. */
+static const struct wg_result_violation *excuse_for_loss(const struct wg_run_result *run) {
+    const struct wg_result_violation *found = NULL;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *each = &run->violations[i];
+        if (wg_violation_counts(each) ||
+            wg_run_figures(run, each->exporter).of[WG_FIGURE_LOST].value == 0) {
+            continue;
+        }
+        if (strcmp(each->invariant, "sink-loss") == 0 ||
+            strcmp(each->invariant, "export-at-least-once") == 0) {
+            return each;
+        }
+        found = found == NULL ? each : found;
+    }
+    return found;
+}
+
+/* Returns the violation that the row quotes, or NULL. */
+static const struct wg_result_violation *add_loss(struct wg_overview *overview,
+                                                  const struct wg_report *part) {
+    struct wg_range lost = {0};
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        if (run->verdict == WG_PASSED) {
+            wg_range_add(&lost, run, wg_run_figures(run, NULL).of[WG_FIGURE_LOST]);
+        }
+    }
+    if (lost.most == 0) {
+        return NULL;
+    }
+    const struct wg_result_violation *excuse = excuse_for_loss(lost.worst);
+    struct wg_phrase text =
+        lost.runs == 1 ? wg_phrase("the run passes although it lost records,")
+                       : wg_phrase("%s of the runs that passed lost records, %s at worst; that "
+                                   "run passes",
+                                   wg_count(lost.nonzero_runs).text, wg_count(lost.most).text);
+    if (excuse == NULL) {
+        wg_phrase_add(&text, " because no invariant forbids this loss; to fail on it, limit the "
+                             "figure `lost`");
+    } else if (excuse->expected) {
+        wg_phrase_add(&text, " because its scenario expects a violation of %s", excuse->invariant);
+    } else {
+        wg_phrase_add(&text, " because its scenario tolerates the loss: %s", excuse->tolerated);
+    }
+    wg_overview_add(overview, WG_ROW_NOT_CHECKED, "lost", "%s", text.text);
+    return excuse;
+}
+
+void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part) {
+    const struct wg_result_violation *quoted = add_loss(overview, part);
+    for (uint32_t r = 0; r < part->run_count && !wg_scenarios_vary(part); r++) {
+        for (uint32_t i = 0; i < part->runs[r].violation_count; i++) {
+            const struct wg_result_violation *each = &part->runs[r].violations[i];
+            bool is_quoted = quoted != NULL && quoted->tolerated != NULL &&
+                             each->tolerated != NULL &&
+                             strcmp(quoted->tolerated, each->tolerated) == 0;
+            if (each->expected) {
+                add_once(overview, WG_ROW_LIMIT_HELD, "expected",
+                         wg_phrase("%s (%s)", wg_rule_phrase(each->invariant).text,
+                                   each->invariant));
+            } else if (each->tolerated != NULL && !is_quoted) {
+                add_once(overview, WG_ROW_NOT_CHECKED, "tolerated",
+                         wg_phrase("%s: %s", each->invariant, each->tolerated));
+            }
+        }
+    }
+}
+
+static void add_unseen_sinks(struct wg_overview *overview, const struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        if (run->exports[i].sink == WG_SINK_UNSEEN) {
+            add_once(overview, WG_ROW_NOT_CHECKED, "not checked",
+                     wg_phrase("what %s stored: its sink was not seen; set `sink.database` or "
+                               "`sink.contents`",
+                               run->exports[i].exporter));
+        }
+    }
+}
+
+/* Returns whether it has left out an entry that does not concern the user's exporters. */
+static bool add_entries(struct wg_overview *overview, const struct wg_report *part,
+                        const struct wg_run_result *run) {
+    bool are_own = !wg_scenarios_vary(part) || !wg_has_drawn_exporters(run), left_out = false;
+    for (const struct wg_result_not_checked *each = run->not_checked;
+         each < run->not_checked + run->not_checked_count; each++) {
+        if (!wg_scenarios_vary(part) || (are_own && each->exporter != NULL)) {
+            add_once(overview, WG_ROW_NOT_CHECKED, "not checked",
+                     wg_phrase("%s: %s", about(each->check, each->exporter).text, each->reason));
+        } else {
+            left_out = true;
+        }
+    }
+    for (uint32_t i = 0; are_own && i < run->excused_count; i++) {
+        const struct wg_result_not_checked *each = &run->excused[i];
+        if (each->exporter != NULL) {
+            add_once(overview, WG_ROW_NOT_CHECKED, "excused",
+                     wg_phrase("%s: %s", about(each->check, each->exporter).text, each->reason));
+        }
+    }
+    if (are_own) {
+        add_unseen_sinks(overview, run);
+    }
+    return left_out;
+}
+
+void wg_add_not_checked(struct wg_overview *overview, const struct wg_report *part) {
+    uint32_t incomplete = 0;
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        incomplete += add_entries(overview, part, run);
+        if (run->stopped != NULL) {
+            wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
+                            "the rest of the run, and `expect`: stopped %s", run->stopped);
+        }
+    }
+    if (incomplete > 0) {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
+                        "some checks could not be made in %s; --list-limits lists them",
+                        wg_counted(incomplete, "run").text);
+    }
+}
+
+/* --- many scenarios --------------------------------------------------------------------------- */
+
+static bool accepts_violation(const struct wg_run_result *run) {
+    return run->verdict == WG_PASSED &&
+           (run->violation_count > 0 || wg_run_figures(run, NULL).of[WG_FIGURE_LOST].value > 0);
+}
+
+static bool lacks_check(const struct wg_run_result *run) {
+    bool found = wg_not_checked_phrase(run, 1).text[0] != '\0';
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        found = found || run->exports[i].sink == WG_SINK_UNSEEN;
+    }
+    return found || wg_steps_phrase(run, 1, WG_STEP_NOT_SIMULATED).text[0] != '\0';
+}
+
+/* "a and 11 other scenarios"; empty if no run has the property. */
+static struct wg_phrase scenarios_where(const struct wg_report *report,
+                                        bool (*holds)(const struct wg_run_result *run)) {
+    const char *names[SCENARIOS_NAMED], *last = NULL;
+    uint32_t count = 0;
+    for (const struct wg_run_result *run = report->runs; run < report->runs + report->run_count;
+         run++) {
+        if ((last == NULL || strcmp(last, run->scenario) != 0) && holds(run)) {
+            last = run->scenario;
+            if (count++ < SCENARIOS_NAMED) {
+                names[count - 1] = last;
+            }
+        }
+    }
+    return count == 0   ? (struct wg_phrase){""}
+           : count == 1 ? wg_phrase("%s", names[0])
+           : count == 2 ? wg_phrase("%s and %s", names[0], names[1])
+                        : wg_phrase("%s and %s other scenarios", names[0],
+                                    wg_count(count - 1).text);
+}
+
+void wg_add_caveat_counts(struct wg_overview *overview, const struct wg_report *report) {
+    struct wg_phrase accepting = scenarios_where(report, accepts_violation);
+    struct wg_phrase incomplete = scenarios_where(report, lacks_check);
+    if (accepting.text[0] != '\0') {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "accepted",
+                        "violations or losses that are allowed in %s", accepting.text);
+    }
+    if (incomplete.text[0] != '\0') {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
+                        "parts of %s; --list-limits lists them", incomplete.text);
+    }
+}

@@ -1,0 +1,211 @@
+/* The rows of a summary about the user's limits, each with its worst value. */
+#include "reports/overview_parts.h"
+
+#include "reports/failure_sentence.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* One limit over all runs. */
+struct outcome {
+    const struct wg_limit *worst;
+    const struct wg_run_result *run; /* that has the worst value */
+    struct wg_range range;
+    bool is_shown;
+};
+
+struct outcomes {
+    struct outcome *all;
+    uint32_t count;
+};
+
+static const struct wg_limit *find_limit(const struct wg_run_result *run,
+                                         const struct wg_limit *wanted) {
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        if (wg_limit_is_same(&run->limits[i], wanted)) {
+            return &run->limits[i];
+        }
+    }
+    return NULL;
+}
+
+static void add_value(struct outcomes *outcomes, const struct wg_run_result *run,
+                      const struct wg_limit *limit) {
+    uint32_t at = 0;
+    while (at < outcomes->count && !wg_limit_is_same(outcomes->all[at].worst, limit)) {
+        at++;
+    }
+    if (at == outcomes->count) {
+        outcomes->all = sim_must_realloc(outcomes->all, ++outcomes->count * sizeof *outcomes->all);
+        outcomes->all[at] = (struct outcome){.worst = limit, .run = run};
+    }
+    struct outcome *outcome = &outcomes->all[at];
+    wg_range_add(&outcome->range, run, limit->value);
+    if (wg_limit_is_worse(limit, outcome->worst)) {
+        outcome->worst = limit;
+        outcome->run = run;
+    }
+}
+
+static struct outcomes outcomes_of(const struct wg_report *part) {
+    struct outcomes outcomes = {0};
+    for (uint32_t r = 0; r < part->run_count && !wg_scenarios_vary(part); r++) {
+        for (uint32_t i = 0; i < part->runs[r].limit_count; i++) {
+            add_value(&outcomes, &part->runs[r], &part->runs[r].limits[i]);
+        }
+    }
+    return outcomes;
+}
+
+static bool breaks(const struct wg_result_violation *violation, const struct wg_limit *limit) {
+    return violation->line == limit->line && !wg_limit_held(limit) &&
+           wg_violation_counts(violation) && strcmp(violation->invariant, "expectation") == 0 &&
+           (violation->bound.subject != NULL) == limit->value.known;
+}
+
+bool wg_is_broken_limit(const struct wg_run_result *run,
+                        const struct wg_result_violation *violation) {
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        if (breaks(violation, &run->limits[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* NULL if the limit held, or if the scenario tolerates that it did not. */
+static const struct wg_result_violation *violation_of(const struct outcome *outcome) {
+    for (uint32_t i = 0; i < outcome->run->violation_count; i++) {
+        if (breaks(&outcome->run->violations[i], outcome->worst)) {
+            return &outcome->run->violations[i];
+        }
+    }
+    return NULL;
+}
+
+/* A value that broke its limit is not rounded so far that it looks like the limit. */
+static struct wg_phrase amount(const struct wg_limit *limit, uint64_t value) {
+    struct wg_phrase unit = wg_phrase("%s", wg_unit_key(limit->unit));
+    struct wg_result_bound bound = {.unit = unit.text,
+                                    .value = limit->value.value,
+                                    .limit = limit->value.value < limit->min ? limit->min
+                                                                             : limit->max};
+    bool looks_alike =
+        strcmp(wg_amount_phrase(limit->unit, limit->value).text,
+               wg_amount_phrase(limit->unit, (struct wg_figure){bound.limit, true}).text) == 0;
+    return looks_alike && !wg_limit_held(limit)
+               ? wg_bound_amount(&bound, value)
+               : wg_short_amount(limit->unit, (struct wg_figure){value, true});
+}
+
+static struct wg_phrase value_phrase(const struct outcome *outcome) {
+    const struct wg_limit *limit = outcome->worst;
+    if (!limit->value.known) {
+        return wg_phrase("unknown");
+    }
+    if (wg_limit_held(limit) && limit->unit == WG_UNIT_COUNT) {
+        return wg_phrase("%s%s", wg_range_phrase(outcome->range).text, wg_per_run(outcome->range));
+    }
+    struct wg_phrase text = amount(limit, limit->value.value);
+    wg_phrase_add(&text, "%s", outcome->range.runs > 1 ? " at worst" : "");
+    struct wg_phrase causes = wg_duplicate_causes(outcome->run, 1, limit->exporter);
+    if (strcmp(limit->name, wg_limit_name("deliveredAgain").text) == 0 && causes.text[0] != '\0') {
+        wg_phrase_add(&text, ", due to %s", causes.text);
+    }
+    return text;
+}
+
+static struct wg_phrase bound_phrase(const struct outcome *outcome) {
+    const struct wg_limit *limit = outcome->worst;
+    const char *path = outcome->run->scenario_path, *slash = path ? strrchr(path, '/') : NULL;
+    struct wg_phrase min = amount(limit, limit->min);
+    struct wg_phrase text =
+        limit->max == WG_NO_MAXIMUM ? wg_phrase("at least %s", min.text)
+        : limit->min == 0           ? wg_phrase("limit %s", amount(limit, limit->max).text)
+        : limit->min == limit->max  ? wg_phrase("exactly %s", min.text)
+                                    : wg_phrase("from %s to %s", min.text,
+                                                amount(limit, limit->max).text);
+    wg_phrase_add(&text, " (%s:%u)", slash != NULL ? slash + 1 : path != NULL ? path : "line",
+                  limit->line);
+    return text;
+}
+
+static void add_row(struct wg_overview *overview, const struct outcome *outcome) {
+    const struct wg_limit *limit = outcome->worst;
+    const struct wg_result_violation *violation = violation_of(outcome);
+    struct wg_phrase name = wg_phrase("%s", limit->name);
+    if (limit->exporter != NULL && wg_has_several_exporters(outcome->run)) {
+        wg_phrase_add(&name, " (%s)", limit->exporter);
+    }
+    wg_overview_add_limit(overview, violation == NULL, name.text, value_phrase(outcome).text,
+                          bound_phrase(outcome).text);
+    if (violation != NULL && violation->message != NULL &&
+        (!limit->value.known || limit->counts_events)) {
+        const char *colon = strstr(violation->message, ": "); /* after the line number */
+        wg_overview_add(overview, WG_ROW_STEP, "", "%s",
+                        colon != NULL ? colon + 2 : violation->message);
+    }
+}
+
+/* Moves the outcome to `run` if that shows the same value, so that one command serves both. */
+static bool move_to(struct outcome *outcome, const struct wg_run_result *run) {
+    struct outcome moved = *outcome;
+    moved.run = run;
+    moved.worst = find_limit(run, outcome->worst);
+    if (moved.worst == NULL || violation_of(&moved) == NULL ||
+        strcmp(value_phrase(&moved).text, value_phrase(outcome).text) != 0) {
+        return false;
+    }
+    *outcome = moved;
+    return true;
+}
+
+void wg_add_broken_limits(struct wg_overview *overview, const struct wg_report *part) {
+    struct outcomes outcomes = outcomes_of(part);
+    for (uint32_t i = 0; i < outcomes.count; i++) {
+        const struct wg_run_result *run = outcomes.all[i].run;
+        if (outcomes.all[i].is_shown || violation_of(&outcomes.all[i]) == NULL) {
+            continue;
+        }
+        for (struct outcome *each = &outcomes.all[i]; each < outcomes.all + outcomes.count;
+             each++) {
+            if (!each->is_shown && violation_of(each) != NULL && move_to(each, run)) {
+                add_row(overview, each);
+                each->is_shown = true;
+            }
+        }
+        wg_add_repeat(overview, part, run);
+    }
+    free(outcomes.all);
+}
+
+void wg_add_held_limits(struct wg_overview *overview, const struct wg_report *part) {
+    struct outcomes outcomes = outcomes_of(part);
+    uint32_t events = 0;
+    for (uint32_t i = 0; i < outcomes.count; i++) {
+        const struct wg_limit *limit = outcomes.all[i].worst;
+        if (wg_limit_held(limit) && limit->counts_events) {
+            events++;
+        } else if (wg_limit_held(limit)) {
+            add_row(overview, &outcomes.all[i]);
+        }
+    }
+    if (events > 0) {
+        wg_overview_add(overview, WG_ROW_LIMIT_HELD, "ok", "%s about events and responses",
+                        wg_counted(events, "expectation").text)
+            ->priority = WG_ROW_PRIORITY(WG_ROW_FIGURE);
+    }
+    free(outcomes.all);
+}
+
+bool wg_has_limit_on(const struct wg_report *part, const char *figure) {
+    const struct wg_run_result *run = &part->runs[0];
+    struct wg_phrase name = wg_limit_name(figure);
+    for (uint32_t i = 0; i < run->limit_count; i++) {
+        if (strcmp(run->limits[i].name, name.text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -58,7 +58,7 @@ static bool take_option(struct arguments *arguments, const char *name, const cha
     uint64_t least = partition ? 1 : flushed ? 0 : 4096;
     uint64_t most = partition ? 8192 : flushed ? INT64_MAX : INT32_MAX;
     arguments->has_flushed = arguments->has_flushed || flushed;
-    if (!cli_parse_u64(value, most, number) || *number < least) {
+    if (!cli_parse_count(value, most, number) || *number < least) {
         cli_usage_error("--%s must be a whole number from %" PRIu64 " to %" PRIu64, name, least,
                         most);
         return false;

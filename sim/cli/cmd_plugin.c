@@ -351,14 +351,14 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
     case NO_CODE_COVERAGE:
         return true; /* see choose_coverage */
     case MAX_BACKLOG:
-        return cli_parse_u64(value, BACKLOG_MAX, &bench->given.max_backlog) &&
+        return cli_parse_count(value, BACKLOG_MAX, &bench->given.max_backlog) &&
                bench->given.max_backlog > 0;
     case SEED:
         return cli_parse_u64(value, SEED_MAX, &bench->seed);
     case WORKERS:
         return cli_parse_u64(value, WORKERS_MAX, &bench->workers) && bench->workers > 0;
     case RUNS:
-        return cli_parse_u64(value, INT32_MAX, &bench->runs) && bench->runs > 0;
+        return cli_parse_count(value, INT32_MAX, &bench->runs) && bench->runs > 0;
     case RUN_TIMEOUT:
         return cli_parse_duration(value, &bench->run_timeout_ns);
     case CASE_TIMEOUT:

@@ -49,7 +49,7 @@ static const struct cli_option options[] = {
 
 static bool take_number(const char *name, const char *value, uint64_t least, uint64_t most,
                         uint64_t *number) {
-    if (!cli_parse_u64(value, most, number) || *number < least) {
+    if (!cli_parse_count(value, most, number) || *number < least) {
         cli_usage_error("--%s must be a whole number from %llu to %llu", name,
                         (unsigned long long)least, (unsigned long long)most);
         return false;

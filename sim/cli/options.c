@@ -68,7 +68,14 @@ static bool parse_one(const struct cli_command *command, int argc, char **argv, 
         sim_set_verbose();
         return true;
     }
-    return take(ctx, option, value);
+    if (take(ctx, option, value)) {
+        return true;
+    }
+    /* A comma between IDs is meant as a list. */
+    if (value != NULL && strcmp(option->argument, "ID") != 0 && sim_number_hint(value) != NULL) {
+        cli_usage_error("%s", sim_number_hint(value));
+    }
+    return false;
 }
 
 bool cli_parse(const struct cli_command *command, int argc, char **argv, cli_take take, void *ctx,

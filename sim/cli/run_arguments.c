@@ -159,7 +159,7 @@ static bool take_word(const struct cli_option *option, const char *value, uint32
 static bool take_number(const struct cli_option *option, const char *value, uint64_t max,
                         uint32_t *ret_number) {
     uint64_t number = 0;
-    if (!cli_parse_u64(value, max, &number) || number == 0) {
+    if (!cli_parse_count(value, max, &number) || number == 0) {
         return complain(option, value);
     }
     *ret_number = (uint32_t)number;
@@ -176,8 +176,8 @@ static bool parse_pair(const char *value, const char *separator, uint64_t max, u
     }
     memcpy(first, value, (size_t)(middle - value));
     first[middle - value] = '\0';
-    return cli_parse_u64(first, max, ret_a) &&
-           cli_parse_u64(middle + strlen(separator), max, ret_b);
+    return cli_parse_count(first, max, ret_a) &&
+           cli_parse_count(middle + strlen(separator), max, ret_b);
 }
 
 static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_option *option,
@@ -186,7 +186,7 @@ static bool take_seeds(struct cli_run_arguments *arguments, const struct cli_opt
     if (!take_source(arguments, CLI_SEEDS_BY_INDEX)) {
         return false;
     }
-    if (cli_parse_u64(value, CLI_INDEX_MAX, &count) && count > 0) {
+    if (cli_parse_count(value, CLI_INDEX_MAX, &count) && count > 0) {
         arguments->first_index = 0;
         arguments->last_index = count - 1;
         return true;
@@ -265,10 +265,10 @@ static bool parse_shrink(const char *value, int64_t *ret_ns) {
 
 /* None needs no unit. */
 static bool parse_percent(const char *value, uint32_t *ret_percent) {
-    size_t digits = strspn(value, "0123456789");
-    *ret_percent = (uint32_t)strtoul(value, NULL, 10);
-    return strcmp(value, "0") == 0 || strcmp(value, "off") == 0 ||
-           (digits > 0 && digits <= 3 && strcmp(value + digits, "%") == 0 && *ret_percent <= 100);
+    bool is_none = strcmp(value, "0") == 0 || strcmp(value, "off") == 0;
+    int64_t per_million = is_none ? 0 : sim_quantity_value(&sim_percentages, value);
+    *ret_percent = (uint32_t)(per_million / 10000);
+    return per_million >= 0 && per_million <= 1000000 && per_million % 10000 == 0;
 }
 
 bool cli_run_extras(struct cli_run_arguments *arguments) {

@@ -98,7 +98,7 @@ static json_t *typed(const struct sim_field *field, json_t *value) {
     }
     /* The keys of 8.8 take a duration where arguments take milliseconds. */
     bool is_time = strstr(field->key, "Runs") != NULL || strstr(field->key, "Timeout") != NULL;
-    int64_t ns = is_time ? sim_quantity_value(&sim_durations, text) : -1;
+    int64_t ns = is_time ? sim_compact_quantity_value(&sim_durations, text) : -1;
     return ns >= 0 ? json_integer(ns / 1000000) : json_deep_copy(value);
 }
 

@@ -2,6 +2,7 @@
  * schema of YAML 1.2; what 1.1 would type differently has been refused before. */
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/scenario/loader.h"
 
 #include <inttypes.h>
@@ -152,6 +153,7 @@ static void append_mapping(struct sim_loader *loader, const struct sim_yaml_node
 /* Depth is bounded by the parser of the tree. */
 static void append_node(struct sim_loader *loader, const struct sim_yaml_node *node,
                         struct text *json) {
+    uint64_t count;
     if (node->kind == SIM_YAML_MAPPING) {
         append_mapping(loader, node, json);
     } else if (node->kind == SIM_YAML_SEQUENCE) {
@@ -163,6 +165,9 @@ static void append_node(struct sim_loader *loader, const struct sim_yaml_node *n
             sim_path_pop(loader, length);
         }
         text_add(json, "]");
+    } else if (loader->in_builtin_args && strchr(node->text, ',') != NULL &&
+               cli_parse_count(node->text, INT64_MAX, &count)) {
+        text_int(json, (int64_t)count);
     } else if (node->plain) {
         append_plain(loader, node, json);
     } else {

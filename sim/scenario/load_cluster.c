@@ -634,6 +634,13 @@ static SIM_TABLE(sink_keys, sink_rows);
 static const char *const isolation_names[] = {"none", "process"};
 static const struct sim_words isolations = {isolation_names, SIM_COUNT_OF(isolation_names)};
 
+/* `type` has been read before. */
+static SIM_READER(read_exporter_args) {
+    loader->in_builtin_args = ((struct sim_exporter_options *)target)->type != NULL;
+    sim_read_args(loader, node, field, target);
+    loader->in_builtin_args = false;
+}
+
 static const struct sim_field exporter_rows[] = {
     {"id", sim_read_name, EXPORTER(id), 0, 0, true, NULL,
      "The exporter's name; unique in the scenario.", NULL, NULL, 0},
@@ -659,7 +666,7 @@ static const struct sim_field exporter_rows[] = {
      "Working directory of a program or a JAR, relative to this file.", ".", NULL, SIM_SHAPE_TEXT},
     {"environment", sim_read_nothing, 0, 0, 0, false, NULL,
      "Environment variables of a program or a JAR.", "{}", NULL, SIM_SHAPE_ARGS},
-    {"args", sim_read_args, EXPORTER(args_json), 0, 0, false, NULL,
+    {"args", read_exporter_args, EXPORTER(args_json), 0, 0, false, NULL,
      "Arguments, passed to the exporter as JSON.", "{}", NULL, SIM_SHAPE_ARGS},
     {"sink", sim_read_mapping, 0, 0, 0, false, NULL, "The system that the exporter writes to.",
      NULL, &sink_keys, 0},

@@ -64,10 +64,12 @@ void sim_read_name(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 static void list_units(const struct sim_quantity *quantity, const char *separator, char *out,
                        size_t size) {
-    const struct sim_quantity_unit *lists[] = {quantity->units, quantity->other_units};
+    const struct sim_quantity_unit *lists[] = {quantity->units, quantity->other_units,
+                                               quantity->printed_units};
     out[0] = '\0';
-    for (size_t i = 0; i < SIM_COUNT_OF(lists) && lists[i] != NULL; i++) {
-        for (const struct sim_quantity_unit *unit = lists[i]; unit->name != NULL; unit++) {
+    for (size_t i = 0; i < SIM_COUNT_OF(lists); i++) {
+        for (const struct sim_quantity_unit *unit = lists[i]; unit != NULL && unit->name != NULL;
+             unit++) {
             size_t used = strlen(out);
             snprintf(out + used, size - used, "%s%s", used == 0 ? "" : separator, unit->name);
         }
@@ -115,6 +117,12 @@ static void complain_range(struct sim_loader *loader, const struct sim_yaml_node
                    high);
 }
 
+static void complain_ambiguous(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    sim_diagnostic_help(
+        sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is ambiguous", node->text), "%s",
+        sim_number_hint(node->text));
+}
+
 static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node *node,
                           const struct sim_quantity *quantity, const struct sim_field *field,
                           uint64_t *ret_value) {
@@ -128,6 +136,9 @@ static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node 
         help_units(sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not %s", at,
                                   quantity->what),
                    quantity);
+    } else if (parsed.status == SIM_QUANTITY_COMMA ||
+               parsed.status == SIM_QUANTITY_HOURS_OR_MINUTES) {
+        complain_ambiguous(loader, node);
     } else if (parsed.status == SIM_QUANTITY_NO_UNIT) {
         help_units(sim_load_error(loader, node, SIM_WG_UNIT, "`%.60s` has no unit", at), quantity);
     } else if (parsed.status == SIM_QUANTITY_UNKNOWN_UNIT) {
@@ -209,7 +220,11 @@ void sim_read_count64(struct sim_loader *loader, const struct sim_yaml_node *nod
     }
     uint64_t value = 0;
     bool far_off = is_far_off(text);
-    if (!far_off && !cli_parse_u64(text, UINT64_MAX, &value)) {
+    if (sim_has_stray_comma(text)) {
+        complain_ambiguous(loader, node);
+        return;
+    }
+    if (!far_off && !cli_parse_count(text, UINT64_MAX, &value)) {
         sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not a whole number", text);
         return;
     }

@@ -18,6 +18,7 @@ struct sim_loader {
     const struct sim_yaml_node *root;
     char path[SIM_PATH_MAX]; /* where we are: "faults[0].for" */
     const uint32_t *args_version; /* see sim_scenario_load_for_version; NULL = cluster.version */
+    bool in_builtin_args; /* where 1,000 is a number, and not a string */
 };
 
 struct sim_field;

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/yaml_characters.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,8 +149,42 @@ static void refuse_tag(struct builder *builder, const yaml_event_t *event,
     }
 }
 
+/* Whether `key` is the rest of the number `value`, after a comma without a space. */
+static bool continues_number(const struct sim_yaml_node *value, const struct sim_yaml_node *key) {
+    return value->plain && key->plain && value->len > 0 && key->line == value->line &&
+           key->column == value->column + value->len + 1 &&
+           isdigit((unsigned char)value->text[value->len - 1]) &&
+           isdigit((unsigned char)key->text[0]);
+}
+
+/* YAML reads `{ max: 1,000 }` as `max: 1` and a key `000` without a value, which nobody means.
+ * When such an empty value arrives, this appends its key to the number before, and returns true. */
+static bool rejoin_number(struct builder *builder, const yaml_event_t *event) {
+    struct sim_yaml_node *parent = builder->depth > 0 ? builder->open[builder->depth - 1] : NULL;
+    if (event->data.scalar.length > 0 || event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE ||
+        parent == NULL || parent->kind != SIM_YAML_MAPPING || is_key_position(parent) ||
+        parent->item_count < 3) {
+        return false;
+    }
+    struct sim_yaml_node *value = parent->items[parent->item_count - 2];
+    const struct sim_yaml_node *key = parent->items[parent->item_count - 1];
+    if (!continues_number(value, key)) {
+        return false;
+    }
+    value->text = sim_must(realloc(value->text, value->len + key->len + 2));
+    value->text[value->len] = ',';
+    memcpy(value->text + value->len + 1, key->text, key->len + 1);
+    value->len += key->len + 1;
+    json_object_deln(builder->keys[builder->depth - 1], key->text, key->len);
+    parent->item_count--;
+    return true;
+}
+
 static void add_scalar(struct builder *builder, const yaml_event_t *event) {
     refuse_tag(builder, event, event->data.scalar.tag);
+    if (rejoin_number(builder, event)) {
+        return;
+    }
     struct sim_yaml_node *node =
         new_node(builder, SIM_YAML_SCALAR, event, event->data.scalar.anchor);
     node->plain = event->data.scalar.style == YAML_PLAIN_SCALAR_STYLE;

@@ -137,6 +137,8 @@ def examples(schema):
     yield from schema.get("enum", [])
     if schema.get("type") == "integer":
         yield schema.get("minimum", -7)
+    elif schema.get("type") == ["integer", "string"]:
+        yield schema["minimum"]
     elif "pattern" in schema:
         texts = ("64KiB", "2MB", "1500ms", "PT2S", "7")
         yield from [text for text in texts if re.search(schema["pattern"], text)] or ["1500ms"]

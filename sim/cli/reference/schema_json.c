@@ -13,12 +13,16 @@
 #include <string.h>
 
 #define NAME_PATTERN "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,79}$"
-#define NUMBER "[0-9]+(\\.[0-9]+)?"
+#define GROUPED "[1-9][0-9]{0,2}(,[0-9]{3})+"
+#define DECIMAL "[0-9]+(\\.[0-9]+)?"
+#define NUMBER "([0-9]+|" GROUPED ")(\\.[0-9]+)? ?" /* before a unit */
 #define ISO_DURATION                                                                               \
-    "[Pp](" NUMBER "[Ww])?(" NUMBER "[Dd])?"                                                       \
-    "([Tt](" NUMBER "[Hh])?(" NUMBER "[Mm])?(" NUMBER "[Ss])?)?"
-#define DURATION_PATTERN "((" NUMBER "(ns|us|ms|s|m|h|d))+|" ISO_DURATION ")$"
-#define ARG_SIZE_PATTERN "^[0-9]+((\\.[0-9]+)?(B|[KMGT](iB|i|B)|[kMGT]))?$"
+    "[Pp](" DECIMAL "[Ww])?(" DECIMAL "[Dd])?"                                                     \
+    "([Tt](" DECIMAL "[Hh])?(" DECIMAL "[Mm])?(" DECIMAL "[Ss])?)?"
+#define CLOCK "[0-9]+:[0-5][0-9](\\.[0-9]+|:[0-5][0-9](\\.[0-9]+)?)"
+#define DURATION_PATTERN                                                                           \
+    "((" NUMBER "(ns|us|ms|s|min|m|h|days?|d|years?) ?)+|" CLOCK "|" ISO_DURATION ")$"
+#define ARG_SIZE_PATTERN "^([0-9]+|" NUMBER "(B|[KMGT](iB|i|B)|[kMGT]))$"
 
 static void set(json_t *object, const char *key, json_t *value) {
     if (json_object_set_new(object, key, sim_must(value)) != 0) {
@@ -40,8 +44,15 @@ static json_t *text_like(const char *pattern) {
     return sim_must(json_pack("{s:s, s:s}", "type", "string", "pattern", pattern));
 }
 
+/* To YAML, a number with thousands separators is a string. */
+static json_t *integer(uint64_t max, const char *pattern) {
+    return max < 1000 ? of_type("integer")
+                      : sim_must(json_pack("{s:[s, s], s:s}", "type", "integer", "string",
+                                           "pattern", pattern));
+}
+
 static json_t *whole_number(uint64_t min, uint64_t max) {
-    json_t *schema = of_type("integer");
+    json_t *schema = integer(max, "^" GROUPED "$");
     set(schema, "minimum", json_integer((json_int_t)min));
     if (max < INT64_MAX) {
         set(schema, "maximum", json_integer((json_int_t)max));
@@ -83,7 +94,7 @@ static json_t *words(const struct sim_words *list) {
 }
 
 static json_t *quantity(const struct sim_quantity_text *text) {
-    char pattern[160];
+    char pattern[240];
     snprintf(pattern, sizeof pattern, "^(" NUMBER "(%s))$", text->units);
     json_t *schema =
         text_like(strcmp(text->what, "a duration") == 0 ? "^" DURATION_PATTERN : pattern);
@@ -172,7 +183,7 @@ static json_t *param_value(const struct sim_fault_param *param) {
     case SIM_UNIT_SIGNED_DURATION:
         return text_like("^[-+]?" DURATION_PATTERN);
     case SIM_UNIT_PPM: {
-        json_t *schema = of_type("integer");
+        json_t *schema = integer(param->max, "^[-+]?" GROUPED "$");
         set(schema, "minimum", json_integer(-(json_int_t)param->max));
         set(schema, "maximum", json_integer((json_int_t)param->max));
         return schema;

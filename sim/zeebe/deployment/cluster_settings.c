@@ -225,13 +225,14 @@ static int64_t parse(enum kind kind, const char *text) {
     }
     if (kind == SCHEDULE) {
         int64_t gap = sim_cron_longest_gap(text);
-        return gap > 0 ? gap * (int64_t)SECOND : sim_quantity_value(&sim_durations, text);
+        return gap > 0 ? gap * (int64_t)SECOND : sim_compact_quantity_value(&sim_durations, text);
     }
     if (cli_parse_u64(text, kind == DURATION ? INT64_MAX / 1000000 : INT64_MAX, &number)) {
         return (int64_t)(kind == DURATION ? number * 1000000 : number);
     }
-    return kind == COUNT ? -1
-                         : sim_quantity_value(kind == SIZE ? &sim_sizes : &sim_durations, text);
+    return kind == COUNT
+               ? -1
+               : sim_compact_quantity_value(kind == SIZE ? &sim_sizes : &sim_durations, text);
 }
 
 /* What follows if the real value is larger, or smaller, than the scenario's. */
@@ -420,7 +421,7 @@ static bool read_disk(struct cluster *cluster) {
     } else if (bytes < 0 && number > 0 && number < 1e6) { /* 1.2Gi is no whole number of bytes */
         char one[16];
         snprintf(one, sizeof one, "1%.8s", unit);
-        bytes = (int64_t)(number * (double)sim_quantity_value(&sim_sizes, one));
+        bytes = (int64_t)(number * (double)sim_compact_quantity_value(&sim_sizes, one));
     }
     if (bytes <= 0) {
         return sim_deployment_reject(deployment, name, text, "the files", "a size such as 32Gi");

@@ -160,7 +160,7 @@ static void invalid_text_is_rejected_everywhere(void **state) {
                                             "P106752D",
                                             "s",
                                             "1m30",
-                                            "1 s",
+                                            "1  s",
                                             "-1s",
                                             "+1s",
                                             ".5s",

@@ -1,8 +1,10 @@
 /* The table of commands. */
 #include "sim/cli/cli.h"
 #include "sim/cli/help.h"
+#include "sim/cli/pages.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/base/limit.h"
+#include "sim/base/text.h"
 #include "sim/os/launcher.h"
 
 #include <stdlib.h>
@@ -73,7 +75,20 @@ const char *cli_command_heading(const struct cli_command *command) {
     return NULL;
 }
 
+static const struct cli_subcommand *find_short_form(const char *name) {
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (sub = cli_short_form(i)) != NULL; i++) {
+        if (strcmp(sub->name, name) == 0) {
+            return sub;
+        }
+    }
+    return NULL;
+}
+
+/* A short form gives the command that it belongs to. */
 static const struct cli_command *find(const char *name) {
+    const struct cli_subcommand *sub = find_short_form(name);
+    name = sub != NULL ? sub->command : name;
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         if (strcmp(commands[i].command->name, name) == 0) {
             return commands[i].command;
@@ -90,15 +105,48 @@ static void print_overview(FILE *out) {
             fprintf(out, "\n%s:\n", cli_command_heading(command));
         }
         fprintf(out, "  waggle %-10s %s\n", command->name, command->summary);
+        const struct cli_subcommand *sub;
+        for (size_t k = 0; (sub = cli_subcommand(command, k)) != NULL; k++) {
+            if (sub->has_short_form) {
+                fprintf(out, "%20s`waggle %s` is short for `waggle %s %s`\n", "", sub->name,
+                        command->name, sub->name);
+            }
+        }
     }
     fprintf(out, "\n`waggle help COMMAND` shows a command's options.\n%s", cli_exit_codes);
 }
 
+/* False if no command has a subcommand of that name. */
+static bool suggest_subcommands(const char *name) {
+    struct text found = {0};
+    const struct cli_command *command;
+    const struct cli_subcommand *sub;
+    for (size_t i = 0; (command = cli_command_shown(i)) != NULL; i++) {
+        for (size_t k = 0; (sub = cli_subcommand(command, k)) != NULL; k++) {
+            if (strcmp(sub->name, name) == 0) {
+                text_format(&found, "%s`%s %s`", found.len > 0 ? " or " : "", command->name, name);
+            }
+        }
+    }
+    bool is_found = found.len > 0;
+    if (is_found) {
+        cli_usage_error("unknown command %s; did you mean %s?", name, text_terminate(&found));
+    }
+    text_free(&found);
+    return is_found;
+}
+
 static int refuse(const char *name) {
-    const char *names[COMMAND_COUNT];
+    const char *names[2 * COMMAND_COUNT];
     size_t count = 0;
+    if (suggest_subcommands(name)) {
+        return CLI_USAGE;
+    }
     for (const struct cli_command *command; (command = cli_command_shown(count)) != NULL;) {
         names[count++] = command->name;
+    }
+    for (size_t i = 0; cli_short_form(i) != NULL; i++) {
+        names[count++] = cli_short_form(i)->name;
     }
     const char *nearest = sim_nearest(name, names, count);
     return nearest == NULL
@@ -115,7 +163,8 @@ static int help(int argc, char **argv) {
     if (command == NULL || command->summary == NULL) {
         return refuse(argv[1]);
     }
-    cli_print_help(command, argc > 2 ? argv[2] : NULL, stdout);
+    int word = find_short_form(argv[1]) != NULL ? 1 : 2;
+    cli_print_help(command, argc > word ? argv[word] : NULL, stdout);
     return CLI_OK;
 }
 
@@ -154,7 +203,9 @@ int cli_main(int argc, char **argv) {
         sim_launcher_note();
         keep_lines_whole();
     }
-    int status = command->run(&cli, argc - 1, argv + 1);
+    /* A command skips its argv[0]. The name of a short form is its first argument. */
+    int skipped = find_short_form(name) != NULL ? 0 : 1;
+    int status = command->run(&cli, argc - skipped, argv + skipped);
     /* A full disk or a closed pipe must not look like success. */
     if (fflush(stdout) != 0 || ferror(stdout)) {
         fputs("waggle: the result could not be written to stdout\n", stderr);

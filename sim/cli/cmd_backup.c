@@ -13,12 +13,12 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 struct arguments {
-    const char *action, *id_text, *dir, *config;
+    const char *action, *id_text, *extra, *dir, *config;
     uint64_t id;
-    uint32_t extra;
     bool json;
 };
 
@@ -37,7 +37,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         } else if (arguments->id_text == NULL) {
             arguments->id_text = value;
         } else {
-            arguments->extra++;
+            arguments->extra = value;
         }
         return true;
     }
@@ -300,6 +300,22 @@ static int act(const struct arguments *arguments, struct source *source) {
                                                       : verify(source, backup, arguments->json);
 }
 
+/* True, after an error message, if an argument is no number and so is probably meant as a path. */
+static bool suggest_store(const char *action, const char *argument) {
+    struct stat info;
+    if (argument == NULL || argument[strspn(argument, "0123456789+-,")] == '\0') {
+        return false;
+    }
+    bool is_file = stat(argument, &info) == 0 && S_ISREG(info.st_mode);
+    char *word = wg_shell_word(argument);
+    cli_usage_error("%s is not a backup ID, which must be a positive integer; for %s, use `waggle "
+                    "backup %s --%s %s`",
+                    word, is_file ? "a broker's configuration" : "a folder of backups", action,
+                    is_file ? "config" : "store", word);
+    free(word);
+    return true;
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct arguments arguments = {0};
     static struct source source;
@@ -314,7 +330,11 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (!is_status && !is_list && strcmp(action, "verify") != 0) {
         return cli_usage_error("backup needs `list`, `status` or `verify`");
     }
-    if (arguments.extra > 0 || (is_list && arguments.id_text != NULL) ||
+    if (arguments.dir == NULL && arguments.id_text != NULL &&
+        (suggest_store(action, arguments.id_text) || suggest_store(action, arguments.extra))) {
+        return CLI_USAGE;
+    }
+    if (arguments.extra != NULL || (is_list && arguments.id_text != NULL) ||
         (is_status && arguments.id_text == NULL)) {
         return cli_usage_error("backup %s needs %s", action,
                                is_list     ? "no ID"

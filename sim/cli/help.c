@@ -78,8 +78,11 @@ void cli_print_help(const struct cli_command *command, const char *word, FILE *o
     const struct cli_subcommand *sub;
     for (size_t i = 0; word != NULL && (sub = cli_subcommand(command, i)) != NULL; i++) {
         if (strcmp(sub->name, word) == 0) {
-            fprintf(out, "waggle %s %s %s\n%c%s\n%s", command->name, sub->name, sub->arguments,
-                    toupper((unsigned char)sub->summary[0]), sub->summary + 1,
+            fprintf(out, "waggle %s %s %s\n", command->name, sub->name, sub->arguments);
+            if (sub->has_short_form) {
+                fprintf(out, "waggle %s %s\n", sub->name, sub->arguments);
+            }
+            fprintf(out, "%c%s\n%s", toupper((unsigned char)sub->summary[0]), sub->summary + 1,
                     sub->note == NULL ? "" : sub->note);
             print_options(command, sub->name, out);
             return;

@@ -48,6 +48,9 @@ static void put_subcommands(const struct cli_command *command, FILE *out) {
     for (size_t i = 0; (sub = cli_subcommand(command, i)) != NULL; i++) {
         fprintf(out, ".TP\n\\fBwaggle %s %s\\fR %s\n", command->name, sub->name, sub->arguments);
         put(sub->summary, out);
+        if (sub->has_short_form) {
+            fprintf(out, "; short form: \\fBwaggle %s\\fR", sub->name);
+        }
         fputc('\n', out);
     }
 }

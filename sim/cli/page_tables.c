@@ -9,9 +9,9 @@ static const char target_note[] =
 static const struct cli_subcommand subcommands[] = {
     {"plugin", "info", "TARGET", "loads an exporter and prints what it declares", target_note},
     {"plugin", "test", "TARGET", "runs the test cases against an exporter and reports each result",
-     target_note},
+     target_note, true},
     {"plugin", "fuzz", "TARGET", "searches for faults and records that make an exporter fail",
-     target_note},
+     target_note, true},
     {"plugin", "approve", "TARGET", "stores a history and what an exporter makes of it, for review",
      target_note},
     {"record", "decode", "[FILES...]", "converts binary records to the JSON that exporters see"},
@@ -52,6 +52,15 @@ const struct cli_command *cli_command_documented(size_t index) {
 const struct cli_subcommand *cli_subcommand(const struct cli_command *command, size_t index) {
     for (size_t i = 0; i < sizeof subcommands / sizeof subcommands[0]; i++) {
         if (strcmp(subcommands[i].command, command->name) == 0 && index-- == 0) {
+            return &subcommands[i];
+        }
+    }
+    return NULL;
+}
+
+const struct cli_subcommand *cli_short_form(size_t index) {
+    for (size_t i = 0; i < sizeof subcommands / sizeof subcommands[0]; i++) {
+        if (subcommands[i].has_short_form && index-- == 0) {
             return &subcommands[i];
         }
     }

@@ -12,6 +12,7 @@
 struct cli_subcommand {
     const char *command, *name, *arguments, *summary;
     const char *note; /* further lines of its help; may be NULL */
+    bool has_short_form; /* its name also works without the command's */
 };
 
 struct cli_exit_meaning {
@@ -22,6 +23,7 @@ struct cli_exit_meaning {
 /* Each of these returns NULL after the last entry. The commands include `help`. */
 const struct cli_command *cli_command_documented(size_t index);
 const struct cli_subcommand *cli_subcommand(const struct cli_command *command, size_t index);
+const struct cli_subcommand *cli_short_form(size_t index);
 const struct cli_exit_meaning *cli_exit_meaning(size_t index);
 
 /* docs/reference/cli.md */

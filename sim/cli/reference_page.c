@@ -69,6 +69,9 @@ static void put_subcommands(const struct cli_command *command, FILE *out) {
         fprintf(out, "%s- `waggle %s %s%s%s` ", i == 0 ? "\n" : "", command->name, sub->name,
                 sub->arguments[0] == '\0' ? "" : " ", sub->arguments);
         put_text(sub->summary, out);
+        if (sub->has_short_form) {
+            fprintf(out, ". Its short form is `waggle %s`", sub->name);
+        }
         fputs(".\n", out);
     }
 }

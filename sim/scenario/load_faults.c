@@ -1,6 +1,7 @@
 /* Faults and the nemesis. Names, targets and parameters come from the rows of sim/run/faults. */
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
+#include "sim/scenario/fault_synonyms.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
@@ -29,7 +30,13 @@ static int find_fault(struct sim_loader *loader, const struct sim_yaml_node *nod
     }
     struct sim_diagnostic *entry =
         sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE, "unknown fault `%.60s`", text);
-    sim_help_nearest(entry, text, names, count);
+    const char *meant = sim_fault_by_synonym(text);
+    meant = meant != NULL ? meant : sim_nearest(text, names, count);
+    if (meant != NULL) {
+        sim_diagnostic_help(entry, "did you mean `%s`?", meant);
+    } else {
+        sim_diagnostic_help(entry, "`waggle list --faults` lists them");
+    }
     return -1;
 }
 

@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
+#include "sim/scenario/scenario_load.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -38,13 +39,7 @@ void sim_path_pop(struct sim_loader *loader, size_t length) {
     loader->path[length] = '\0';
 }
 
-void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
-                      const char *const *candidates, size_t count) {
-    const char *nearest = sim_nearest(word, candidates, count);
-    if (nearest != NULL) {
-        sim_diagnostic_help(entry, "did you mean `%s`?", nearest);
-        return;
-    }
+static void help_all(struct sim_diagnostic *entry, const char *const *candidates, size_t count) {
     char list[sizeof entry->help] = "one of";
     size_t used = strlen(list);
     for (size_t i = 0; i < count; i++) {
@@ -55,6 +50,16 @@ void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
         used += (size_t)n;
     }
     sim_diagnostic_help(entry, "%s", list);
+}
+
+void sim_help_nearest(struct sim_diagnostic *entry, const char *word,
+                      const char *const *candidates, size_t count) {
+    const char *nearest = sim_nearest(word, candidates, count);
+    if (nearest != NULL) {
+        sim_diagnostic_help(entry, "did you mean `%s`?", nearest);
+    } else {
+        help_all(entry, candidates, count);
+    }
 }
 
 bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -109,6 +114,18 @@ static void refuse_unknown_keys(struct sim_loader *loader, const struct sim_yaml
     }
 }
 
+/* The help gives the key's values if there are only a few. */
+static void report_missing(struct sim_loader *loader, const struct sim_yaml_node *node,
+                           const struct sim_field *field) {
+    struct sim_diagnostic *entry =
+        sim_load_error(loader, node, SIM_WG_MISSING, "the key `%s` is missing", field->key);
+    if (field->shape == SIM_SHAPE_VERSION) {
+        sim_diagnostic_help(entry, "write `%s: %s`", field->key, SIM_SCENARIO_API);
+    } else if (field->words != NULL) {
+        help_all(entry, field->words->names, field->words->count);
+    }
+}
+
 bool sim_load_fields(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *fields, size_t count, void *target) {
     if (!sim_need_kind(loader, node, SIM_YAML_MAPPING)) {
@@ -122,8 +139,7 @@ bool sim_load_fields(struct sim_loader *loader, const struct sim_yaml_node *node
             fields[i].read(loader, value, &fields[i], target);
             sim_path_pop(loader, length);
         } else if (fields[i].required) {
-            sim_load_error(loader, node, SIM_WG_MISSING, "the key `%s` is missing",
-                           fields[i].key);
+            report_missing(loader, node, &fields[i]);
         }
     }
     return true;

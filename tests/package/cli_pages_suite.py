@@ -109,8 +109,8 @@ class Pages(unittest.TestCase):
         )
 
     def test_the_completion_is_complete(self):
-        self.assertEqual(complete(""), [*COMMANDS, "help"])
-        self.assertEqual(complete("help", ""), [*COMMANDS, "help"])
+        self.assertEqual(complete(""), [*COMMANDS, "help", "test", "fuzz"])
+        self.assertEqual(complete("help", ""), [*COMMANDS, "help", "test", "fuzz"])
         for command in COMMANDS:
             words = subcommands(command)
             self.assertEqual(complete(command, *words[:1], "-"), [*options(command), "--help"])

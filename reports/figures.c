@@ -4,12 +4,29 @@
 #include "reports/fields.h"
 
 static const struct {
-    const char *key, *label;
-} names[WG_FIGURE_KINDS] = {[WG_FIGURE_DELIVERED_AGAIN] = {"delivered_again", "delivered again"},
-                            [WG_FIGURE_STORED_TWICE] = {"stored_twice", "stored twice"},
-                            [WG_FIGURE_SKIPPED] = {"skipped", "skipped"},
-                            [WG_FIGURE_LOST] = {"lost", "lost"},
-                            [WG_FIGURE_MISSED] = {"missed", "missed while disabled"}};
+    const char *key, *label, *meaning;
+} names[WG_FIGURE_KINDS] = {
+    [WG_FIGURE_DELIVERED_AGAIN] = {"delivered_again", "delivered again",
+                                   "The broker handed these records to the exporter more than "
+                                   "once, as it does after a failover or\na restart. That is "
+                                   "normal, and the exporter cannot prevent it."},
+    [WG_FIGURE_STORED_TWICE] = {"stored_twice", "stored twice",
+                                "The sink holds more than one copy of these records at the end, so "
+                                "its readers see duplicates.\nAn idempotent exporter stores none "
+                                "twice."},
+    [WG_FIGURE_SKIPPED] = {"skipped", "skipped",
+                           "The exporter or `cluster.skipRecords` deliberately left these records "
+                           "out of the sink."},
+    [WG_FIGURE_LOST] = {"lost", "lost",
+                        "The sink lacks these records at the end, although the exporter's position "
+                        "has passed them."},
+    [WG_FIGURE_MISSED] = {"missed", "missed while disabled",
+                          "The sink lacks these records because the exporter was disabled when "
+                          "they were written."}};
+
+const char *wg_figure_meaning(enum wg_figure_kind kind) {
+    return names[kind].meaning;
+}
 
 const char *wg_figure_label(enum wg_figure_kind kind) {
     return names[kind].label;

@@ -19,6 +19,8 @@ struct json_t;
 
 /* "stored twice" */
 const char *wg_figure_label(enum wg_figure_kind kind);
+/* One or two sentences for `waggle explain`. */
+const char *wg_figure_meaning(enum wg_figure_kind kind);
 
 /* Reports leave out the missed records unless there are some. */
 static inline bool wg_figure_is_shown(const struct wg_figures *figures, enum wg_figure_kind kind) {

@@ -1,41 +1,40 @@
 /* `waggle explain`: one word of waggle's vocabulary, whatever kind it is of. */
 #include "reports/advice.h"
-#include "reports/figure_table.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/explain_results.h"
 #include "sim/cli/reference/explain_errors.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/cli/words.h"
 #include "sim/judges/invariants.h"
 #include "sim/run/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
+#include "sim/scenario/fault_synonyms.h"
 #include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define WORDS_MAX 1024
+#define WORDS_MAX 4096
 
+/* A label such as "delivered again" needs no quotes. */
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
-    const char **word = ctx;
+    struct text *words = ctx;
     (void)option;
-    if (*word != NULL) {
-        cli_usage_error("explain takes one name at a time");
-        return false;
-    }
-    *word = value;
+    text_format(words, "%s%s", words->len > 0 ? " " : "", value);
     return true;
 }
 
-static void print_indented(const char *text) {
+static void print_indented(const char *text, FILE *out) {
     for (; *text != '\0'; text += strcspn(text, "\n"), text += *text == '\n' ? 1 : 0) {
-        printf("    %.*s\n", (int)strcspn(text, "\n"), text);
+        fprintf(out, "    %.*s\n", (int)strcspn(text, "\n"), text);
     }
 }
 
 /* WG0107, wg107 */
-static bool explain_error(const char *word) {
+static bool explain_error(const char *word, FILE *out) {
     uint64_t code = 0;
     if ((word[0] != 'W' && word[0] != 'w') || (word[1] != 'G' && word[1] != 'g') ||
         !cli_parse_u64(word + 2, 9999, &code)) {
@@ -45,162 +44,152 @@ static bool explain_error(const char *word) {
     if (example == NULL) {
         return false;
     }
-    printf("WG%04u: %s\n\nWrong:\n\n", example->code, cli_error_meaning(example->code));
-    print_indented(example->wrong);
-    fputs("\nRight:\n\n", stdout);
-    print_indented(example->right);
+    fprintf(out, "WG%04u: %s\n\nWrong:\n\n", example->code, cli_error_meaning(example->code));
+    print_indented(example->wrong, out);
+    fputs("\nRight:\n\n", out);
+    print_indented(example->right, out);
     return true;
 }
 
-static bool explain_invariant(const char *word) {
+static bool explain_invariant(const char *word, FILE *out) {
     struct sim_invariant one;
     if (!sim_invariant_find(word, &one)) {
         return false;
     }
-    printf("%s (invariant)\n\n%s\n\n", word, one.demand);
+    fprintf(out, "%s (invariant)\n\n%s\n\n", word, one.demand);
     if (one.scope != NULL) {
-        printf("- Scope: %s\n", one.scope);
+        fprintf(out, "- Scope: %s\n", one.scope);
     }
-    printf("- Blame: %s.\n", one.blame);
-    printf("- Next step: %s\n", wg_advice_for_invariant(word));
+    fprintf(out, "- Blame: %s.\n", one.blame);
+    fprintf(out, "- Next step: %s\n", wg_advice_for_invariant(word));
     return true;
 }
 
-static bool explain_excused(const char *word) {
+static bool explain_excused(const char *word, FILE *out) {
     if (strcmp(word, "excused") != 0) {
         return false;
     }
-    puts("excused (line of a summary)\n\n"
-         "A checker saw something that would violate its invariant, but a fault or a limit\n"
-         "explains it: for example, a request timed out while its partition had no leader.\n"
-         "This is expected and does not fail the run. The line names the invariant, how\n"
-         "often it happened, and the reason.\n\n"
-         "The summary leaves out invariants that concern only the simulated engine, unless\n"
-         "you pass --list-limits. `excused` in results.json lists all of them.");
+    fputs("excused (line of a summary)\n\n"
+          "A checker saw something that would violate its invariant, but a fault or a limit\n"
+          "explains it: for example, a request timed out while its partition had no leader.\n"
+          "This is expected and does not fail the run. The line names the invariant, how\n"
+          "often it happened, and the reason.\n\n"
+          "The summary leaves out invariants that concern only the simulated engine, unless\n"
+          "you pass --list-limits. `excused` in results.json lists all of them.\n", out);
     return true;
 }
 
-static bool explain_situation(const char *word) {
+static bool explain_situation(const char *word, FILE *out) {
     int number = sim_situation_find(word);
     if (number < 0) {
         return false;
     }
-    printf("%s (coverage point)\n\n"
-           "%s\n\n"
-           "`reached` in results.json counts how often the runs reached it.\n",
-           word, sim_situation_row((uint32_t)number)->what);
+    fprintf(out,
+            "%s (coverage point)\n\n"
+            "%s\n\n"
+            "`reached` in results.json counts how often the runs reached it.\n",
+            word, sim_situation_row((uint32_t)number)->what);
     return true;
 }
 
-static bool explain_quirk(const char *word) {
+static bool explain_quirk(const char *word, FILE *out) {
     int quirk = wg_quirk_find(word);
     if (quirk < 0) {
         return false;
     }
-    printf("%s (quirk of Zeebe 8.6)\n\n"
-           "Behaviour of 8.6: %s.\n\n"
-           "Enable it with `behaviour: zeebe-8.6`, or individually:\n\n"
-           "    cluster:\n"
-           "      quirks: [%s]\n\n"
-           "docs/reference/quirks.md describes the documented behaviour and the consequences.\n",
-           word, wg_quirk_effect((enum wg_quirk)quirk), word);
+    fprintf(out,
+            "%s (quirk of Zeebe 8.6)\n\n"
+            "Behaviour of 8.6: %s.\n\n"
+            "Enable it with `behaviour: zeebe-8.6`, or individually:\n\n"
+            "    cluster:\n"
+            "      quirks: [%s]\n\n"
+            "docs/reference/quirks.md describes the documented behaviour and the consequences.\n",
+            word, wg_quirk_effect((enum wg_quirk)quirk), word);
     return true;
 }
 
-static bool explain_fault(const char *word) {
+static bool explain_fault(const char *word, FILE *out) {
     int kind = sim_fault_find(word);
     if (kind < 0) {
         return false;
     }
     const struct sim_fault_row *row = sim_fault_row((uint32_t)kind);
-    printf("%s (fault)\n\n%s\nHealing: %s\n", row->name, row->effect, row->healing);
+    fprintf(out, "%s (fault)\n\n%s\nHealing: %s\n", row->name, row->effect, row->healing);
     for (uint32_t i = 0; i < SIM_FAULT_PARAMS; i++) {
         char value[CLI_VALUE_TEXT];
         if (row->params[i].name != NULL) {
             cli_param_value(&row->params[i], value, sizeof value);
-            printf("%s  %s: %s\n", i == 0 ? "\n" : "", row->params[i].name, value);
+            fprintf(out, "%s  %s: %s\n", i == 0 ? "\n" : "", row->params[i].name, value);
         }
     }
-    printf("\n    faults:\n      - { at: 30s, fault: %s%s%s }\n", row->name,
-           row->targets == SIM_TARGETS_BROKER || row->targets == SIM_TARGETS_LINKS
-               ? ", target: { leaderOf: 1 }"
-               : "",
-           row->is_momentary ? "" : ", for: 10s");
+    fprintf(out, "\n    faults:\n      - { at: 30s, fault: %s%s%s }\n", row->name,
+            row->targets == SIM_TARGETS_BROKER || row->targets == SIM_TARGETS_LINKS
+                ? ", target: { leaderOf: 1 }"
+                : "",
+            row->is_momentary ? "" : ", for: 10s");
     return true;
 }
 
-static bool explain_event(const char *word) {
+static bool explain_event(const char *word, FILE *out) {
     int event = sim_trigger_find(word);
     if (event < 0) {
         return false;
     }
     const struct sim_trigger_row *row = sim_trigger_row((uint32_t)event);
-    printf("%s (event)\n\n"
-           "Occurs when %s.\n\n"
-           "    faults:\n"
-           "      - { after: { event: %s, nth: 3 }, fault: broker.kill, for: 10s }\n",
-           word, row->what, row->name);
+    fprintf(out,
+            "%s (event)\n\n"
+            "Occurs when %s.\n\n"
+            "    faults:\n"
+            "      - { after: { event: %s, nth: 3 }, fault: broker.kill, for: 10s }\n",
+            word, row->what, row->name);
     return true;
 }
 
-static bool explain_figure(const char *word) {
-    const struct wg_named_figure *figure = wg_figure_named(word);
-    if (figure == NULL) {
-        return false;
-    }
-    printf("%s (figure)\n\nThe %s, as a %s.\n", word, figure->label, wg_unit_name(figure->unit));
-    if (figure->source->unknown_if != NULL) {
-        printf("It is unknown if %s.\n", figure->source->unknown_if);
-    }
-    printf("\n    expect:\n      - { that: figure, name: %s, max: ... }\n", word);
-    return true;
-}
-
-static void print_keys(const struct sim_table *table) {
+static void print_keys(const struct sim_table *table, FILE *out) {
     for (size_t i = 0; i < table->count; i++) {
         const struct sim_field *field = &table->fields[i];
         char value[CLI_VALUE_TEXT];
         cli_field_value(field, value, sizeof value);
-        printf("  %-16s %s (%s%s%s)\n", field->key, field->about, value,
-               field->standard == NULL ? "" : "; default ",
-               field->standard == NULL ? "" : field->standard);
+        fprintf(out, "  %-16s %s (%s%s%s)\n", field->key, field->about, value,
+                field->standard == NULL ? "" : "; default ",
+                field->standard == NULL ? "" : field->standard);
     }
 }
 
-static bool explain_exporter(const char *word) {
+static bool explain_exporter(const char *word, FILE *out) {
     const struct sim_exporter_type *type = sim_exporter_type(word);
     if (type == NULL) {
         return false;
     }
-    printf("%s (built-in exporter)\n\n%s\n", word, type->about);
+    fprintf(out, "%s (built-in exporter)\n\n%s\n", word, type->about);
     if (type->args != NULL) {
-        puts("\nargs:");
-        print_keys(type->args);
+        fputs("\nargs:\n", out);
+        print_keys(type->args, out);
     }
     return true;
 }
 
-static bool explain_key(const char *word) {
+static bool explain_key(const char *word, FILE *out) {
     const struct sim_field *field = cli_field_find(word);
     if (field == NULL) {
         return false;
     }
     char value[CLI_VALUE_TEXT];
     cli_field_value(field, value, sizeof value);
-    printf("%s (key)\n\n%s\n\nvalue: %s\n", word, field->about, value);
+    fprintf(out, "%s (key)\n\n%s\n\nvalue: %s\n", word, field->about, value);
     if (field->standard != NULL) {
-        printf("default: %s\n", field->standard);
+        fprintf(out, "default: %s\n", field->standard);
     }
     if (field->required) {
-        puts("required");
+        fputs("required\n", out);
     }
     if (field->table != NULL) {
-        puts("\nkeys:");
-        print_keys(field->table);
+        fputs("\nkeys:\n", out);
+        print_keys(field->table, out);
     }
     for (uint32_t i = 0; field->shape == SIM_SHAPE_EXPECTS && i < sim_expect_kinds.count; i++) {
-        printf("\nkeys with `that: %s`\n", sim_expect_kinds.names[i]);
-        print_keys(sim_expect_keys(i));
+        fprintf(out, "\nkeys with `that: %s`\n", sim_expect_kinds.names[i]);
+        print_keys(sim_expect_keys(i), out);
     }
     return true;
 }
@@ -253,12 +242,15 @@ static int refuse(const char *word) {
                                owners.first);
     }
     cli_words_walk(add_word, &vocabulary);
-    const char *nearest =
-        sim_nearest(word, (const char *const *)vocabulary.words, vocabulary.count);
+    const char *nearest = sim_fault_by_synonym(word);
+    if (nearest == NULL) {
+        nearest = sim_nearest(word, (const char *const *)vocabulary.words, vocabulary.count);
+    }
     int status =
         nearest == NULL
-            ? cli_usage_error("%s is not an error code, invariant, coverage point, fault, event, "
-                              "exporter type, quirk or scenario key; see `waggle list`",
+            ? cli_usage_error("%s is not a figure, test case, error code, invariant, coverage "
+                              "point, fault, event, exporter type, quirk or scenario key; see "
+                              "`waggle list`",
                               word)
             : cli_usage_error("unknown name %s; did you mean %s?", word, nearest);
     for (size_t i = 0; i < vocabulary.count; i++) {
@@ -267,35 +259,43 @@ static int refuse(const char *word) {
     return status;
 }
 
-static int run(const struct cli *cli, int argc, char **argv) {
-    const char *word = NULL;
-    int status;
-    (void)cli;
-    if (!cli_parse(&cli_command_explain, argc, argv, take, &word, &status)) {
-        return status;
-    }
-    if (word == NULL) {
-        return cli_usage_error(
-            "explain needs a name, such as WG0107, disk.full, export-order or cluster.disk");
-    }
-    /* Some words mean more than one thing (`duplicates`, `snapshot`); keys come last. */
-    static bool (*const kinds[])(const char *word) = {explain_error, explain_invariant,
-                                                      explain_fault, explain_event,
-                                                      explain_exporter, explain_quirk,
-                                                      explain_situation, explain_excused,
-                                                      explain_figure, explain_key};
+/* Some words mean several things. The meanings that users meet in results come first. */
+static int explain(const char *word) {
+    static bool (*const kinds[])(const char *word, FILE *out) = {
+        cli_explain_figure, cli_explain_case, explain_error, explain_invariant,
+        explain_fault,      explain_event,    explain_exporter, explain_quirk,
+        explain_situation,  explain_excused,  explain_key};
     bool found = false;
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0] && !found; i++) {
-        found = kinds[i](word);
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        char *text = NULL;
+        size_t len = 0;
+        FILE *out = sim_must(open_memstream(&text, &len));
+        bool matches = kinds[i](word, out);
+        fclose(out);
+        printf("%s%s", matches && found ? "\nAnother meaning: " : "", text);
+        found = found || matches;
+        free(text);
     }
     return found ? CLI_OK : refuse(word);
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct text words = {0};
+    int status;
+    (void)cli;
+    if (cli_parse(&cli_command_explain, argc, argv, take, &words, &status)) {
+        status = words.len > 0 ? explain(text_terminate(&words))
+                               : cli_usage_error("explain needs a name, such as duplicates, "
+                                                 "steady, WG0107, disk.full or cluster.disk");
+    }
+    text_free(&words);
+    return status;
 }
 
 const struct cli_command cli_command_explain = {
     "explain",
     "WORD",
-    "Describe an error code, invariant, coverage point, fault, event, figure, exporter type, "
-    "quirk or scenario key",
+    "Describe a figure, test case, error code, invariant, fault, scenario key or other name",
     NULL,
     0,
     run};

@@ -1,6 +1,7 @@
 /* Goes through the tables that name things: judges, faults, situations, quirks, events, exporters
  * and the keys of a scenario. */
 #include "sim/cli/words.h"
+#include "sim/cli/explain_results.h"
 #include "sim/cli/reference/schema.h"
 #include "sim/judges/invariants.h"
 #include "sim/run/observers/situations.h"
@@ -39,6 +40,7 @@ void cli_words_walk(void (*each)(void *ctx, const char *word), void *ctx) {
     for (uint32_t i = 0; i < sim_exporter_type_count; i++) {
         each(ctx, sim_exporter_types[i].name);
     }
+    cli_result_words_walk(each, ctx);
     each(ctx, "excused");
     cli_fields_walk(on_key, &walk);
 }

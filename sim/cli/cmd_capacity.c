@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/deployment_options.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/sweep/capacity/answer.h"
@@ -9,11 +10,13 @@
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
 #include "sim/world/spec/cluster_request.h"
+#include "sim/zeebe/spring/spring_yaml.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define DEFAULT_OUTAGE (60 * WG_MINUTE)
 #define LONGEST_OUTAGE (14 * 24 * (60 * WG_MINUTE))
@@ -21,7 +24,11 @@
 #define HEADING "# Written by `waggle capacity`, which expects:\n"
 
 struct arguments {
-    const char *path, *out, *page;
+    struct cli_deployment_options given; /* also has the file if that is a scenario */
+    bool has_from;
+    const char *path; /* of the first file */
+    const char *out, *page;
+    const char *deployment; /* the summary of the deployment; NULL for a scenario */
     int64_t outage; /* 0 = not given */
     int64_t budget;
     bool json, no_foreign_code;
@@ -30,7 +37,15 @@ struct arguments {
 static const struct cli_option options[] = {
     {"outage", 0, "D",
      "Length of the sink outage, up to 14d (default: the scenario's longest, or else 1h)"},
-    {"out", 0, "FILE", "File for the scenario of the exact run (default: NAME-exact.yaml)"},
+    {"rate", 0, "RATE",
+     "For a deployment: new process instances, as in 50/s (default: " SIM_DEFAULT_RATE ")"},
+    {"variables", 0, "SIZE",
+     "For a deployment: size of each instance's variables (default: " SIM_DEFAULT_VARIABLES ")"},
+    {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
+     "For a deployment: version of Zeebe (default: that of its files)"},
+    {"from", 0, "FILE", "Read FILE as a deployment, even if it is a pipe; - is standard input"},
+    {"out", 0, "FILE",
+     "File for the scenario of the exact run (default: NAME-exact.yaml, or none for a deployment)"},
     {"time-budget", 0, "D", "Wall time for the short runs (default: 28s)"},
     {"format", 0, "human|json", "Output format (default: human)"},
     {"reporter", 0, "html=F", "Also write a page with the estimates to file F"},
@@ -39,13 +54,15 @@ static const struct cli_option options[] = {
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
-    if (option == NULL && arguments->path != NULL) {
-        cli_usage_error("capacity takes one scenario file, but %s is a second one", value);
-        return false;
-    }
     if (option == NULL) {
-        arguments->path = value;
-    } else if (strcmp(option->name, "out") == 0) {
+        arguments->has_from |= strcmp(value, "-") == 0;
+        return cli_add_deployment_file(&arguments->given, value);
+    }
+    if (cli_is_deployment_option(option)) {
+        arguments->has_from |= strcmp(option->name, "from") == 0;
+        return cli_take_deployment_option(&arguments->given, option, value);
+    }
+    if (strcmp(option->name, "out") == 0) {
         arguments->out = value;
     } else if (strcmp(option->name, "reporter") == 0) {
         if (strncmp(value, "html=", 5) != 0 || value[5] == '\0' || arguments->page != NULL) {
@@ -143,7 +160,7 @@ static int give_answer(const struct arguments *arguments, struct capacity_answer
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
         capacity_add_notes(answer);
-        status = write_exact_run(answer, outage);
+        status = answer->exact_path != NULL ? write_exact_run(answer, outage) : CLI_OK;
     }
     if (status == CLI_OK && arguments->page != NULL) {
         status = write_page(answer, arguments->page);
@@ -177,11 +194,14 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
                                "records to that server; remove it to use a simulated service",
                                arguments->path);
     }
-    char *path = arguments->out != NULL ? cli_text("%s", arguments->out)
-                                        : cli_text("%s-exact.yaml", scenario->name);
-    struct capacity_answer answer = {
-        .scenario = scenario, .exact_path = path, .program = cli->program};
-    int status = check_out(path, arguments->out != NULL);
+    char *path = arguments->out != NULL          ? cli_text("%s", arguments->out)
+                 : arguments->deployment == NULL ? cli_text("%s-exact.yaml", scenario->name)
+                                                 : NULL;
+    struct capacity_answer answer = {.scenario = scenario,
+                                     .exact_path = path,
+                                     .program = cli->program,
+                                     .deployment = arguments->deployment};
+    int status = path != NULL ? check_out(path, arguments->out != NULL) : CLI_OK;
     if (status == CLI_OK && arguments->page != NULL) {
         bool is_distinct = sim_outputs_are_distinct(path, arguments->page);
         status = is_distinct ? check_out(arguments->page, true) : CLI_USAGE;
@@ -199,28 +219,93 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
     return status;
 }
 
-static int run(const struct cli *cli, int argc, char **argv) {
-    struct arguments arguments = {.budget = DEFAULT_BUDGET};
+static int size_file(const struct cli *cli, const struct arguments *arguments, const char *path) {
     struct cli_selection selection;
-    int status;
-    if (!cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
-        return status;
-    }
-    if (arguments.path == NULL) {
-        return cli_usage_error("capacity needs a scenario file");
-    }
-    status = cli_select(&arguments.path, 1, &selection);
+    int status = cli_select(&path, 1, &selection);
     if (status == CLI_OK) {
-        status = size_scenario(cli, &arguments, &selection);
+        status = size_scenario(cli, arguments, &selection);
     }
     cli_selection_done(&selection);
     return status;
 }
 
+/* Workers read their scenario from a file, so the derived one is kept in a scratch folder. */
+static int size_text(const struct cli *cli, const struct arguments *arguments, const char *text) {
+    char *folder = cli_scratch_folder();
+    char *path = cli_text("%s/deployment.yaml", folder != NULL ? folder : sim_scratch_root());
+    int status = CLI_INTERNAL;
+    if (folder != NULL && cli_create_file(path, text, strlen(text))) {
+        status = size_file(cli, arguments, path);
+    } else {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    }
+    if (folder != NULL) {
+        cli_remove_folder(folder);
+    }
+    free(path);
+    free(folder);
+    return status;
+}
+
+static int size_deployment(const struct cli *cli, struct arguments *arguments) {
+    struct cli_deployment_scenario made;
+    int status = CLI_USAGE;
+    if (cli_deployment_scenario_of(&arguments->given, arguments->path, &made)) {
+        if (sim_deployment_is_partial(&made.deployment)) {
+            fputs("waggle: warning: the deployment was read only in part; see the notes\n", stderr);
+        }
+        arguments->deployment = made.summary;
+        status = size_text(cli, arguments, made.text);
+    }
+    cli_deployment_scenario_done(&made);
+    return status;
+}
+
+/* A pipe can be read only once, so it is not examined. */
+static bool is_deployment_file(const char *path) {
+    struct stat info;
+    if (stat(path, &info) != 0 || !S_ISREG(info.st_mode)) {
+        return false;
+    }
+    size_t len = 0;
+    char *text = sim_read_file(path, SIM_LENIENT_YAML_MAX_BYTES + 1, &len);
+    bool is_deployment = text != NULL && sim_deployment_form_of(text, len) != NULL;
+    free(text);
+    return is_deployment;
+}
+
+static int run(const struct cli *cli, int argc, char **argv) {
+    struct arguments arguments = {.budget = DEFAULT_BUDGET};
+    const struct cli_deployment_options *given = &arguments.given;
+    int status;
+    if (!cli_parse(&cli_command_capacity, argc, argv, take, &arguments, &status)) {
+        return status;
+    }
+    if (given->file_count == 0) {
+        return cli_usage_error("capacity needs a scenario file, or Helm values");
+    }
+    arguments.path = given->files[0].path;
+    if (arguments.has_from || is_deployment_file(arguments.path)) {
+        return size_deployment(cli, &arguments);
+    }
+    if (given->file_count > 1) {
+        return cli_usage_error("capacity takes one scenario file, but %s is a second one",
+                               given->files[1].path);
+    }
+    bool has_load = given->wishes.rate != NULL || given->wishes.variables != NULL;
+    if ((has_load || given->version != NULL) && access(arguments.path, R_OK) == 0) {
+        return cli_usage_error("--rate, --variables and --zeebe-version apply to a deployment, but "
+                               "%s was not recognised as one; a scenario sets them in `workload` "
+                               "and `cluster`",
+                               arguments.path);
+    }
+    return size_file(cli, &arguments, arguments.path);
+}
+
 const struct cli_command cli_command_capacity = {
     "capacity",
-    "SCENARIO",
-    "Estimate disk use, the longest sink outage and the catch-up time from short runs",
+    "SCENARIO | DEPLOYMENT-FILES...",
+    "Estimate disk use and the longest sink outage, from a scenario or from Helm values",
     options,
     sizeof options / sizeof options[0],
     run};

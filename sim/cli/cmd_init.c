@@ -1,19 +1,15 @@
 /* `waggle init`: a scenario or a project to begin with. */
-#include "reports/text.h"
 #include "sim/cli/cli.h"
+#include "sim/cli/deployment_options.h"
 #include "sim/cli/init_project.h"
 #include "sim/os/files.h"
-#include "sim/scenario/deployment_scenario.h"
-#include "sim/scenario/scenario_load.h"
 #include "waggle/zeebe_version.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 static const char starter[] =
     "# yaml-language-server: $schema=./waggle-scenario.schema.json\n"
@@ -53,7 +49,6 @@ static const char starter[] =
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
 enum { LANGUAGE, VERSION, FROM, RATE, VARIABLES };
-enum { FILES_MAX = 64, NAME_BYTES = 64 };
 static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
@@ -67,51 +62,21 @@ static const struct cli_option options[] = {
 };
 
 struct arguments {
-    const char *path, *language, *version;
-    struct sim_deployment_file files[FILES_MAX];
-    size_t file_count;
-    struct sim_scenario_wishes wishes;
+    const char *path, *language;
+    struct cli_deployment_options deployment;
 };
-
-static const char *complaint_about(const struct arguments *arguments,
-                                   const struct cli_option *option, const char *value) {
-    if (option == &options[VERSION] && cli_find_zeebe_version(value) < 0) {
-        return "--zeebe-version takes one of " CLI_ZEEBE_VERSIONS;
-    }
-    if (option == &options[RATE] && sim_quantity_value(&sim_rates, value) <= 0) {
-        return "--rate takes a rate such as 50/s";
-    }
-    if (option == &options[VARIABLES] && sim_quantity_value(&sim_sizes, value) < 0) {
-        return "--variables takes a size such as 4KiB";
-    }
-    if (option == &options[FROM] && (arguments->file_count == FILES_MAX || value[0] == '\0')) {
-        return "--from takes the name of a file, and at most 64 of them";
-    }
-    return option == NULL && arguments->path != NULL
-               ? "init takes one path; repeat --from for several files"
-               : NULL;
-}
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
-    const char *complaint = complaint_about(arguments, option, value);
-    if (complaint != NULL) {
-        cli_usage_error("%s", complaint);
-    } else if (option == &options[LANGUAGE]) {
-        arguments->language = value;
-    } else if (option == &options[VERSION]) {
-        arguments->version = value;
-    } else if (option == &options[FROM]) {
-        arguments->files[arguments->file_count++].path =
-            strcmp(value, "-") == 0 ? "/dev/stdin" : value;
-    } else if (option == &options[RATE]) {
-        arguments->wishes.rate = value;
-    } else if (option == &options[VARIABLES]) {
-        arguments->wishes.variables = value;
-    } else {
-        arguments->path = value;
+    if (option != NULL && cli_is_deployment_option(option)) {
+        return cli_take_deployment_option(&arguments->deployment, option, value);
     }
-    return complaint == NULL;
+    if (option == NULL && arguments->path != NULL) {
+        cli_usage_error("init takes one path; repeat --from for several files");
+        return false;
+    }
+    *(option == NULL ? &arguments->path : &arguments->language) = value;
+    return true;
 }
 
 static int write_file(const char *path, const char *text) {
@@ -141,65 +106,19 @@ static int write_starter(const char *path, const char *version) {
     return status;
 }
 
-/* --- from a deployment ------------------------------------------------------------------------ */
-
-/* The file's name without its extension, as far as that is a valid name. */
-static void name_after(const char *path, char name[static NAME_BYTES]) {
-    const char *file = strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1;
-    const char *end = strrchr(file, '.') == NULL ? file + strlen(file) : strrchr(file, '.');
-    size_t len = 0;
-    for (; file < end && len + 1 < NAME_BYTES; file++) {
-        if (isalnum((unsigned char)*file) || (len > 0 && strchr("-_.", *file) != NULL)) {
-            name[len++] = *file;
-        }
-    }
-    snprintf(name + len, NAME_BYTES - len, "%s", len == 0 ? "cluster" : "");
-}
-
-/* --rate and --variables can still be out of range. */
-static bool is_valid(const char *path, const char *text) {
-    struct sim_diagnostics diagnostics = {0};
-    struct sim_scenario *scenario = NULL;
-    bool good = sim_scenario_parse(path, text, strlen(text), &scenario, &diagnostics) == 0;
-    sim_diagnostics_print(&diagnostics, stderr);
-    sim_diagnostics_done(&diagnostics);
-    sim_scenario_free(scenario);
-    return good;
-}
-
-static int write_from(struct arguments *arguments, const char *path) {
-    const char *version = arguments->version;
-    struct sim_deployment_input input = {
-        .files = arguments->files,
-        .count = arguments->file_count,
-        .environment = (const char *const *)environ,
-        .minor = version == NULL ? 0 : (uint32_t)strtoul(version + strlen("8."), NULL, 10)};
-    struct sim_deployment deployment;
-    struct sim_scenario_wishes wishes = arguments->wishes;
-    char name[NAME_BYTES], *summary = NULL;
-    name_after(path, name);
-    wishes.name = name;
-    char *text = sim_deployment_read(&deployment, &input)
-                     ? sim_deployment_scenario(&deployment, &wishes, &summary)
-                     : NULL;
-    int status = CLI_USAGE;
-    if (text == NULL) {
-        fputs("waggle: ", stderr);
-        wg_print_safe(deployment.why, stderr);
-        fputc('\n', stderr);
-    } else if (!is_valid(path, text)) {
-        fputs("waggle: the scenario would be invalid; nothing was written\n", stderr);
-    } else if ((status = write_file(path, text)) == CLI_OK) {
-        if (sim_deployment_is_partial(&deployment)) {
+static int write_from(const struct cli_deployment_options *given, const char *path) {
+    struct cli_deployment_scenario made;
+    int status =
+        cli_deployment_scenario_of(given, path, &made) ? write_file(path, made.text) : CLI_USAGE;
+    if (status == CLI_OK) {
+        if (sim_deployment_is_partial(&made.deployment)) {
             puts("warning: the deployment was read only in part; see \"Not read\" below");
         }
-        printf("created %s: %s\n", path, summary);
-        sim_deployment_print_notes(&deployment, "", stdout);
+        printf("created %s: %s\n", path, made.summary);
+        sim_deployment_print_notes(&made.deployment, "", stdout);
         printf("next: waggle capacity %s\n", path);
     }
-    free(text);
-    free(summary);
-    sim_deployment_done(&deployment);
+    cli_deployment_scenario_done(&made);
     return status;
 }
 
@@ -214,16 +133,17 @@ static int run(const struct cli *cli, int argc, char **argv) {
     if (path != NULL && (path[0] == '\0' || strpbrk(path, "\n\r") != NULL)) {
         return cli_usage_error("the path is empty or contains a line break");
     }
-    if (arguments.file_count > 0) {
+    const struct cli_deployment_options *given = &arguments.deployment;
+    if (given->file_count > 0) {
         return arguments.language != NULL
                    ? cli_usage_error("--from and --language cannot be combined")
-                   : write_from(&arguments, path == NULL ? "scenario.yaml" : path);
+                   : write_from(given, path == NULL ? "scenario.yaml" : path);
     }
-    if (arguments.wishes.rate != NULL || arguments.wishes.variables != NULL) {
+    if (given->wishes.rate != NULL || given->wishes.variables != NULL) {
         return cli_usage_error("--rate and --variables need --from");
     }
     const char *version =
-        arguments.version != NULL ? arguments.version : wg_zeebe_version_names[WG_ZEEBE_NEWEST];
+        given->version != NULL ? given->version : wg_zeebe_version_names[WG_ZEEBE_NEWEST];
     if (arguments.language != NULL) {
         return cli_init_project(arguments.language, path == NULL ? "." : path, version);
     }

@@ -11,15 +11,13 @@
 #include "sim/scenario/yaml_write.h"
 #include "sim/zeebe/deployment/cluster_settings.h"
 #include "sim/zeebe/deployment/setting_impact.h"
+#include "sim/zeebe/spring/spring_yaml.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-
-#define RATE "10/s"
-#define VARIABLES "1KiB"
 
 enum { OLDEST_MINOR = 6, LINE_COLUMNS = 100, ID_BYTES = 64 };
 
@@ -325,16 +323,28 @@ static void put_exporters(struct sim_deployment *deployment,
 
 /* --- the whole file --------------------------------------------------------------------------- */
 
+/* To an editor, a thousands separator would end the value. */
+static void put_without_commas(const char *quantity, FILE *out) {
+    for (; *quantity != '\0'; quantity++) {
+        if (*quantity != ',') {
+            fputc(*quantity, out);
+        }
+    }
+}
+
 static void put_workload(struct sim_deployment *deployment,
                          const struct sim_scenario_wishes *wishes, FILE *out) {
-    const char *rate = wishes->rate != NULL ? wishes->rate : RATE;
-    const char *variables = wishes->variables != NULL ? wishes->variables : VARIABLES;
-    fprintf(out, "\nworkload:\n  - { process: one-task, rate: %s, variables: %s, until: 2m }\n",
-            rate, variables);
+    const char *rate = wishes->rate != NULL ? wishes->rate : SIM_DEFAULT_RATE;
+    const char *variables = wishes->variables != NULL ? wishes->variables : SIM_DEFAULT_VARIABLES;
+    fputs("\nworkload:\n  - { process: one-task, rate: ", out);
+    put_without_commas(rate, out);
+    fputs(", variables: ", out);
+    put_without_commas(variables, out);
+    fputs(", until: 2m }\n", out);
     const char *note = sim_deployment_note(
         deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
-        wishes->rate != NULL ? "" : "; " RATE " of them (--rate)",
-        wishes->variables != NULL ? "" : "; " VARIABLES " of variables (--variables)");
+        wishes->rate != NULL ? "" : "; " SIM_DEFAULT_RATE " of them (--rate)",
+        wishes->variables != NULL ? "" : "; " SIM_DEFAULT_VARIABLES " of variables (--variables)");
     sim_deployment_set_impact(
         deployment, note,
         wishes->rate != NULL && wishes->variables != NULL ? SIM_IMPACT_MORE_LOAD : SIM_IMPACT_ANY);
@@ -428,6 +438,40 @@ static bool is_about_brokers(const struct sim_deployment *deployment) {
         }
     }
     return deployment->form != SIM_APPLICATION;
+}
+
+/* Even a scenario without `apiVersion` has one of these keys, and its exporters' arguments may
+ * resemble a broker's settings. */
+static bool has_scenario_keys(const char *text, size_t len) {
+    static const char *const keys[] = {"workload", "faults", "nemesis", "expect", "exportersFrom"};
+    char problem[SIM_SPRING_MESSAGE_BYTES];
+    json_t *documents = sim_lenient_yaml_documents(text, len, problem, sizeof problem);
+    json_t *root = json_array_get(documents, 0);
+    const char *version = json_string_value(json_object_get(root, "apiVersion"));
+    bool has_key = version != NULL && strncmp(version, "waggle", strlen("waggle")) == 0;
+    for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
+        has_key = has_key || json_object_get(root, keys[i]) != NULL;
+    }
+    json_decref(documents);
+    return has_key;
+}
+
+const char *sim_deployment_form_of(const char *text, size_t len) {
+    if (len > SIM_LENIENT_YAML_MAX_BYTES || has_scenario_keys(text, len)) {
+        return NULL;
+    }
+    struct sim_deployment_file file = {"file.yaml", text, len};
+    struct sim_deployment_input input = {.files = &file,
+                                         .count = 1,
+                                         .environment = (const char *const[]){NULL},
+                                         .opens_no_files = true};
+    struct sim_deployment deployment;
+    bool is_read = sim_deployment_read(&deployment, &input);
+    bool is_deployment =
+        deployment.form != SIM_APPLICATION || (is_read && is_about_brokers(&deployment));
+    const char *name = is_deployment ? sim_deployment_form_name(deployment.form) : NULL;
+    sim_deployment_done(&deployment);
+    return name;
 }
 
 char *sim_deployment_scenario(struct sim_deployment *deployment,

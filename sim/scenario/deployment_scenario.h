@@ -6,6 +6,9 @@
 
 #include <stdio.h>
 
+#define SIM_DEFAULT_RATE "10/s"
+#define SIM_DEFAULT_VARIABLES "1KiB"
+
 /* What a deployment's files do not say. */
 struct sim_scenario_wishes {
     const char *name;             /* a valid name */
@@ -16,6 +19,8 @@ struct sim_scenario_wishes {
  * `why`. `ret_summary` gets one line about the cluster and its exporters, to be freed. */
 char *sim_deployment_scenario(struct sim_deployment *deployment,
                               const struct sim_scenario_wishes *wishes, char **ret_summary);
+/* The form of a deployment file, such as "Helm values"; NULL for a scenario or any other text. */
+const char *sim_deployment_form_of(const char *text, size_t len);
 /* Whether something that could change a figure was not read. */
 bool sim_deployment_is_partial(const struct sim_deployment *deployment);
 /* The notes under their headings, in lines that begin with `prefix`. */

@@ -34,7 +34,8 @@
     X(TOO_LARGE, 126, "variables too large to create an instance with (warning)")                  \
     X(PARTLY_READ, 140, "part of a broker's configuration is ignored (warning)")                   \
     X(IGNORED, 141, "an exporter's argument has no effect (warning)")                              \
-    X(NOT_SIMULATED, 142, "a feature of Camunda that Waggle does not simulate")
+    X(NOT_SIMULATED, 142, "a feature of Camunda that Waggle does not simulate")                    \
+    X(DEPLOYMENT, 143, "the file describes a deployment, and is not a scenario")
 
 enum sim_scenario_error {
 #define SIM_SCENARIO_ERROR_ENUM(name, number, text) SIM_WG_##name = number,

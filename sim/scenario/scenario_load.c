@@ -3,11 +3,13 @@
 #include "sim/scenario/load_scaling.h"
 #include "sim/scenario/sample_scenario.h"
 #include "sim/scenario/scenario_load.h"
+#include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/caveats.h"
+#include "sim/scenario/deployment_scenario.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
@@ -312,6 +314,21 @@ int sim_scenario_read(const char *path, struct sim_diagnostics *diagnostics) {
     return 0;
 }
 
+/* Replaces the errors of a file that is no scenario at all with one that says what it is. */
+static void report_deployment(const char *path, struct sim_diagnostics *diagnostics) {
+    const char *form = sim_deployment_form_of(diagnostics->source, diagnostics->source_len);
+    if (form == NULL) {
+        return;
+    }
+    diagnostics->count = diagnostics->errors = 0;
+    diagnostics->dropped = diagnostics->dropped_warnings = 0;
+    char *word = wg_shell_word(path);
+    sim_diagnostic_help(sim_diagnostics_add(diagnostics, SIM_WG_DEPLOYMENT, 1, 1, "",
+                                            "expected a scenario, found %s", form),
+                        "`waggle init --from %s` creates a scenario from it", word);
+    free(word);
+}
+
 int sim_scenario_load_with(const char *path, const uint32_t *version, struct sim_overlay *overlay,
                            struct sim_scenario **ret, struct sim_diagnostics *diagnostics) {
     if (sim_scenario_read(path, diagnostics) != 0) {
@@ -326,7 +343,11 @@ int sim_scenario_load_with(const char *path, const uint32_t *version, struct sim
         diagnostics->source = around;
         diagnostics->source_len = strlen(around);
     }
-    return parse_source(path, version, overlay, ret, diagnostics);
+    int status = parse_source(path, version, overlay, ret, diagnostics);
+    if (status != 0 && strcmp(diagnostics->file, path) == 0) { /* else the overlay is at fault */
+        report_deployment(path, diagnostics);
+    }
+    return status;
 }
 
 int sim_scenario_load_for_version(const char *path, const uint32_t *version,

@@ -38,7 +38,7 @@ class Capacity(CapacityCase):
         outage = "faults: [{ at: 1m, fault: service.refused, for: 3h },\n"
         outage += "         { at: 4h, fault: service.slow, for: 5h }]\n"
         said = self.capacity(SLOW + LOAD + SEARCH + outage)
-        self.assertRegex(said, r"extrapolated from 3 short runs .* `costs: production`")
+        self.assertRegex(said, r"extrapolated from 4 short runs .* `costs: production`")
         self.assertIn("after an outage of 3 h, which fills the disks", said)
         self.assertIn("run s-exact.yaml\n", said)
         exact = (self.folder / "s-exact.yaml").read_text()
@@ -114,7 +114,7 @@ class Capacity(CapacityCase):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
                 said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")
                 self.assertRegex(said, f"It is unknown whether .* because .*{reason}")
-                self.assertRegex(said, f"disk size needed .*\n +may be .*{reason}")
+                self.assertRegex(said, f"note .*{reason}.*\n +The real (disk use|figures)")
                 self.assertIn("Page: p.html", said)
                 self.assertNotIn("None, under", (self.folder / "p.html").read_text())
 
@@ -154,8 +154,9 @@ class Capacity(CapacityCase):
         text += "exporters: [{ id: db, type: rdbms }]\nsteps: [{ at: 1m, do: takeSnapshot }]\n"
         text += 'caveats: [{ text: "a <small> volume, as guessed", outage: lower }]\n'
         said = self.capacity(text, "--reporter", "html=new/page.html")
-        self.assertRegex(said, r"longest outage .*\n +may be lower: a <small> volume \(note 1\)\n")
-        self.assertRegex(said, r"duplicates .*\n +may be higher: steps \(note 2\)\n")
+        self.assertRegex(said, r"note 1: a <small> .*\n +The real longest outage may be lower")
+        self.assertEqual(said.count("a <small> volume"), 1)
+        self.assertRegex(said, r"note 2: .* steps .*\n +The real number of duplicates may be higher")
         page = self.page((self.folder / "new/page.html").read_text())
         self.assertIn(f"\n{words(page.find('h1'))}.\n", said)
         for figure in page.findall("dl/div"):

@@ -53,6 +53,8 @@ static const struct cli_error_example examples[] = {
      "exporters: [{ id: a, type: camunda }]"},
     {SIM_WG_NOT_SIMULATED, "steps: [{ at: 1m, do: scaleBrokers }]",
      "steps: [{ at: 1m, do: request, request: POST /cluster/brokers, body: '[0,1,2,3]' }]"},
+    {SIM_WG_DEPLOYMENT, "waggle run values.yaml",
+     "waggle init --from values.yaml cluster.yaml\nwaggle run cluster.yaml"},
     {SIM_WG_LATE,
      "workload: [{ process: one-task, rate: 20/s, until: 1m }]\n"
      "faults: [{ at: 500h, fault: broker.kill, target: random }]",

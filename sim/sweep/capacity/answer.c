@@ -2,6 +2,7 @@
 #include "sim/sweep/capacity/answer.h"
 
 #include "reports/text.h"
+#include "sim/base/units.h"
 
 #include <stdlib.h>
 
@@ -9,16 +10,6 @@ static void print_row(const char *label, struct wg_phrase value, FILE *out) {
     fprintf(out, "%-17s ", label);
     wg_print_safe(value.text, out);
     fputc('\n', out);
-}
-
-static void print_caveats(const struct capacity_answer *answer, enum sim_caveat_figure figure,
-                          FILE *out) {
-    for (uint32_t effect = SIM_EFFECT_HIGHER; effect <= SIM_EFFECT_UNKNOWN; effect++) {
-        struct wg_phrase phrase = capacity_caveat_phrase(answer, figure, effect);
-        if (phrase.text[0] != '\0') {
-            print_row("", wg_phrase("  %s", phrase.text), out);
-        }
-    }
 }
 
 static void print_figure(const struct capacity_figure *figure, FILE *out) {
@@ -83,9 +74,13 @@ static struct wg_phrase duplicates_phrase(const struct capacity_answer *answer, 
 static void print_exporters(const struct capacity_answer *answer, FILE *out) {
     uint32_t count = answer->scenario->exporter_count;
     for (uint32_t e = 0; e < count; e++) {
-        print_row(e == 0 ? "duplicates" : "", duplicates_phrase(answer, e), out);
+        print_row(e == 0 ? "delivered again" : "", duplicates_phrase(answer, e), out);
     }
-    print_caveats(answer, SIM_CAVEAT_DUPLICATES, out);
+    for (uint32_t e = 0; e < count; e++) {
+        const char *copies = capacity_copies_phrase(answer->rates.exporters[e].copies);
+        print_row(e == 0 ? "stored twice" : "",
+                  wg_phrase("%s: %s", answer->scenario->exporters[e].id, copies), out);
+    }
     for (uint32_t e = 0; answer->rates.known && e < count; e++) {
         const struct wg_growth *sink = &answer->rates.exporters[e].sink;
         struct wg_phrase growth = wg_phrase("%s: %s", sink->exporter, wg_growth_phrase(sink).text);
@@ -98,7 +93,6 @@ static void print_exporters(const struct capacity_answer *answer, FILE *out) {
                                     wg_task_pace_phrase(sink).text), out);
         }
     }
-    print_caveats(answer, SIM_CAVEAT_SINK, out);
 }
 
 static void print_changes(const struct capacity_answer *answer, FILE *out) {
@@ -110,30 +104,55 @@ static void print_changes(const struct capacity_answer *answer, FILE *out) {
     }
 }
 
+/* A deployment's files do not describe a load, so the scenario has one simple workload. */
+static void print_deployment(const struct capacity_answer *answer, FILE *out) {
+    const struct sim_workload_options *load = &answer->scenario->workloads[0];
+    char rate[SIM_QUANTITY_BYTES];
+    sim_quantity_format(&sim_rates, load->rate_per_hour, rate);
+    print_row("cluster", wg_phrase("%s", answer->deployment), out);
+    print_row("assumed load",
+              wg_phrase("%s new instances (--rate), each with %s of variables (--variables)", rate,
+                        wg_size(load->variable_bytes).text),
+              out);
+}
+
+static void print_notes(const struct capacity_answer *answer, FILE *out) {
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        struct wg_phrase effects = capacity_effects_phrase(answer, &answer->notes[i]);
+        fprintf(out, "%snote %u: ", i == 0 ? "\n" : "", i + 1);
+        wg_print_safe(answer->notes[i].text.text, out);
+        fprintf(out, "%s%s\n", effects.text[0] != '\0' ? "\n       " : "", effects.text);
+    }
+}
+
+static void print_next_step(const struct capacity_answer *answer, FILE *out) {
+    fprintf(out, "\nTo confirm with an exact run (%s of load): ",
+            capacity_time(answer->forecast.load_until).text);
+    char *path = wg_shell_word(answer->exact_path != NULL ? answer->exact_path : "FILE");
+    fprintf(out, "%s%s run %s\n", answer->exact_path != NULL ? "" : "add --out FILE, then ",
+            answer->program, path);
+    free(path);
+}
+
 void capacity_print(const struct capacity_answer *answer, FILE *out) {
     struct capacity_figure figures[CAPACITY_FIGURES];
     fprintf(out, "%s: estimates, extrapolated from %s (%s of load) with `costs: production`\n\n",
             answer->scenario->name, wg_counted(answer->rates.runs, "short run").text,
             capacity_time(answer->rates.load_time).text);
     fprintf(out, "%s.\n\n", capacity_verdict_of(answer).text.text);
+    if (answer->deployment != NULL) {
+        print_deployment(answer, out);
+    }
     if (answer->rates.known) {
         print_rates(answer, out);
     }
     for (uint32_t i = 0, count = capacity_figures_of(answer, figures); i < count; i++) {
         print_figure(&figures[i], out);
-        print_caveats(answer, figures[i].kind, out);
     }
     if (answer->scenario->exporter_count > 0) {
         print_exporters(answer, out);
     }
     print_changes(answer, out);
-    for (uint32_t i = 0; i < answer->note_count; i++) {
-        fprintf(out, "%snote %u: ", i == 0 ? "\n" : "", i + 1);
-        wg_print_safe(answer->notes[i].text.text, out);
-        fputc('\n', out);
-    }
-    char *path = wg_shell_word(answer->exact_path);
-    fprintf(out, "\nTo confirm with an exact run (%s of load): %s run %s\n",
-            capacity_time(answer->forecast.load_until).text, answer->program, path);
-    free(path);
+    print_notes(answer, out);
+    print_next_step(answer, out);
 }

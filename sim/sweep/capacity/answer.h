@@ -8,7 +8,7 @@
 
 /* An assumption, or a setting that is not modelled. */
 struct capacity_note {
-    struct wg_phrase subject, text;       /* the first stands next to the figures that it affects */
+    struct wg_phrase text;
     struct wg_phrase sentence;            /* the text as it stands on the page */
     uint32_t effects[SIM_CAVEAT_FIGURES]; /* enum sim_caveat_effect */
 };
@@ -19,15 +19,16 @@ struct capacity_answer {
     struct capacity_forecast forecast;
     struct capacity_note *notes;
     uint32_t note_count;
-    const char *exact_path; /* of the scenario that confirms it */
+    const char *exact_path; /* of the scenario that confirms it; NULL if none is written */
+    const char *deployment; /* its summary, if the scenario was derived from one; or NULL */
     const char *program;    /* how waggle was called */
 };
 
 /* notes.c. The caller frees `notes`. */
 void capacity_add_notes(struct capacity_answer *answer);
-/* "may be higher: failed backups (note 2)"; empty if no note has that effect on the figure. */
-struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
-                                        enum sim_caveat_figure figure, uint32_t effect);
+/* " The real disk use may be higher.": a space and a sentence for each direction, or nothing. */
+struct wg_phrase capacity_effects_phrase(const struct capacity_answer *answer,
+                                         const struct capacity_note *note);
 
 /* advice.c */
 #define CAPACITY_CHANGES (4 + 3 * SIM_EXPORTERS_MAX)
@@ -52,13 +53,14 @@ struct wg_phrase capacity_count(double count);
 const char *capacity_holder_name(enum capacity_holder holder);
 struct capacity_figure {
     const char *label;
-    enum sim_caveat_figure kind;
     struct wg_phrase value, detail; /* the second continues the first, and may be empty */
 };
 #define CAPACITY_FIGURES 4u
 /* Those about disks and outages; returns their number. */
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]);
+/* How many records are stored twice, in words. */
+const char *capacity_copies_phrase(enum capacity_copies copies);
 /* "if a broker that leads 2 partitions fails" */
 struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer);
 

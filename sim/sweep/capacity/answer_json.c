@@ -76,11 +76,16 @@ static json_t *duplicates_json(const struct capacity_answer *answer) {
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
         struct capacity_duplicates range =
             capacity_duplicates_of(answer->scenario, &answer->rates, e);
+        enum capacity_copies copies = answer->rates.exporters[e].copies;
+        json_t *stores_twice = copies == CAPACITY_COPIES_UNKNOWN
+                                   ? json_null()
+                                   : json_boolean(copies == CAPACITY_STORES_TWICE);
         json_array_append_new(
-            list, json_pack("{s:o, s:o, s:o, s:o}", "exporter",
+            list, json_pack("{s:o, s:o, s:o, s:o, s:o}", "exporter",
                             wg_json_text(answer->scenario->exporters[e].id), "min",
                             whole(range.most < 0 ? range.most : 0), "typical",
-                            whole(range.typical), "max", whole(range.most)));
+                            whole(range.typical), "max", whole(range.most), "stores_twice",
+                            stores_twice));
     }
     return list;
 }
@@ -148,6 +153,8 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
     for (uint32_t i = 0; i < answer->note_count; i++) {
         json_array_append_new(texts, wg_json_text(answer->notes[i].text.text));
     }
+    json_t *exact_path =
+        answer->exact_path != NULL ? wg_json_text(answer->exact_path) : json_null();
     const struct {
         const char *key;
         json_t *value;
@@ -176,7 +183,7 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
         {"changes", changes_json(answer)},
         {"notes", texts},
         {"caveats", caveats_json(answer)},
-        {"exact_run", json_pack("{s:o, s:o, s:o}", "path", wg_json_text(answer->exact_path),
+        {"exact_run", json_pack("{s:o, s:o, s:o}", "path", exact_path,
                                 "outage_at_ns", nanoseconds(f->outage > 0 ? f->outage_at : -1),
                                 "load_ns", nanoseconds(f->load_until))}};
     json_t *object = sim_must(json_object());

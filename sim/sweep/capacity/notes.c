@@ -9,8 +9,6 @@
 #include <string.h>
 
 #define NOTABLE_LOAD 0.8 /* of the export rate */
-#define SUBJECT_BYTES 60u
-#define SUBJECTS_BYTES 240u /* next to one figure; further notes get only their number */
 
 enum { SAME = SIM_EFFECT_NONE, UP = SIM_EFFECT_HIGHER, DOWN = SIM_EFFECT_LOWER,
        ANY = SIM_EFFECT_UNKNOWN };
@@ -49,53 +47,41 @@ static struct wg_phrase caveat_sentence(const char *text) {
                : sentence_of(wg_phrase("the estimate assumes %s", text).text);
 }
 
-static void add(struct capacity_answer *answer, const char *subject, effects on, const char *text) {
+static void add(struct capacity_answer *answer, effects on, const char *text) {
     answer->notes =
         sim_must(realloc(answer->notes, (answer->note_count + 1) * sizeof *answer->notes));
     struct capacity_note *note = &answer->notes[answer->note_count++];
-    note->subject = wg_phrase("%s", subject);
     note->text = wg_phrase("%s", text);
     note->sentence = sentence_of(text);
     memcpy(note->effects, on, sizeof note->effects);
 }
 
-/* The first clause, or as many of its words as fit. */
-static struct wg_phrase subject_of(const char *text) {
-    size_t len = 0, word_end = 0;
-    while (text[len] != '\0' && !(strchr(",;", text[len]) != NULL && text[len + 1] == ' ')) {
-        word_end = text[len] == ' ' && len <= SUBJECT_BYTES ? len : word_end;
-        len++;
-    }
-    return len > SUBJECT_BYTES && word_end > 0 ? wg_phrase("%.*s ...", (int)word_end, text)
-                                               : wg_phrase("%.*s", (int)len, text);
-}
-
 static void add_measurement_notes(struct capacity_answer *answer) {
     const struct capacity_rates *rates = &answer->rates;
     if (rates->is_sparse) {
-        add(answer, "few instances", any_effect,
+        add(answer, any_effect,
             "the short runs had too few instances to measure the growth of the log reliably; "
             "estimate with a higher rate for an upper bound");
     }
     if (rates->rejected >= CAPACITY_NOTABLE_REJECTIONS) {
-        add(answer, "backpressure", more_load,
+        add(answer, more_load,
             wg_phrase("backpressure rejects %.0f %% of new instances even without an outage; the "
                       "figures are for the load that is accepted", 100 * rates->rejected).text);
     }
     if (rates->snapshot_growth > 0) {
-        add(answer, "growing state", more_disk,
+        add(answer, more_disk,
             wg_phrase("instances keep waiting, so snapshots grow by %s an hour; the figures are "
                       "for the state after %s of load",
                       capacity_size(3600 * rates->snapshot_growth).text,
                       capacity_time(answer->forecast.sized_at).text).text);
     }
     if (rates->snapshot_growth > 0 || rates->lifetime > 0) {
-        add(answer, "RocksDB", more_disk,
+        add(answer, more_disk,
             "snapshot sizes are the simulator's; published measurements give 6 to 7 KB for each "
             "waiting instance, which you should add");
     }
     if (rates->keeps_waiting) {
-        add(answer, "long timers", (effects){UP, DOWN, UP, UP, SAME},
+        add(answer, (effects){UP, DOWN, UP, UP, SAME},
             wg_phrase("the work that instances do after their timers, about %s later, is not "
                       "included", capacity_time(rates->lifetime).text).text);
     }
@@ -113,18 +99,18 @@ static void add_workload_notes(struct capacity_answer *answer) {
         changes = changes || one->workers.until > 0 || one->redeploy > 0;
     }
     if (ramps) {
-        add(answer, "ramp", less_load, "a workload with `ramp` always runs at its highest rate");
+        add(answer, less_load, "a workload with `ramp` always runs at its highest rate");
     }
     if (differs) {
-        add(answer, "changing workloads", any_effect,
+        add(answer, any_effect,
             "the workloads that create most instances together run all the time, and any others "
             "are left out");
     }
     if (bursts) {
-        add(answer, "bursts", (effects){UP, DOWN, UP, UP, SAME}, "bursts are spread evenly");
+        add(answer, (effects){UP, DOWN, UP, UP, SAME}, "bursts are spread evenly");
     }
     if (changes) {
-        add(answer, "workers.until or redeploy", any_effect,
+        add(answer, any_effect,
             "`workers.until` and `redeploy` count only as far as they occur in the short runs");
     }
 }
@@ -133,18 +119,18 @@ static void add_event_notes(struct capacity_answer *answer) {
     const struct sim_scenario *scenario = answer->scenario;
     if (scenario->nemesis.on || scenario->fault_count > 1 ||
         (scenario->fault_count == 1 && !capacity_is_outage(&scenario->faults[0]))) {
-        add(answer, "faults", (effects){UP, DOWN, UP, UP, SAME},
+        add(answer, (effects){UP, DOWN, UP, UP, SAME},
             "the scenario's faults are left out; the figures are for one outage or one failed "
             "broker");
     }
     if (scenario->step_count > 0) {
-        add(answer, "steps", (effects){ANY, ANY, ANY, UP, ANY},
+        add(answer, (effects){ANY, ANY, ANY, UP, ANY},
             "the scenario's steps are left out");
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct sim_service_options *service = &scenario->services[i];
         if (service->disk_bytes > 0) {
-            add(answer, "diskSize", (effects){UP, DOWN, UP, SAME, DOWN},
+            add(answer, (effects){UP, DOWN, UP, SAME, DOWN},
                 wg_phrase("the service %s is assumed never to reach its `diskSize` of %s, which "
                           "would stop exporting", service->id,
                           wg_size(service->disk_bytes).text).text);
@@ -157,32 +143,32 @@ static void add_cluster_notes(struct capacity_answer *answer) {
     const struct capacity_forecast *f = &answer->forecast;
     double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
     if (f->full_without_outage < 0 && f->steady_at_most > room) {
-        add(answer, "little free space", (effects){SAME, DOWN, ANY, SAME, SAME},
+        add(answer, (effects){SAME, DOWN, ANY, SAME, SAME},
             "the disks can fill up even without an outage");
     }
     if (f->is_unguarded && f->peak > room) {
-        add(answer, "disk.freeSpace", other_catch_up,
+        add(answer, other_catch_up,
             "disk.freeSpace.processing is less than a segment, or disk monitoring is off; a leader "
             "whose disk is full then steps down, and exporting may never resume");
     }
     if (!f->fills_disk && f->catch_up >= 0 && f->peak > room) {
         uint32_t effect = f->catch_up < f->catch_up_with_room ? ANY : DOWN;
-        add(answer, "full disks", (effects){SAME, SAME, effect, SAME, SAME},
+        add(answer, (effects){SAME, SAME, effect, SAME, SAME},
             "the disks can fill up while exporters catch up, which stops the load");
     }
     if (f->is_borderline && !f->is_overloaded) {
-        add(answer, "random timing", (effects){SAME, ANY, SAME, SAME, SAME},
+        add(answer, (effects){SAME, ANY, SAME, SAME, SAME},
             "instances arrive and snapshots begin at random times, which decides when the disks "
             "are full");
     }
     if (f->has_slow_backups) {
-        add(answer, "cluster.backup.bandwidth", more_disk,
+        add(answer, more_disk,
             wg_phrase("at %s/s (cluster.backup.bandwidth), a backup takes more than half of its "
                       "interval; each upload then enlarges the next, possibly without limit",
                       wg_size(cluster->store.bytes_per_second).text).text);
     } else if (cluster->store.on != 0 && cluster->store.every > 0) {
         bool continuous = cluster->store.continuous != 0;
-        add(answer, continuous ? "failed or slow backups" : "slow backups", more_disk,
+        add(answer, more_disk,
             wg_phrase("every backup succeeds, at %s/s (cluster.backup.bandwidth); %s",
                       wg_size(cluster->store.bytes_per_second).text,
                       continuous ? "each one that fails holds the log for another interval"
@@ -194,12 +180,12 @@ static void add_write_limit_notes(struct capacity_answer *answer) {
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
     if (answer->forecast.held[CAPACITY_BACKUPS] > 0 &&
         capacity_is_at_write_limit(cluster, &answer->rates)) {
-        add(answer, "write limit", more_disk,
+        add(answer, more_disk,
             "the write limit can reject the record that confirms a backup; the worst case allows "
             "for one such backup, but not for two in a row");
     }
     if (cluster->write_limit.enabled != 0 && cluster->write_limit.ramp_up > 0) {
-        add(answer, "rampUp", less_load,
+        add(answer, less_load,
             "the lower write limit during a new leader's `rampUp` is left out");
     }
 }
@@ -214,42 +200,42 @@ static void add_export_notes(struct capacity_answer *answer) {
         has_sizes = has_sizes || rates->exporters[e].sink.state == WG_GROWTH_MEASURED;
     }
     if (limit->enabled != 0 && limit->throttled != 0) {
-        add(answer, "write throttling", less_backlog,
+        add(answer, less_backlog,
             "write throttling lowers the load while exporters are behind, which only the exact "
             "run can simulate");
     }
     if (!has_records) {
-        add(answer, "filters", less_backlog,
+        add(answer, less_backlog,
             "the filters pass hardly any records, and an outage holds the log only from the first "
             "that they pass");
     }
     if (rates->exported == 0) {
-        add(answer, "export rate", more_disk,
+        add(answer, more_disk,
             "no short run left a backlog that was large enough to measure the export rate; the "
             "sizes assume that exporters keep up");
     } else if (scenario->cluster.export_per_hour == 0) {
-        add(answer, "export rate", other_catch_up,
+        add(answer, other_catch_up,
             "the export rate is a typical one; set cluster.exportRate to the one you measure");
     }
     if (rates->exported > rates->records && rates->records > NOTABLE_LOAD * rates->exported) {
-        add(answer, "high load", (effects){UP, DOWN, ANY, UP, SAME},
+        add(answer, (effects){UP, DOWN, ANY, UP, SAME},
             "the load is close to the export rate, so exporters can fall behind even without an "
             "outage, and the catch-up time is very uncertain");
     }
     if (answer->forecast.is_overloaded && rates->exported > NOTABLE_LOAD * rates->records) {
-        add(answer, "high load", (effects){ANY, ANY, ANY, SAME, SAME},
+        add(answer, (effects){ANY, ANY, ANY, SAME, SAME},
             "the load is only just above the export rate, so it is very uncertain when the disks "
             "are full");
     }
     if (has_sizes) {
-        add(answer, "storage format", (effects){SAME, SAME, SAME, SAME, ANY}, WG_SINK_BYTES_NOTE);
+        add(answer, (effects){SAME, SAME, SAME, SAME, ANY}, WG_SINK_BYTES_NOTE);
     }
 }
 
 static void add_wait_notes(struct capacity_answer *answer) {
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
         if (answer->rates.exporters[e].poll > 0) {
-            add(answer, "asyncReplication", (effects){SAME, SAME, SAME, DOWN, SAME},
+            add(answer, (effects){SAME, SAME, SAME, DOWN, SAME},
                 "there are fewer duplicates if the polls of `asyncReplication` always come just "
                 "before positions are distributed or saved");
             return;
@@ -260,7 +246,7 @@ static void add_wait_notes(struct capacity_answer *answer) {
 void capacity_add_notes(struct capacity_answer *answer) {
     const struct sim_scenario *scenario = answer->scenario;
     if (answer->rates.problem.text[0] != '\0') {
-        add(answer, "a failed short run", answer->rates.known ? any_effect : no_effect,
+        add(answer, answer->rates.known ? any_effect : no_effect,
             answer->rates.problem.text);
     }
     if (!answer->rates.known) {
@@ -268,7 +254,7 @@ void capacity_add_notes(struct capacity_answer *answer) {
     }
     for (uint32_t i = 0; i < scenario->caveat_count; i++) {
         const struct sim_caveat *caveat = &scenario->caveats[i];
-        add(answer, subject_of(caveat->text).text, caveat->effects, caveat->text);
+        add(answer, caveat->effects, caveat->text);
         answer->notes[answer->note_count - 1].sentence = caveat_sentence(caveat->text);
     }
     add_measurement_notes(answer);
@@ -281,29 +267,41 @@ void capacity_add_notes(struct capacity_answer *answer) {
         add_wait_notes(answer);
     }
     if (answer->forecast.is_shortened) {
-        add(answer, "", no_effect, "the exact run is shortened, and may not reach the peak");
+        add(answer, no_effect, "the exact run is shortened, and may not reach the peak");
     }
 }
 
-struct wg_phrase capacity_caveat_phrase(const struct capacity_answer *answer,
-                                        enum sim_caveat_figure figure, uint32_t effect) {
-    static const char *const starts[] = {"", "may be higher: ", "may be lower: ",
-                                         "may be higher or lower: "};
+static bool affects(const struct capacity_answer *answer, const struct capacity_note *note,
+                    uint32_t figure, uint32_t effect) {
+    bool is_shown = figure == SIM_CAVEAT_DISK || answer->scenario->exporter_count > 0;
+    bool is_at_zero =
+        figure == SIM_CAVEAT_OUTAGE && effect == DOWN && answer->forecast.longest_outage == 0;
+    return is_shown && !is_at_zero && note->effects[figure] == effect;
+}
+
+struct wg_phrase capacity_effects_phrase(const struct capacity_answer *answer,
+                                         const struct capacity_note *note) {
+    static const char *const names[SIM_CAVEAT_FIGURES] = {
+        "disk use", "longest outage", "catch-up time", "number of duplicates", "sink size"};
+    static const char *const directions[] = {"", "be higher", "be lower", "differ"};
     struct wg_phrase phrase = {""};
-    if (figure == SIM_CAVEAT_OUTAGE && effect == DOWN && answer->forecast.longest_outage == 0) {
-        return phrase;
-    }
-    for (uint32_t i = 0; i < answer->note_count; i++) {
-        const char *subject = answer->notes[i].subject.text;
-        size_t len = strlen(phrase.text);
-        if (answer->notes[i].effects[figure] != effect) {
-            continue;
+    for (uint32_t effect = UP; effect <= ANY; effect++) {
+        const char *affected[SIM_CAVEAT_FIGURES];
+        uint32_t count = 0;
+        for (uint32_t i = 0; i < SIM_CAVEAT_FIGURES; i++) {
+            if (affects(answer, note, i, effect)) {
+                affected[count++] = names[i];
+            }
         }
-        wg_phrase_add(&phrase, "%s", len == 0 ? starts[effect] : ", ");
-        if (len + strlen(subject) < SUBJECTS_BYTES) {
-            wg_phrase_add(&phrase, "%s (note %u)", subject, i + 1);
-        } else {
-            wg_phrase_add(&phrase, "note %u", i + 1);
+        if (count == SIM_CAVEAT_FIGURES) {
+            affected[0] = "figures";
+            count = 1;
+        }
+        for (uint32_t i = 0; i < count; i++) {
+            wg_phrase_add(&phrase, "%s%s", i == 0 ? " The real " : wg_joint(i, count), affected[i]);
+        }
+        if (count > 0) {
+            wg_phrase_add(&phrase, " may %s.", directions[effect]);
         }
     }
     return phrase;

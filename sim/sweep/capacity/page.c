@@ -183,14 +183,15 @@ static void put_holders(const struct capacity_answer *answer, FILE *out) {
 static void put_duplicates(const struct capacity_answer *answer, FILE *out) {
     wg_html(out, "<h2>Duplicates</h2>\n<p>The records that an exporter receives again %s.</p>\n",
             capacity_failure_phrase(answer).text);
-    struct wg_html_table table = wg_html_table(out, "Exporter|>Typically|>At most");
+    struct wg_html_table table = wg_html_table(out, "Exporter|>Typically|>At most|Stored twice");
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
         struct capacity_duplicates range =
             capacity_duplicates_of(answer->scenario, &answer->rates, e);
         struct wg_phrase cells[] = {
             wg_phrase("%s", answer->scenario->exporters[e].id),
             range.most < 0 ? wg_phrase("unknown") : capacity_count(range.typical),
-            range.most < 0 ? wg_phrase("unknown") : capacity_count(range.most)};
+            range.most < 0 ? wg_phrase("unknown") : capacity_count(range.most),
+            wg_phrase("%s", capacity_copies_phrase(answer->rates.exporters[e].copies))};
         wg_html_row(&table, cells, NULL);
     }
     wg_html_table_end(&table, 0);
@@ -213,39 +214,10 @@ static void put_sinks(const struct capacity_answer *answer, FILE *out) {
     wg_html_table_end(&table, 0);
 }
 
-/* " The real disk use and catch-up time may be higher." */
-static void put_effect(const struct capacity_answer *answer, const struct capacity_note *note,
-                       uint32_t effect, FILE *out) {
-    static const char *const names[SIM_CAVEAT_FIGURES] = {
-        "disk use", "longest outage", "catch-up time", "number of duplicates", "sink size"};
-    static const char *const directions[] = {"", "be higher", "be lower", "differ"};
-    const char *affected[SIM_CAVEAT_FIGURES];
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < SIM_CAVEAT_FIGURES; i++) {
-        bool is_shown = i == SIM_CAVEAT_DISK || answer->scenario->exporter_count > 0;
-        if (is_shown && note->effects[i] == effect) {
-            affected[count++] = names[i];
-        }
-    }
-    if (count == SIM_CAVEAT_FIGURES) {
-        affected[0] = "figures";
-        count = 1;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        fprintf(out, "%s%s", i == 0 ? " The real " : i + 1 < count ? ", " : " and ", affected[i]);
-    }
-    if (count > 0) {
-        fprintf(out, " may %s.", directions[effect]);
-    }
-}
-
 static void put_note(const struct capacity_answer *answer, const struct capacity_note *note,
                      FILE *out) {
-    wg_html(out, "<li>%-s<span class=\"soft\">", note->sentence.text);
-    for (uint32_t effect = SIM_EFFECT_HIGHER; effect <= SIM_EFFECT_UNKNOWN; effect++) {
-        put_effect(answer, note, effect, out);
-    }
-    fputs("</span></li>\n", out);
+    wg_html(out, "<li>%-s<span class=\"soft\">%-s</span></li>\n", note->sentence.text,
+            capacity_effects_phrase(answer, note).text);
 }
 
 static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
@@ -269,6 +241,12 @@ static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
     fputs(".</p>\n<ol class=\"notes\">\n", out);
     for (uint32_t i = 0; i < answer->note_count; i++) {
         put_note(answer, &answer->notes[i], out);
+    }
+    if (answer->exact_path == NULL) {
+        fputs("</ol>\n<p class=\"apart\">To confirm the figures, repeat the estimate with "
+              "<code>--out FILE</code>, and run that scenario.</p>\n",
+              out);
+        return;
     }
     wg_html(out, "</ol>\n<p class=\"apart\">To confirm the figures, simulate every record of %s of "
                  "load:</p>\n", capacity_time(answer->forecast.load_until).text);

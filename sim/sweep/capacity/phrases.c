@@ -78,8 +78,7 @@ static struct capacity_figure steady_figure(const struct capacity_answer *answer
         wg_phrase_add(&detail, "; up to %s with the worst timing",
                       capacity_size(f->steady_at_most).text);
     }
-    return (struct capacity_figure){"steady disk use", SIM_CAVEAT_DISK, capacity_size(f->steady),
-                                    detail};
+    return (struct capacity_figure){"steady disk use", capacity_size(f->steady), detail};
 }
 
 static struct capacity_figure longest_figure(const struct capacity_forecast *f) {
@@ -95,7 +94,7 @@ static struct capacity_figure longest_figure(const struct capacity_forecast *f) 
         wg_phrase_add(&detail, "; none are if it ends within %s",
                       time_limit_of(f->safe_outage).text);
     }
-    return (struct capacity_figure){"longest outage", SIM_CAVEAT_OUTAGE, value, detail};
+    return (struct capacity_figure){"longest outage", value, detail};
 }
 
 static struct capacity_figure catch_up_figure(const struct capacity_forecast *f) {
@@ -118,7 +117,7 @@ static struct capacity_figure catch_up_figure(const struct capacity_forecast *f)
     } else {
         wg_phrase_add(&detail, "%s", range.text);
     }
-    return (struct capacity_figure){"catch-up", SIM_CAVEAT_CATCH_UP, value, detail};
+    return (struct capacity_figure){"catch-up", value, detail};
 }
 
 static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
@@ -137,8 +136,7 @@ static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
                       capacity_size(f->exact_peak).text,
                       range_phrase(f, CAPACITY_EXACT_PEAK, capacity_size).text);
     }
-    return (struct capacity_figure){"disk size needed", SIM_CAVEAT_DISK,
-                                    capacity_size(f->disk_needed), detail};
+    return (struct capacity_figure){"disk size needed", capacity_size(f->disk_needed), detail};
 }
 
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
@@ -151,6 +149,14 @@ uint32_t capacity_figures_of(const struct capacity_answer *answer,
     }
     figures[count++] = needed_figure(&answer->forecast);
     return count;
+}
+
+const char *capacity_copies_phrase(enum capacity_copies copies) {
+    static const char *const phrases[] = {
+        [CAPACITY_COPIES_UNKNOWN] = "unknown",
+        [CAPACITY_STORES_ONCE] = "none; the sink keeps one copy of each record",
+        [CAPACITY_STORES_TWICE] = "up to as many as are delivered again"};
+    return phrases[copies];
 }
 
 struct wg_phrase capacity_failure_phrase(const struct capacity_answer *answer) {

@@ -31,5 +31,7 @@ bool capacity_probe_run(struct capacity_bench *bench, const struct capacity_vari
 
 /* snapshot_times.c: sets `first_snapshots` in the rates, if it matters and is affordable. */
 void capacity_find_snapshot_times(struct capacity_bench *bench);
+/* copies.c: sets `copies` of each exporter. `first` is the result of a run without faults. */
+void capacity_measure_copies(struct capacity_bench *bench, const struct wg_run_result *first);
 
 #endif

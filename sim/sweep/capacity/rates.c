@@ -416,6 +416,7 @@ int capacity_measure(const struct sim_scenario *scenario, wg_time horizon, int64
     measure(&bench, (double)horizon / 1e9, &first, &second);
     if (ret_rates->known && bench.status == CLI_OK) {
         capacity_find_snapshot_times(&bench);
+        capacity_measure_copies(&bench, &first.result);
     }
     wg_run_result_done(&first.result);
     wg_run_result_done(&second.result);

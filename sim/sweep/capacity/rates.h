@@ -7,11 +7,15 @@
 
 #define CAPACITY_NOTABLE_REJECTIONS 0.01
 
+/* What a sink does with a record that is delivered again. */
+enum capacity_copies { CAPACITY_COPIES_UNKNOWN, CAPACITY_STORES_ONCE, CAPACITY_STORES_TWICE };
+
 struct capacity_exporter_rates {
     double records; /* that it accepts, per partition */
     double lag;     /* the longest usual time from a commit to its sink */
     double wait;    /* from there to the acknowledgement, which waits for a database's replicas */
     double poll;    /* the part of `wait` that is the interval between two polls */
+    enum capacity_copies copies;
     struct wg_growth sink; /* borrows the exporter's name from the scenario */
 };
 

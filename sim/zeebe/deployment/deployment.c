@@ -27,6 +27,10 @@ struct reading {
 
 /* --- forms ------------------------------------------------------------------------------------ */
 
+const char *sim_deployment_form_name(enum sim_deployment_form form) {
+    return form_names[form];
+}
+
 /* Of a file without Helm values. */
 static enum sim_deployment_form form_of(json_t *documents) {
     enum sim_deployment_form form = SIM_APPLICATION;

@@ -81,6 +81,9 @@ struct sim_deployment_input {
     bool opens_no_files;
 };
 
+/* "Helm values", "a Compose file" */
+const char *sim_deployment_form_name(enum sim_deployment_form form);
+
 /* False: `why`. Call sim_deployment_done in both cases. */
 bool sim_deployment_read(struct sim_deployment *deployment,
                          const struct sim_deployment_input *input);

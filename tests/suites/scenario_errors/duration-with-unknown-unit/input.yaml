@@ -1,3 +1,3 @@
 apiVersion: waggle/v1alpha1
 name: x
-workload: [{ process: one-task, rate: 20/s, until: 5min }]
+workload: [{ process: one-task, rate: 20/s, until: 5mins }]

@@ -1,0 +1,2 @@
+zeebe:
+  clusterSize: "3"

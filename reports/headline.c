@@ -1,37 +1,20 @@
-/* Builds headlines from the figures, so that the two cannot disagree. */
+/* Names what went wrong for an operator, although it violates no invariant. */
 #include "reports/headline.h"
 
 #include "reports/availability_summary.h"
-#include "reports/figures.h"
-#include "reports/not_checked.h"
 #include "reports/steps.h"
 #include "reports/usage.h"
 
-#define MOST_CLAUSES (9u + WG_STEP_OUTCOMES)
+#define MOST_CLAUSES (4u + WG_STEP_OUTCOMES)
 
 struct clauses {
     struct wg_phrase all[MOST_CLAUSES];
     uint32_t count;
-    bool after_figure; /* the last one has said "records were" */
 };
 
 static void add(struct clauses *clauses, struct wg_phrase clause) {
     if (clause.text[0] != '\0') {
         clauses->all[clauses->count++] = clause;
-        clauses->after_figure = false;
-    }
-}
-
-static void add_figure(struct clauses *clauses, const struct wg_figures *figures,
-                       enum wg_figure_kind kind) {
-    struct wg_figure figure = figures->of[kind];
-    if (figure.value > 0) {
-        const char *subject = figure.value == 1 ? " record was" : " records were";
-        add(clauses, wg_phrase("%s%s %s", wg_figure_phrase(figure).text,
-                               clauses->after_figure ? "" : subject,
-                               kind == WG_FIGURE_MISSED ? "missed by a disabled exporter"
-                                                        : wg_figure_label(kind)));
-        clauses->after_figure = true;
     }
 }
 
@@ -41,27 +24,6 @@ static struct wg_phrase join(const struct clauses *clauses) {
         wg_phrase_add(&text, "%s%s", wg_joint(i, clauses->count), clauses->all[i].text);
     }
     return text;
-}
-
-static struct clauses caveats_of(const struct wg_run_result *runs, uint32_t count) {
-    struct wg_figures figures = wg_figures_zero();
-    struct clauses clauses = {.count = 0};
-    for (uint32_t i = 0; i < count; i++) {
-        if (runs[i].verdict != WG_SKIPPED) {
-            struct wg_figures own = wg_run_figures(&runs[i], NULL);
-            wg_figures_add(&figures, &own);
-        }
-    }
-    struct wg_figure lost = figures.of[WG_FIGURE_LOST];
-    add_figure(&clauses, &figures, WG_FIGURE_LOST);
-    add_figure(&clauses, &figures, WG_FIGURE_MISSED);
-    figures.of[WG_FIGURE_SKIPPED].value -= figures.skipped_by_design;
-    add_figure(&clauses, &figures, WG_FIGURE_SKIPPED);
-    if (!lost.known && lost.value == 0) {
-        add(&clauses, wg_phrase("the number of lost records is unknown"));
-    }
-    add(&clauses, wg_not_checked_phrase(runs, count));
-    return clauses;
 }
 
 static void add_limits(struct clauses *clauses, const struct wg_run_result *runs, uint32_t count) {
@@ -122,41 +84,12 @@ static void add_outages(struct clauses *clauses, const struct wg_run_result *run
     }
 }
 
-/* What went wrong for an operator, although it violates no invariant. */
-static void add_warnings(struct clauses *clauses, const struct wg_run_result *runs,
-                         uint32_t count) {
-    for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
-        add(clauses, wg_steps_phrase(runs, count, outcome));
-    }
-    add_outages(clauses, runs, count);
-    add_limits(clauses, runs, count);
-}
-
 struct wg_phrase wg_headline_warnings(const struct wg_run_result *runs, uint32_t count) {
     struct clauses clauses = {.count = 0};
-    add_warnings(&clauses, runs, count);
-    return join(&clauses);
-}
-
-struct wg_phrase wg_headline_caveats(const struct wg_run_result *runs, uint32_t count) {
-    struct clauses clauses = caveats_of(runs, count);
-    add_warnings(&clauses, runs, count);
-    return join(&clauses);
-}
-
-struct wg_phrase wg_headline_of_pass(const struct wg_run_result *run) {
-    struct wg_figures figures = wg_run_figures(run, NULL);
-    struct clauses clauses = caveats_of(run, 1);
-    struct wg_figure twice = figures.of[WG_FIGURE_STORED_TWICE];
-    if (clauses.count == 0 && run->export_count == 0) {
-        return wg_phrase("no invariant was violated");
+    for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
+        add(&clauses, wg_steps_phrase(runs, count, outcome));
     }
-    if (clauses.count == 0) {
-        bool clean = run->duplicates == 0 && twice.known && twice.value == 0;
-        add(&clauses,
-            wg_phrase("nothing was lost%s", clean ? ", delivered again or stored twice" : ""));
-    }
-    add_figure(&clauses, &figures, WG_FIGURE_DELIVERED_AGAIN);
-    add_figure(&clauses, &figures, WG_FIGURE_STORED_TWICE);
+    add_outages(&clauses, runs, count);
+    add_limits(&clauses, runs, count);
     return join(&clauses);
 }

@@ -44,9 +44,8 @@ static void add_count(struct wg_phrase *text, const struct wg_report *part,
 }
 
 /* A scenario with a question also gets the figures that such questions ask about. */
-static struct wg_phrase records_answer(const struct wg_report *part) {
+static struct wg_phrase records_answer(const struct wg_report *part, bool has_question) {
     struct wg_range lost = wg_records_range(part, WG_FIGURE_LOST, NULL);
-    bool has_question = part->runs[0].question != NULL;
     bool is_certain = wg_not_checked_phrase(part->runs, part->run_count).text[0] == '\0' &&
                       wg_records_range(part, WG_FIGURE_SKIPPED, NULL).most == 0 &&
                       wg_records_range(part, WG_FIGURE_MISSED, NULL).most == 0;
@@ -81,15 +80,32 @@ static bool sinks_are_equal(const struct wg_report *part) {
     return false;
 }
 
+/* "going from 3 to 6 brokers took 21 s"; empty unless there is one change, which completed. */
+static struct wg_phrase change_answer(const struct wg_report *part) {
+    struct wg_change_cost cost = {0}, next = {0};
+    uint32_t runs = wg_next_change_cost(part->runs, part->run_count, 0, &cost);
+    if (runs == 0 || !cost.completed ||
+        wg_next_change_cost(part->runs, part->run_count, cost.step, &next) > 0) {
+        return (struct wg_phrase){""};
+    }
+    struct wg_phrase sizes = wg_change_phrase(&cost);
+    return wg_phrase("%s%s took %s%s", sizes.text[0] == '\0' ? "the cluster change" : "going ",
+                     sizes.text, runs > 1 ? "up to " : "",
+                     wg_span((int64_t)cost.of[WG_COST_DURATION]).text);
+}
+
 static struct wg_phrase figures_answer(const struct wg_report *part) {
     struct wg_phrase text = {""};
     if (wg_scenarios_vary(part)) {
         return text;
     }
-    add_clause(&text, "", sinks_are_equal(part) ? "both sinks hold the same documents" : "");
-    add_clause(&text, "; ", records_answer(part).text);
+    add_clause(&text, "", change_answer(part).text);
+    add_clause(&text, "; ", sinks_are_equal(part) ? "both sinks hold the same documents" : "");
+    /* A scenario that changes the cluster asks about that change, which has its own row. */
+    bool has_question = part->runs[0].question != NULL && text.text[0] == '\0';
+    add_clause(&text, "; ", records_answer(part, has_question).text);
     struct wg_range disk = wg_named_range(part, "diskPeak");
-    if (part->runs[0].question != NULL && disk.most > 0) {
+    if (has_question && disk.most > 0) {
         struct wg_figure peak = {disk.most, disk.unknown_runs == 0};
         add_clause(&text, "; ",
                    wg_phrase("disk peak %s", wg_short_amount(WG_UNIT_BYTES, peak).text).text);

@@ -10,7 +10,7 @@
 void wg_put_availability_figures(const struct wg_availability_summary *summary, FILE *out) {
     for (uint32_t kind = 0; summary->is_eventful && kind < WG_AVAILABILITY_FIGURES; kind++) {
         const struct wg_distribution *all = &summary->of[kind];
-        if (all->applies) {
+        if (all->applies && (all->worst.value > 0 || !all->worst.known)) {
             wg_html_figure(out, wg_sentence(all->title).text, wg_worst_phrase(all).text,
                            wg_availability_detail(summary, kind).text);
         }

@@ -130,6 +130,12 @@ void wg_html_copy(FILE *out, const char *text) {
     wg_html(out, "%s</code></div>\n", text);
 }
 
+void wg_html_fold(FILE *out, const char *title) {
+    wg_html(out, "<details><summary>%s</summary>\n", title);
+}
+
+void wg_html_fold_end(FILE *out) { fputs("</details>\n", out); }
+
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail) {
     wg_html(out, "<div><dt>%s</dt><dd><b>%s</b>%s</dd></div>\n", name, value,
             wg_html_glued(detail).text);

@@ -18,6 +18,9 @@ void wg_html_begin(FILE *out, const char *title);
 void wg_html_end(FILE *out, const char *footer);
 /* A command or a file, ready to be copied. */
 void wg_html_copy(FILE *out, const char *text);
+/* Detail that is hidden until the reader opens it. */
+void wg_html_fold(FILE *out, const char *title);
+void wg_html_fold_end(FILE *out);
 /* One of the large numbers in <dl class="figures">. */
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail);
 

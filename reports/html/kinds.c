@@ -56,7 +56,8 @@ static struct wg_kind *kind_of(const struct wg_page *page, struct wg_kinds *kind
         struct wg_kind *kind = &kinds->all[i];
         if (is_alike(kind->violation, violation) &&
             strcmp(kind->run->scenario, run->scenario) == 0) {
-            if (run->shrunk && !kind->run->shrunk) {
+            if (run->shrunk && !kind->run->shrunk && violation != NULL &&
+                violation->bound.subject == NULL) {
                 kind->run = run;
                 kind->violation = violation;
             }
@@ -97,7 +98,10 @@ static void count_runs(const struct wg_page *page, struct wg_kinds *kinds, bool 
             if (wg_violation_counts(violation) && wg_violation_times(violation) == 1) {
                 struct wg_kind *kind = kind_of(page, kinds, run, violation);
                 uint64_t most = kind->worst == NULL ? 0 : excess_of(kind->worst);
-                kind->worst = !before && excess_of(violation) > most ? violation : kind->worst;
+                if (!before && excess_of(violation) > most) {
+                    kind->worst = violation;
+                    kind->run = run; /* so that its command reproduces the value */
+                }
                 count_seed(page, kind, run, before);
             }
         }

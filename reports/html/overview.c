@@ -12,7 +12,7 @@ void wg_html_overview_headline(const struct wg_overview *overview, const char *t
     wg_html(out, "<%s><span class=\"%s\">%s", tag,
             overview->verdict == WG_OVERVIEW_PASSED ? "good" : "bad", verdicts[overview->verdict]);
     if (overview->answer != NULL) {
-        wg_html(out, ":</span> %-s.</%s>\n", overview->answer, tag);
+        wg_html(out, ":</span> %-s.</%s>\n", wg_html_glued(overview->answer).text, tag);
     } else {
         wg_html(out, ".</span></%s>\n", tag);
     }

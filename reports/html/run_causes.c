@@ -8,6 +8,7 @@
 #define LINE 18 /* pixels */
 #define FAULTS_NAMED 3u
 #define BROKERS_SHOWN 9u
+#define PARTITIONS_NAMED 24
 #define CHANGES_NAMED 3u
 #define MARKS_APART 0.5 /* percent; closer ones would lie on each other */
 
@@ -75,6 +76,7 @@ static const char *role_of_faults(const struct wg_run_view *view) {
 
 void wg_run_faults_heading(const struct wg_run_view *view) {
     wg_html(view->out, "<h2>%s</h2>\n", faults_phrase(view).text);
+    wg_run_final_leaders(view);
     const char *role = role_of_faults(view);
     if (role != NULL) {
         wg_html(view->out, "<p>%s</p>\n", role);
@@ -98,6 +100,15 @@ static struct wg_phrase tip_of(const struct wg_view_fault *fault) {
                      wg_clock(fault->end).text);
 }
 
+static bool has_steps(const struct wg_run_view *view) {
+    for (uint32_t i = 0; i < view->fault_count; i++) {
+        if (view->faults[i].number < 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A row for those of the faults from `first` to before `end` that are of the first one's kind. */
 static void put_faults(const struct wg_run_view *view, uint32_t first, uint32_t end,
                        const char *label) {
@@ -109,7 +120,7 @@ static void put_faults(const struct wg_run_view *view, uint32_t first, uint32_t 
     }
     double from = wg_view_x(view, faults[first].begin), to = wg_view_x(view, last);
     int height = wg_chart_fits_beside(from, to, label) ? LINE : LINE + 18;
-    wg_view_row(view, first == 0 ? "Injected" : "", "", height, label);
+    wg_view_row(view, first > 0 ? "" : has_steps(view) ? "Events" : "Injected", "", height, label);
     for (uint32_t i = first; i < end; i++) {
         if (strcmp(faults[i].name, faults[first].name) == 0) {
             wg_chart_bar(view->out, "soft", wg_view_x(view, faults[i].begin),
@@ -194,6 +205,45 @@ static struct wg_phrase leaders_phrase(const struct wg_run_view *view, int64_t p
     }
     return text.text[0] != '\0' ? text : wg_phrase(
         "Broker %" PRId64 " was the leader throughout", leader);
+}
+
+static bool moves_leaders(const struct wg_run_view *view) {
+    for (uint32_t i = 0; i < view->fault_count; i++) {
+        if (view->faults[i].number < 0 && strcmp(view->faults[i].label.text, "rebalance") == 0) {
+            return true;
+        }
+    }
+    return view->run->cluster_change_count > 0;
+}
+
+/* -1 if it has none. */
+static int64_t final_leader(const struct wg_run_view *view, int64_t partition) {
+    int64_t leader = -1;
+    for (size_t i = 0; i < json_array_size(view->files.timeline); i++) {
+        const json_t *event = json_array_get(view->files.timeline, i);
+        enum role role = role_after(event, partition);
+        if (role == LEADS || (role != UNCHANGED && wg_int_field(event, "broker") == leader)) {
+            leader = role == LEADS ? wg_int_field(event, "broker") : -1;
+        }
+    }
+    return leader;
+}
+
+void wg_run_final_leaders(const struct wg_run_view *view) {
+    int64_t count = wg_int_field(view->files.story, "partition_count");
+    if (!moves_leaders(view) || count < 1 || count > PARTITIONS_NAMED ||
+        view->gap_to > view->gap_from) {
+        return;
+    }
+    fputs("<p>At the end, ", view->out);
+    for (int64_t partition = 1; partition <= count; partition++) {
+        int64_t leader = final_leader(view, partition);
+        wg_html(view->out, "%s%s led partition %d",
+                wg_joint((uint64_t)partition - 1, (uint64_t)count),
+                leader < 0 ? "no broker" : wg_phrase("broker %" PRId64, leader).text,
+                (int)partition);
+    }
+    fputs(".</p>\n", view->out);
 }
 
 static void put_role(const struct wg_run_view *view, enum role role, int64_t from, int64_t to) {

@@ -1,111 +1,17 @@
-/* The head of a run's page, and the order of its parts. */
+/* The order of the parts of a run's page, and which of them are folded away. */
 #include "reports/html/run_page.h"
 
-#include "reports/advice.h"
 #include "reports/failure.h"
-#include "reports/failure_groups.h"
-#include "reports/failure_sentence.h"
-#include "reports/headline.h"
 #include "reports/html/availability.h"
+#include "reports/html/head.h"
 #include "reports/html/kinds.h"
+#include "reports/html/overview.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
 #include "reports/replay_line.h"
-#include "reports/report.h"
-#include "reports/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
-
-static struct wg_phrase failure_phrase(const struct wg_run_view *view) {
-    const char *loser = wg_finding_loser(view->run, &view->finding);
-    for (uint32_t i = 0; loser != NULL && i < view->summary.exporter_count; i++) {
-        const struct wg_exporter_sum *sum = &view->summary.exporters[i];
-        if (strcmp(sum->id, loser) != 0) {
-            continue;
-        }
-        struct wg_figure lost = sum->figures.of[WG_FIGURE_LOST];
-        struct wg_phrase records = wg_phrase("%s%s", lost.known ? "" : "at least ",
-                                             wg_counted(lost.value, "record").text);
-        bool is_blameless = strcmp(view->finding.violation->invariant, "safe-operations") == 0;
-        return lost.value == sum->lost_acknowledged && !is_blameless
-                   ? wg_phrase("exporter %s lost %s that it had acknowledged", sum->id,
-                               records.text)
-                   : wg_phrase("the sink of exporter %s lacks %s", sum->id, records.text);
-    }
-    return view->run->verdict == WG_ERROR || view->finding.violation == NULL
-               ? wg_phrase("the run could not be checked")
-               : wg_violation_phrase(view->finding.violation, false);
-}
-
-static struct wg_phrase success_phrase(const struct wg_run_view *view) {
-    const struct wg_run_result *run = view->run;
-    if (run->verdict == WG_SKIPPED) {
-        return wg_phrase("this seed did not run");
-    }
-    if (run->violation_count == 0) {
-        return wg_headline_of_pass(run);
-    }
-    struct wg_phrase caveats = wg_headline_caveats(run, 1);
-    return wg_phrase("%s, %s%s%s", wg_rule_phrase(run->violations[0].invariant).text,
-                     run->violations[0].expected ? "as expected" : "which is tolerated",
-                     caveats.text[0] == '\0' ? "" : "; ", caveats.text);
-}
-
-/* The headline may be about a later violation, such as a loss of records. */
-static void put_root_cause(const struct wg_run_view *view) {
-    const struct wg_result_violation *cause = wg_failure_cause(view->run);
-    if (cause == NULL) {
-        return;
-    }
-    if (cause != view->finding.violation && cause->message != NULL) {
-        wg_html(view->out, "<p class=\"lead\">First violation, at %s: %-s.</p>\n",
-                wg_clock_ms(cause->at_ns).text, cause->message);
-    }
-    wg_html(view->out, "<p class=\"lead\">Next step: %-s</p>\n", wg_advice(cause));
-}
-
-static void put_headline(const struct wg_run_view *view, const char *tag) {
-    const struct wg_run_result *run = view->run;
-    struct wg_phrase warnings = wg_headline_warnings(run, 1);
-    bool red = wg_run_is_red(run);
-    if (warnings.text[0] != '\0' && view->summary.figures.of[WG_FIGURE_LOST].value > 0) {
-        warnings = wg_headline_caveats(run, 1);
-    }
-    if (run->verdict == WG_PASSED && run->violation_count == 0 && warnings.text[0] != '\0') {
-        wg_html(view->out, "<%s>Passed, but <span class=\"bad\">%s</span>.</%s>\n", tag,
-                wg_html_glued(warnings.text).text, tag);
-        wg_html(view->out, "<p class=\"lead\">%-s.</p>\n",
-                wg_sentence(wg_headline_of_pass(run).text).text);
-        return;
-    }
-    wg_html(view->out, "<%s><span class=\"%s\">%s:</span> %s.</%s>\n", tag, red ? "bad" : "ink",
-            wg_sentence(wg_verdict_name(run->verdict)).text,
-            (red ? failure_phrase(view) : success_phrase(view)).text, tag);
-}
-
-static void put_verdict(const struct wg_run_view *view, const char *tag) {
-    const struct wg_run_result *run = view->run;
-    wg_html(view->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", run->scenario,
-            wg_phrase("seed %" PRIu64, run->seed).text, wg_span(run->sim_ns).text);
-    if (strcmp(tag, "h1") == 0) {
-        wg_put_question(run, 1, view->out);
-    }
-    put_headline(view, tag);
-    if (run->error != NULL) {
-        wg_html(view->out, "<p class=\"lead\">%-s</p>\n", run->error);
-    } else if (view->finding.violation != NULL && view->finding.loss == NULL) {
-        wg_html(view->out, "<p class=\"lead\">%-s. Blame: %s.</p>\n",
-                wg_sentence(view->finding.violation->message).text,
-                wg_blame_phrase(view->finding.violation).text);
-    }
-    put_root_cause(view);
-    wg_put_not_checked(run, 1, view->out);
-    if (run->retries > 0) {
-        wg_html(view->out, "<p class=\"lead\">%-s.</p>\n",
-                wg_sentence(wg_retries_phrase(run->retries_alike, run->retries).text).text);
-    }
-}
 
 static void put_replay(const struct wg_run_view *view) {
     const char *line = view->run->replay == NULL ? "" : view->run->replay;
@@ -115,34 +21,41 @@ static void put_replay(const struct wg_run_view *view) {
     }
 }
 
+static int64_t first_partition(const struct wg_run_view *view) {
+    const json_t *first = json_array_get(json_object_get(view->files.story, "partitions"), 0);
+    const struct wg_result_violation *violation = view->finding.violation;
+    return first != NULL                                    ? wg_int_field(first, "partition")
+           : violation == NULL || violation->partition == 0 ? 1
+                                                            : violation->partition;
+}
+
+/* The roles in the first partition are drawn outside the fold. */
 static void put_partitions(const struct wg_run_view *view) {
     const json_t *partitions = json_object_get(view->files.story, "partitions");
     int64_t all = wg_int_field(view->files.story, "partition_count");
     uint32_t shown = 0;
+    if (all > 1) {
+        wg_html(view->out, "<p class=\"apart soft\">Partition %d of %d:</p>\n",
+                (int)first_partition(view), (int)all);
+    }
+    wg_run_roles(view, first_partition(view));
     for (; shown < json_array_size(partitions) && (shown == 0 || ftell(view->out) < WG_PAGE_ROOM);
          shown++) {
         const json_t *partition = json_array_get(partitions, shown);
         int64_t id = wg_int_field(partition, "partition");
+        wg_html_fold(view->out, wg_phrase("Exporting and log size in partition %d", (int)id).text);
         if (shown > 0) {
-            wg_html(view->out, "<details><summary>Partition %d</summary>\n", (int)id);
-        } else if (all > 1) {
-            wg_html(view->out, "<p class=\"apart soft\">Partition %d of %d:</p>\n", (int)id,
-                    (int)all);
+            wg_run_roles(view, id);
         }
-        wg_run_roles(view, id);
         wg_run_effects(view, partition);
         wg_view_axis(view);
-        fputs(shown > 0 ? "</details>\n" : "", view->out);
-    }
-    if (shown == 0) {
-        const struct wg_result_violation *violation = view->finding.violation;
-        wg_run_roles(view,
-                     violation == NULL || violation->partition == 0 ? 1 : violation->partition);
-    } else if (shown < all) {
-        wg_html(view->out,
-                "<p class=\"apart soft\">%u of %d partitions are shown. Metrics and tables cover "
-                "all partitions.</p>\n",
-                shown, (int)all);
+        if (shown + 1 == json_array_size(partitions) && shown + 1 < all) {
+            wg_html(view->out,
+                    "<p class=\"apart soft\">%u of %d partitions are shown. Figures and tables "
+                    "cover all partitions.</p>\n",
+                    shown + 1, (int)all);
+        }
+        wg_html_fold_end(view->out);
     }
 }
 
@@ -159,22 +72,60 @@ static void put_charts(const struct wg_run_view *view) {
     wg_view_axis(view);
     wg_run_faults(view);
     wg_view_liveness_phase(view);
-    wg_run_disks(view);
+    bool is_overloaded =
+        view->summary.usage.full_runs > 0 || wg_usage_rejects_load(&view->summary.usage);
+    if (is_overloaded) {
+        wg_run_disks(view);
+    }
     put_partitions(view);
+    if (!is_overloaded && wg_run_has_disk_charts(view)) {
+        wg_html_fold(view->out, "Disk use of each broker");
+        wg_run_disks(view);
+        wg_html_fold_end(view->out);
+    }
     fputs("</div>\n", view->out);
 }
 
-static void put_body(const struct wg_run_view *view) {
-    put_replay(view);
-    wg_put_figures(&view->summary, wg_int_field(view->files.story, "disk_bytes"), view->out);
+/* The last moments before an unmet expectation are only the end of the run. */
+static bool has_relevant_moments(const struct wg_run_result *run) {
+    const struct wg_result_violation *cause = wg_failure_cause(run);
+    return cause == NULL || strcmp(cause->invariant, "expectation") != 0;
+}
+
+static void put_story(const struct wg_run_view *view) {
     put_charts(view);
-    wg_run_moments(view);
-    if (view->files.shrunk != NULL) {
-        fputs("<h2>A smaller scenario fails in the same way</h2>\n", view->out);
-        wg_html_copy(view->out, view->files.shrunk);
+    if (has_relevant_moments(view->run)) {
+        wg_run_moments(view);
     }
-    wg_put_violations(view->run, view->out);
-    wg_put_logs(view->run, view->out);
+    if (view->files.shrunk != NULL) {
+        wg_html_fold(view->out, "A smaller scenario that fails in the same way");
+        wg_html_copy(view->out, view->files.shrunk);
+        wg_html_fold_end(view->out);
+    }
+    if (view->run->violation_count > 0 || view->run->log_count > 0) {
+        wg_html_fold(view->out, view->run->log_count == 0         ? "All violations"
+                                : view->run->violation_count == 0 ? "Exporter logs"
+                                                                  : "All violations, and logs");
+        wg_put_violations(view->run, view->out);
+        wg_put_logs(view->run, view->out);
+        wg_html_fold_end(view->out);
+    }
+}
+
+static void put_tables(const struct wg_run_view *view) {
+    wg_html_fold(view->out, "All figures");
+    wg_put_figures(&view->summary, wg_int_field(view->files.story, "disk_bytes"), view->out);
+    wg_put_recoveries(view->run, view->out);
+    wg_put_repeats(&view->summary, json_object_get(view->files.story, "bursts"), view->out);
+    wg_put_latencies(&view->summary, view->out);
+    wg_put_usage_tables(&view->summary.usage, view->out);
+    wg_put_growth_table(&view->summary.growth, view->out);
+    wg_put_replicas(view->run, view->out);
+    wg_put_services(view->run, 1, view->out);
+    wg_html(view->out, "<p class=\"apart\"><small>Run hash %s</small></p>\n",
+            wg_phrase("%016" PRIx64, view->run->hash).text);
+    put_replay(view);
+    wg_html_fold_end(view->out);
 }
 
 void wg_run_page(const struct wg_page *page, FILE *out) {
@@ -183,8 +134,9 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     struct wg_page alone = *page;
     const struct wg_run_result *before = wg_runs_find(page->before, run);
     alone.before = before == NULL ? page->before : (struct wg_runs){before, 1};
-    wg_html_begin(out, wg_phrase("%s: %s", run->scenario, wg_verdict_name(run->verdict)).text);
-    put_verdict(&view, "h1");
+    struct wg_overview overview = wg_page_overview(page->runs);
+    wg_put_head(page, &overview, out);
+    wg_overview_done(&overview);
     if (before != NULL && before->verdict == WG_PASSED && wg_run_is_red(run)) {
         fputs("<p class=\"lead\">This is new: the previous sweep passed with the same seed.</p>\n",
               out);
@@ -193,24 +145,26 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
         wg_kinds_news(&alone, &kinds, out);
         free(kinds.all);
     }
-    put_body(&view);
-    wg_put_recoveries(run, out);
-    wg_put_repeats(&view.summary, json_object_get(view.files.story, "bursts"), out);
-    wg_put_latencies(&view.summary, out);
-    wg_put_usage_tables(&view.summary.usage, out);
-    wg_put_growth_table(&view.summary.growth, out);
-    wg_put_replicas(run, out);
-    wg_put_services(run, 1, out);
-    wg_html(out, "<p class=\"apart\"><small>Run hash %s</small></p>\n",
-            wg_phrase("%016" PRIx64, run->hash).text);
+    put_story(&view);
+    put_tables(&view);
+    wg_put_not_checked(run, 1, out);
     wg_run_view_done(&view);
 }
 
-void wg_run_article(const struct wg_page *page, const struct wg_run_result *run, FILE *out) {
+void wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
+                    FILE *out) {
     struct wg_run_view view = wg_run_view_of(page, run, out);
-    wg_html(out, "<article id=\"run-%u\">\n", (uint32_t)(run - page->runs.all));
-    put_verdict(&view, "h2");
-    put_body(&view);
+    fputs("<article>\n", out);
+    if (!is_summarised) {
+        struct wg_overview overview = wg_page_overview((struct wg_runs){run, 1});
+        wg_html_overview_headline(&overview, "h2", out);
+        wg_html_overview_rows(&overview, out);
+        wg_overview_done(&overview);
+    }
+    put_story(&view);
+    if (!wg_run_is_red(run)) {
+        put_replay(&view);
+    }
     fputs("</article>\n", out);
     wg_run_view_done(&view);
 }

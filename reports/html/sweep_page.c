@@ -1,14 +1,12 @@
-/* The head of a sweep's page, its lists of failures and scenarios, and the choice of runs to show.
- */
+/* A sweep's page: its lists of failures and scenarios, and the choice of runs to show. */
 #include "reports/html/sweep_page.h"
 
 #include "reports/advice.h"
-#include "reports/headline.h"
+#include "reports/html/head.h"
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
-#include "reports/wording.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -17,14 +15,14 @@
 #define KINDS_SHOWN 40u
 #define SEEDS_SHOWN 100u
 #define SCENARIOS_SHOWN 200u
+#define SCENARIOS_UNFOLDED 10u
 #define RUNS_IN_FULL 3u
 
 struct sweep {
     const struct wg_page *page;
     FILE *out;
     struct wg_kinds kinds;
-    uint32_t scenarios, made, red, losing, excused;
-    uint64_t sim_ns;
+    uint32_t scenarios, red;
     const struct wg_run_result *in_full[RUNS_IN_FULL];
     uint32_t in_full_count;
 };
@@ -40,85 +38,37 @@ static void show_in_full(struct sweep *sweep, const struct wg_run_result *run) {
     }
 }
 
-/* In full: a loss, then the first run of each kind of failure; if all passed, the one with the
- * most duplicates. */
-static void survey(struct sweep *sweep) {
+static void show_if_named(struct sweep *sweep, const struct wg_overview_row *row) {
+    struct wg_runs runs = sweep->page->runs;
+    for (uint32_t i = 0; row->kind == WG_ROW_COMMAND && i < runs.count; i++) {
+        if (runs.all[i].replay != NULL && strcmp(runs.all[i].replay, row->text) == 0) {
+            show_in_full(sweep, &runs.all[i]);
+            return;
+        }
+    }
+}
+
+/* In full: the runs whose commands the summary gives; if all passed, the one with the most
+ * duplicates. */
+static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     struct wg_runs runs = sweep->page->runs;
     const struct wg_run_result *most = NULL;
     for (uint32_t i = 0; i < runs.count; i++) {
         const struct wg_run_result *run = &runs.all[i];
         sweep->scenarios += i == 0 || strcmp(run->scenario, run[-1].scenario) != 0;
         sweep->red += wg_run_is_red(run);
-        sweep->excused += run->verdict == WG_PASSED && run->violation_count > 0;
-        sweep->sim_ns += (uint64_t)run->sim_ns;
-        struct wg_finding finding = wg_finding_of(run);
-        if (wg_finding_loser(run, &finding) != NULL && (sweep->losing++ == 0 || run->shrunk)) {
-            sweep->in_full[0] = run;
-            sweep->in_full_count = 1;
-        }
         if (run->verdict == WG_PASSED && (most == NULL || run->duplicates > most->duplicates)) {
             most = run;
         }
     }
-    sweep->made = wg_runs_made(runs);
-    for (uint32_t i = 0; i < sweep->kinds.count && sweep->kinds.all[i].seeds > 0; i++) {
-        show_in_full(sweep, sweep->kinds.all[i].run);
+    for (uint32_t i = 0; i < overview->row_count && sweep->in_full_count < RUNS_IN_FULL; i++) {
+        show_if_named(sweep, &overview->rows[i]);
+    }
+    if (sweep->in_full_count == 0 && sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
+        show_in_full(sweep, sweep->kinds.all->run); /* its results have no command */
     }
     if (sweep->in_full_count == 0 && most != NULL) {
         show_in_full(sweep, most);
-    }
-}
-
-static struct wg_phrase share_of_red(const struct sweep *sweep, uint32_t seeds) {
-    return seeds == sweep->red ? wg_phrase(":")
-                               : wg_phrase("; in %s of them", wg_count(seeds).text);
-}
-
-static void put_verdict(const struct sweep *sweep) {
-    struct wg_runs runs = sweep->page->runs;
-    struct wg_phrase name = sweep->scenarios == 1 ? wg_phrase("%s", runs.all->scenario)
-                                                  : wg_counted(sweep->scenarios, "scenario");
-    struct wg_phrase seeds = wg_counted(sweep->made, "seed");
-    struct wg_phrase verdict =
-        sweep->red > 0 ? wg_phrase("%s of %s failed", wg_count(sweep->red).text, seeds.text)
-        : sweep->made == 0
-            ? wg_phrase("No seed ran")
-            : wg_phrase("%s%s passed", sweep->made == runs.count ? "All " : "", seeds.text);
-    wg_html_begin(sweep->out, wg_phrase("%s: %s", name.text, verdict.text).text);
-    wg_html(sweep->out, "<p class=\"meta\">%s · %s · %s of cluster time</p>\n", name.text,
-            seeds.text, wg_span((int64_t)sweep->sim_ns).text);
-    wg_put_question(runs.all, sweep->scenarios == 1 ? runs.count : 0, sweep->out);
-    wg_html(sweep->out, "<h1><span class=\"%s\">%s</span>", sweep->red > 0 ? "bad" : "ink",
-            verdict.text);
-    if (sweep->losing > 0) {
-        wg_html(sweep->out, "%s records were lost", share_of_red(sweep, sweep->losing).text);
-    } else if (sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
-        wg_html(sweep->out, "%s %s", share_of_red(sweep, sweep->kinds.all->seeds).text,
-                wg_kind_phrase(sweep->kinds.all).text);
-    }
-    struct wg_phrase caveats = wg_headline_caveats(runs.all, runs.count);
-    if (sweep->red == 0 && caveats.text[0] != '\0') {
-        wg_html(sweep->out, ", but %s", caveats.text);
-    }
-    fputs(".</h1>\n", sweep->out);
-    if (sweep->scenarios == 1 && runs.all->drawn) {
-        wg_html(sweep->out, "<p class=\"lead\">%-s.</p>\n",
-                wg_sentence(wg_drawn_phrase(runs.all).text).text);
-    }
-    wg_put_not_checked(runs.all, runs.count, sweep->out);
-    if (sweep->made < runs.count) {
-        uint64_t skipped = runs.count - sweep->made;
-        for (uint32_t i = 0; i < runs.count; i++) {
-            skipped += runs.all[i].more_skipped;
-        }
-        wg_html(sweep->out, "<p class=\"lead\">%s did not run.</p>\n",
-                wg_counted(skipped, "more seed").text);
-    }
-    if (sweep->excused > 0) {
-        wg_html(sweep->out,
-                "<p class=\"lead\">%s passed with violations that are expected or "
-                "tolerated.</p>\n",
-                wg_counted(sweep->excused, "seed").text);
     }
 }
 
@@ -161,8 +111,7 @@ static void put_kinds(const struct sweep *sweep) {
 static void put_red_seeds(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     wg_html(sweep->out,
-            "<details><summary>The %s%s that failed, with replay commands</summary>\n<ol "
-            "class=\"seeds\">\n",
+            "<h2>The %s%s that failed</h2>\n<ol class=\"seeds\">\n",
             sweep->red > SEEDS_SHOWN ? "first " : "",
             wg_counted(sweep->red > SEEDS_SHOWN ? SEEDS_SHOWN : sweep->red, "seed").text);
     for (uint32_t i = 0, shown = 0; i < runs.count && shown < SEEDS_SHOWN; i++) {
@@ -175,7 +124,7 @@ static void put_red_seeds(const struct sweep *sweep) {
             shown++;
         }
     }
-    fputs("</ol></details>\n", sweep->out);
+    fputs("</ol>\n", sweep->out);
 }
 
 static void put_scenario(const struct wg_html_table *table, struct wg_runs runs) {
@@ -197,8 +146,9 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
     const struct wg_figure *figures = summary.figures.of;
     for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
         if (figures[kind].value > 0) {
-            text_format(&note, "%s. ",
-                        wg_sentence(wg_summary_figure_line(&summary, kind).text).text);
+            text_format(&note, "%s%s. ",
+                        wg_sentence(wg_summary_figure_line(&summary, kind).text).text,
+                        summary.runs > 1 ? " (sum of all seeds)" : "");
         }
     }
     if (log != NULL && log->peak.known && !summary.exporters_vary) {
@@ -221,10 +171,10 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
     struct wg_phrase cells[] = {
         wg_phrase("%s", summary.scenario),
         wg_phrase("%u of %u", red, summary.runs),
-        wg_figure_phrase(figures[WG_FIGURE_DELIVERED_AGAIN]),
-        wg_figure_phrase(figures[WG_FIGURE_STORED_TWICE]),
-        wg_figure_phrase(figures[WG_FIGURE_SKIPPED]),
-        wg_figure_phrase(figures[WG_FIGURE_LOST]),
+        wg_figure_range(&summary, WG_FIGURE_DELIVERED_AGAIN),
+        wg_figure_range(&summary, WG_FIGURE_STORED_TWICE),
+        wg_figure_range(&summary, WG_FIGURE_SKIPPED),
+        wg_figure_range(&summary, WG_FIGURE_LOST),
         log == NULL ? wg_phrase("unknown") : wg_size(log->log_bytes_peak)};
     wg_html_row(table, cells, text_terminate(&note));
     text_free(&note);
@@ -234,7 +184,13 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
 static void put_scenarios(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     uint32_t shown = 0;
-    fputs("<h2>Results by scenario</h2>\n", sweep->out);
+    bool is_folded = sweep->scenarios > SCENARIOS_UNFOLDED;
+    if (is_folded) {
+        wg_html_fold(sweep->out, "Results by scenario");
+    } else {
+        fputs("<h2>Results by scenario</h2>\n", sweep->out);
+    }
+    fputs("<p class=\"soft\">The columns count the records of one run.</p>\n", sweep->out);
     struct wg_html_table table =
         wg_html_table(sweep->out, "Scenario|>Failed|~>Delivered again|~>Stored twice|~>Skipped|"
                                   ">Lost|>Largest log");
@@ -244,41 +200,62 @@ static void put_scenarios(const struct sweep *sweep) {
         i += own.count;
     }
     wg_html_table_end(&table, sweep->scenarios - shown);
+    if (is_folded) {
+        wg_html_fold_end(sweep->out);
+    }
+}
+
+static void put_tables(const struct sweep *sweep, const struct wg_summary *summary) {
+    wg_html_fold(sweep->out, "All figures");
+    wg_put_figures(summary, 0, sweep->out);
+    wg_put_repeats(summary, NULL, sweep->out);
+    wg_put_latencies(summary, sweep->out);
+    wg_put_usage_tables(&summary->usage, sweep->out);
+    wg_put_growth_table(&summary->growth, sweep->out);
+    wg_put_services(sweep->page->runs.all, sweep->page->runs.count, sweep->out);
+    wg_html_fold_end(sweep->out);
+}
+
+static void put_runs(const struct sweep *sweep) {
+    for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < WG_PAGE_ROOM; i++) {
+        const struct wg_run_result *run = sweep->in_full[i];
+        const char *what = wg_run_is_red(run)    ? "A run that failed"
+                           : run->duplicates > 0 ? "The run with the most duplicates"
+                                                 : "One of the runs";
+        bool is_main = i == 0 && sweep->scenarios == 1 && (sweep->red > 0 || !run->drawn);
+        wg_html(sweep->out, "<details%s><summary>%s</summary>\n", is_main ? " open" : "",
+                wg_phrase("%s: %s, seed %" PRIu64, what, run->scenario, run->seed).text);
+        wg_run_article(sweep->page, run, is_main, sweep->out);
+        wg_html_fold_end(sweep->out);
+    }
 }
 
 void wg_sweep_page(const struct wg_page *page, FILE *out) {
     struct sweep sweep = {.page = page, .out = out, .kinds = wg_kinds_of(page)};
-    survey(&sweep);
+    struct wg_overview overview = wg_page_overview(page->runs);
+    survey(&sweep, &overview);
     /* Exporters of different scenarios have nothing in common but their names. */
     bool is_uniform = sweep.scenarios == 1 && !wg_has_drawn_exporters(page->runs.all);
     struct wg_summary summary = wg_summary_of(page->runs.all, is_uniform ? page->runs.count : 0);
-    put_verdict(&sweep);
+    wg_put_head(page, &overview, out);
+    wg_overview_done(&overview);
     wg_kinds_news(page, &sweep.kinds, out);
-    if (sweep.in_full_count > 0) {
-        wg_html(out, "<p class=\"apart\"><a href=\"#run-%u\">%s</a> is shown in full below.</p>\n",
-                (uint32_t)(sweep.in_full[0] - page->runs.all),
-                sweep.red > 0 ? "A seed that failed" : "The seed with the most duplicates");
-    }
-    wg_put_figures(&summary, 0, out);
-    if (sweep.red > 0) {
-        put_kinds(&sweep);
-        put_red_seeds(&sweep);
-    }
-    if (!is_uniform) {
+    if (!is_uniform && sweep.scenarios > 0) {
         put_scenarios(&sweep);
     }
+    put_runs(&sweep);
+    if (sweep.red > 0) {
+        wg_html_fold(out, "All failures and their seeds");
+        put_kinds(&sweep);
+        put_red_seeds(&sweep);
+        wg_html_fold_end(out);
+    }
     wg_sweep_spread(page->runs, sweep.scenarios, out);
-    wg_put_repeats(&summary, NULL, out);
-    wg_put_latencies(&summary, out);
-    wg_put_usage_tables(&summary.usage, out);
-    wg_put_growth_table(&summary.growth, out);
-    if (is_uniform) {
-        wg_put_services(page->runs.all, page->runs.count, out);
+    if (is_uniform && summary.runs > 0) {
+        put_tables(&sweep, &summary);
     }
+    wg_put_not_checked(page->runs.all, page->runs.count, out);
     wg_sweep_reached(page, out);
-    for (uint32_t i = 0; i < sweep.in_full_count && ftell(out) < WG_PAGE_ROOM; i++) {
-        wg_run_article(page, sweep.in_full[i], out);
-    }
     wg_summary_done(&summary);
     free(sweep.kinds.all);
 }

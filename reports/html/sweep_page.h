@@ -1,5 +1,5 @@
-/* What is told of many runs: the verdict, what has changed, failures by kind, the spread over
- * seeds, what was never reached, and then a few runs in full. */
+/* The page of many runs: the summary, what has changed, a few runs in full, and folded lists of the
+ * failures, the spread over seeds, and what was never reached. */
 #ifndef WG_REPORTS_HTML_SWEEP_PAGE_H
 #define WG_REPORTS_HTML_SWEEP_PAGE_H
 

@@ -75,6 +75,7 @@ void wg_sweep_reached(const struct wg_page *page, FILE *out) {
     struct rows rows = rows_of(json_object_get(page->reached, "situations"));
     uint32_t met = rows.count - rows.never;
     if (met > 0) {
+        wg_html_fold(out, "Coverage of the simulated cluster");
         wg_html(out,
                 "<h2>%u of %u coverage points %s never reached</h2>\n<p class=\"soft\">The sweep "
                 "did not test those. These were reached by the fewest seeds:</p>\n",
@@ -83,6 +84,7 @@ void wg_sweep_reached(const struct wg_page *page, FILE *out) {
         put_all(page, WG_REACHED_SITUATIONS, "were reached", out);
         put_all(page, WG_REACHED_FAULTS, "took effect", out);
         put_all(page, WG_REACHED_JUDGES, "were checked", out);
+        wg_html_fold_end(out);
     }
     free(rows.all);
 }

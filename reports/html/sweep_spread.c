@@ -11,8 +11,7 @@
 
 #define BINS 30u
 #define HEIGHT 90
-#define FEWEST_SEEDS 3u
-#define MOST_UNFOLDED 3u /* scenarios */
+#define FEWEST_SEEDS 10u
 
 struct measure {
     const char *label, *unit;
@@ -146,33 +145,41 @@ static bool has_spread(struct wg_runs runs) {
     return finished >= FEWEST_SEEDS;
 }
 
-static void put_one_of_several(struct wg_runs runs, bool is_folded, FILE *out) {
+static bool differs(struct wg_runs runs) {
     struct wg_availability_summary summary = wg_availability_summary_of(runs.all, runs.count);
-    if (!has_spread(runs) && (!summary.is_eventful || summary.only != NULL)) {
-        return;
-    }
-    wg_html(out,
-            is_folded ? "<details><summary>How the seeds of %s differ</summary>\n"
-                      : "<h2>How the seeds of %s differ</h2>\n",
-            runs.all->scenario);
+    return has_spread(runs) || (summary.is_eventful && summary.only == NULL);
+}
+
+static void put_one_of_several(struct wg_runs runs, FILE *out) {
+    struct wg_availability_summary summary = wg_availability_summary_of(runs.all, runs.count);
+    wg_html(out, "<h2>How the seeds of %s differ</h2>\n", runs.all->scenario);
     wg_put_availability_table(&summary, out);
     put_histograms(runs, out);
-    fputs(is_folded ? "</details>\n" : "", out);
 }
 
 void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out) {
-    if (scenarios == 1 && has_spread(runs)) {
-        fputs("<h2>How the seeds differ</h2>\n", out);
-        put_histograms(runs, out);
-    }
-    for (uint32_t i = 0; scenarios > 1 && i < runs.count;) {
-        if (ftell(out) > WG_PAGE_ROOM / 2) { /* the runs that are shown in full matter more */
+    uint32_t shown = 0;
+    for (uint32_t i = 0; i < runs.count;) {
+        struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
+        i += own.count;
+        if (!(scenarios == 1 ? has_spread(own) : differs(own))) {
+            continue;
+        }
+        if (shown++ == 0) {
+            wg_html_fold(out, "How the seeds differ");
+        }
+        if (ftell(out) > WG_PAGE_ROOM) {
             fputs("<p class=\"soft\">For the distributions of the other scenarios, use "
                   "<code>waggle report --scenario</code>.</p>\n", out);
-            return;
+            break;
         }
-        struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
-        put_one_of_several(own, scenarios > MOST_UNFOLDED, out);
-        i += own.count;
+        if (scenarios == 1) {
+            put_histograms(own, out);
+        } else {
+            put_one_of_several(own, out);
+        }
+    }
+    if (shown > 0) {
+        wg_html_fold_end(out);
     }
 }

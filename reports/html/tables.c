@@ -23,34 +23,41 @@ static uint32_t beyond_shown(uint32_t rows) {
     return rows > ROWS_SHOWN ? rows - ROWS_SHOWN : 0;
 }
 
-static void put_lead(const char *line, FILE *out) {
-    if (ftell(out) < WG_PAGE_ROOM) {
-        wg_html(out, "<p class=\"lead\">%-s.</p>\n", wg_sentence(line).text);
-    }
-}
-
-static void put_excuse(const char *line, FILE *out) {
+static void put_item(const char *line, FILE *out) {
     if (ftell(out) < WG_PAGE_ROOM) {
         wg_html(out, "<li>%-s</li>\n", wg_sentence(line).text);
     }
 }
 
-void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
-    wg_step_lines(runs, count, put_lead, out);
-    wg_not_checked_lines(runs, count, put_lead, out);
-    if (wg_any_excused(runs, count)) {
-        fputs("<details><summary>Explained by faults or limits</summary><ul>\n", out);
-        wg_excused_lines(runs, count, ROWS_SHOWN, NULL, put_excuse, out);
-        fputs("</ul></details>\n", out);
-    }
+static void begin_list(const char *title, FILE *out) {
+    wg_html_fold(out, title);
+    fputs("<ul class=\"notes\">\n", out);
 }
 
-void wg_put_question(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+static void end_list(FILE *out) {
+    fputs("</ul>\n", out);
+    wg_html_fold_end(out);
+}
+
+void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out) {
+    bool lacks_checks = false;
     for (uint32_t i = 0; i < count; i++) {
-        if (runs[i].question != NULL) { /* a run that crashed has none */
-            wg_html(out, "<p class=\"question\">%-s</p>\n", runs[i].question);
-            return;
-        }
+        lacks_checks = lacks_checks || runs[i].not_checked_count > 0;
+    }
+    if (wg_any_step_issue(runs, count)) {
+        begin_list("The operator's steps", out);
+        wg_step_lines(runs, count, put_item, out);
+        end_list(out);
+    }
+    if (lacks_checks) {
+        begin_list("All checks that were not made", out);
+        wg_not_checked_lines(runs, count, put_item, out);
+        end_list(out);
+    }
+    if (wg_any_excused(runs, count)) {
+        begin_list("Deviations that faults or limits explain", out);
+        wg_excused_lines(runs, count, ROWS_SHOWN, NULL, put_item, out);
+        end_list(out);
     }
 }
 
@@ -68,7 +75,10 @@ static const struct wg_exporter_sum *slowest_of(const struct wg_summary *summary
     return slowest;
 }
 
-static struct wg_phrase range_phrase(const struct wg_summary *summary, enum wg_figure_kind kind) {
+struct wg_phrase wg_figure_range(const struct wg_summary *summary, enum wg_figure_kind kind) {
+    if (!summary->figures.of[kind].known) {
+        return wg_figure_phrase((struct wg_figure){summary->most[kind], false});
+    }
     struct wg_phrase range = wg_count(summary->least[kind]);
     if (summary->most[kind] > summary->least[kind]) {
         wg_phrase_add(&range, " to %s", wg_count(summary->most[kind]).text);
@@ -76,34 +86,29 @@ static struct wg_phrase range_phrase(const struct wg_summary *summary, enum wg_f
     return range;
 }
 
-static void put_record_figures(const struct wg_summary *summary, FILE *out) {
-    uint64_t owed = 0;
-    for (uint32_t i = 0; i < summary->exporter_count; i++) {
-        owed += summary->exporters[i].accepted;
+/* Those that are 0 are left out: the summary says if nothing was lost. */
+static void put_record_figure(const struct wg_summary *summary, enum wg_figure_kind kind,
+                              FILE *out) {
+    struct wg_figure figure = summary->figures.of[kind];
+    if (!wg_figure_is_shown(&summary->figures, kind) || (figure.known && figure.value == 0)) {
+        return;
     }
-    for (uint32_t kind = 0; kind < WG_FIGURE_KINDS; kind++) {
-        struct wg_figure figure = summary->figures.of[kind];
-        struct wg_phrase detail = {""};
-        if (!wg_figure_is_shown(&summary->figures, kind)) {
-            continue;
-        }
-        if (summary->exporter_count > 0 && (figure.value > 0 || !figure.known)) {
-            detail = wg_summary_by_exporter(summary, kind);
-        } else if (kind == WG_FIGURE_LOST && figure.known) {
-            detail = wg_phrase("of %s to export", wg_counted(owed, "record").text);
-        }
-        struct wg_phrase name = wg_sentence(wg_figure_label(kind));
-        if (summary->runs > 1) {
-            wg_phrase_add(&name, ", all seeds");
-        }
-        if (summary->runs > 1 && figure.known && figure.value > 0) {
-            detail = wg_phrase("sum of %s, %s per seed%s%s", wg_counted(summary->runs, "seed").text,
-                               range_phrase(summary, kind).text,
-                               summary->exporter_count > 1 ? "; " : "",
-                               summary->exporter_count > 1 ? detail.text : "");
-        }
-        wg_html_figure(out, name.text, wg_figure_phrase(figure).text, detail.text);
+    struct wg_phrase value = wg_figure_phrase(figure), detail = {""};
+    if (summary->runs > 1 && figure.known) {
+        detail = wg_phrase("per run; %s in all %s", value.text,
+                           wg_counted(summary->runs, "seed").text);
+        value = wg_figure_range(summary, kind);
+    } else if (summary->runs > 1 && figure.value > 0) {
+        detail = wg_phrase("in all %s", wg_counted(summary->runs, "seed").text);
     }
+    if (summary->exporter_count > 1) {
+        wg_phrase_add(&detail, "%s%s", detail.text[0] == '\0' ? "" : ": ",
+                      wg_summary_by_exporter(summary, kind).text);
+    } else if (summary->runs == 1 && summary->exporter_count == 1 && figure.known) {
+        detail = wg_phrase("of %s to export",
+                           wg_counted(summary->exporters->accepted, "record").text);
+    }
+    wg_html_figure(out, wg_sentence(wg_figure_label(kind)).text, value.text, detail.text);
 }
 
 static void put_log_figure(const struct wg_result_retention *log, int64_t disk_bytes, FILE *out) {
@@ -121,18 +126,13 @@ static void put_log_figure(const struct wg_result_retention *log, int64_t disk_b
 void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out) {
     const struct wg_result_retention *log = summary->largest;
     const struct wg_exporter_sum *slowest = slowest_of(summary);
-    if (summary->refusal != NULL) {
-        wg_html(out, "<p class=\"lead\">%-s</p>\n",
-                wg_sentence(wg_refusal_phrase(summary).text).text);
-    }
-    wg_put_usage_leads(&summary->usage, out);
-    wg_put_growth_leads(&summary->growth, out);
     if (log == NULL && summary->uncounted_runs == 0) {
         return;
     }
     fputs("<dl class=\"figures\">\n", out);
-    if (summary->exporter_count > 0 || summary->uncounted_runs > 0) {
-        put_record_figures(summary, out);
+    bool has_records = summary->exporter_count > 0 || summary->uncounted_runs > 0;
+    for (uint32_t kind = 0; has_records && kind < WG_FIGURE_KINDS; kind++) {
+        put_record_figure(summary, kind, out);
     }
     wg_put_availability_figures(&summary->availability, out);
     if (log != NULL) {
@@ -186,7 +186,9 @@ void wg_put_repeats(const struct wg_summary *summary, const json_t *bursts, FILE
                 all.beyond == 0 ? "Every burst of duplicates is within its bound"
                                 : "Not every burst of duplicates is within its bound");
     } else {
-        wg_html(out, "<h2>Delivered again: %s</h2>\n", wg_causes_phrase(summary->causes).text);
+        wg_html(out, "<h2>Delivered again%s: %s</h2>\n",
+                summary->runs > 1 ? ", summed over all seeds" : "",
+                wg_causes_phrase(summary->causes).text);
     }
     struct wg_html_table table = wg_html_table(
         out, complete ? "Exporter|Cause|>Delivered again|~>Per delivery|>Bursts|>At most"

@@ -5,8 +5,10 @@
 
 #include "reports/summary.h"
 
-/* A paragraph for each check that was not made, and a collapsed list of what was excused. */
+/* Folded lists of the steps, the checks that were not made, and what was excused. */
 void wg_put_not_checked(const struct wg_run_result *runs, uint32_t count, FILE *out);
+/* Of one run: "988 to 1,144", "at least 5" or "unknown". */
+struct wg_phrase wg_figure_range(const struct wg_summary *summary, enum wg_figure_kind kind);
 /* `disk_bytes`: 0 = not known. */
 void wg_put_figures(const struct wg_summary *summary, int64_t disk_bytes, FILE *out);
 /* `bursts`: those of a story, or NULL. */
@@ -17,7 +19,5 @@ void wg_put_services(const struct wg_run_result *runs, uint32_t count, FILE *out
 void wg_put_replicas(const struct wg_run_result *run, FILE *out);
 void wg_put_violations(const struct wg_run_result *run, FILE *out);
 void wg_put_logs(const struct wg_run_result *run, FILE *out);
-/* The `question` of the runs' scenario, for above the headline. */
-void wg_put_question(const struct wg_run_result *runs, uint32_t count, FILE *out);
 
 #endif

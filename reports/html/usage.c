@@ -5,17 +5,6 @@
 
 #define ROWS_SHOWN 24u
 
-void wg_put_usage_leads(const struct wg_usage_summary *summary, FILE *out) {
-    if (summary->full_runs > 0) {
-        wg_html(out, "<p class=\"lead\">%-s.</p>\n",
-                wg_sentence(wg_usage_full_line(summary).text).text);
-    }
-    if (wg_usage_rejects_load(summary)) {
-        wg_html(out, "<p class=\"lead\">%-s.</p>\n",
-                wg_sentence(wg_usage_rejected_line(summary).text).text);
-    }
-}
-
 static void put_backlog_figure(const struct wg_usage_summary *summary, FILE *out) {
     const struct wg_backlog *backlog = summary->backlog;
     struct wg_phrase value = backlog->caught_up ? wg_span(backlog->until_ns - backlog->recovery_ns)
@@ -124,15 +113,6 @@ void wg_put_usage_tables(const struct wg_usage_summary *summary, FILE *out) {
 
 /* --- sinks ------------------------------------------------------------------------------------ */
 
-void wg_put_growth_leads(const struct wg_growth_summary *summary, FILE *out) {
-    for (uint32_t i = 0; i < summary->count && i < ROWS_SHOWN; i++) {
-        if (wg_growth_falls_behind(&summary->sinks[i])) {
-            wg_html(out, "<p class=\"lead\">%-s.</p>\n",
-                    wg_sentence(wg_task_pace_line(&summary->sinks[i]).text).text);
-        }
-    }
-}
-
 static void put_sink(const struct wg_html_table *table, const struct wg_growth *sink) {
     bool is_measured = sink->state == WG_GROWTH_MEASURED;
     struct wg_phrase unknown = wg_phrase("unknown"), note = {""};
@@ -239,11 +219,17 @@ static void put_rejections(const struct wg_run_view *view) {
     wg_view_row_end(view);
 }
 
+bool wg_run_has_disk_charts(const struct wg_run_view *view) {
+    return json_array_size(json_object_get(view->files.story, "disks")) > 0 &&
+           (wg_usage_disk_stands_out(&view->summary.usage) ||
+            wg_usage_rejects_load(&view->summary.usage));
+}
+
 void wg_run_disks(const struct wg_run_view *view) {
     const json_t *disks = json_object_get(view->files.story, "disks");
     bool has_disks = wg_usage_disk_stands_out(&view->summary.usage);
     bool has_rejections = wg_usage_rejects_load(&view->summary.usage);
-    if (json_array_size(disks) == 0 || (!has_disks && !has_rejections)) {
+    if (!wg_run_has_disk_charts(view)) {
         return;
     }
     if (has_disks) {

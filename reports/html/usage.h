@@ -5,16 +5,13 @@
 
 #include "reports/html/run_view.h"
 
-/* Sentences for below the verdict. */
-void wg_put_usage_leads(const struct wg_usage_summary *summary, FILE *out);
 /* Items of <dl class="figures">. */
 void wg_put_usage_figures(const struct wg_usage_summary *summary, FILE *out);
 /* The brokers of the run that used most disk space, all requests, and the slowest backlogs. */
 void wg_put_usage_tables(const struct wg_usage_summary *summary, FILE *out);
-/* Background tasks that cannot keep up; and a table of all sinks. */
-void wg_put_growth_leads(const struct wg_growth_summary *summary, FILE *out);
 void wg_put_growth_table(const struct wg_growth_summary *summary, FILE *out);
 /* Rows of the time axis: disks and rejected requests. */
 void wg_run_disks(const struct wg_run_view *view);
+bool wg_run_has_disk_charts(const struct wg_run_view *view);
 
 #endif

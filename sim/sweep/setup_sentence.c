@@ -12,11 +12,11 @@
 
 struct wg_phrase sim_cluster_phrase(const struct sim_scenario *scenario) {
     const struct sim_cluster_options *cluster = &scenario->cluster;
+    uint32_t brokers = cluster->brokers - cluster->spare_brokers;
+    uint32_t partitions = cluster->partitions - cluster->spare_partitions;
     return wg_phrase("Camunda %s with %s, %s and replication factor %u",
-                     wg_zeebe_version_names[cluster->version],
-                     wg_counted(cluster->brokers, "broker").text,
-                     wg_counted(cluster->partitions, "partition").text,
-                     cluster->replication_factor);
+                     wg_zeebe_version_names[cluster->version], wg_counted(brokers, "broker").text,
+                     wg_counted(partitions, "partition").text, cluster->replication_factor);
 }
 
 static struct wg_phrase rate_phrase(uint64_t from, uint64_t to) {

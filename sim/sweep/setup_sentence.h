@@ -5,7 +5,7 @@
 #include "reports/phrase.h"
 #include "sim/world/spec/scenario.h"
 
-/* "Camunda 8.8 with 3 brokers, 6 partitions and replication factor 3" */
+/* At the start: "Camunda 8.8 with 3 brokers, 6 partitions and replication factor 3" */
 struct wg_phrase sim_cluster_phrase(const struct sim_scenario *scenario);
 /* The cluster, the load and the exporters, with a full stop. */
 struct wg_phrase sim_setup_sentence(const struct sim_scenario *scenario);

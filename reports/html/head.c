@@ -1,0 +1,91 @@
+/* Writes the question, the answer, the setup and the rows of the summary, in this order. */
+#include "reports/html/head.h"
+
+#include "reports/html/html.h"
+#include "reports/html/overview.h"
+#include "reports/overview_runs.h"
+#include "reports/replay_line.h"
+#include "reports/text.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct wg_overview wg_page_overview(struct wg_runs runs) {
+    return wg_overview_of_runs(&(struct wg_report){.runs = runs.all, .run_count = runs.count});
+}
+
+static void put_subject(const struct wg_overview *overview, struct wg_runs runs, FILE *out) {
+    bool has_failed =
+        overview->verdict == WG_OVERVIEW_FAILED || overview->verdict == WG_OVERVIEW_ERROR;
+    if (overview->subject == NULL) {
+        return;
+    }
+    wg_html(out, "<p class=\"meta\">%s", overview->subject);
+    if (runs.count == 1) {
+        wg_html(out, " · %s of cluster time", wg_span(runs.all->sim_ns).text);
+    } else if (has_failed) {
+        fputs(" failed", out); /* "prod, 2 of 3 seeds" */
+    }
+    fputs("</p>\n", out);
+}
+
+/* The run that describes the scenario of all runs; NULL if they have different scenarios. A run
+ * that crashed has no question. */
+static const struct wg_run_result *representative(struct wg_runs runs) {
+    if (runs.count == 0 || wg_runs_of(runs, runs.all->scenario).count < runs.count ||
+        (runs.count > 1 && runs.all->drawn)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < runs.count; i++) {
+        if (runs.all[i].question != NULL) {
+            return &runs.all[i];
+        }
+    }
+    return runs.all;
+}
+
+static bool mentions(const struct wg_overview *overview, const char *text) {
+    for (uint32_t i = 0; i < overview->row_count; i++) {
+        if (strstr(overview->rows[i].text, text) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A run of minutes does not tell how much disk a cluster needs, although its page has a peak. */
+static void put_capacity_hint(const struct wg_overview *overview, const struct wg_run_result *run,
+                              FILE *out) {
+    if (run->question != NULL && fnmatch("*[Dd]isk*", run->question, 0) == 0 &&
+        run->scenario_path != NULL && !mentions(overview, "waggle capacity ")) {
+        char *path = wg_shell_word(run->scenario_path);
+        wg_html(out, "<p class=\"apart\">To size the disks for longer outages, run <code>waggle "
+                     "capacity %s</code>.</p>\n", path);
+        free(path);
+    }
+}
+
+void wg_put_head(const struct wg_page *page, const struct wg_overview *overview, FILE *out) {
+    const struct wg_run_result *run = representative(page->runs);
+    const char *subject = overview->subject;
+    wg_html_begin(out, wg_phrase("%s%s%s", wg_overview_verdict_label(overview->verdict),
+                                 subject == NULL ? "" : " ", subject == NULL ? "" : subject)
+                           .text);
+    put_subject(overview, page->runs, out);
+    if (run != NULL && run->question != NULL) {
+        wg_html(out, "<p class=\"question\">%-s</p>\n", run->question);
+    }
+    wg_html_overview_headline(overview, "h1", out);
+    struct wg_phrase setup = run == NULL ? (struct wg_phrase){""} : page->setup_of(page->ctx, run);
+    if (setup.text[0] != '\0') {
+        wg_html(out, "<p class=\"setup\">%-s</p>\n", wg_html_glued(setup.text).text);
+    }
+    wg_html_overview_rows(overview, out);
+    if (mentions(overview, WG_ANSWERS_OPTION WG_STORED_ANSWERS)) {
+        fputs("<p><small>The recording is in the run directory.</small></p>\n", out);
+    }
+    if (run != NULL) {
+        put_capacity_hint(overview, run, out);
+    }
+}

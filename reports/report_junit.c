@@ -9,6 +9,7 @@
 #include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/text.h"
+#include "reports/xml.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
 
@@ -19,30 +20,7 @@
 #define VIOLATIONS_SHOWN 10u
 #define LOGS_SHOWN 10u
 
-/* XML 1.0 has no way to write most control characters, and U+FFFE and U+FFFF are not characters. */
-static bool is_allowed(const char *text, size_t length) {
-    unsigned char c = (unsigned char)text[0];
-    if (length == 1) {
-        return c >= 0x20 || c == '\t' || c == '\n' || c == '\r';
-    }
-    return !(length == 3 && memcmp(text, "\xef\xbf\xbe", 3) == 0) &&
-           !(length == 3 && memcmp(text, "\xef\xbf\xbf", 3) == 0);
-}
-
-static void print_escaped(const char *text, FILE *out) {
-    size_t len = text == NULL ? 0 : strlen(text);
-    for (size_t i = 0; i < len;) {
-        size_t n = wg_utf8_length(text + i, len - i);
-        if (n == 0 || !is_allowed(text + i, n)) {
-            fputs("\xef\xbf\xbd", out);
-        } else if (strchr("&<>\"'\n\r\t", text[i]) != NULL) {
-            fprintf(out, "&#%d;", text[i]);
-        } else {
-            fwrite(text + i, 1, n, out);
-        }
-        i += n == 0 ? 1 : n;
-    }
-}
+static void print_escaped(const char *text, FILE *out) { wg_xml_text(text, out); }
 
 static void print_seconds(int64_t ns, FILE *out) {
     fprintf(out, "%" PRId64 ".%03" PRId64, ns / 1000000000, ns / 1000000 % 1000);

@@ -66,5 +66,7 @@ void kit_card_print_end(const struct kit_card *card, FILE *out);
 json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark);
 json_t *kit_card_json(const struct kit_card *card);
 void kit_card_html(const struct kit_card *card, FILE *out);
+/* `page` is the path of the card's page. */
+void kit_card_junit(const struct kit_card *card, const char *page, FILE *out);
 
 #endif

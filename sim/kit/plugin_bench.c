@@ -244,6 +244,26 @@ static void set_defaults(struct cli_bench *bench) {
     }
 }
 
+/* A single word is started as a program, which fails for a script without that permission. */
+static void suggest_interpreter(const struct cli_bench *bench) {
+    static const char *const interpreters[][2] = {
+        {".py", "python3"}, {".js", "node"}, {".mjs", "node"}, {".rb", "ruby"}, {".sh", "sh"}};
+    const char *file = bench->given.words[0], *extension = strrchr(file, '.');
+    const char *interpreter = "INTERPRETER";
+    if (bench->target.exporter->program_json == NULL || kit_target_is_jar(&bench->target) ||
+        kit_target_is_scenario(&bench->given) || access(file, F_OK) != 0 ||
+        access(file, X_OK) == 0) {
+        return;
+    }
+    for (size_t i = 0; extension != NULL && i < KIT_COUNT(interpreters); i++) {
+        interpreter = strcmp(extension, interpreters[i][0]) == 0 ? interpreters[i][1] : interpreter;
+    }
+    char *word = wg_shell_word(file);
+    fprintf(stderr, "waggle: %s is not executable; end the command with `-- %s %s` instead\n", word,
+            interpreter, word);
+    free(word);
+}
+
 static int try_target(struct cli_bench *bench) {
     char yaml[64] = "duration: 1s\n";
     if (bench->target.source->cluster.has_version) {
@@ -257,6 +277,9 @@ static int try_target(struct cli_bench *bench) {
         struct sim_scenario *list = (struct sim_scenario *)job.scenario;
         struct cli_selection selection = {.scenarios = &list, .count = 1};
         status = cli_validate_exporters(&selection, 1, bench->run_timeout_ns, false);
+    }
+    if (status != CLI_OK) {
+        suggest_interpreter(bench);
     }
     status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
     unsigned seconds = (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;

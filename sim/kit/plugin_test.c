@@ -201,30 +201,7 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
 /* --- reports ---------------------------------------------------------------------------------- */
 
 static void put_junit(const struct kit_test *test, FILE *out) {
-    static char unchecked[] = "unchecked-sink";
-    struct cli_sweep sweep = {.workers = 1};
-    sweep.jobs = sim_must_zeros((test->card.count + 1) * sizeof *sweep.jobs);
-    if (test->card.unchecked_sink != NULL) {
-        sweep.jobs[sweep.job_count++].result =
-            (struct wg_run_result){.scenario = unchecked,
-                                   .seed = test->bench->seed,
-                                   .verdict = WG_ERROR,
-                                   .error = test->card.unchecked_sink};
-    }
-    for (uint32_t i = 0; i < test->card.count; i++) {
-        const struct kit_mark *mark = &test->card.marks[i];
-        struct wg_run_result *run = &sweep.jobs[sweep.job_count++].result;
-        *run = mark->job.result;
-        run->scenario = (char *)(uintptr_t)mark->name;
-        run->seed = test->bench->seed;
-        run->verdict = mark->verdict;
-        run->error = mark->verdict == WG_SKIPPED ? mark->happened : run->error;
-        run->replay = mark->repeat;
-    }
-    struct wg_report report = cli_report_of(test->bench->cli, &sweep);
-    wg_report_junit(&report, out);
-    free((void *)report.runs);
-    free(sweep.jobs);
+    kit_card_junit(&test->card, test->page, out);
 }
 
 static void put_html(const struct kit_test *test, FILE *out) { kit_card_html(&test->card, out); }

@@ -32,7 +32,7 @@ SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
 class Completeness(Bench):
     def test_the_table_has_one_row_for_each_case(self):
         listing = self.waggle(2, "plugin", "test", "recorder", "--only", "?").stderr
-        names = re.findall(r"^  (\S+) ", listing, re.MULTILINE)
+        names = re.findall(r"[\w-]+", listing.split("The cases are:")[1])
         self.assertGreaterEqual(len(names), 94)
         names.remove("arguments")  # it needs an option; see generator_suite.py
         for name in ("approved-state", "history", "upgrade"):  # likewise; see baselines_suite.py

@@ -21,9 +21,6 @@ uint32_t kit_summary_lines(const struct wg_overview *summary) {
 }
 
 char *kit_case_repeat(const struct kit_mark *mark) {
-    if (sim_caller_is_junit() && strncmp(mark->name, "scenario-", strlen("scenario-")) == 0) {
-        return sim_junit_command(SIM_JUNIT_TEST, ""); /* --only takes only built-in cases */
-    }
     if (sim_caller_is_junit()) {
         return sim_junit_command(SIM_JUNIT_OPTIONS, wg_phrase("--only %s", mark->name).text);
     }

@@ -17,9 +17,12 @@ struct selection {
     json_t *types;   /* the set of those with something stored */
 };
 
+static const char *first_value(const struct sim_sample_record *record, const char *field) {
+    return json_string_value(json_array_get(json_object_get(record->fields, field), 0));
+}
+
 static const char *field_of(const struct sim_trace *trace, const char *field) {
-    const json_t *values = json_object_get(trace->record->fields, field);
-    return json_string_value(json_array_get(values, 0));
+    return first_value(trace->record, field);
 }
 
 static struct selection selection_of(const struct sim_table *table) {
@@ -169,6 +172,33 @@ static void put_column(const struct sim_table *table, const char *column, size_t
     }
 }
 
+/* The model says nothing about the intents that the sample log lacks. */
+static void put_checked_records(const struct sim_table *table, struct text *out) {
+    const struct sim_sample *sample = table->runs[0].seen->sample;
+    json_t *intents = sim_must(json_object()), *unused;
+    struct selection selection = {0};
+    const char *intent, *separator = "";
+    if (table->identity.column != NULL) {
+        selection = selection_of(table);
+    }
+    for (size_t i = 0; json_object_size(selection.types) == 1 && i < sample->count; i++) {
+        const struct sim_sample_record *record = &sample->records[i];
+        if (sim_set_has(selection.types, first_value(record, "valueType")) &&
+            strcmp(first_value(record, "recordType"), "EVENT") == 0) {
+            sim_set_add(intents, first_value(record, "intent"));
+        }
+    }
+    text_add(out, ". Checked against the sample log");
+    text_add(out, json_object_size(intents) > 0 ? ", which has only the events " : "");
+    json_object_foreach(intents, intent, unused) {
+        text_format(out, "%s%s", separator, intent);
+        separator = ", ";
+    }
+    json_decref(intents);
+    json_decref(selection.types);
+    free(selection.is_stored);
+}
+
 void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out) {
     const struct sim_seen_table *seen = table->runs[0].table;
     size_t named = 0, unnamed = 0;
@@ -193,6 +223,9 @@ void sim_table_describe(const struct sim_table *table, bool is_checked, struct t
     if (unnamed > 0) {
         text_format(out, "; %zu nested values copy fields", unnamed);
     }
-    text_add(out, is_checked ? ". Checked against the log"
-                             : ". Checked only against a reference run");
+    if (is_checked) {
+        put_checked_records(table, out);
+    } else {
+        text_add(out, ". Checked only against a reference run");
+    }
 }

@@ -1,0 +1,114 @@
+/* The report card as JUnit XML: a suite with one test for each case. The first suite has the card's
+ * summary as its output. */
+#include "reports/xml.h"
+#include "sim/kit/summary/card_summary.h"
+#include "sim/kit/text_stream.h"
+
+#include <inttypes.h>
+
+enum { UNWRAPPED = 1 << 20 }; /* columns; readers of XML wrap lines themselves */
+
+struct counts {
+    uint32_t tests, failures, errors;
+    int64_t wall_ns;
+};
+
+static void add_case(struct counts *counts, enum wg_verdict verdict, int64_t wall_ns) {
+    counts->tests++;
+    counts->failures += verdict == WG_FAILED;
+    counts->errors += verdict == WG_ERROR;
+    counts->wall_ns += wall_ns;
+}
+
+static void put_attribute(const char *name, const char *value, FILE *out) {
+    fprintf(out, " %s=\"", name);
+    wg_xml_text(value, out);
+    fputc('"', out);
+}
+
+static void put_time(int64_t ns, FILE *out) {
+    fprintf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ns / WG_SECOND, ns / 1000000 % 1000);
+}
+
+static void put_counts(struct counts counts, FILE *out) {
+    fprintf(out, " tests=\"%u\" failures=\"%u\" errors=\"%u\"", counts.tests, counts.failures,
+            counts.errors);
+    put_time(counts.wall_ns, out);
+}
+
+/* Frees the summary. */
+static void put_summary(struct wg_overview summary, FILE *out) {
+    struct kit_text text;
+    wg_overview_render(&summary, (struct wg_overview_style){.columns = UNWRAPPED},
+                       kit_text_open(&text));
+    wg_xml_text(kit_text_close(&text), out);
+    free(text.bytes);
+    wg_overview_done(&summary);
+}
+
+static void put_problem(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    const char *element = violation != NULL ? "failure" : "error";
+    char *message = kit_with_name(&card->naming, violation ? violation->message : mark->happened);
+    fprintf(out, "      <%s", element);
+    put_attribute("type", violation != NULL ? violation->invariant : element, out);
+    put_attribute("message", message, out);
+    fputc('>', out);
+    if (mark->cause.first != NULL) {
+        wg_xml_text(wg_phrase("The same finding as in %s.", mark->cause.first->name).text, out);
+    } else if (mark->job.scenario != NULL) {
+        put_summary(kit_case_summary(card, mark), out);
+    }
+    fprintf(out, "</%s>\n", element);
+    free(message);
+}
+
+static void put_suite(const struct kit_card *card, const struct kit_mark *mark, const char *page,
+                      FILE *out) {
+    struct counts counts = {0};
+    add_case(&counts, mark->verdict, mark->job.result.wall_ns);
+    fputs("  <testsuite", out);
+    put_attribute("name", mark->name, out);
+    put_counts(counts, out);
+    fprintf(out, " skipped=\"%d\">\n    <testcase", mark->verdict == WG_SKIPPED);
+    put_attribute("classname", mark->name, out);
+    fprintf(out, " name=\"seed %" PRIu64 "\"", card->seed);
+    put_time(counts.wall_ns, out);
+    fputs(">\n", out);
+    if (mark->verdict == WG_SKIPPED) {
+        fputs("      <skipped", out);
+        put_attribute("message", mark->happened, out);
+        fputs("/>\n", out);
+    } else if (mark->verdict != WG_PASSED) {
+        put_problem(card, mark, out);
+    }
+    fputs("    </testcase>\n", out);
+    if (page != NULL) {
+        fputs("    <system-out>", out);
+        put_summary(kit_card_summary(card, page), out);
+        fputs("</system-out>\n", out);
+    }
+    fputs("  </testsuite>\n", out);
+}
+
+void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
+    struct kit_mark unchecked = {
+        .name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink};
+    struct counts counts = {0};
+    if (card->unchecked_sink != NULL) {
+        add_case(&counts, unchecked.verdict, 0);
+    }
+    for (uint32_t i = 0; i < card->count; i++) {
+        add_case(&counts, card->marks[i].verdict, card->marks[i].job.result.wall_ns);
+    }
+    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
+    put_counts(counts, out);
+    fputs(">\n", out);
+    if (card->unchecked_sink != NULL) {
+        put_suite(card, &unchecked, page, out);
+    }
+    for (uint32_t i = 0; i < card->count; i++) {
+        put_suite(card, &card->marks[i], i == 0 && card->unchecked_sink == NULL ? page : NULL, out);
+    }
+    fputs("</testsuites>\n", out);
+}

@@ -47,7 +47,7 @@ def the_template_passes_the_quick_card():
     run = Maven(folder, "package")
     assert run.code == 0 and set(run.tests.values()) == {"passed"}, run.printed[-3000:]
     assert {"steady", "each-power-loss", "summary"} < set(run.tests), run.tests
-    assert "because of --quick: " in run.printed and "tested with Zeebe 8.10" in run.printed
+    assert "-Dwaggle.whole=true" in run.printed and "tested with Zeebe 8.10" in run.printed
     assert (folder / "target/waggle/example.ReportCardTest.card/card.html").exists()
     assert waggle("run", "scenario.yaml", cwd=folder).returncode == 0
 
@@ -104,7 +104,7 @@ def a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     while not (summary.exists() and "never ran" in summary.read_text()):
         assert time.monotonic() < deadline, list(card.iterdir())
         time.sleep(0.1)
-    assert re.search(r"(?s); not run\n.*\n[1-9]\d* passed, 0 failed", summary.read_text())
+    assert re.search(r"(?s): not run\n.*\n[1-9]\d* passed, 0 failed", summary.read_text())
     assert "steady" in (card / "card.html").read_text()
 
 

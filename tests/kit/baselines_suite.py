@@ -376,7 +376,7 @@ class KnownFailures(Jobs):
     def test_the_fuzzer_searches_past_it(self):
         words = ["--assert", CHECK, "--known-failure", "chaos sink-state/assertion because T-1"]
         done = self.plugin(0, "fuzz", "first", "--runs", 3, *words)
-        self.assertIn("known failure `chaos sink-state/assertion` still occurs: T-1", done.stdout)
+        self.assertIn("`chaos sink-state/assertion` still occurs: T-1", done.stdout)
 
     @full_tier
     def test_the_fuzzer_shrinks_the_other_failure(self):

@@ -98,7 +98,7 @@ class CorrectExporters(Card):
     def test_listed_documents_stand_in_for_the_state(self):
         words = ["plugin", "test", python_targets.redis(self.folder), "--require-complete"]
         said = self.waggle(0, *words, "--only", "re-delivery").stdout
-        self.assertIn("only the listed documents were compared", said)
+        self.assertIn("state besides the listed documents", said)
 
     @full_tier
     def test_listed_documents_suffice_for_enumerated_cases(self):

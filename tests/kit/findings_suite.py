@@ -27,7 +27,7 @@ class Findings(Bench):
         self.assertRegex(found["odd-texts"]["inputs"], "^no fault; the record ")
         self.assertIn("Bind or escape", found["odd-texts"]["advice"])
         page = (self.folder / "out/card.html").read_text()
-        self.assertIn("for 2 causes", page)
+        self.assertIn("2 findings in 3 of 3 cases", page)
         self.assertRegex(page, "(?s)Broker 0 was killed.*>open, on broker 0<.*>acknowledges ")
         links = re.findall('href="(runs/.*?)"', page)
         self.assertEqual([(self.folder / "out" / link).exists() for link in links], [True, True])

@@ -30,7 +30,7 @@ class UncheckedSink(Card):
         self.assertRegex(text, r"\AThis card cannot pass: `steady` could not check the sink: ")
         self.assertIn("1 passed, 0 failed, 1 skipped", text)
         page = (self.folder / "out/card.html").read_text()
-        self.assertRegex(page, "<h1>.*The sink was not checked")
+        self.assertRegex(page, "<h1>.*the sink was not checked")
         first = ElementTree.parse(self.folder / "j.xml").find(".//testcase")
         self.assertIn("could not check the sink", first.find("error").get("message"))
         stream = self.waggle(4, *words, "--format", "ndjson", *PROGRAM).stdout
@@ -67,7 +67,7 @@ class Errors(Card):
             words = [*TEST, *planted(), "--contents", "exit 1", "--only", names]
             text = self.waggle(2, *words, *PROGRAM).stdout
             self.assertRegex(text, "ERROR +steady")
-            self.assertIn("not tested: short-logs, kill, each-restart; not run", text)
+            self.assertRegex(text, "not tested +short-logs, kill, each-restart: not run")
             self.assertIn("ERROR", (self.folder / "out/card.html").read_text())
 
     def test_a_listing_that_fails_in_later_cases(self):

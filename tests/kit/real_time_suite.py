@@ -167,7 +167,7 @@ class RealTime(Card):
     def test_fuzzing_does_not_count_a_run_that_was_stopped(self):
         words = ["plugin", "fuzz", "--runs", 1, "--case-timeout", "1s"]
         done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
-        self.assertIn("1 run(s) were not fully checked", done.stdout)
+        self.assertIn("not checked  parts of 1 run;", done.stdout)
         self.assertIn("no run could check the exporter", done.stderr)
 
 
@@ -242,7 +242,7 @@ class Interruption(Card):
         process.terminate()
         card = process.communicate()[0]
         self.assertEqual(list((self.folder / "tmp").iterdir()), [])
-        self.assertIn("not tested: steady; interrupted\nnot tested: kill; not run", card)
+        self.assertRegex(card, "not tested +steady: interrupted\n +not tested +kill: not run")
 
     def test_waggle_ends_with_a_maven_that_is_not_its_parent(self):
         between = ["sh", "-c", '"$@"; exit', "sh"]

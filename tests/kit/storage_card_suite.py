@@ -127,12 +127,10 @@ class Honesty(Card):
         self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")
         self.assertFalse(card["complete"])
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//skipped")), 1)
-        self.assertIn("1 of 2 cases were not tested", (self.folder / "out/card.html").read_text())
+        self.assertIn("but 1 was not tested", (self.folder / "out/card.html").read_text())
         said = self.waggle(1, "plugin", "test", "--require-complete", *words, *PROGRAM).stdout
-        self.assertEqual(
-            said.splitlines()[-2:],
-            ["not tested: re-delivery; use --state COMMAND", "1 passed, 0 failed, 1 skipped"],
-        )
+        self.assertRegex(said, r"(?s)\nFAILED .*not tested +re-delivery: .*--state\s+COMMAND")
+        self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 1 skipped")
 
     def test_documents_for_only_some_records_do_not_show_the_state(self):
         some = QUERY % "iif(position % 2, json, part || ' ' || position) FROM seen"

@@ -81,25 +81,31 @@ static size_t find_hit(const struct kit_steps *steps, size_t record, size_t ackn
     return hit < steps->count ? hit : first_of(steps, SIM_SEQUENCE_HIT, record, steps->count);
 }
 
-static void include_start_of_fault(struct kit_steps *steps, size_t hit) {
-    size_t event = last_of(steps, SIM_SEQUENCE_CLUSTER, hit);
-    if (event < steps->count && begins_with(steps->items[event].text, FAULT_BEGINS) &&
-        steps->items[event].at_ns < steps->items[hit].at_ns) {
-        include(steps, event);
-    }
+static bool is_fault(const char *event) { return begins_with(event, FAULT_BEGINS); }
+
+/* Such as the end of a broker, or an operator's request. */
+static bool is_disruption(const char *event) {
+    return !is_fault(event) && !begins_with(event, FAULT_ENDS) &&
+           strstr(event, BROKER_STARTS) == NULL;
 }
 
-/* The first disruption of the cluster from `from` on, or else the last one before. */
-static size_t find_disruption(const struct kit_steps *steps, size_t from, bool has_hit) {
+/* The first such event from `from` to `end`, or else the last one before. */
+static size_t find_event(const struct kit_steps *steps, bool (*is_wanted)(const char *event),
+                         size_t from, size_t end) {
     size_t found = steps->count;
-    for (size_t i = 0; i < steps->count && (found == steps->count || found < from); i++) {
-        const char *text = steps->items[i].text;
-        if (steps->items[i].kind == SIM_SEQUENCE_CLUSTER && !begins_with(text, FAULT_ENDS) &&
-            strstr(text, BROKER_STARTS) == NULL && !(has_hit && begins_with(text, FAULT_BEGINS))) {
+    for (size_t i = 0; i < end && (found == steps->count || found < from); i++) {
+        if (steps->items[i].kind == SIM_SEQUENCE_CLUSTER && is_wanted(steps->items[i].text)) {
             found = i;
         }
     }
     return found;
+}
+
+/* The fault that was active at that step, or else the next one before `end`. */
+static size_t find_fault(const struct kit_steps *steps, size_t step, size_t end) {
+    size_t event = last_of(steps, SIM_SEQUENCE_CLUSTER, step);
+    bool is_active = event < steps->count && is_fault(steps->items[event].text);
+    return is_active ? event : find_event(steps, is_fault, step, end);
 }
 
 static void include_redelivery(struct kit_steps *steps, size_t disruption) {
@@ -123,6 +129,11 @@ static void include_last_call(struct kit_steps *steps) {
     include(steps, is_call ? call : record);
 }
 
+/* By a time that a reader can see. */
+static bool precedes(const struct kit_step *one, const struct kit_step *other) {
+    return other->at_ns - one->at_ns >= WG_SECOND / 1000;
+}
+
 void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_violation *violation) {
     size_t none = steps->count;
     int64_t position = violation->position;
@@ -133,9 +144,11 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
     if (record == none) {
         acknowledgement = first_of(steps, SIM_SEQUENCE_ACKNOWLEDGEMENT, hit, none);
     }
-    size_t disruption = find_disruption(steps, record < none ? record : start, hit < none);
-    if (hit < none) {
-        include_start_of_fault(steps, hit);
+    size_t end = is_loss(violation) && hit < none ? acknowledgement : none;
+    size_t disruption = find_event(steps, is_disruption, start, end);
+    size_t fault = find_fault(steps, start, hit < none ? hit : end);
+    if (hit == none || (fault < none && precedes(&steps->items[fault], &steps->items[hit]))) {
+        include(steps, fault);
     }
     include(steps, hit);
     include(steps, hit < none ? none : record);

@@ -186,7 +186,7 @@ static void add_coverage(struct wg_overview *overview, const struct kit_coverage
     size_t handlers = kit_coverage_unreached_handlers(coverage);
     struct wg_phrase amount = wg_phrase("%u of %u lines", lines.unreached, lines.all);
     if (handlers > 0) {
-        wg_phrase_add(&amount, ", and the error handler%s at ", handlers > 1 ? "s" : "");
+        wg_phrase_add(&amount, "; the handler%s at ", handlers > 1 ? "s" : "");
         kit_coverage_list_unreached(coverage, &places);
         add_names(overview, "never ran", amount.text, &places, sim_must_copy(""), GRAVE);
     } else if (lines.unreached > 0) {

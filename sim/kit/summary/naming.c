@@ -72,13 +72,13 @@ static size_t count_separators(const char *names) {
     return count;
 }
 
-/* The end of the names that are shown, which are at least two. */
+/* The end of the names that are shown, which are at least one. */
 static const char *end_of_shown(const char *names, size_t used) {
     const char *end = names + strlen(names);
-    if (sim_is_verbose() || used + strlen(names) <= ROW_WIDTH || count_separators(names) < 3) {
+    if (sim_is_verbose() || used + strlen(names) <= ROW_WIDTH || count_separators(names) < 2) {
         return end;
     }
-    end = strstr(strstr(names, SEPARATOR) + 1, SEPARATOR);
+    end = strstr(names, SEPARATOR);
     for (const char *at = end; at != NULL; at = strstr(at + 1, SEPARATOR)) {
         end = used + (size_t)(at - names) + strlen(" and 100 more") <= ROW_WIDTH ? at : end;
     }

@@ -14,7 +14,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { QUOTE_WIDTH = 240, LOG_WIDTH = 160 };
+enum { MESSAGE_WIDTH = 480, QUOTE_WIDTH = 240, LOG_WIDTH = 160 };
 /* The first story precedes even the limits of the card, except for its supporting rows. */
 enum {
     FIRST_ESSENTIAL = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 80,
@@ -42,11 +42,18 @@ char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark 
     return kit_with_name(naming, sentence.text);
 }
 
+/* Of a Java stack trace, only the first frame is kept. */
+static size_t length_without_frames(const char *text) {
+    const char *frame = strstr(text, "\tat ");
+    frame = frame != NULL ? strstr(frame + 1, "\tat ") : NULL;
+    return frame != NULL ? (size_t)(frame - text) : strlen(text);
+}
+
 /* Without --verbose, a long text is truncated after a word. */
 static void add_quote(const struct story *story, const char *label, const char *text, size_t width,
                       int priority) {
     char *named = kit_with_name(story->naming, text);
-    size_t len = strlen(named);
+    size_t len = sim_is_verbose() ? strlen(named) : length_without_frames(named);
     if (len > width && !sim_is_verbose()) {
         const char *space = memrchr(named + width / 2, ' ', width / 2);
         len = space != NULL ? (size_t)(space - named) : width;
@@ -139,12 +146,12 @@ static void add_damage(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
     struct wg_state_difference difference;
     if (violation == NULL) {
-        add_quote(story, "error", story->mark->happened, (size_t)2 * QUOTE_WIDTH, story->essential);
+        add_quote(story, "error", story->mark->happened, MESSAGE_WIDTH, story->essential);
     } else if (wg_state_difference_of(violation, &difference)) {
         add_rows(story, &difference);
     } else {
         char *message = kit_word_options(violation->message, false);
-        add_quote(story, "happened", message, QUOTE_WIDTH, story->essential);
+        add_quote(story, "happened", message, MESSAGE_WIDTH, story->essential);
         free(message);
     }
 }

@@ -1,6 +1,7 @@
 /* See notes.h. */
 #include "sim/sinks/database/notes.h"
 
+#include "sim/base/junit_caller.h"
 #include "sim/os/shared_values.h"
 #include "waggle/base/hash.h"
 
@@ -24,7 +25,11 @@ void sim_db_note(struct sim_db_notes *notes, const char *format, ...) {
     struct text line = {0};
     va_list arguments;
     va_start(arguments, format);
-    text_format(&line, "waggle: exporter %s: database: ", notes->exporter);
+    if (sim_caller_is_junit()) { /* its user has not chosen the ID */
+        text_add(&line, "waggle: database: ");
+    } else {
+        text_format(&line, "waggle: exporter %s: database: ", notes->exporter);
+    }
     text_vformat(&line, format, arguments);
     va_end(arguments);
     for (size_t i = 0; i < line.len; i++) {

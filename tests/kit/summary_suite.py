@@ -1,0 +1,206 @@
+"""The summary of a card or a search fits on one screen, and is the same in every format."""
+
+import html
+import json
+import re
+import sys
+from xml.etree import ElementTree
+
+import python_targets
+
+from bench import ROOT, Bench, buggy, cases, full_tier
+
+COLUMNS, PASS_LINES, FAILURE_LINES = 100, 16, 24
+EARLY = ["faulty", "--args", "mode: acks-early"]
+MODES = re.findall(
+    r'^    \{"([\w-]+)", FAULTY_', (ROOT / "exporters/faulty/faulty_args.c").read_text(), re.M
+)
+# It keeps the records in a file, and ignores errors while it writes them.
+CARELESS = """
+import os, sys
+sys.path.append(sys.argv[1])
+from host import serve
+
+class Careless:
+    def configure(self, call):
+        self.path = call.given["args"]["path"]
+
+    def open(self, call):
+        pass
+
+    def export(self, call):
+        position = call.given["record"]["position"]
+        if position % 20 == 0:
+            try:
+                with open(self.path, "a") as out:
+                    out.write(f"jobs: position={position}\\n")
+            except OSError:
+                pass
+        call.do("ack", position=position)
+
+    def close(self, call):
+        pass
+
+serve(Careless)
+"""
+
+
+def flat(text):
+    return " ".join(text.split())
+
+
+class Summary(Bench):
+    def setUp(self):
+        super().setUp()
+        self.environment["WAGGLE_VERBOSE"] = "0"
+
+    def screen(self, code, verb, *words):
+        done = self.waggle(code, "plugin", verb, "--out", "out", "-j", 1, *words)
+        rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines())
+        limit = FAILURE_LINES if re.match("FAILED|ERROR", done.stdout) else PASS_LINES
+        self.assertLessEqual(rows, limit, done.stdout)
+        self.assertEqual(done.stdout.startswith("PASSED"), done.returncode == 0, done.stdout)
+        return done.stdout
+
+    def row(self, text, label):
+        (row,) = re.findall(rf"(?m)^  {label}  +(.*(?:\n    .*)*)", text)
+        return flat(row)
+
+
+class Findings(Summary):
+    def test_one_bug_is_one_finding_in_every_format(self):
+        words = [*EARLY, "--only", "steady,kill,restart", "--junit", "j.xml"]
+        text = self.screen(1, "test", *words)
+        answer = "faulty acknowledged records that were not in its sink"
+        self.assertRegex(text, rf"\AFAILED  steady: {answer}")
+        self.assertEqual((text.count("FAILED"), text.count("mine")), (1, 0))
+        self.assertEqual(self.row(text, "fails"), "3 cases: steady, kill, restart")
+        self.assertTrue(text.endswith("\n0 passed, 3 failed, 0 skipped\n"))
+        self.assertIn("ack-soundness", self.shell(1, self.row(text, "repeat")).stdout)
+
+        output = ElementTree.parse(self.folder / "j.xml").find(".//system-out").text
+        self.assertEqual(flat(output), flat(text.rsplit("\n", 2)[0]))
+        page = html.unescape((self.folder / "out/card.html").read_text())
+        self.assertRegex(page, f"<h1>.*{answer}")
+        self.assertLess(page.index('class="sequence"'), page.index("<dt>Expected"))
+        self.assertEqual(re.findall(r"<dt>(Passed|Failed|Not tested)</dt>", page), ["Failed"])
+
+        stream = self.waggle(1, "plugin", "test", *words, "--out", "out", "--format", "ndjson")
+        *marks, last = map(json.loads, stream.stdout.splitlines())
+        self.assertEqual(["story" in mark for mark in marks], [True, False, False])
+        self.assertEqual((last["text"], last["findings"]), (text, 1))
+        for row in last["summary"]["rows"]:
+            self.assertIn(flat(row["text"]), flat(text))
+            self.assertTrue(row["kind"] == "page" or row["text"] in page, row)
+
+    def test_the_story_has_the_fault_the_acknowledgement_and_the_lost_rows(self):
+        self.need_leak_sanitizer()  # file faults need ptrace too
+        (self.folder / "careless.py").write_text(CARELESS)
+        words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "sink-down"]
+        words += ["--state", 'cat "${run.folder}/rows" || true', "--shrink", "off"]
+        program = ["--", sys.executable, "-BS", "careless.py", ROOT / "tests/kit"]
+        text = self.screen(1, "test", *words, *program)
+        lost = re.match(r"FAILED  sink-down: \S+ lost (\d+) rows of jobs\n", text)
+        self.assertIsNotNone(lost, text)
+        hits = re.findall(r"(\S+) s +the fault sink.down hits", text)
+        self.assertEqual(len(hits), 1, text)
+        self.assertLess(float(hits[0]), 7)  # the outage lasts much longer
+        position = re.search(r"(?s)hits.*acknowledges position (\d+)", text)[1]
+        self.assertRegex(self.row(text, "missing"), rf"^`jobs: .*` and {int(lost[1]) - 1} more$")
+        (difference,) = self.folder.glob("out/runs/sink-down/*/state-*.diff")
+        self.assertIn(f"- jobs: position={position}\n", difference.read_text())
+
+    def test_two_bugs_are_two_findings(self):
+        defects = {"defects": ["resumption", "error"]}
+        target = python_targets.write(self.folder, "picky_program.py", defects, {})
+        text = self.screen(1, "test", target, "--only", "kill,odd-texts", "--shrink", "off")
+        self.assertRegex(text, r"\AFAILED .*: 2 findings in 2 of 2 cases\n")
+        self.assertRegex(self.row(text, "finding 1"), "^kill: ")
+        self.assertRegex(self.row(text, "finding 2"), "^odd-texts: ")
+
+    def test_verbose_adds_a_line_for_each_case_before_the_summary(self):
+        words = ["plugin", "test", "recorder", "--only", "steady", "--verbose"]
+        self.assertRegex(self.waggle(0, *words).stdout, r"(?s)\Apassed +steady .*\nPASSED  ")
+
+
+class Limits(Summary):
+    def test_skipped_cases_are_divided_alike_everywhere(self):
+        words = [*buggy("gap"), "--leaks", "ignore", "--only", "steady,gaps,service-errors"]
+        words += ["--known-failure", "gaps liveness because T-7"]
+        text = self.screen(0, "test", *words)
+        self.assertRegex(text, r"\APASSED  libmine.so, .*1 case passed; 1 has a known failure\n")
+        self.assertEqual(self.row(text, "skipped"), "1 not applicable, 1 with a known failure")
+        self.assertIn("still occurs: T-7", self.row(text, "known"))
+        self.assertTrue(text.endswith("\n1 passed, 0 failed, 2 skipped\n"))
+        page = (self.folder / "out/card.html").read_text()
+        tiles = re.findall(r"<dt>([\w ]+)</dt><dd><b>(\d+)", page)
+        self.assertEqual(tiles, [("Passed", "1"), ("Known failures", "1"), ("Not applicable", "1")])
+
+    def unseen(self):
+        program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
+        return self.screen(4, "test", "--only", "steady", *program)
+
+    def test_an_unseen_sink_is_not_a_pass(self):
+        text = self.unseen()
+        self.assertRegex(text, r"\ANOT TESTED  planted_store.py, .*: no case was tested\n")
+        self.assertIn("sink not seen", self.row(text, "not checked"))
+        self.assertRegex(self.row(text, "not tested"), "^steady: .*--contents COMMAND")
+
+    def test_junit_gets_methods_and_the_commands_of_its_build_tool(self):
+        self.environment |= {"WAGGLE_JUNIT": "1", "WAGGLE_JUNIT_OPTIONS": "build -Pw='{}'"}
+        text = self.unseen()
+        self.assertIn("use database(url), or sink(...)", flat(text))
+        self.assertNotIn("--", text)
+        text = self.screen(1, "test", *EARLY, "--quick", "--fail-fast")
+        self.assertEqual(self.row(text, "repeat"), "build -Pw='--only steady'")
+        self.assertIn("run `mvn test -Dwaggle.whole=true`", self.row(text, "left out"))
+
+
+class Fuzzer(Summary):
+    def test_a_finding_is_printed_once(self):
+        text = self.screen(1, "fuzz", *EARLY, "--shrink", "off")
+        self.assertRegex(text, r"\AFAILED  faulty acknowledged records that were not in its sink")
+        self.assertRegex(text, r"\d s +faulty acknowledges position \d+\n")
+        self.assertEqual(text.count("was not durable"), 1)
+        self.assertIn("ack-soundness", self.shell(1, self.row(text, "repeat")).stdout)
+
+    def test_a_search_without_a_finding_recommends_the_card(self):
+        text = self.screen(0, "fuzz", "recorder", "--runs", 1)
+        self.assertIn("unusual records", self.row(text, "not tried"))
+        self.assertIn("waggle plugin test", self.row(text, "next"))
+        words = ["plugin", "fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
+        self.assertEqual(json.loads(self.waggle(0, *words).stdout)["text"], text)
+
+
+class Mistakes(Summary):
+    def test_a_misspelt_case_gets_the_nearest_name(self):
+        said = self.waggle(2, "plugin", "test", "recorder", "--only", "steady,sink-dwon").stderr
+        self.assertEqual(said, "waggle: unknown test case 'sink-dwon'; did you mean sink-down?\n")
+
+    def test_a_script_that_is_not_executable_gets_its_interpreter(self):
+        for name, interpreter in ("mine.py", "python3"), ("mine.js", "node"):
+            (self.folder / name).write_text("")
+            said = self.waggle(5, "plugin", "test", name).stderr
+            self.assertIn(f"`-- {interpreter} {name}`", said)
+
+
+@full_tier
+class Gallery(Summary):
+    def test_the_quick_card_of_each_faulty_mode_fits(self):
+        self.assertGreater(len(MODES), 30)
+        for mode in MODES:
+            with self.subTest(mode):
+                words = ["faulty", "--args", f"mode: {mode}", "--quick", "--run-timeout", "3s"]
+                self.assertIn("  left out  ", self.screen(None, "test", *words))
+
+    def test_the_quick_card_of_each_correct_exporter_fits(self):
+        search = "services: [{ id: search, type: search }]"
+        self.screen(0, "test", "recorder", "--quick")
+        for kind in "elasticsearch", "camunda":
+            with self.subTest(kind):
+                target = self.scenario(f"type: {kind}, sink: {{ service: search }}", search)
+                self.screen(0, "test", target, "--quick")
+
+
+if __name__ == "__main__":
+    cases.main()

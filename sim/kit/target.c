@@ -536,17 +536,6 @@ void kit_target_done(struct kit_target *target) {
     free(target->workload);
 }
 
-const char *kit_target_name(const struct kit_target_words *given) {
-    if (given->class_name != NULL && given->words[0] == given->class_path) {
-        return given->class_name;
-    }
-    uint32_t last = given->count - 1;
-    while (last > 0 && access(given->words[last], F_OK) != 0) { /* it could be a password */
-        last--;
-    }
-    return given->words[last];
-}
-
 const char *kit_target_version(const struct kit_target *target) {
     return wg_zeebe_version_names[target->source->cluster.version];
 }

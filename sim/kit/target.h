@@ -75,8 +75,6 @@ char *kit_target_yaml(const struct kit_target *target, const struct sim_exporter
 /* Learns from a fault-free run where it stores. */
 void kit_target_note_sink(struct kit_target *target, const struct wg_run_result *run);
 void kit_target_done(struct kit_target *target);
-/* A word of the command line that names it: the last file, or else the first word. */
-const char *kit_target_name(const struct kit_target_words *given);
 bool kit_target_is_scenario(const struct kit_target_words *given);
 /* The version of Zeebe under which it is tested: "8.6" to "8.10". */
 const char *kit_target_version(const struct kit_target *target);

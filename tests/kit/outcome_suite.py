@@ -135,7 +135,7 @@ class Stream(Card):
         self.assertEqual(second["verdict"], "passed")
         self.assertEqual((summary["passed"], summary["failed"], child.returncode), (1, 1, 1))
 
-    def test_only_the_card_is_streamed(self):
+    def test_info_is_not_streamed(self):
         done = self.waggle(2, "plugin", "info", "recorder", "--format", "ndjson")
         self.assertIn("takes human|json", done.stderr)
 

@@ -91,7 +91,7 @@ class Findings(Summary):
         self.assertEqual((last["text"], last["findings"]), (text, 1))
         for row in last["summary"]["rows"]:
             self.assertIn(flat(row["text"]), flat(text))
-            self.assertTrue(row["kind"] == "page" or row["text"] in page, row)
+            self.assertTrue(row["kind"] == "page" or row["text"] in re.sub("<.*?>", "", page), row)
 
     def test_the_story_has_the_fault_the_acknowledgement_and_the_lost_rows(self):
         self.need_leak_sanitizer()  # file faults need ptrace too
@@ -100,9 +100,9 @@ class Findings(Summary):
         words += ["--state", 'cat "${run.folder}/rows" || true', "--shrink", "off"]
         program = ["--", sys.executable, "-BS", "careless.py", ROOT / "tests/kit"]
         text = self.screen(1, "test", *words, *program)
-        lost = re.match(r"FAILED  sink-down: \S+ lost (\d+) rows of jobs\n", text)
+        lost = re.match(r"FAILED  sink-down: careless.py lost (\d+) rows of jobs\n", text)
         self.assertIsNotNone(lost, text)
-        hits = re.findall(r"(\S+) s +the fault sink.down hits", text)
+        hits = re.findall(r"(\S+) s +the fault file.error hits", text)
         self.assertEqual(len(hits), 1, text)
         self.assertLess(float(hits[0]), 7)  # the outage lasts much longer
         position = re.search(r"(?s)hits.*acknowledges position (\d+)", text)[1]
@@ -126,7 +126,7 @@ class Findings(Summary):
 class Limits(Summary):
     def test_skipped_cases_are_divided_alike_everywhere(self):
         words = [*buggy("gap"), "--leaks", "ignore", "--only", "steady,gaps,service-errors"]
-        words += ["--known-failure", "gaps liveness because T-7"]
+        words += ["--known-failure", "gaps liveness,export-at-least-once because T-7"]
         text = self.screen(0, "test", *words)
         self.assertRegex(text, r"\APASSED  libmine.so, .*1 case passed; 1 has a known failure\n")
         self.assertEqual(self.row(text, "skipped"), "1 not applicable, 1 with a known failure")

@@ -8,6 +8,7 @@
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #define SEPARATOR ", "
 enum { ROW_WIDTH = WG_OVERVIEW_COLUMNS - sizeof "  not checked  " };
@@ -15,6 +16,18 @@ enum { ROW_WIDTH = WG_OVERVIEW_COLUMNS - sizeof "  not checked  " };
 static const char *after_last(const char *text, char mark) {
     const char *found = strrchr(text, mark);
     return found != NULL && found[1] != '\0' ? found + 1 : text;
+}
+
+/* The first word that names a file, apart from an interpreter's absolute path. Other words could be
+ * passwords. */
+static const char *main_word(const struct kit_target_words *given) {
+    struct stat info;
+    for (uint32_t i = given->words[0][0] == '/'; i < given->count; i++) {
+        if (stat(given->words[i], &info) == 0 && S_ISREG(info.st_mode)) {
+            return given->words[i];
+        }
+    }
+    return given->words[0];
 }
 
 struct kit_naming kit_naming_of(const struct kit_target_words *given,
@@ -25,7 +38,7 @@ struct kit_naming kit_naming_of(const struct kit_target_words *given,
     snprintf(naming.name, sizeof naming.name, "%s",
              class_name != NULL              ? after_last(class_name, '.')
              : kit_target_is_scenario(given) ? naming.id
-                                             : after_last(kit_target_name(given), '/'));
+                                             : after_last(main_word(given), '/'));
     json_decref(program);
     return naming;
 }

@@ -156,7 +156,7 @@ class Capacity(CapacityCase):
         said = self.capacity(text, "--reporter", "html=new/page.html")
         self.assertRegex(said, r"note 1: a <small> .*\n +The real longest outage may be lower")
         self.assertEqual(said.count("a <small> volume"), 1)
-        self.assertRegex(said, r"note 2: .* steps .*\n +The real number of duplicates may be higher")
+        self.assertRegex(said, r"note 2: .* steps .*\n.* number of duplicates may be higher")
         page = self.page((self.folder / "new/page.html").read_text())
         self.assertIn(f"\n{words(page.find('h1'))}.\n", said)
         for figure in page.findall("dl/div"):

@@ -1,11 +1,12 @@
-"""What a new user types: short forms, common mistakes, `explain`, and numbers as they are printed."""
+"""What a new user types: short forms, common mistakes, `explain`, and numbers."""
 
 import json
 import re
+import unittest
 
-import jsonschema
+import jsonschema  # type: ignore
 import yaml
-from sweep_case import GREEN, LOAD, ROOT, SMALL, Case, main
+from sweep_case import FULL, GREEN, LOAD, ROOT, SMALL, Case, cases, main
 
 VALUES = """global: { image: { tag: 8.7.2 } }
 zeebe: { clusterSize: "1", partitionCount: "1", replicationFactor: "1", pvcSize: 20Gi }
@@ -112,22 +113,29 @@ class Capacity(Case):
         self.assertEqual(said.count("a process with one task"), 1)
         self.assertIn("add --out FILE", said)
         self.assertIn("--out FILE", self.read("page.html"))
-
+        if not FULL:
+            return
         self.waggle(f"init --from in/values.yaml --from in/larger.yaml {load} values.yaml")
         figures = re.compile(r"(?ms)^load .*^To confirm")
-        self.assertEqual(figures.search(self.waggle("capacity values.yaml"))[0], figures.search(said)[0])
+        self.assertEqual(
+            figures.search(self.waggle("capacity values.yaml"))[0], figures.search(said)[0]
+        )
 
+    @unittest.skipUnless(FULL, cases.ONLY_FULL)
     def test_a_deployment_from_a_pipe_and_its_exact_run(self):
         self.write("application.yaml", DEPLOYMENTS["an application.yaml"])
         said = self.shell("cat application.yaml | waggle capacity - --rate 1/m --out exact.yaml")
         self.assertIn("run exact.yaml", said)
         self.waggle("check exact.yaml")
 
+    @unittest.skipUnless(FULL, cases.ONLY_FULL)
     def test_each_exporter_is_measured_for_second_copies(self):
         exporters = "exporters: [{ id: log, type: ndjson }, { id: es, type: elasticsearch }]\n"
         path = self.scenario("s", "cluster: { exportRate: 150/s }\n" + LOAD + exporters)
         answer = json.loads(self.waggle(f"capacity {path} --format json"))
-        stores_twice = {one["exporter"]: one["stores_twice"] for one in answer["failover_duplicates"]}
+        stores_twice = {
+            one["exporter"]: one["stores_twice"] for one in answer["failover_duplicates"]
+        }
         self.assertEqual(stores_twice, {"log": True, "es": False})
 
     def test_bad_input(self):
@@ -208,8 +216,14 @@ class Numbers(Case):
         self.assertEqual(loaded["exporters"][0]["args"]["bulk"]["size"], 1500)
 
     def test_a_decimal_comma_is_rejected(self):
-        for name, value in ("deliveredAgain", "1,5"), ("catchUp", "1,5 min"), ("logPeak", "0,500MiB"):
-            path = self.scenario("s", GREEN + f"expect: [{{ that: figure, name: {name}, max: {value} }}]")
+        for name, value in (
+            ("deliveredAgain", "1,5"),
+            ("catchUp", "1,5 min"),
+            ("logPeak", "0,500MiB"),
+        ):
+            path = self.scenario(
+                "s", GREEN + f"expect: [{{ that: figure, name: {name}, max: {value} }}]"
+            )
             self.waggle(f"check {path}", 2, f"`{value}` is ambiguous")
         self.waggle(f"run {self.scenario('s')} --seeds 1,5", 2, "write decimals as in 1.5")
         self.waggle("run scenarios --time-budget 1:30", 2, "write 1h30m or 1m30s")

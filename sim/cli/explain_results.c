@@ -5,7 +5,6 @@
 #include "reports/figures.h"
 #include "sim/kit/enumeration.h"
 #include "sim/kit/order.h"
-#include "sim/scenario/loader.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -31,12 +30,11 @@ static bool has_same_letters(const char *a, const char *b) {
 
 /* The enum wg_figure_kind of a count of records, or WG_FIGURE_KINDS for any other figure. */
 static uint32_t record_kind_of(const struct wg_named_figure *figure) {
-    for (size_t i = 0; i < sim_record_figures.count; i++) {
-        if (strcmp(sim_record_figures.names[i], figure->name) == 0) {
-            return figure->which;
-        }
+    uint32_t kind = 0;
+    while (kind < WG_FIGURE_KINDS && strcmp(wg_record_figure_name(kind), figure->name) != 0) {
+        kind++;
     }
-    return WG_FIGURE_KINDS;
+    return kind;
 }
 
 static bool is_called(const struct wg_named_figure *figure, const char *word) {

@@ -1,5 +1,6 @@
 /* Whatever a formatter prints, the parser reads back as the same value within its rounding. */
 #include "reports/figure_table.h"
+#include "reports/overview_parts.h"
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/sweep/capacity/answer.h"
@@ -56,6 +57,10 @@ static struct wg_phrase share(uint64_t per_million) {
     return wg_amount_phrase(WG_UNIT_PER_MILLION, (struct wg_figure){per_million, true});
 }
 
+static struct wg_phrase short_size(uint64_t bytes) {
+    return wg_short_amount(WG_UNIT_BYTES, (struct wg_figure){bytes, true});
+}
+
 static void printed_quantities_are_read_back(void **state) {
     /* A result may differ by `absolute`, or by the share `relative` of the value. */
     static const struct {
@@ -70,6 +75,7 @@ static void printed_quantities_are_read_back(void **state) {
         {time_of_run, &sim_durations, 58, 1e6, 1.0 / 60},
         {estimated_time, &sim_durations, 60, 0.5e9, 0.055},
         {wg_size, &sim_sizes, 56, 0, 0.1},
+        {short_size, &sim_sizes, 56, 0, 0.1},
         {estimated_rate, &sim_rates, 36, 1, 0.06},
         {ratio, &sim_percentages, 24, 0, 0},
         {share, &sim_percentages, 20, 0, 0.005},

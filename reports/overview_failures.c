@@ -14,6 +14,7 @@
 
 #define FAULT_STEPS 2u
 #define MOST_STEPS (FAULT_STEPS + 3u)
+#define LONGEST_HEADLINE 160u
 #define ESSENTIAL (WG_ROW_PRIORITY(WG_ROW_COMMAND) - 1)
 
 struct story {
@@ -155,9 +156,17 @@ static void add_others(struct wg_overview *overview, const struct wg_report *par
     }
 }
 
+static bool is_error_the_finding(const struct wg_run_result *run) {
+    return run->error != NULL && wg_failure_cause(run) == NULL &&
+           strlen(run->error) <= LONGEST_HEADLINE;
+}
+
 struct wg_phrase wg_group_finding(const struct wg_failure_group *group) {
     const struct wg_run_result *run = wg_group_worst(group);
     const struct wg_result_violation *cause = wg_failure_cause(run);
+    if (is_error_the_finding(run)) {
+        return wg_phrase("%s", run->error);
+    }
     if (cause == NULL) {
         return wg_phrase("%s", run->verdict == WG_ERROR ? "Waggle could not complete the run"
                                                         : "the run failed");
@@ -216,7 +225,7 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
                   const struct wg_failure_group *group) {
     const struct wg_run_result *run = wg_group_worst(group);
     const struct wg_result_violation *cause = wg_failure_cause(run);
-    if (run->error != NULL) {
+    if (run->error != NULL && !is_error_the_finding(run)) {
         wg_overview_add(overview, WG_ROW_STEP, "error", "%s", run->error)->priority = ESSENTIAL;
     }
     if (cause != NULL) {

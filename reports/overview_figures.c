@@ -138,7 +138,7 @@ static void add_changes(struct wg_overview *overview, const struct wg_report *pa
 static struct wg_phrase by_exporter(const struct wg_report *part, const struct wg_summary *summary,
                                     enum wg_figure_kind kind) {
     struct wg_range all = wg_records_range(part, kind, NULL);
-    if (summary->exporter_count == 1 || summary->exporter_count > EXPORTERS_NAMED ||
+    if (summary->exporter_count <= 1 || summary->exporter_count > EXPORTERS_NAMED ||
         all.most == 0) {
         return wg_phrase("%s%s", wg_range_phrase(all).text,
                          summary->exporter_count > 1 && all.most > 0 ? " in all exporters" : "");

@@ -138,8 +138,13 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
     if (limit->exporter != NULL && wg_has_several_exporters(outcome->run)) {
         wg_phrase_add(&name, " (%s)", limit->exporter);
     }
-    wg_overview_add_limit(overview, violation == NULL, name.text, value_phrase(outcome).text,
-                          bound_phrase(outcome).text);
+    struct wg_overview_row *row = wg_overview_add_limit(
+        overview, violation == NULL, name.text, value_phrase(outcome).text,
+        bound_phrase(outcome).text);
+    if (violation == NULL && !wg_limit_held(limit)) {
+        free(row->label);
+        row->label = sim_must_copy("tolerated");
+    }
     if (violation != NULL && violation->message != NULL &&
         (!limit->value.known || limit->counts_events)) {
         const char *colon = strstr(violation->message, ": "); /* after the line number */
@@ -187,7 +192,7 @@ void wg_add_held_limits(struct wg_overview *overview, const struct wg_report *pa
         const struct wg_limit *limit = outcomes.all[i].worst;
         if (wg_limit_held(limit) && limit->counts_events) {
             events++;
-        } else if (wg_limit_held(limit)) {
+        } else if (violation_of(&outcomes.all[i]) == NULL) {
             add_row(overview, &outcomes.all[i]);
         }
     }

@@ -38,7 +38,7 @@ class Project(unittest.TestCase):
         self.top = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         self.root = self.top / "checkout"
         (self.root / "tests").mkdir(parents=True)
-        self.env = {"PATH": f"{WAGGLE.parent}:{os.environ['PATH']}"}
+        self.env = {"PATH": f"{WAGGLE.parent}:{os.environ['PATH']}", "WAGGLE_VERBOSE": "1"}
         self.printed = ""
 
     def shell(self, line):

@@ -251,8 +251,9 @@ class Records(Case):
             runs = self.read_json(f"{seeds}/results.json")["runs"]
             lost = sum(run["counters"]["service.pager.alertsLost"] for run in runs)
             self.assertEqual(sum(run["figures"]["lost"] for run in runs), lost)
+            worst = max(run["figures"]["lost"] for run in runs)
             for headline in (self.headline(), self.text("r.md").splitlines()[0]):
-                self.assertRegex(headline, rf"assed.* {lost} records were lost")
+                self.assertRegex(headline, rf"(?i)passed.* {worst} records (were )?lost")
 
     def test_what_a_service_drops_or_gets_twice(self):
         for name, figure, key in (
@@ -338,7 +339,7 @@ class Records(Case):
         for text in (said, junit):
             self.assertIn(f"missed while disabled: mine {missed:,}, other 0", text)
         for headline in (self.headline(), self.text("r.md").splitlines()[0]):
-            self.assertIn(f"{missed:,} records were missed by a disabled exporter", headline)
+            self.assertRegex(headline, f"{missed:,} records (were )?missed ")
 
     def test_losses_of_a_disabled_exporter_are_a_share_of_all_it_got(self):
         mine = {"id": "mine", "type": "faulty", "args": {"mode": "loses", "nth": 5, "times": 7}}

@@ -140,8 +140,8 @@ def the_last_line_has_the_sums_and_the_table_all_columns(b):
     assert re.split(r" {2,}", lines[0].strip()) == ["scenario", "seeds", "verdict", "virtual time", "speed-up",
                                                     "committed", "exported", "duplicates", "log size max / end"]
     assert lines[-1] == "2 passed, 2 failed, 0 skipped"
-    replay = re.match(r"  replay: (.*)$", lines[-2])
-    assert replay and replay.group(1).startswith(b.binary + " replay ./fails.yaml --seed "), lines[-2]
+    replay = re.search(r"(?m)^  repeat +(.*)$", out)
+    assert replay and replay.group(1).startswith(b.binary + " replay ./fails.yaml --seed "), out
     assert "two <leaders> & ?" in out, "control characters must not reach a terminal"
     assert "4/4 runs, 2 failed" in err
     again = subprocess.run(replay.group(1), shell=True, cwd=b.folder, capture_output=True, check=False)
@@ -556,16 +556,14 @@ def markdown_and_github_reports_are_escaped(b):
     runs = json.loads(done.stdout)["runs"]
     lines = [line for line in done.stderr.decode().splitlines() if line.startswith("::")]
     seed = next(r["seed"] for r in runs if r["verdict"] == "failed")
-    assert "%0ANext step: " in lines[0], lines
-    lines = [re.sub("Next step: .*?%0A", "", line) for line in lines]
-    assert lines == ["::error file=./fails.yaml,line=1,title=fails%3A election-safety::"
-                     "Waggle's simulated broker is at fault: a partition had two leaders in one term.%0A"
-                     "two <leaders> & ?%0A"
-                     f"3 run(s) failed in this way, the first with seed {seed}%0Awaggle replay ./fails.yaml --seed {seed}"], lines
+    assert len(lines) == 1 and "%0A  advice " in lines[0] and "two <leaders> & ?" in lines[0], lines
+    assert lines[0].startswith(f"::error file=./fails.yaml,line=1,title=fails%3A election-safety::FAILED  fails, seed {seed}: "
+                               "Waggle's simulated broker is at fault: a partition had two leaders in one term%0A"), lines
+    assert lines[0].endswith(f"waggle replay ./fails.yaml --seed {seed}%0A3 runs failed in this way"), lines
     with open(os.path.join(b.folder, "r.md"), encoding="utf-8") as file:
         page = file.read()
-    assert page.startswith("# Waggle: 3 passed, 3 failed, 0 skipped\n\n| scenario | seeds |"), page
-    assert "| fails | 0/3 | FAILED |" in page and "two &#60;leaders&#62; &#38;  \n" in page, page
+    assert page.startswith("# FAILED 1 of 2 scenarios") and "\n3 passed, 3 failed, 0 skipped\n" in page, page
+    assert "| fails | 0/3 | FAILED |" in page and "two &#60;leaders&#62; &#38;  " in page, page
     assert f"```sh\nwaggle replay ./fails.yaml --seed {seed}\n```\n" in page
     with open(summary, encoding="utf-8") as file:
         assert file.read() == "before\n" + page
@@ -732,7 +730,8 @@ expect: [{ that: reached, event: broker.restart, because: "it does not" }]
     assert [r["verdict"] for r in runs] == ["passed", "passed"]
     assert [v["tolerated"] for r in runs for v in r["violations"]] == ["known: #12"] * 2
     out, _ = real.run("run", ".", "--seeds", "2", "--quiet")
-    assert "tolerated in tolerant: 2 of expectation in 2 runs: known: #12\n2 passed, 0 failed" in out, out
+    assert "tolerated in tolerant: 2 of expectation in 2 runs: known: #12\n" in out, out
+    assert re.search(r"(?m)^  tolerated +log size at the .* limit ", out) and "\n2 passed, 0 failed" in out, out
     b.write("tolerant", text=base % "tolerate: [{ invariant: expectation, blame: sink, max: 1, reason: other }]\n")
     real.json(".", "--seeds", "1", expect=1)
     one = '{ that: reached, event: broker.restart, because: "it does not" }'

@@ -1,4 +1,6 @@
 /* Results: the one-line form both ways, and what the writers make of hostile text. */
+#include "sim/base/verbose.h"
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -166,7 +168,7 @@ static void junit_is_escaped(void **state) {
     assert_non_null(strstr(text, "message=\"&#60;b&#62;&#38;&#34;&#39;\xef\xbf\xbd[31m "
                                  "\xef\xbf\xbd &#10;]]&#62;\""));
     assert_null(strchr(text, '\x1b'));
-    assert_null(strstr(text, "ack-soundness")); /* expected ones are no failures */
+    assert_null(strstr(text, "ack-soundness (blame")); /* expected ones are no failures */
     assert_non_null(strstr(text, "tests=\"1\" failures=\"1\" errors=\"0\" skipped=\"0\""));
     free(text);
     wg_run_result_done(&result);
@@ -187,8 +189,8 @@ static void human_report_ends_with_failures_and_sums(void **state) {
               "  next step: Run `waggle explain` with the name of the invariant to see what it "
               "requires.\n"
               "  replay: build/release/waggle replay scenarios/leader.yaml --seed "
-              "9007199254740991\n"
-              "1 passed, 1 failed, 0 skipped\n"));
+              "9007199254740991\n\nFAILED  1 of 2 scenarios: 1 of 2 runs failed\n"));
+    assert_string_equal(strstr(text, "\n1 passed"), "\n1 passed, 1 failed, 0 skipped\n");
     free(text);
     wg_run_result_done(&runs[0]);
     wg_run_result_done(&runs[1]);
@@ -250,10 +252,10 @@ static void markdown_cannot_be_broken_out_of(void **state) {
     free(result.violations[0].message);
     result.violations[0].message = copy("[x](http://y) @all <script> | `a` *b*\n# c \xff");
     char *text = render(wg_report_markdown, &result, 1);
-    assert_non_null(strstr(text, "# Waggle: 0 passed, 1 failed, 0 skipped\n"));
+    assert_non_null(strstr(text, "\n0 passed, 1 failed, 0 skipped\n"));
     assert_non_null(strstr(text, "| leader-killed | 0/1 | FAILED |"));
     assert_non_null(strstr(text, "\\[x\\]\\(http\\://y\\) &#64;all &#60;script&#62; \\| \\`a\\` \\*b\\* "
-                                 "\\# c \xef\xbf\xbd\n"));
+                                 "\\# c \xef\xbf\xbd \\(at-least-once\\)\n"));
     assert_non_null(strstr(text, "\n````sh\nwaggle replay 'a```b' --seed 1\n````\n"));
     assert_non_null(strstr(text, "## Tolerated\n\n- leader-killed: 1 of keys in 1 run: known "
                                  "\\| \\*bug\\*\n"));
@@ -270,9 +272,10 @@ static void github_escapes_data_and_properties(void **state) {
     result.scenario_path = copy("a,b:c%d.yaml");
     char *text = render(wg_report_github, &result, 1);
     assert_non_null(strstr(text, "::error file=a%2Cb%3Ac%25d.yaml,line=1,title=leader-killed%3A "
-                                 "at-least-once::Exporter mine is at fault: the invariant "
-                                 "at-least-once was violated.%0A"
-                                 "<b>&\"'?[31m \xef\xbf\xbd %0A]]>%0ANext step: "));
+                                 "at-least-once::FAILED  leader-killed, seed 9007199254740991: "
+                                 "Exporter mine is at fault: the invariant at-least-once was "
+                                 "violated%0A"));
+    assert_non_null(strstr(text, "<b>&\"'?[31m ?  ]]> (at-least-once)%0A"));
     const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
     assert_memory_equal(text, "::notice ", 9);
     assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */
@@ -296,7 +299,7 @@ static void github_shows_ten_at_most(void **state) {
         lines += strncmp(at, "::error ", 8) == 0 ? 1 : 0;
     }
     assert_int_equal(lines, 10);
-    assert_non_null(strstr(text, "%0A2 run(s) failed in this way"));
+    assert_non_null(strstr(text, "%0A2 runs failed in this way"));
     assert_non_null(strstr(text, "::error title=waggle::6 more kinds of failure"));
     free(text);
     for (uint32_t i = 0; i < 30; i++) {
@@ -312,13 +315,15 @@ static void tolerated_violations_are_added_up(void **state) {
     assert_non_null(strstr(text, "tolerated in leader-killed: 2 of keys in 2 runs: known | *bug*\n"));
     free(text);
     text = render(wg_report_junit, runs, 2);
-    assert_null(strstr(text, "keys"));
+    assert_null(strstr(text, "<failure"));
+    assert_non_null(strstr(text, "keys: known"));
     free(text);
     wg_run_result_done(&runs[0]);
     wg_run_result_done(&runs[1]);
 }
 
 int main(void) {
+    sim_set_verbose();
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(markdown_cannot_be_broken_out_of),
         cmocka_unit_test(github_escapes_data_and_properties),

@@ -1,0 +1,183 @@
+"""The summary of runs: it fits on one screen, has the answer, and is the same in every format."""
+
+import json
+import os
+import pty
+import re
+import shlex
+import subprocess
+from xml.etree import ElementTree
+
+from report_case import FULL, RENDER, ROOT, STORED, WAGGLE, Case, cases, main
+
+os.environ["WAGGLE_VERBOSE"] = "0"
+PASS, FAILURE, REPLAY = 12, 16, 24
+LOAD = "workload: [{process: one-task, rate: 1/s, until: 12s}]\nverify: brief\n"
+KILL = "faults: [{at: 8s, fault: broker.kill, target: {leaderOf: 1}, for: 5s}]\n"
+GOOD = LOAD + "exporters: [{id: es, type: recorder}]\n" + KILL
+LOSSY = LOAD + "exporters: [{id: es, type: faulty, args: {mode: loses, position: 20}}]\n"
+FORMATS = ("--reporter", "md=r.md", "--junit", "r.xml", "--reporter", "github")
+SEEDS = ("--seeds", 3, "--out", "out")
+
+
+def limits(duplicates, recovery):
+    return (
+        f"expect:\n  - {{that: figure, name: deliveredAgain, max: {duplicates}}}\n"
+        f"  - {{that: figure, name: processingRecovery, max: {recovery}}}\n"
+    )
+
+
+def screen_lines(text):
+    return sum(max(1, -(-len(line) // 100)) for line in text.splitlines())
+
+
+def tokens(text):
+    return re.findall(r"\w+", text)
+
+
+def commands(text):
+    return re.findall(r"(?m)^  repeat +(.*)", text)
+
+
+class Summary(Case):
+    def fits(self, text, lines):
+        self.assertLessEqual(screen_lines(text), lines, text)
+        self.assertRegex(text, r"\A(PASSED|FAILED|ERROR|NOT TESTED)  ")
+        return " ".join(text.split())
+
+    def duplicates(self):
+        return [run["records"]["duplicates"] for run in self.read_json("out/results.json")["runs"]]
+
+    def formats_agree(self, terminal):
+        """Apart from the page, and from the program's path, which files do not have."""
+        *rows, closing = terminal.replace(WAGGLE, "waggle").splitlines()
+        wanted = tokens(" ".join(row for row in rows if not row.startswith("  page ")))
+        markdown = (self.folder / "r.md").read_text().replace("```sh", "")
+        self.assertEqual(tokens(markdown), wanted + tokens(closing))
+        junit = ElementTree.parse(self.folder / "r.xml").findtext(".//system-out")
+        self.assertEqual(tokens(junit), wanted)
+
+    def test_a_pass_shows_limits_and_figures_of_single_runs(self):
+        out = self.run_scenario(GOOD + limits(5000, "60s"), *SEEDS, *FORMATS)
+        text, counts = self.fits(out, PASS), self.duplicates()
+        self.assertLess(min(counts), max(counts))
+        again = f"{min(counts):,} to {max(counts):,} per run"
+        self.assertIn(f"ok delivered again {again} limit 5,000 (s.yaml:8)", text)
+        self.assertRegex(text, r"ok processing recovery [\d.]+ s at worst limit 60 s \(s.yaml:9\)")
+        self.assertNotIn(f" {sum(counts):,} ", text)
+        self.assertEqual(self.stderr, "")
+        self.formats_agree(out)
+
+    def test_a_question_is_answered_in_the_headline(self):
+        out = self.run_scenario(f"question: How much?\n{GOOD}")
+        self.assertRegex(
+            self.fits(out, PASS),
+            rf"^PASSED s, seed 1: {self.duplicates()[0]:,} records delivered again, nothing lost, "
+            r".*disk peak (\d+ MiB) .* disk \1 of 64 MiB used at most.* capacity s.yaml",
+        )
+
+    def test_each_command_reproduces_the_values_above_it(self):
+        out = self.run_scenario(GOOD + limits(1, "1ms"), *SEEDS, *FORMATS, code=1)
+        self.assertIn(f"delivered again {max(self.duplicates()):,} at worst", self.fits(out, FAILURE))
+        self.formats_agree(out)
+        checked = 0
+        for rows, command in zip(re.split(r"(?m)^  repeat .*", out), commands(out)):
+            replayed = self.fits(self.call(*shlex.split(command), codes=(1,)), REPLAY)
+            for value in re.findall(r"FAIL ((?:\w+ ){2}[\d,.]+(?: s)?) at", " ".join(rows.split())):
+                self.assertIn(f"FAIL {value}", replayed)
+                checked += 1
+        self.assertEqual(checked, 2)
+        merged = self.waggle("merge", "out", "--out", "all", codes=(1,))
+        self.assertEqual(tokens(merged.replace("all/", "out/")), tokens(out))
+
+    def test_results_without_limits_still_show_the_broken_ones(self):
+        self.run_scenario(GOOD + limits(1, "60s"), code=1)
+        results = self.read_json("out/results.json")
+        del results["runs"][0]["limits"]
+        text = self.fits(self.call(RENDER, self.write("old.json", json.dumps(results)), "human"), 16)
+        self.assertRegex(text, rf"FAIL .* {self.duplicates()[0]:,}.* limit 1 \(s.yaml:8\)")
+        self.assertIn("at least", self.fits(self.call(RENDER, STORED, "human"), FAILURE))
+
+    def test_a_limit_on_an_unknown_figure_fails_with_the_reason(self):
+        out = self.run_scenario(GOOD.replace(KILL, "") + limits(5000, "60s"), code=1)
+        self.assertRegex(self.fits(out, FAILURE), "FAIL processing recovery unknown .* no fault")
+
+    def test_a_finding_is_printed_once_with_its_damage(self):
+        out = self.run_scenario(LOSSY, *SEEDS, *FORMATS, code=1)
+        text = self.fits(out, FAILURE)
+        self.assertRegex(text, "^FAILED s, 3 of 3 seeds: Exporter es acknowledged records that")
+        self.assertRegex(text, r"\(ack-soundness\) missing the record at position 20 .* advice ")
+        self.assertEqual(text.count("ack-soundness"), 1)
+        self.assertEqual(self.stderr.count("::error"), 1)
+        self.formats_agree(out)
+        [command] = commands(out)
+        self.assertIn(command.replace(WAGGLE, "waggle"), self.stderr)
+        replayed = self.fits(self.call(*shlex.split(command), codes=(1,)), REPLAY)
+        self.assertRegex(replayed, r"^FAILED s, seed \d+: Exporter es acknowledged records that")
+
+    def test_a_tolerated_loss_is_explained(self):
+        names = ("ack-soundness", "export-at-least-once", "liveness")
+        scope = {"exporter": "es", "max": 20, "reason": "a known bug"}
+        entries = [{"invariant": name, **scope} for name in names]
+        text = self.fits(self.run_scenario(f"{LOSSY}tolerate: {json.dumps(entries)}\n"), PASS)
+        self.assertRegex(text, "1 record lost.* its scenario tolerates the loss: a known bug")
+
+    def test_a_sink_that_was_not_seen_is_not_called_complete(self):
+        self.run_scenario(GOOD)
+        results = self.read_json("out/results.json")
+        export = results["runs"][0]["duplicates"][0]
+        export["sink"], export["figures"]["lost"] = "not seen", None
+        text = self.call(RENDER, self.write("edited.json", json.dumps(results)), "human")
+        self.assertRegex(self.fits(text, PASS), "lost records is unknown.* not checked what es")
+
+    def test_many_failures_are_counted(self):
+        self.run_scenario(LOSSY, code=1)
+        results = self.read_json("out/results.json")
+        results["runs"] = [results["runs"][0] | {"scenario": f"s{i}"} for i in range(40)]
+        out = self.call(RENDER, self.write("many.json", json.dumps(results)), "human")
+        hidden = re.search(r"more (\d+) findings", self.fits(out, FAILURE))
+        self.assertGreaterEqual(int(hidden[1]) + out.count("  FAIL "), 40)
+        self.assertEqual(len(commands(out)), 1)
+
+    def test_skipped_runs_are_named_and_the_closing_line_is_last(self):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{LOSSY}")
+        line = f"{shlex.quote(WAGGLE)} run s.yaml --seeds 9 -j 1 --max-fail 1 --shrink off 2>&1"
+        out = self.call("sh", "-c", line, codes=(1,))
+        self.assertIn("not run 8 of 9 runs skipped because of --max-fail", self.fits(out, FAILURE))
+        self.assertEqual(out.splitlines()[-1], "0 passed, 1 failed, 8 skipped")
+
+    def test_a_terminal_gets_colours_and_keeps_no_progress(self):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{GOOD}")
+        for no_color in ("", "1"):
+            screen, terminal = pty.openpty()
+            environment = os.environ | {"TERM": "xterm", "NO_COLOR": no_color}
+            options = {"stdout": terminal, "stderr": terminal, "env": environment}
+            subprocess.run([WAGGLE, "run", "s.yaml"], cwd=self.folder, check=True, **options)
+            os.close(terminal)
+            shown = ""
+            while "skipped" not in shown:
+                shown += os.read(screen, 1 << 16).decode()
+            os.close(screen)
+            progress, _, rest = shown.rpartition("\r\033[K")
+            self.assertNotIn("\n", progress)
+            self.assertTrue(rest.startswith("PASSED" if no_color else "\033[1;32mPASSED"), shown)
+
+    def test_details_come_before_the_summary_on_request(self):
+        out = self.run_scenario(GOOD, *SEEDS, "--verbose")
+        self.assertRegex(out, r"(?s)^scenario .*sums over 3 runs.*\nPASSED .*\n3 passed, ")
+
+    def test_every_example_fits(self):
+        if not FULL:
+            self.skipTest(cases.ONLY_FULL)
+        options = ("--seeds", 1, "-j", 1, "--repeat", "0%", "--shrink", "off", "--quiet")
+        out = self.waggle("run", ROOT / "scenarios", *options, "--out", "out")
+        self.fits(out, PASS)
+        results = self.read_json("out/results.json")
+        self.assertGreater(len(results["runs"]), 300)
+        for run in results["runs"]:
+            with self.subTest(run["scenario"]):
+                one = self.write("one/results.json", json.dumps(results | {"runs": [run]}))
+                self.fits(self.call(RENDER, one, "human", "waggle-out/20260101T000000Z-1"), PASS)
+
+
+main()

@@ -12,7 +12,7 @@
 #define EXPORTERS_NAMED 3u
 
 /* Added to the priority of figures. Warnings outrank limits that held. */
-enum { MINOR = -20, USUAL = 0, OUTAGE = 20, CHANGE = 30, WARNING = 150 };
+enum { MINOR = -20, USUAL = 0, HELD_LOG = 10, OUTAGE = 20, CHANGE = 30, WARNING = 150 };
 
 static void add(struct wg_overview *overview, int rank, const char *label, struct wg_phrase text) {
     wg_overview_add(overview, WG_ROW_FIGURE, label, "%s", text.text)->priority += rank;
@@ -54,13 +54,13 @@ static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
         }
     }
     const char *name = activity == WG_OF_PROCESSING ? "processing" : "exporting";
-    const char *joint = strchr(text->text, ':') == NULL ? ":" : ",";
+    const char *joint = text->text[0] == '\0' ? "" : ", ";
     if (from_start.known && from_start.value > 0) {
-        wg_phrase_add(text, from_end.value > 0 ? "%s %s back %s after the end" : "%s %s back in %s",
+        wg_phrase_add(text, from_end.value > 0 ? "%s%s back %s after the end" : "%s%s back in %s",
                       joint, name,
                       wg_span((int64_t)(from_end.value > 0 ? from_end : from_start).value).text);
     } else if (!from_start.known) {
-        wg_phrase_add(text, "%s recovery of %s unknown", joint, name);
+        wg_phrase_add(text, "%srecovery of %s unknown", joint, name);
     }
 }
 
@@ -68,13 +68,15 @@ static void add_outage(struct wg_overview *overview, const struct wg_report *par
                        struct wg_phrase text, const struct wg_recovery *faults, uint32_t count) {
     const struct wg_run_result *run = first_measured(part);
     if (run->usage != NULL && run->usage->requests.sent > 0) {
-        add_recovery(&text, part, faults, count, WG_OF_PROCESSING);
+        struct wg_phrase recovery = {""};
+        add_recovery(&recovery, part, faults, count, WG_OF_PROCESSING);
         if (run->export_count > 0) {
-            add_recovery(&text, part, faults, count, WG_OF_EXPORTING);
+            add_recovery(&recovery, part, faults, count, WG_OF_EXPORTING);
         }
-        wg_phrase_add(&text, "%s", strchr(text.text, ':') == NULL ? ": no interruption"
-                                   : part->run_count > 1 || faults == NULL ? " (at worst)"
-                                                                           : "");
+        wg_phrase_add(&text, ": %s%s", recovery.text,
+                      recovery.text[0] == '\0'                ? "no interruption"
+                      : part->run_count > 1 || faults == NULL ? " (at worst)"
+                                                              : "");
     }
     add(overview, OUTAGE, faults == NULL ? "faults" : "fault", text);
 }
@@ -101,12 +103,16 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
         starts += i == 0 || all->recoveries[i].at_ns != all->recoveries[i - 1].at_ns;
     }
     if (!is_scripted || starts > OUTAGES_LISTED || faults.least != faults.most) {
-        add_outage(overview, part,
-                   wg_phrase("%s%s", wg_range_phrase(faults).text, wg_per_run(faults)), NULL, 0);
+        struct wg_phrase text =
+            wg_phrase("%s injected%s", wg_range_phrase(faults).text, wg_per_run(faults));
+        add_outage(overview, part, text, NULL, 0);
         return;
     }
     for (uint32_t first = 0, next; first < all->recovery_count; first = next) {
         struct wg_phrase text = wg_simultaneous_faults(all, first, faults.runs == 1, &next);
+        if (starts > 1 && faults.runs == 1) {
+            wg_phrase_add(&text, " at %s", wg_clock(all->recoveries[first].at_ns).text);
+        }
         add_outage(overview, part, text, &all->recoveries[first], next - first);
     }
 }
@@ -178,7 +184,8 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
                      const struct wg_summary *summary) {
     const struct wg_run_result *run = summary->usage.largest;
     bool stands_out = wg_usage_disk_stands_out(&summary->usage);
-    if (run != NULL && (stands_out || run->question != NULL)) {
+    bool shows_disk = run != NULL && (stands_out || run->question != NULL);
+    if (shows_disk) {
         struct wg_phrase text =
             wg_phrase("%s of %s used at most",
                       size(run->usage->brokers[summary->usage.largest_broker].disk.peak).text,
@@ -191,10 +198,12 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
         free(path);
         add(overview, stands_out ? CHANGE : USUAL, "disk", text);
     }
-    if (summary->largest != NULL && summary->largest->peak.known &&
-        (wg_peak_is_held(&summary->largest->peak) || run == NULL ||
-         !(stands_out || run->question != NULL))) {
-        add(overview, MINOR, "log",
+    if (summary->largest == NULL || !summary->largest->peak.known) {
+        return;
+    }
+    bool is_held = wg_peak_is_held(&summary->largest->peak);
+    if (is_held || !shows_disk) {
+        add(overview, is_held ? HELD_LOG : MINOR, "log",
             wg_phrase("%s at most in one replica; %s", size(summary->largest->log_bytes_peak).text,
                       wg_holder_phrase(&summary->largest->peak).text));
     }

@@ -53,6 +53,12 @@ static struct wg_phrase records_answer(const struct wg_report *part, bool has_qu
     if (lost.worst == NULL || (lost.worst->export_count == 0 && lost.unknown_runs == 0)) {
         return text;
     }
+    struct wg_range twice = wg_records_range(part, WG_FIGURE_STORED_TWICE, NULL);
+    if (has_question && is_certain && lost.most + twice.most == 0 &&
+        lost.unknown_runs + twice.unknown_runs == 0 &&
+        wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL).most == 0) {
+        return wg_phrase("nothing lost, delivered again or stored twice");
+    }
     if (has_question) {
         add_count(&text, part, WG_FIGURE_DELIVERED_AGAIN, "nothing delivered again");
     }
@@ -178,7 +184,8 @@ static void add_failures(struct wg_overview *overview, const struct wg_report *p
     }
     bool is_headline = is_alone && findings + (runs_with_limits > 0) == 1;
     if (is_alone && !is_headline) {
-        wg_overview_set_answer(overview, "%u different failures", findings + (runs_with_limits > 0));
+        wg_overview_set_answer(overview, "%u different failures",
+                               findings + (runs_with_limits > 0));
     }
     for (const struct wg_failure_group *group = groups.all; group < groups.all + groups.count;
          group++) {

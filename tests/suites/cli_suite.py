@@ -731,7 +731,7 @@ expect: [{ that: reached, event: broker.restart, because: "it does not" }]
     assert [v["tolerated"] for r in runs for v in r["violations"]] == ["known: #12"] * 2
     out, _ = real.run("run", ".", "--seeds", "2", "--quiet")
     assert "tolerated in tolerant: 2 of expectation in 2 runs: known: #12\n" in out, out
-    assert re.search(r"(?m)^  tolerated +log size at the .* limit ", out) and "\n2 passed, 0 failed" in out, out
+    assert re.search(r"(?m)^  tolerated +broker.restart events +0 ", out) and "\n2 passed, 0 failed" in out, out
     b.write("tolerant", text=base % "tolerate: [{ invariant: expectation, blame: sink, max: 1, reason: other }]\n")
     real.json(".", "--seeds", "1", expect=1)
     one = '{ that: reached, event: broker.restart, because: "it does not" }'

@@ -151,7 +151,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     wg_run_view_done(&view);
 }
 
-void wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
+bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
                     FILE *out) {
     struct wg_run_view view = wg_run_view_of(page, run, out);
     fputs("<article>\n", out);
@@ -166,5 +166,7 @@ void wg_run_article(const struct wg_page *page, const struct wg_run_result *run,
         put_replay(&view);
     }
     fputs("</article>\n", out);
+    bool has_charts = view.files.timeline != NULL;
     wg_run_view_done(&view);
+    return has_charts;
 }

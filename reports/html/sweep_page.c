@@ -216,7 +216,7 @@ static void put_tables(const struct sweep *sweep, const struct wg_summary *summa
     wg_html_fold_end(sweep->out);
 }
 
-static void put_runs(const struct sweep *sweep) {
+static void put_runs(struct sweep *sweep) {
     for (uint32_t i = 0; i < sweep->in_full_count && ftell(sweep->out) < WG_PAGE_ROOM; i++) {
         const struct wg_run_result *run = sweep->in_full[i];
         const char *what = wg_run_is_red(run)    ? "A run that failed"
@@ -225,8 +225,11 @@ static void put_runs(const struct sweep *sweep) {
         bool is_main = i == 0 && sweep->scenarios == 1 && (sweep->red > 0 || !run->drawn);
         wg_html(sweep->out, "<details%s><summary>%s</summary>\n", is_main ? " open" : "",
                 wg_phrase("%s: %s, seed %" PRIu64, what, run->scenario, run->seed).text);
-        wg_run_article(sweep->page, run, is_main, sweep->out);
+        bool has_charts = wg_run_article(sweep->page, run, is_main, sweep->out);
         wg_html_fold_end(sweep->out);
+        if (!has_charts && sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
+            show_in_full(sweep, sweep->kinds.all->run); /* its files are more likely to be kept */
+        }
     }
 }
 

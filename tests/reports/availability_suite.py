@@ -128,7 +128,7 @@ class Availability(Case):
         failed = sum(map(has_failed, self.lines("requests.ndjson")))
         self.assertRegex(
             words(self.main_element().find("h1")),
-            rf"^Passed, but a partition had no leader for 4\d s and {failed} requests failed",
+            rf"^Passed: .*; a partition had no leader for 4\d s and {failed} requests failed",
         )
         self.assertIn("broker.kill on broker 2", words(self.main_element()))
 
@@ -149,8 +149,8 @@ class Availability(Case):
             self.assertEqual((got["worst"], got["worst_seed"]), times[100])
             self.assertRegex(output, rf"without a leader: .* \(seed {times[100][1]}\), 99th")
         self.assertEqual(
-            [words(heading) for heading in self.main_element().findall("h2")][:3],
-            ["Results by scenario", "How the seeds of s differ", "How the seeds of t differ"],
+            [words(h) for h in self.main_element().iter("h2") if "the seeds of" in words(h)],
+            ["How the seeds of s differ", "How the seeds of t differ"],
         )
 
     def test_a_limit_is_exact_in_each_unit(self):

@@ -87,7 +87,7 @@ class Figures(Case):
         self.assertIn("report: out/report.html\n", said)
         page = (self.folder / "out/report.html").read_text()
         self.assertEqual(page, self.waggle("report", "out", "--out", "-"))
-        self.assertIn(f"mine lost {len(lost):,} records", words(self.page(page).find("h1")))
+        self.assertIn(f"; {len(lost):,} records were lost", words(self.page(page).find("h1")))
         self.run_scenario(LOAD + exporter(""))
         self.assertFalse((self.folder / "out/report.html").exists())
 
@@ -102,7 +102,7 @@ class Figures(Case):
             text, "(?s)0:20.000 +Broker 0 was killed.*became the leader.*! plugin-crash"
         )
         page = words(self.page((out / "report.html").read_text()))
-        self.assertRegex(page, "an exporter crashed.*This is new.*Broker 0 was killed")
+        self.assertRegex(page, "Exporter mine crashed.*This is new.*Broker 0 was killed")
 
     def test_who_holds_the_log(self):
         two = "exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]\n"
@@ -163,7 +163,7 @@ class Figures(Case):
             most = list(map(max, most, files))
         self.assertEqual([peak for peak, _ in self.peaks()], [count << 16 for count in most])
         page = words(self.page(self.waggle("report", "out", "--out", "-")))
-        shown = re.search(r"Largest log([\d.]+).*The log grew to ([\d.]+)", page)
+        shown = re.search(r"The log grew to ([\d.]+).*Largest log([\d.]+)", page)
         self.assertEqual(shown[1], shown[2])
 
     def test_causes_name_the_event_that_lost_the_position(self):

@@ -129,7 +129,7 @@ class Growth(Case):
         self.assertEqual((task["keeps_up"], sink["steady"]), (False, "unbounded"))
         self.assertIn("the archiver of apps cannot keep up", self.output)
         page = self.page((self.folder / "page.html").read_text())
-        self.assertEqual(words(page.find("h1")), "Passed, but the archiver cannot keep up.")
+        self.assertRegex(words(page.find("h1")), "^Passed: .*; the archiver cannot keep up")
         self.assertIn(f"Largest backlog {task['largest_backlog']} instances", words(page))
 
     def test_history_cleanup_with_a_short_and_a_long_time_to_live(self):

@@ -1,5 +1,6 @@
 """What a verdict must not hide: steps that went wrong, full disks, and which expectation failed."""
 
+import json
 import re
 
 from report_case import Case, main, words
@@ -9,6 +10,7 @@ workload: [{ process: one-task, rate: 1/s, until: 40s }]
 exporters: [{ id: a, type: recorder }, { id: b, type: recorder }]
 """
 VERSION = 'cluster: { version: "8.8" }\n'
+SUMMARY = "dl[@class='overview']"
 PAGE = ("--out", "out", "--reporter", "html=page.html")
 
 
@@ -106,8 +108,8 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         self.run_scenario(text, "--seed", 1, *PAGE)
         minutes = self.read_json("out/results.json")["runs"][0]["usage"]["full"]["total_ns"] / 6e10
         page = self.page(self.text("page.html"))
-        headline = f"Passed, but a disk was full for {round(minutes)} min."
-        self.assertEqual(words(page.find("h1")), headline)
+        headline = f"^Passed: .*; a disk was full for {round(minutes)} min.$"
+        self.assertRegex(words(page.find("h1")), headline)
         self.assertEqual(words(page.find("p[@class='question']")), "Do the <disks> last?")
         ticks = re.findall(r">(\d+:[\d:]+)</text>", self.text("page.html"))
         self.assertEqual(ticks[:7], ["0:00", "0:10", "0:20", "0:30", "0:40", "0:50", "1:00"])
@@ -119,10 +121,15 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         worst = max(run["duplicates"][0]["figures"]["stored_twice"] for run in runs)
         both = [run["figures"]["stored_twice"] for run in runs]
         page = self.page(self.text("page.html"))
-        headline = f"stored twice (a) was up to {worst:,}, but should be at most 3."
-        self.assertIn(headline, words(page.find("h1")))
-        tile = f"{sum(both):,}sum of 4 seeds, {min(both):,} to {max(both):,} per seed"
-        self.assertIn(tile, words(page.find("dl[@class='figures']")))
+        limit = rf"^FAIL ?stored twice \(a\) {worst:,} at worst limit 3 "
+        self.assertRegex(words(page.find(SUMMARY)), limit)
+        seed = re.search(r"--seed (\d+)", words(page.find(SUMMARY)))[1]
+        named = next(run for run in runs if run["seed"] == int(seed))
+        self.assertEqual(named["duplicates"][0]["figures"]["stored_twice"], worst)
+        self.assertRegex(words(page.find("details[@open]/summary")), f"seed {seed}$")
+        self.assertRegex(words(page), f"up to {worst:,}, [^-]*--seed {seed}")
+        tile = f"{min(both):,} to {max(both):,}per run; {sum(both):,} in all 4 seeds"
+        self.assertIn(tile, words(page.find(".//dl[@class='figures']")))
         self.assertNotIn("`", words(page))
 
     def test_steps_are_labelled_in_words(self):
@@ -131,9 +138,32 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
   - { at: 30s, do: request, request: POST /exporters/b/disable }
   - { at: 35s, do: takeSnapshot }
 """
-        self.run_scenario(SMALL + VERSION + steps, "--seed", 1, *PAGE)
+        self.run_scenario(SMALL + VERSION + steps, "--seed", 1, "--timelines", "all", *PAGE)
         labels = "from 3 to 4 brokers, then disable exporter b, then take snapshot"
-        self.assertIn(labels, words(self.page(self.text("page.html"))))
+        page = self.page(self.text("page.html"))
+        self.assertIn(labels, words(page))
+        self.assertRegex(words(page.find("h1")), r"^Passed: going from 3 to 4 brokers took [\d.]+ m?s")
+        self.assertIn("Camunda 8.8 with 3 brokers, 1 partition and", words(page))
+        events = map(json.loads, self.text("out/runs/s/1/timeline.ndjson").splitlines())
+        leader = [event["broker"] for event in events if event.get("role") == "leader"][-1]
+        self.assertIn(f"At the end, broker {leader} led partition 1.", words(page))
+
+    def test_a_page_that_passed_begins_with_the_answer_and_the_limits(self):
+        question = "question: How many duplicates, and how much disk?\n"
+        expect = "expect: [{ that: figure, name: deliveredAgain, exporter: a, max: 5000 }]\n"
+        for seeds in (3, 10):
+            text = question + SMALL.replace("40s", "8s") + kill(0) + expect
+            said = self.run_scenario(text, "--seeds", seeds, *PAGE)
+            page = self.page(self.text("page.html"))
+            self.assertEqual("In half of the seeds" in words(page), seeds >= 10)
+        parts = [element.get("class", element.tag) for element in page]
+        self.assertEqual(parts[:5], ["meta", "question", "h1", "setup", "overview"])
+        answer = words(page[2]).removeprefix("Passed: ").removesuffix(".")
+        self.assertRegex(answer, "records delivered again per run.*disk peak")
+        self.assertIn(f"PASSED s, 10 seeds: {answer}", " ".join(said.split()))
+        setup = "at 1 process instance per second for 8 s, with the exporters a (recorder) and b"
+        self.assertIn(setup, words(page[3]))
+        self.assertRegex(words(page[4]), r"^ok ?delivered again \(a\) .* limit 5,000.*waggle capacity")
 
     def test_the_liveness_phase_is_drawn(self):
         self.run_scenario(f"{SMALL}{kill(2)}heal: coreFirst\n", "--seed", 1, *PAGE)

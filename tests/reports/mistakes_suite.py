@@ -61,8 +61,8 @@ class Restores(Mistakes):
             due = sum(row["accepted"] for row in run["duplicates"]) - run["figures"]["skipped"]
             lost = due - run["counters"]["service.s.records"]
             self.assertEqual(run["figures"]["lost"], lost)
-            self.assertIn(f"lacks {lost:,} records", run["violations"][0]["message"])
-            self.assertIn(f"lacks {lost:,} records", self.headline())
+            self.assertIn(f"{lost:,} records were lost", run["violations"][0]["message"])
+            self.assertIn(f"{lost:,} records were lost", self.headline())
             paused = [step(8, "softPauseExporting"), *self.LATE_BACKUP]
             self.assertEqual(self.play(steps=paused, **keys)["figures"]["lost"], 0)
 
@@ -97,11 +97,11 @@ class Restores(Mistakes):
         self.assertRegex(self.output, "next step: .*`asyncReplication.enabled: true`")
         keys["cluster"]["version"] = "8.9"  # which cannot reopen an exporter
         self.play(exporters=one("rdbms", args={"asyncReplication": {"enabled": True}}), **keys)
-        self.assertRegex(self.headline(), "^Passed: nothing was lost")
+        self.assertRegex(self.headline(), "^Passed: nothing lost")
 
     def test_records_that_the_configuration_skips_stay_in_the_headline(self):
         self.play(cluster={"version": "8.9", "skipRecords": [200, 201]}, exporters=one("rdbms"))
-        self.assertEqual(self.headline(), "Passed: 2 records were skipped.")
+        self.assertRegex(self.headline(), "^Passed: no loss found, .*2 records skipped")
 
 
 class Volumes(Mistakes):
@@ -166,7 +166,7 @@ class Failback(Mistakes):
             run = self.play(cluster=compacting, steps=steps, **keys)
             missed = run["counters"]["service.a.documents"] - run["counters"]["service.b.documents"]
             self.assertIn(f"missed while disabled: a 0, b {missed:,}\n", self.output)
-            self.assertIn(f"{missed:,} records were missed", self.headline())
+            self.assertIn(f"{missed:,} records missed", self.headline())
 
     def test_a_copy_during_the_pause_completes_the_sink(self):
         expect = [{"that": "figure", "name": "missed", "max": 0}]
@@ -180,7 +180,7 @@ class Failback(Mistakes):
             keys = {"expect": expect, **self.regions(kind, service)}
             self.play(code=1, steps=self.WITHOUT_COPY, **keys)
             run = self.play(steps=[*self.WITHOUT_COPY, self.COPY], **keys)
-            self.assertRegex(self.headline(), "^Passed: nothing was lost")
+            self.assertRegex(self.headline(), "^Passed: nothing lost")
             if measure:
                 sizes = [run["counters"][f"service.{name}.{measure}"] for name in "ab"]
                 self.assertEqual(sizes[0], sizes[1])

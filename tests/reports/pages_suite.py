@@ -5,6 +5,7 @@ import json
 import os
 import pty
 import random
+import re
 import shutil
 import subprocess
 import time
@@ -65,8 +66,9 @@ class Pages(Case):
         self.assertEqual({key: again["runs"][0][key] for key in RUN}, RUN)
         one, sweep = self.report(STORED, "--seed", FIRST_SEED), self.report(STORED)
         self.golden("run.html", one)
-        self.golden("sweep.html", sweep[: sweep.index("<article")])
-        self.assertIn(words(self.page(one).find("h1")), words(self.page(sweep).find("article")))
+        self.golden("sweep.html", re.sub("(?s)<article>.*?</article>", "", sweep))
+        self.assertRegex(words(self.page(one)), "first at 1:07.400.*loss found at 1:57.439")
+        self.assertIn("Timeline before the violation", words(self.page(sweep)))
 
     def test_markdown_says_what_the_terminal_says(self):
         lines = self.call(RENDER, STORED, "human").split("\n\n")[1].splitlines()
@@ -189,7 +191,7 @@ class Pages(Case):
         ):
             self.waggle("report", *args, codes=(code,))
             self.assertIn(said, self.stderr)
-        self.assertIn("No seed ran", words(self.page(self.report(self.results("empty", [])))))
+        self.assertIn("Not tested", words(self.page(self.report(self.results("empty", [])))))
 
 
 main()

@@ -28,7 +28,7 @@ SERVICES = {
 SINKS = ("default", "contents", "unseen", *SERVICES)
 LOAD = [{"process": "one-task", "rate": "1/s", "until": "4s", "trickle": "4s"}]
 KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
-FIGURES = "dl[@class='figures']"
+FIGURES = ".//dl[@class='figures']"
 FACT = re.compile(r"! (?:n\d+ )?p(\d+) (PLUGIN_RETURN|SINK_DURABLE|SINK_HOLDS) (.*)")
 EXPORT_OK, ADDED, REPLACED = 768, 0, 1  # as in sim/base/facts.h
 
@@ -64,9 +64,13 @@ def in_json(part):
 
 
 def in_page(page):
-    shown = {words(x.find("dt")): words(x.find(".//b")) for x in page.find(FIGURES)}
-    shown = {label.removesuffix(", all seeds"): value for label, value in shown.items()}
-    return [number(shown[label.capitalize()]) for label in LABELS]
+    """Figures that are 0 have no tile. That of a sweep has a range, followed by the sum."""
+    shown = {}
+    for tile in page.find(FIGURES):
+        total = re.search(r"([\d,]+) in all \d+ seeds", words(tile))
+        shown[words(tile.find("dt"))] = total[1] if total else words(tile.find(".//b"))
+    assert "0" not in [shown.get(label.capitalize()) for label in LABELS]
+    return [number(shown.get(label.capitalize(), "0")) for label in LABELS]
 
 
 class Records(Case):
@@ -149,9 +153,9 @@ class Records(Case):
         said = [re.search(f'records: {x} by exporter "mine": ([\\w,]+)', trace) for x in LABELS]
         self.assertEqual([number(match[1]) for match in said], wanted)
         self.drop_expectations()
-        self.assertEqual("nothing was lost" in self.headline(), wanted[2:] == [0, 0])
+        self.assertEqual("nothing lost" in self.headline(), wanted[2:] == [0, 0])
         if wanted[3]:
-            self.assertIn(f" lost {wanted[3]:,} record", self.headline())
+            self.assertRegex(self.headline(), f" {wanted[3]:,} records? (was |were )?lost")
         return wanted
 
     def test_drawn_exporters(self):
@@ -183,7 +187,7 @@ class Records(Case):
     def test_an_expectation_about_an_unknown_figure_fails(self):
         expect = [{"that": "records", "figure": "lost", "max": 0}]
         self.play(scenario("contents", "1", expect=expect), codes=(0,))
-        self.assertIn("nothing was lost, delivered again or stored twice", self.headline())
+        self.assertIn("nothing lost, nothing stored twice", self.headline())
         said = self.play(scenario("unseen", "1", expect=expect), codes=(1,))
         self.assertIn('lost by exporter "mine": unknown', said)
 
@@ -221,7 +225,7 @@ class Records(Case):
         results["runs"].append(crashed | {"seed": 2})
         self.write("mixed/results.json", json.dumps(results))
         page = words(self.page(self.waggle("report", "mixed", "--out", "-")).find(FIGURES))
-        self.assertRegex(page, f"twice, all seeds ?unknown.*Lost, all seeds ?at least {lost:,}")
+        self.assertRegex(page, f"twice ?unknown.*Lost ?at least {lost:,}")
         self.play({"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]})
         stopped = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:50")
         self.assertEqual(in_lines(stopped), [None] * 4)
@@ -240,7 +244,7 @@ class Records(Case):
             again = row["causes"]["restore"]
             self.assertGreater(again, 0)
             self.assertEqual(in_json(row), [again, again if way == "file" else 0, 0, lost])
-            self.assertEqual("nothing was lost" in self.headline(), lost == 0)
+            self.assertEqual("nothing lost" in self.headline(), lost == 0)
 
     def test_alerts_that_never_came_are_lost(self):
         shutil.copy(ROOT / "scenarios/services/webhook-once.yaml", self.folder)
@@ -295,8 +299,9 @@ class Records(Case):
             runs = [results["runs"][0] | {"seed": seed} for seed in range(seeds)]
             self.write("n/results.json", json.dumps(results | {"runs": runs}))
             self.write("r.html", self.waggle("report", "n", "--out", "-"))
-            self.assertIn("record-sequence was not fully checked", self.headline())
-            self.assertNotIn("nothing was lost", self.headline())
+            summary = self.page(self.text("r.html")).find("dl[@class='overview']")
+            self.assertRegex(words(summary), "not checked ?record-sequence for mine")
+            self.assertNotIn("nothing lost", self.headline())
             line = f"record-sequence for exporter mine, {3 * seeds} times in {seeds} run"
             self.assertIn(line, words(self.page(self.text("r.html"))))
 
@@ -308,7 +313,7 @@ class Records(Case):
         runs = [results["runs"][0] | {"seed": i, "excused": e} for i, e in enumerate(excused)]
         self.write("n/results.json", json.dumps(results | {"runs": runs}))
         self.write("r.html", self.waggle("report", "n", "--out", "-"))
-        self.assertNotIn("not fully checked", self.headline())
+        self.assertIn("nothing lost", self.headline())
         line = "backup-end reported no failure, because why (in 2 of 3 runs: 6 times in 40 checks)"
         self.assertIn(line, self.text("r.html"))
 

@@ -15,7 +15,6 @@
 #define KINDS_SHOWN 40u
 #define SEEDS_SHOWN 100u
 #define SCENARIOS_SHOWN 200u
-#define SCENARIOS_UNFOLDED 10u
 #define RUNS_IN_FULL 3u
 
 struct sweep {
@@ -184,12 +183,7 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
 static void put_scenarios(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     uint32_t shown = 0;
-    bool is_folded = sweep->scenarios > SCENARIOS_UNFOLDED;
-    if (is_folded) {
-        wg_html_fold(sweep->out, "Results by scenario");
-    } else {
-        fputs("<h2>Results by scenario</h2>\n", sweep->out);
-    }
+    wg_html_fold(sweep->out, "Results by scenario");
     fputs("<p class=\"soft\">The columns count the records of one run.</p>\n", sweep->out);
     struct wg_html_table table =
         wg_html_table(sweep->out, "Scenario|>Failed|~>Delivered again|~>Stored twice|~>Skipped|"
@@ -200,9 +194,7 @@ static void put_scenarios(const struct sweep *sweep) {
         i += own.count;
     }
     wg_html_table_end(&table, sweep->scenarios - shown);
-    if (is_folded) {
-        wg_html_fold_end(sweep->out);
-    }
+    wg_html_fold_end(sweep->out);
 }
 
 static void put_tables(const struct sweep *sweep, const struct wg_summary *summary) {

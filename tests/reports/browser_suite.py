@@ -55,7 +55,9 @@ class InChromium(Case):
         dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))
         self.waggle("audit", dump, "--reporter", "html=audit.html")
         with Browser(CHROMIUM) as browser:
-            self.look_at(browser, "sweep.html", 20)
+            browser.open(self.folder / "sweep.html")
+            self.assertLess(browser.value("document.documentElement.scrollHeight"), 2500)
+            self.look_at(browser, "sweep.html", 15)
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 1)
             self.look_at(browser, "audit.html", 3)
             for scenario in sorted(ROOT.glob("scenarios/*.yaml"))[::5]:
@@ -73,7 +75,7 @@ class InChromium(Case):
                 self.page((self.folder / name).read_text())
                 self.look_at(browser, name, 2)
             browser.call("Emulation.setScriptExecutionDisabled", value=True)
-            self.look_at(browser, "sweep.html", 20)
+            self.look_at(browser, "sweep.html", 15)
             self.assertEqual(browser.value("document.querySelectorAll('.ruler').length"), 0)
 
 

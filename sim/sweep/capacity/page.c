@@ -15,11 +15,12 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
     const struct sim_scenario *scenario = answer->scenario;
     struct capacity_verdict verdict = capacity_verdict_of(answer);
     struct capacity_figure figures[CAPACITY_FIGURES];
-    wg_html(out, "<p class=\"meta\">Capacity estimate for %s</p>\n<h1 class=\"%s\">%s</h1>\n",
-            scenario->name, verdict.is_bad ? "bad" : "ink", wg_html_glued(verdict.text.text).text);
+    wg_html(out, "<p class=\"meta\">Capacity estimate for %s</p>\n", scenario->name);
     if (scenario->description != NULL) {
-        wg_html(out, "<p class=\"lead\">%s</p>\n", scenario->description);
+        wg_html(out, "<p class=\"question\">%s</p>\n", scenario->description);
     }
+    wg_html(out, "<h1 class=\"%s\">%s</h1>\n", verdict.is_bad ? "bad" : "ink",
+            wg_html_glued(verdict.text.text).text);
     if (!answer->rates.known) {
         return;
     }

@@ -275,11 +275,9 @@ struct wg_overview_style wg_overview_style_for(FILE *out, uint32_t lines) {
     int fd = fileno(out);
     bool is_terminal = fd >= 0 && isatty(fd) == 1;
     bool has_size = is_terminal && ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
-    const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
     return (struct wg_overview_style){
         .columns = has_size ? size.ws_col : WG_OVERVIEW_COLUMNS,
-        .color = is_terminal && (no_color == NULL || no_color[0] == '\0') &&
-                 (term == NULL || strcmp(term, "dumb") != 0),
+        .color = is_terminal && sim_allows_color(),
         .lines = sim_is_verbose() ? WG_LINES_UNLIMITED : lines};
 }
 

@@ -134,12 +134,11 @@ int cli_progress_await(pid_t child, struct sim_masked_pipe *pipe, const char *ac
 }
 
 void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quiet) {
-    const char *no_color = getenv("NO_COLOR");
     *progress = (struct cli_progress){.quiet = quiet || output.is_off,
                                       .terminal = isatty(STDERR_FILENO) == 1,
                                       .total = total,
                                       .started_ns = cli_monotonic_ns()};
-    progress->color = progress->terminal && (no_color == NULL || no_color[0] == '\0');
+    progress->color = progress->terminal && sim_allows_color();
     progress->shown_ns = progress->started_ns;
     note_work(progress->started_ns);
 }

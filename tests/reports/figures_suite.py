@@ -210,7 +210,7 @@ class Figures(Case):
         said = self.run_scenario(store + LOAD + "steps: [{ at: 10s, do: restoreBackup }]\n")
         for text in (said, self.waggle("report", "out", "--out", "-")):
             self.assertIn("at 0:10) failed: restore rejected: no backup is complete", text)
-        self.assertEqual(said.count("no backup is complete"), 1)
+        self.assertEqual(said.count("no backup is complete"), 2)  # details and summary
         older = self.read_json("out/results.json")
         del older["runs"][0]["step_issues"]
         self.write("out/results.json", json.dumps(older))

@@ -31,7 +31,9 @@ BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/
               "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
               "sim/sinks/database/", "exporters/clock-hook/", "sim/exporter_host/clock/",
               # these read where scratch files go and how much memory a worker gets
-              "sim/base/scratch_file.c", "sim/base/limit.c"]
+              "sim/base/scratch_file.c", "sim/base/limit.c",
+              # these read settings that change only the text for people
+              "sim/base/verbose.c", "sim/base/junit_caller.c"]
 BAN_STILL = ("sim/sweep/swarm/", "sim/sweep/capacity/")  # they must be deterministic
 ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open", "printf", "fprintf",
                           "snprintf", "abort", "exit"]

@@ -106,8 +106,11 @@ class Pages(Case):
             text = words(self.page(self.report(self.results("r", runs))))
             self.assertIn('logged </title><script>alert(1)</script><img src="x">', text)
             self.assertNotRegex(text, "[\x1b\u202e]")
-        tags = {element.tag.split("}")[1] for element in self.markdown("r").iter()}
-        self.assertEqual(tags & {"html_inline", "html_block", "link", "emph"}, set())
+        tree = self.markdown("r")
+        tags = {element.tag.split("}")[1] for element in tree.iter()}
+        self.assertEqual(tags & {"html_inline", "link", "emph"}, set())
+        folds = {"<details><summary>Each scenario</summary>", "</details>"}
+        self.assertLessEqual({words(block) for block in tree.findall(".//{*}html_block")}, folds)
 
     def test_results_of_an_earlier_version(self):
         run = copy.deepcopy(RUN)

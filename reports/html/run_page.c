@@ -49,13 +49,13 @@ static void put_partitions(const struct wg_run_view *view) {
         }
         wg_run_effects(view, partition);
         wg_view_axis(view);
-        if (shown + 1 == json_array_size(partitions) && shown + 1 < all) {
-            wg_html(view->out,
-                    "<p class=\"apart soft\">%u of %d partitions are shown. Figures and tables "
-                    "cover all partitions.</p>\n",
-                    shown + 1, (int)all);
-        }
         wg_html_fold_end(view->out);
+    }
+    if (shown > 0 && shown < all) {
+        wg_html(view->out,
+                "<p><small>%u of %d partitions are shown. Figures and tables cover all "
+                "partitions.</small></p>\n",
+                shown, (int)all);
     }
 }
 

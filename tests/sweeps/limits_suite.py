@@ -51,7 +51,7 @@ class EarlyEnd(Case):
         self.assertLess(sum(map(len, self.tree("o").values())), 1 << 20)
         self.assertTrue(said.endswith(f"{passed} passed, 1 failed, {skipped} skipped\n"))
         self.assertIn(f'skipped="{skipped}"', self.read("j.xml"))
-        self.assertIn(f"{skipped:,} more seeds did not run", self.read("o/report.html"))
+        self.assertIn(f"{skipped:,} of 1,000,000 runs skipped", self.read("o/report.html"))
         self.waggle("merge o --out all", 1, f"{skipped} of 1000000 runs were skipped")
         self.assertEqual(self.read("all/results.json"), self.read("o/results.json"))
 

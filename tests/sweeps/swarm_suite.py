@@ -43,7 +43,7 @@ class Swarm(Case):
         kinds = ("\ntolerated in ", "\nnot checked in ", "\nexcused: ")
         self.assertEqual(tuple(str(listed.count(kind)) for kind in kinds), counts.groups())
         self.waggle("report o")
-        self.assertIn("Each seed drew its own exporters", self.read("o/report.html"))
+        self.assertIn("each seed drew its own exporters", self.read("o/report.html"))
         self.assertEqual([name for name in self.tree("o") if name.startswith("runs/")], [])
         run = self.runs("o")[7]
         self.shell(f"{run['replay']} --out again")

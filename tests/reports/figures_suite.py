@@ -215,7 +215,7 @@ class Figures(Case):
         del older["runs"][0]["step_issues"]
         self.write("out/results.json", json.dumps(older))
         page = self.waggle("report", "out", "--out", "-")
-        self.assertIn("Restore rejected at 0:10: no backup is complete", page)
+        self.assertIn("restore rejected at 0:10: no backup is complete", page)
 
     def test_an_audit_of_what_a_run_exported_agrees_with_its_judges(self):
         self.run_scenario(

@@ -61,7 +61,7 @@ class Restores(Mistakes):
             due = sum(row["accepted"] for row in run["duplicates"]) - run["figures"]["skipped"]
             lost = due - run["counters"]["service.s.records"]
             self.assertEqual(run["figures"]["lost"], lost)
-            self.assertIn(f"{lost:,} records were lost", run["violations"][0]["message"])
+            self.assertIn(f"lacks {lost:,} records", run["violations"][0]["message"])
             self.assertIn(f"{lost:,} records were lost", self.headline())
             paused = [step(8, "softPauseExporting"), *self.LATE_BACKUP]
             self.assertEqual(self.play(steps=paused, **keys)["figures"]["lost"], 0)

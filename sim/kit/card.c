@@ -17,10 +17,20 @@ bool kit_mark_is_not_tested(const struct kit_mark *mark) {
     return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
 }
 
+bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
+    for (const char *one = a->happened, *other = b->happened;; one++, other++) {
+        one += strspn(one, "0123456789");
+        other += strspn(other, "0123456789");
+        if (*one != *other || *one == '\0') {
+            return *one == *other;
+        }
+    }
+}
+
 static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
     return later->cause.first == first ||
            (first->verdict == WG_ERROR && later->verdict == WG_ERROR &&
-            strcmp(first->happened, later->happened) == 0);
+            kit_marks_read_alike(first, later));
 }
 
 bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark) {

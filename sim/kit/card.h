@@ -51,6 +51,8 @@ bool kit_card_sees_sink(const struct kit_card *card);
 const char *kit_mark_word(const struct kit_mark *mark);
 /* Whether it is skipped although it applies, and has no known failure. */
 bool kit_mark_is_not_tested(const struct kit_mark *mark);
+/* Whether their `happened` differs at most in numbers. */
+bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b);
 /* Whether it is the first case that fails, or ends in an error, for its cause. */
 bool kit_mark_is_finding(const struct kit_card *card, const struct kit_mark *mark);
 /* Its name, and those of the later cases with the same cause. To be freed. */

@@ -6,6 +6,7 @@
 #include "sim/base/verbose.h"
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/text_stream.h"
+#include "sim/sweep/progress.h"
 
 /* Frees `fields` and `text`, which people get only with --verbose. */
 static void put_part(const struct cli_bench *bench, const char *type, json_t *fields, char *text) {
@@ -65,6 +66,7 @@ void kit_output_overview(const struct cli_bench *bench, const struct wg_overview
     json_object_set_new(fields, "headline", wg_json_text(headline));
     json_object_set_new(fields, "summary", wg_overview_json(summary));
     free(headline);
+    cli_progress_clear();
     if (bench->json) {
         cli_bench_print_json(fields);
     } else if (bench->ndjson) {

@@ -9,6 +9,7 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
 #include "sim/kit/findings/needs.h"
@@ -30,6 +31,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define RUNS_AHEAD 512u /* of the oldest one that has not ended */
 #define PRINTED_SHOWN 12u
@@ -115,6 +117,7 @@ struct search {
     struct cli_job jobs[RUNS_AHEAD]; /* a ring, by the number of the run */
     uint64_t started;
     int64_t told_ns;
+    bool has_status_line; /* on a terminal */
 };
 
 static bool is_suspect(const struct cli_job *job) {
@@ -186,6 +189,16 @@ static struct cli_job *next_job(void *ctx) {
     return is_written ? job : NULL;
 }
 
+static void show_progress(struct search *search) {
+    struct wg_phrase line = wg_phrase("%" PRIu64 " seeded runs so far", search->fuzz->seeded_runs);
+    if (search->has_status_line) {
+        cli_progress_status(line.text);
+    } else if (cli_monotonic_ns() - search->told_ns >= NEWS_EVERY) {
+        search->told_ns = cli_monotonic_ns();
+        cli_progress_say("%s", line.text);
+    }
+}
+
 /* A run that has begun is waited for, or a hang would be missed. */
 static void on_finished(void *ctx, const struct cli_job *job) {
     struct search *search = ctx;
@@ -193,10 +206,7 @@ static void on_finished(void *ctx, const struct cli_job *job) {
     while (due_job(search) != NULL && !is_suspect(due_job(search))) {
         weigh(search->fuzz, due_job(search));
     }
-    if (cli_monotonic_ns() - search->told_ns >= NEWS_EVERY) {
-        search->told_ns = cli_monotonic_ns();
-        cli_progress_say("%" PRIu64 " seeded runs so far", search->fuzz->seeded_runs);
-    }
+    show_progress(search);
 }
 
 /* A reused process keeps its globals and its environment, so only a new one counts. */
@@ -240,6 +250,7 @@ static void search_by_seeds(struct fuzz *fuzz) {
     uint64_t most = fuzz->bench->runs == 0 ? UINT64_MAX : fuzz->bench->runs;
     struct search *search = sim_must_zeros(sizeof *search);
     search->fuzz = fuzz;
+    search->has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
     search->told_ns = cli_monotonic_ns();
     while (!fuzz->found && !is_time_up(fuzz) && fuzz->guided.all + search->started < most) {
         search_until_suspect(search, most - fuzz->guided.all - search->started);
@@ -247,6 +258,7 @@ static void search_by_seeds(struct fuzz *fuzz) {
     for (uint32_t i = 0; i < RUNS_AHEAD; i++) {
         cli_bench_job_done(&search->jobs[i], false);
     }
+    cli_progress_clear();
     free(search);
 }
 

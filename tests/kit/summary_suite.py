@@ -110,6 +110,12 @@ class Findings(Summary):
         (difference,) = self.folder.glob("out/runs/sink-down/*/state-*.diff")
         self.assertIn(f"- jobs: position={position}\n", difference.read_text())
 
+    def test_it_does_not_matter_which_fault_causes_a_redelivery(self):
+        words = ["faulty", "--args", "mode: changes-content", "--only", "kill,restart,power-loss"]
+        text = self.screen(1, "test", *words, "--shrink", "off")
+        self.assertRegex(text, r"(?s)Broker 0 was killed.*receives record .* again\n")
+        self.assertRegex(self.row(text, "fails"), "^3 cases: ")
+
     def test_two_bugs_are_two_findings(self):
         defects = {"defects": ["resumption", "error"]}
         target = python_targets.write(self.folder, "picky_program.py", defects, {})
@@ -128,7 +134,7 @@ class Limits(Summary):
         words = [*buggy("gap"), "--leaks", "ignore", "--only", "steady,gaps,service-errors"]
         words += ["--known-failure", "gaps liveness,export-at-least-once because T-7"]
         text = self.screen(0, "test", *words)
-        self.assertRegex(text, r"\APASSED  libmine.so, .*1 case passed; 1 has a known failure\n")
+        self.assertRegex(text, r"\APASSED  libmine.so, .*in 2 cases, but a known one in 1\n")
         self.assertEqual(self.row(text, "skipped"), "1 not applicable, 1 with a known failure")
         self.assertIn("still occurs: T-7", self.row(text, "known"))
         self.assertTrue(text.endswith("\n1 passed, 0 failed, 2 skipped\n"))

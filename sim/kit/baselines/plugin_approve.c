@@ -1,11 +1,14 @@
 /* `waggle plugin approve`: runs the case `approved-state` on a folder that has only the records,
  * and installs the state that this run proposes. */
 #include "reports/text.h"
+#include "sim/base/verbose.h"
 #include "sim/exporter_host/storage_checks/approved_check.h"
 #include "sim/exporter_host/storage_checks/approved_file.h"
 #include "sim/exporter_host/storage_checks/row_difference.h"
+#include "sim/kit/advice.h"
 #include "sim/kit/baselines/baselines.h"
 #include "sim/kit/baselines/history.h"
+#include "sim/kit/summary/story.h"
 #include "sim/kit/trials.h"
 #include "sim/os/files.h"
 #include "sim/sweep/run_dir.h"
@@ -135,6 +138,24 @@ static int install(const struct approval *a, const char *proposal) {
     return status;
 }
 
+static void print_failure(const struct cli_bench *bench, struct kit_mark *mark) {
+    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
+    struct wg_overview summary = {.verdict = WG_OVERVIEW_FAILED};
+    char *headline = kit_story_headline(&naming, mark);
+    mark->remedy = kit_word_options(wg_advice(kit_mark_violation(mark)),
+                                    kit_target_is_scenario(&bench->given));
+    kit_set_verbose_hint(&summary);
+    wg_overview_set_subject(&summary, "nothing was approved");
+    wg_overview_set_answer(&summary, "%s", headline);
+    kit_story_add(&summary, &naming, mark, NULL, true);
+    if (sim_is_verbose()) {
+        print_lines("violation", &(struct sim_lines){&mark->happened, 1, 1}, 1);
+    }
+    wg_overview_print(&summary, WG_LINES_STORY, stdout);
+    wg_overview_done(&summary);
+    free(headline);
+}
+
 static int conclude(const struct approval *a, struct kit_mark *mark) {
     struct cli_bench *bench = a->bench;
     if (!kit_mark_too_slow(mark, &mark->job)) {
@@ -146,7 +167,7 @@ static int conclude(const struct approval *a, struct kit_mark *mark) {
     }
     if (strcmp(violation->reason, "not-approved") != 0) {
         kit_approved_case->diagnose(&(struct kit_test){.bench = bench}, kit_approved_case, mark);
-        print_lines("nothing was approved", &(struct sim_lines){&mark->happened, 1, 1}, 1);
+        print_failure(bench, mark);
         return CLI_FAILED;
     }
     char *folder = cli_run_dir_of_run(bench->folder, &mark->job.result);

@@ -23,11 +23,13 @@ static void put_handlers(const struct kit_coverage *coverage, FILE *out) {
     wg_html(out, "<h3>%u of %u error handlers never ran</h3>\n",
             (unsigned)kit_coverage_unreached_handlers(coverage),
             (unsigned)json_array_size(coverage->handlers));
+    fputs("<div class=\"handlers\">\n", out);
     struct wg_html_table table = wg_html_table(out, "Handler|Catches|Exceptions that arrived");
     for (size_t i = 0; i < json_array_size(coverage->handlers); i++) {
         put_handler(json_array_get(coverage->handlers, i), out);
     }
     wg_html_table_end(&table, 0);
+    fputs("</div>\n", out);
 }
 
 static const char *class_of(uint32_t bits) {

@@ -51,11 +51,23 @@ static uint64_t error_of(const struct wg_run_result *run) {
     return hash;
 }
 
+/* Then it does not matter which fault made the broker deliver the records again. */
+static bool fails_on_redelivery(const struct kit_mark *mark) {
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    return mark->job.result.duplicates > 0 && mark->job.result.hit_count == 0 &&
+           (is_equal(violation->invariant, "export-committed") ||
+            is_equal(violation->invariant, "sink-duplicates") ||
+            is_equal(violation->reason, "lines-extra"));
+}
+
 static bool has_same_cause(const struct kit_mark *mark, const struct sim_scenario *scenario,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
     if (!kit_fail_alike(&mark->job.result, &earlier->job.result) || kit_has_history(scenario)) {
         return false;
+    }
+    if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
+        return true;
     }
     const struct sim_scenario *known = earlier->job.scenario;
     uint64_t error = error_of(&mark->job.result), known_error = error_of(&earlier->job.result);

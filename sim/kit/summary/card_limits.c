@@ -52,22 +52,12 @@ void kit_add_unvaried(struct wg_overview *overview, const json_t *names) {
 
 /* --- cases that were not tested --------------------------------------------------------------- */
 
-static bool equal_but_for_numbers(const char *one, const char *other) {
-    for (;; one++, other++) {
-        one += strspn(one, "0123456789");
-        other += strspn(other, "0123456789");
-        if (*one != *other || *one == '\0') {
-            return *one == *other;
-        }
-    }
-}
-
 static bool has_same_remedy(const struct kit_mark *a, const struct kit_mark *b) {
     if (!kit_mark_is_not_tested(b) || (a->option == NULL) != (b->option == NULL)) {
         return false;
     }
     return a->option != NULL ? strcmp(a->option, b->option) == 0
-                             : equal_but_for_numbers(a->happened, b->happened);
+                             : kit_marks_read_alike(a, b);
 }
 
 /* One row for the cases that share the remedy of `first`, unless an earlier case has it. */
@@ -81,7 +71,7 @@ static void add_untested(struct wg_overview *overview, const struct kit_card *ca
         }
         if (has_same_remedy(first, mark)) {
             append_name(&names, mark->name);
-            share_reason &= equal_but_for_numbers(first->happened, mark->happened);
+            share_reason &= kit_marks_read_alike(first, mark);
         }
     }
     if (share_reason) {

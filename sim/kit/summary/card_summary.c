@@ -94,14 +94,14 @@ static void describe_findings(struct wg_overview *summary, const struct kit_card
 /* --- cards without findings ------------------------------------------------------------------- */
 
 static struct wg_phrase describe_pass(struct kit_card_totals totals) {
-    struct wg_phrase text = wg_phrase("%s passed", wg_counted(totals.passed, "case").text);
-    if (totals.not_tested > 0) {
-        wg_phrase_add(&text, ", but %u %s not tested", totals.not_tested,
-                      totals.not_tested == 1 ? "was" : "were");
-    }
+    struct wg_phrase text = wg_phrase("no %sfailure in %s", totals.known > 0 ? "new " : "",
+                                      wg_counted(totals.passed + totals.known, "case").text);
     if (totals.known > 0) {
-        wg_phrase_add(&text, "; %u %s", totals.known,
-                      totals.known == 1 ? "has a known failure" : "have known failures");
+        wg_phrase_add(&text, ", but a known one in %u", totals.known);
+    }
+    if (totals.not_tested > 0) {
+        wg_phrase_add(&text, "; %u more %s not tested", totals.not_tested,
+                      totals.not_tested == 1 ? "was" : "were");
     }
     return text;
 }

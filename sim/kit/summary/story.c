@@ -142,6 +142,13 @@ static void add_rows(const struct story *story, const struct wg_state_difference
               story->essential);
 }
 
+/* A case may add to the violation's message, for example the path of a file. */
+static const char *message_of(const struct story *story) {
+    struct wg_phrase blame = wg_phrase("(blame: %s): ", story->violation->blame);
+    const char *found = strstr(story->mark->happened, blame.text);
+    return found != NULL ? found + strlen(blame.text) : story->mark->happened;
+}
+
 static void add_damage(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
     struct wg_state_difference difference;
@@ -150,7 +157,7 @@ static void add_damage(const struct story *story) {
     } else if (wg_state_difference_of(violation, &difference)) {
         add_rows(story, &difference);
     } else {
-        char *message = kit_word_options(violation->message, false);
+        char *message = kit_word_options(message_of(story), false);
         add_quote(story, "happened", message, MESSAGE_WIDTH, story->essential);
         free(message);
     }

@@ -193,7 +193,7 @@ class Usage(Bench):
             (2, ["info", template, "--args", "batch: 0"], "a number from 1 to 1000"),
             (2, ["info", "recorder", "--args", "{ bulk"], "WG0101"),
             (2, ["info", gallery, "--exporter", "x"], "bad"),
-            (2, ["test", "recorder", "--only", "kil"], "kill-in-mid-flush"),
+            (2, ["test", "recorder", "--only", "kil"], "did you mean kill?"),
             (2, ["test", "recorder", "--time", "1s"], "no option --time"),
             (2, ["fuzz", "recorder", "--runs", "0"], "--runs takes"),
         ):

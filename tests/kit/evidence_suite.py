@@ -72,7 +72,7 @@ class Losses(Card):
         call = r"(\w+ call|export of record \d+)"
         self.assertRegex(said, rf"injected: \S+ at \S+ during the exporter's {call} in partition")
         page = (self.folder / "out/card.html").read_text()
-        self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Passed", "Failed", "Not tested"])
+        self.assertEqual(re.findall("<div><dt>(.*?)<", page), ["Failed"])
 
     @full_tier
     def test_records_that_a_full_queue_drops_are_lost(self):

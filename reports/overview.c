@@ -52,10 +52,10 @@ static struct wg_overview_row *append(struct wg_overview *overview, enum wg_row_
                                       const char *bound) {
     struct wg_overview_row row = {.kind = kind,
                                   .label = sim_must_copy(label),
-                                  .text = text,
                                   .value = sim_must_copy(value),
                                   .bound = sim_must_copy(bound),
                                   .priority = WG_ROW_PRIORITY(kind)};
+    row.text = text;
     overview->rows = sim_must_realloc(overview->rows, (overview->row_count + 1) * sizeof row);
     overview->rows[overview->row_count] = row;
     return &overview->rows[overview->row_count++];

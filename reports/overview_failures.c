@@ -123,7 +123,8 @@ static void add_damage(struct wg_overview *overview, const struct wg_run_result 
                         wg_count(first->lost.count).text, first->lost.first, first->lost.last);
     wg_phrase_add(&text, " of partition %u", first->partition);
     if (partitions > 1) {
-        wg_phrase_add(&text, ", and more in %s", wg_counted(partitions - 1, "other").text);
+        wg_phrase_add(&text, ", and more in %s",
+                      wg_counted(partitions - 1, "other partition").text);
     }
     wg_overview_add(overview, WG_ROW_STEP, "missing", "%s", text.text);
 }

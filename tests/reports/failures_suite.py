@@ -53,7 +53,9 @@ class Grouping(Case):
         self.assertEqual(out.count("replay: "), 1)
         self.assertEqual(lines[-1], "0 passed, 3 failed, 0 skipped")
         markdown = (self.folder / "r.md").read_text()
-        self.assertEqual(re.findall(r"^#+ FAILED [^\\]*", markdown, re.M), ["# FAILED s, 3 of 3 seeds"])
+        self.assertEqual(
+            re.findall(r"^#+ FAILED [^\\]*", markdown, re.M), ["# FAILED s, 3 of 3 seeds"]
+        )
         advice = lines[2].removeprefix("  next step: ")
         failures = [failure.text for failure in ET.parse(self.folder / "r.xml").iter("failure")]
         self.assertEqual([advice in text for text in failures], [True] * 3)
@@ -79,7 +81,9 @@ class Grouping(Case):
         sentence = r"Exporter \w+ acknowledged records that were not in its sink; 1 record was lost"
         self.assertRegex(out, rf"(?m)^FAILED .*\n  {sentence}\.\n  ack-soundness \(blame: plugin\)")
         self.assertRegex((self.folder / "r.md").read_text(), sentence)
-        self.assertRegex(ET.parse(self.folder / "r.xml").find(".//failure").text, f"^.*: {sentence}")
+        self.assertRegex(
+            ET.parse(self.folder / "r.xml").find(".//failure").text, f"^.*: {sentence}"
+        )
 
     def test_unreached_names_are_listed_on_request(self):
         self.assertNotIn("reached", self.run_scenario(faulty("mode: none")))

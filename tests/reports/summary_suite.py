@@ -78,10 +78,12 @@ class Summary(Case):
 
     def test_each_command_reproduces_the_values_above_it(self):
         out = self.run_scenario(GOOD + limits(1, "1ms"), *SEEDS, *FORMATS, code=1)
-        self.assertIn(f"delivered again {max(self.duplicates()):,} at worst", self.fits(out, FAILURE))
+        self.assertIn(
+            f"delivered again {max(self.duplicates()):,} at worst", self.fits(out, FAILURE)
+        )
         self.formats_agree(out)
         checked = 0
-        for rows, command in zip(re.split(r"(?m)^  repeat .*", out), commands(out)):
+        for rows, command in zip(re.split(r"(?m)^  repeat .*", out), commands(out), strict=False):
             replayed = self.fits(self.call(*shlex.split(command), codes=(1,)), REPLAY)
             for value in re.findall(r"FAIL ((?:\w+ ){2}[\d,.]+(?: s)?) at", " ".join(rows.split())):
                 self.assertIn(f"FAIL {value}", replayed)
@@ -94,7 +96,9 @@ class Summary(Case):
         self.run_scenario(GOOD + limits(1, "60s"), code=1)
         results = self.read_json("out/results.json")
         del results["runs"][0]["limits"]
-        text = self.fits(self.call(RENDER, self.write("old.json", json.dumps(results)), "human"), 16)
+        text = self.fits(
+            self.call(RENDER, self.write("old.json", json.dumps(results)), "human"), 16
+        )
         self.assertRegex(text, rf"FAIL .* {self.duplicates()[0]:,}.* limit 1 \(s.yaml:8\)")
         self.assertIn("at least", self.fits(self.call(RENDER, STORED, "human"), FAILURE))
 

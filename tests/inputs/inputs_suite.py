@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 from unittest import SkipTest
 
-from wire_suite import DATA, ENTRY, RECORD, cases, real_dump, run_cases  # type: ignore
+from wire_suite import ENTRY, RECORD, cases, real_dump, run_cases  # type: ignore
 
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: typed
@@ -103,9 +103,7 @@ def the_wrong_kind_of_file_is_named(bench):
 
 
 def files_that_users_brought(bench):
-    folder = Path(DATA) / "inputs"
-    if not folder.is_dir():
-        raise SkipTest(cases.missing_data("inputs"))
+    folder = cases.OWN_DATA / "saved-files"
     three = bench.records("record", "decode", folder / "records-three.b64")
     assert [record["position"] for record in three] == [5, 6, 7]
     for name in "records-bom.ndjson", "records-array.json", "records-elasticdump.ndjson":

@@ -5,7 +5,7 @@ import json
 import re
 import shutil
 
-from bench import BUGGY, DATA, Bench, built, cases
+from bench import BUGGY, Bench, built, cases
 
 
 class Words(Bench):
@@ -93,17 +93,17 @@ class Until(Bench):
             self.assertIn("--until takes", self.replay(2, "--until", where).stderr)
 
 
-@cases.with_data("reports")
 class Reports(Bench):
     def replay(self, code, name, *words, skips=False):
-        source = (DATA / "reports" / name / "exporter.c").read_text()
+        folder = cases.OWN_DATA / "reported-exporters" / name
+        source = (folder / "exporter.c").read_text()
         not_a_job = "if (r->value_type != JOB) {"
         if skips:
             source = source.replace(not_a_job, not_a_job + "m->host->skip(m->ctx, r->position);")
         copy = self.folder / f"{skips}.c"
         copy.write_text(source)
         shutil.copyfile(built(copy), self.folder / "libmine.so")
-        shutil.copyfile(DATA / "reports" / name / "scenario.yaml", self.folder / "s.yaml")
+        shutil.copyfile(folder / "scenario.yaml", self.folder / "s.yaml")
         return self.waggle(code, "replay", "s.yaml", "--seed", "1", *words).stdout
 
     def test_own_skip_is_green_with_the_call_and_red_in_silence(self):

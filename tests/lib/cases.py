@@ -17,12 +17,18 @@ if not __debug__:
     sys.exit("the suites check with `assert`: run them without -O and PYTHONOPTIMIZE")
 
 DATA = Path(os.environ.get("WAGGLE_REAL_DATA", ROOT.parent / "shared" / "data"))
+OWN_DATA = ROOT / "tests" / "data"
 SUITE = os.path.relpath(Path(sys.argv[0]).resolve(), ROOT)
 ONLY_FULL = "tier: only with --full"
+IS_SEARCH = bool(os.environ.get("WAGGLE_TEST_SEARCH"))  # script/search has started the suite
 # Removed from the environment, because a suite may start other suites.
 SHARD, SHARDS = map(int, os.environ.pop("WAGGLE_TEST_SHARD", "1/1").split("/"))
 # Most suites read the details. Tests of the summary and of the manual set this to 0.
 os.environ.setdefault("WAGGLE_VERBOSE", "1")
+# See script/lib/slow_cases.py.
+SLOW_CASES = set(os.environ.pop("WAGGLE_SLOW_CASES", "").split())
+RUNS_SLOW_CASES = bool(os.environ.pop("WAGGLE_RUN_SLOW_CASES", ""))
+COST_LOG = os.environ.pop("WAGGLE_COST_LOG", "")
 
 
 def missing_data(name):
@@ -35,13 +41,31 @@ def with_data(name):
     return unittest.skipUnless((DATA / name).exists(), missing_data(name))
 
 
+def name_of(test):
+    return test.id().removeprefix("__main__.")
+
+
+def cpu_seconds():
+    return sum(os.times()[:4])
+
+
 class RecordingResult(unittest.TextTestResult):
+    def startTest(self, test):
+        super().startTest(test)
+        self.cpu_at_start = cpu_seconds()
+
+    def stopTest(self, test):
+        super().stopTest(test)
+        if COST_LOG and not any(skipped is test for skipped, _ in self.skipped):
+            with open(COST_LOG, "a") as log:
+                print(name_of(test), f"{cpu_seconds() - self.cpu_at_start:.2f}", file=log)
+
     def addSkip(self, test, reason):
         super().addSkip(test, reason)
         kind, _, phrase = reason.partition(": ")
         if kind not in skips.KINDS:
             kind, phrase = "tool", reason
-        skips.record(kind, phrase, f"{SUITE} {test.id().removeprefix('__main__.')}")
+        skips.record(kind, phrase, f"{SUITE} {name_of(test)}")
 
 
 def flatten(test):
@@ -54,7 +78,15 @@ class RecordingRunner(unittest.TextTestRunner):
     resultclass = RecordingResult  # type: ignore[assignment]
 
     def run(self, test):
-        return super().run(unittest.TestSuite(flatten(test)[SHARD - 1 :: SHARDS]))
+        every = flatten(test)
+        if unknown := SLOW_CASES - set(map(name_of, every)):
+            sys.exit(f"tests/slow_cases.txt names cases that {SUITE} lacks: {sorted(unknown)}")
+        chosen = [case for case in every if (name_of(case) in SLOW_CASES) == RUNS_SLOW_CASES]
+        shard = chosen[SHARD - 1 :: SHARDS]
+        if SLOW_CASES and not shard:
+            print("the other shards have all cases of this tier")
+            sys.exit(0)
+        return super().run(unittest.TestSuite(shard))
 
 
 def main(arguments=None, skip=""):

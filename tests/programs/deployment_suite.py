@@ -10,7 +10,6 @@ import resource
 import select
 import socket
 import sys
-from unittest import SkipTest
 
 import yaml
 from harness import (
@@ -28,7 +27,6 @@ from harness import (
 )
 
 FILES = HERE / "deployments"
-OPERATORS = cases.DATA / "operators"
 SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
 BRIEF = {"verify": "brief", "workload": [{"process": "one-task", "rate": "5/s", "until": "2s"}]}
 
@@ -404,9 +402,7 @@ def a_jar_is_found_through_its_mount_and_keeps_its_arguments():
 
 @case
 def the_operators_examples_give_their_results():
-    if not OPERATORS.exists():
-        raise SkipTest(cases.missing_data("operators"))
-    config = OPERATORS / "config"
+    config = cases.OWN_DATA / "deployments"
     made = Made(config / "values.yaml").runs()
     assert made.shape == [6, 6, 3] and made.cluster["disk"]["size"] == "64GiB"
     assert made.args["elasticsearch"]["bulk"] == {"size": 500}
@@ -415,14 +411,14 @@ def the_operators_examples_give_their_results():
     Run(scenario(exportersFrom=str(config / "application-8.9.yaml"), **BRIEF)).passes()
     flushes, items = flushed(Run(config / "from-8.6.yaml").passes(), "elasticsearch")
     assert flushes == items > 4000
-    must(WAGGLE, "check", OPERATORS / "scenarios" / "units.yaml")
+    must(WAGGLE, "check", config / "units.yaml")
     for name, expected in (
         ("restore-fixed-partitioning", ["data/3"]),
         ("restore-mixed-keys", ["volume/3"]),
         ("application-8.9", ["data/1", "data/2"]),
     ):
         folder = new_folder()
-        must(sys.executable, config / "make-store", WAGGLE, "store", 3, cwd=folder)
+        must(sys.executable, config / "make_store.py", WAGGLE, "store", 3, cwd=folder)
         must(WAGGLE, "restore", "--backupId=7", "--config", config / f"{name}.yaml", cwd=folder)
         found = sorted(folder.glob("*/*/partitions/*"))
         assert [f"{one.parts[-4]}/{one.name}" for one in found] == expected

@@ -21,7 +21,7 @@ import cases  # type: ignore
 WAGGLE, POSTER = (str(Path(path).resolve()) for path in sys.argv[1:3])
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-REPORTS = cases.DATA / "reports"
+REPORTS = cases.OWN_DATA / "reported-exporters"
 TOKEN = "made-up-for-this-test"
 SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
 THREE = {"brokers": 3, "partitions": 1, "replicationFactor": 3}
@@ -308,7 +308,6 @@ class Reports(Case):
             workload=[{"process": "one-task", "rate": "1/s", "until": "1m"}],
         )
 
-    @cases.with_data("reports")
     def test_the_exporter_of_the_report_on_a_table(self):
         library = self.folder / "libmine.so"
         source = REPORTS / "insert-only" / "exporter.c"

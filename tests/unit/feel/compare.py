@@ -9,7 +9,6 @@ import re
 import subprocess
 import sys
 from pathlib import Path
-from unittest import SkipTest
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "lib"))
 import cases  # type: ignore
@@ -109,10 +108,8 @@ def seeded_cases() -> None:
     assert differences(sys.argv[1:], seeded) == 0
 
 
-def shared_cases() -> None:
-    path = cases.DATA / "feel" / "cases.tsv"
-    if not path.exists():
-        raise SkipTest(cases.missing_data("feel/cases.tsv"))
+def corrected_cases() -> None:
+    path = cases.OWN_DATA / "feel.tsv"
     rows = [line.split("\t") for line in path.read_text(encoding="utf-8").splitlines()[1:]]
     found = answers(sys.argv[1:], [f"to json({row[1]})" for row in rows])
     assert rows
@@ -125,4 +122,4 @@ def shared_cases() -> None:
 
 
 if __name__ == "__main__":
-    cases.run_functions([recorded_cases, seeded_cases, shared_cases])
+    cases.run_functions([recorded_cases, seeded_cases, corrected_cases])

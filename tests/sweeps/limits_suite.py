@@ -114,9 +114,11 @@ class Real(Case):
             keys = "".join(f"      key{i:06}: 1\n" for i in range(count))
             self.scenario("big", f"exporters:\n  - id: a\n    path: a.so\n    args:\n{keys}")
             tool = "valgrind --tool=callgrind --callgrind-out-file=counted"
-            self.shell(f"{tool} waggle list scenarios/big.yaml", (0, 2))
+            self.shell(f"{tool} ./stripped list scenarios/big.yaml", (0, 2))
             return int(self.read("counted").split("\nsummary: ")[1].split()[0])
 
+        # Valgrind 3.19 cannot read clang's debug information.
+        self.shell(f"objcopy --strip-debug '{self.program}' stripped")
         self.assertLess(instructions(8000), 5 * instructions(2000))
 
     def test_script_run_passes_every_command_on(self):

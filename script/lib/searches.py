@@ -22,6 +22,8 @@ CAPACITY_FAILURE_RATE = 0.2  # the accuracy that the manual states for `waggle c
 SIGNIFICANCE = 0.01
 SWARM_BATCH = 100
 FUZZ_SECONDS = 20
+DESIGN_FUZZ_SECONDS = 120
+SCENARIOS_PER_TRIAL = 20
 
 
 class Context(NamedTuple):
@@ -164,6 +166,49 @@ def capacity(context: Context) -> Findings:
     return findings
 
 
+def designs(context: Context) -> Findings:
+    names = re.findall(r'^    "(\w+)": ', (ROOT / "tests/designs/designs.py").read_text(), re.M)
+    random.shuffle(names)
+
+    def command(seed: int) -> list[str]:
+        seconds = min(DESIGN_FUZZ_SECONDS, context.seconds)
+        variables = [f"WAGGLE_FUZZ_SEED={seed}", f"WAGGLE_FUZZ_TIME={seconds}s"]
+        suite = [PYTHON, "tests/designs/designs_fuzz_suite.py", context.waggle]
+        return ["env", *variables, *suite, f"{names[seed % len(names)]}_survives"]
+
+    return trials(context, command)
+
+
+def clients(context: Context) -> Findings:
+    source = (ROOT / "tests/tcp/reuse_suite.py").read_text()
+    defects = re.findall(r'^    "([A-Z_]+)": ', source, re.M)
+    choices = [("reuse", f"{defect.lower()}_has") for defect in defects]
+    choices += [("mongodb_card", "pymongo_passes"), ("mongodb_card", "reveal_these_defects")]
+    random.shuffle(choices)
+
+    def command(seed: int) -> list[str]:
+        suite, case = choices[seed % len(choices)]
+        words = [PYTHON, f"tests/tcp/{suite}_suite.py", context.waggle, case]
+        return ["env", "WAGGLE_TEST_SEARCH=1", *words]
+
+    return trials(context, command)
+
+
+def determinism(context: Context) -> Findings:
+    for preset in ("release", "asan-ubsan"):
+        subprocess.run(["script/build", preset, "waggle"], check=True)
+    scenarios = sorted(map(str, Path("scenarios").rglob("*.yaml")))
+    random.shuffle(scenarios)
+    remaining = itertools.cycle(scenarios)
+
+    def command(seed: int) -> list[str]:
+        chosen = itertools.islice(remaining, SCENARIOS_PER_TRIAL)
+        options = ["--combined", "--warm-up", "1", "--seeds", f"{seed}..{seed}"]
+        return [PYTHON, "script/determinism", *options, *chosen]
+
+    return trials(context, command)
+
+
 def analyzer(context: Context) -> Findings:
     old = (ROOT / "tests/tidy/old_files.txt").read_text().splitlines()
     folders = ("engine", "reports", "sim")
@@ -180,5 +225,8 @@ SEARCHES = {
     "false-alarms": false_alarms,
     "card-table": card_table,
     "capacity": capacity,
+    "designs": designs,
+    "clients": clients,
+    "determinism": determinism,
     "analyzer": analyzer,
 }

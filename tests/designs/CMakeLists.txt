@@ -1,3 +1,2 @@
 # Correct exporters of common designs. Each shard has both cases of one design.
 wg_suite(designs designs_suite.py ${waggle} PART designs ONLY full SHARDS 12 PROCESSORS 2 TIMEOUT 5400)
-wg_suite(designs_fuzz designs_fuzz_suite.py ${waggle} PART designs ONLY full SHARDS 12 PROCESSORS 2 TIMEOUT 1800)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Each correct design survives two minutes of fuzzing, or WAGGLE_FUZZ_TIME."""
+"""Each correct design survives fuzzing. `script/search designs` runs this, and sets
+WAGGLE_FUZZ_TIME and WAGGLE_FUZZ_SEED."""
 
 import json
 import os
@@ -11,6 +12,7 @@ from designs_suite import add_cases, run_timeout
 def survives_fuzzing(name):
     words = ["--time", os.environ.get("WAGGLE_FUZZ_TIME", "2m"), "--quiet", "--format", "json"]
     words += ["--out", harness.new_folder() / "out", *run_timeout(name)]
+    words += ["--seed", os.environ.get("WAGGLE_FUZZ_SEED", "1")]
     done = harness.execute(harness.WAGGLE, "plugin", "fuzz", scenario(name), *words)
     assert done.returncode == 0, done.stdout + done.stderr
     result = json.loads(done.stdout)

@@ -126,20 +126,5 @@ def only_a_schema_race_with_lasting_damage_fails():
     assert mark["verdict"] == "failed" and "versions" in mark["happened"], mark
 
 
-@case
-def defects_of_a_position_table_are_found():
-    for bug, name in [
-        ("AUTOCOMMIT", "each-db-error"),
-        ("QUEUES_TWICE", "each-db-error"),
-        ("TIMER_IGNORES_MISMATCH", "each-lost-response"),
-        ("IGNORES_REWIND", "db-rewind"),
-    ]:
-        exporter = position_table(bug)
-        exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
-        marks = card(exporter, "--only", f"steady,{name}", "--shrink", "off")
-        assert marks["steady"]["verdict"] == "passed", marks["steady"]
-        assert "(blame: plugin)" in marks[name]["happened"], (bug, marks[name])
-
-
 if __name__ == "__main__":
     harness.main()

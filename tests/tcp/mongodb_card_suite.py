@@ -11,9 +11,12 @@ from cards import BROKEN_CONNECTIONS, DATABASE_CASES, expect_passes
 from tcp_runs import HERE, harness, scenario
 
 # isort: split
+import cases  # type: ignore
 import mongodb_server  # type: ignore
 
 case = harness.case
+# `script/search clients` tries all fault points, and the broken connections with every defect.
+SAMPLE = () if cases.IS_SEARCH else ("--quick",)
 DEFECTS = {
     "bulk-errors-are-duplicates": "inserts",
     "ignores-write-errors": "upserts",
@@ -58,7 +61,7 @@ def libmongoc_passes():
 def pymongo_passes():
     cards.passes_client_cases(card, with_pymongo("transaction"))
     for seed, design in enumerate(("inserts", "upserts"), 3):
-        results = card(with_pymongo(design), "--seed", seed, only=DATABASE_CASES)
+        results = card(with_pymongo(design), "--seed", seed, *SAMPLE, only=DATABASE_CASES)
         expect_passes(results, DATABASE_CASES, skips=["each-db-overload"])
 
 
@@ -67,7 +70,8 @@ def only_errors_from_the_server_reveal_these_defects():
     for bug, design in DEFECTS.items():
         exporter = with_pymongo(design, bug=bug)
         assert card(exporter, only=["each-db-error"])["each-db-error"]["verdict"] == "failed", bug
-        expect_passes(card(exporter, "--quick", only=BROKEN_CONNECTIONS), BROKEN_CONNECTIONS)
+        if cases.IS_SEARCH or design == "transaction":
+            expect_passes(card(exporter, "--quick", only=BROKEN_CONNECTIONS), BROKEN_CONNECTIONS)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,9 @@ from unittest import mock
 from client_libraries_suite import card, compiled, position_table, postgres_with_bodies
 from tcp_runs import harness
 
+# isort: split
+import cases  # type: ignore
+
 harness.CASES.clear()  # those of the imported suite
 DEFECTS = {
     "DROPS_FAILED_BATCH": "sink-down",
@@ -25,6 +28,10 @@ DEFECTS_WITH_POSITIONS = {
 }
 
 
+# Without reuse, each run starts a JVM. `script/search clients` compares the other defects.
+ALWAYS_COMPARED = ("DROPS_FAILED_BATCH", "KEEPS_CONNECTION", "IGNORES_REWIND")
+
+
 def with_bodies(name, **args):
     args["url"] = position_table()["args"]["url"]
     return compiled(name, "jdbc") | {"args": args, "sink": postgres_with_bodies()}
@@ -36,15 +43,16 @@ def hasty(is_hasty):
     return with_bodies("HastyExporter", hasty=is_hasty, journal=str(journal)), journal
 
 
-def fails_alike(exporter, name):
+def fails_alike(exporter, name, compares=True):
     exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
     verdicts = []
-    for reuse in "10":
+    for reuse in "10" if compares else "1":
         with mock.patch.dict(os.environ, WAGGLE_REUSE=reuse):
             options = ["--shrink", "off", "--no-code-coverage", "-j", 1]
             marks = card(exporter, *options, only=["steady", name])
+        assert "(blame: plugin)" in marks[name]["happened"], marks[name]
         verdicts.append({key: (one["verdict"], one.get("invariant")) for key, one in marks.items()})
-    assert verdicts[0] == verdicts[1], verdicts
+    assert verdicts[0] == verdicts[-1], verdicts
     assert [verdicts[0][each][0] for each in ("steady", name)] == ["passed", "failed"], verdicts
 
 
@@ -76,9 +84,8 @@ def one_handler_is_one_finding_with_its_sequence():
 
 
 def has_same_verdict(bug, name):
-    fails_alike(
-        with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug), name
-    )
+    exporter = with_bodies("JdbcExporter", bug=bug) if bug in DEFECTS else position_table(bug)
+    fails_alike(exporter, name, compares=bug in ALWAYS_COMPARED or cases.IS_SEARCH)
 
 
 def add_defects():

@@ -18,7 +18,7 @@ endif()
 foreach(library MICROHTTPD MSGPACK)
   if(NOT ${library}_FOUND)
     wg_suite(missing_${library} sh -c
-             "printf 'tool\\t${library} is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\"")
+             "printf 'tool\\t${library} is not installed\\tall that need it\\n' >>\"\${WAGGLE_SKIP_LOG:-/dev/stdout}\" && exit 77")
   endif()
 endforeach()
 
@@ -61,8 +61,8 @@ add_subdirectory(kit)
 add_subdirectory(search)
 
 set(root ${PROJECT_SOURCE_DIR})
-wg_suite(golden_traces golden/golden_traces.py ${waggle} SAMPLE default)
-wg_suite(faults_fire integration/faults_fire.py ${waggle} ${root} SANITIZED)
+wg_suite(golden_traces golden/golden_traces.py ${waggle} SAMPLE extended)
+wg_suite(faults_fire integration/faults_fire.py ${waggle} ${root} SANITIZED ONLY extended full)
 wg_suite(exporter_metrics integration/exporter_metrics.py ${waggle} SANITIZED)
 wg_suite(report_sums integration/report_sums.py ${waggle})
 wg_suite(backup_schedule integration/backup_schedule.py ${waggle} SANITIZED)
@@ -74,32 +74,34 @@ endif()
 wg_suite(gallery suites/gallery_suite.py ${waggle} ${root} PROCESSORS 2)
 wg_suite(situations suites/situations_suite.py ${waggle} ${root})
 wg_suite(coverage suites/coverage_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
-wg_suite(backup_pace integration/backup_pace.py ${waggle})
+wg_suite(backup_pace integration/backup_pace.py ${waggle} ONLY extended full)
 wg_suite(verdicts integration/verdicts_suite.py ${waggle})
 wg_suite(scratch integration/scratch_suite.py ${waggle})
 wg_suite(behaviour suites/behaviour_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
 wg_suite(cli_pages package/cli_pages_suite.py ${waggle} SANITIZED)
 wg_suite(scripts package/scripts_suite.py)
 wg_suite(tiers package/tiers_suite.py)
+wg_suite(test_map ${python_in_root} script/lib/changes.py PART lint ONLY default)
 wg_suite(skips lib/skips_suite.py ${waggle})
 
 # The one simulation of `script/test --quick`.
 add_test(NAME smoke_run COMMAND waggle run ${root}/scenarios/quickstart.yaml --seed 1 --quiet --out smoke)
-set_tests_properties(smoke_run PROPERTIES TIMEOUT 120 LABELS unit)
+set_tests_properties(smoke_run PROPERTIES TIMEOUT 120 LABELS "unit;from:${root}/sim")
 
 set(run ${waggle} run --quiet --out)
-wg_suite(large_variables ${run} large-variables ${root}/tests/integration/large-variables.yaml --seeds 3 SAMPLE default)
+wg_suite(large_variables ${run} large-variables ${root}/tests/integration/large-variables.yaml --seeds 3 SAMPLE extended)
 wg_suite(rare_situations ${run} rare ${root}/scenarios/rare --seeds $<IF:$<BOOL:$<1:${WG_SANITIZE}>>,1,2>
-         SAMPLE default PROCESSORS 2)
-wg_suite(regressions ${run} regressions ${root}/scenarios/regressions --seeds 1 PROCESSORS 2
+         SAMPLE extended ONLY extended full PROCESSORS 2)
+wg_suite(regressions ${run} regressions ${root}/scenarios/regressions --seeds 1 ONLY extended full PROCESSORS 2
          ENVIRONMENT MALLOC_PERTURB_=85)
 wg_suite(membership ${run} membership ${root}/scenarios/membership --seeds 2 SAMPLE full)
-wg_suite(hundred_brokers ${run} hundred-brokers ${root}/tests/integration/hundred-brokers.yaml --seed 1 SANITIZED)
+wg_suite(hundred_brokers ${run} hundred-brokers ${root}/tests/integration/hundred-brokers.yaml --seed 1 SANITIZED
+         ONLY extended full)
 wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integration/thousand-partitions.yaml --seed 1
          ONLY full)
 # Stored scenarios match on the bodies of responses, so rewording one breaks them. The full tier runs all scenarios.
 wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
-         ${root}/scenarios ${run} responses --seeds 1 ONLY default PROCESSORS 2)
+         ${root}/scenarios ${run} responses --seeds 1 ONLY extended PROCESSORS 2)
 wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
          ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
 
@@ -111,9 +113,13 @@ set(sample quickstart leader-killed-during-export follower-gets-snapshot torn-wr
            services/nemesis-services)
 list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
 set(determinism ${python_in_root} script/determinism --seeds 1..1)
-wg_suite(determinism ${determinism} --combined ${sample} PART builds ONLY default PROCESSORS 2 NEEDS asan-ubsan)
+set(short nemesis-storage torn-write-and-power-loss)
+list(TRANSFORM short REPLACE ".+" "scenarios/\\0.yaml")
+wg_suite(determinism_short ${determinism} --combined --presets check --warm-up 1 ${short} PART builds ONLY default
+         PROCESSORS 2)
+wg_suite(determinism ${determinism} --combined --presets release,asan-ubsan,check ${sample} PART builds
+         ONLY extended full PROCESSORS 2 NEEDS asan-ubsan check)
 wg_suite(determinism_variants ${determinism} --presets release,dev ${sample} PART builds ONLY full PROCESSORS 2 NEEDS dev)
-wg_suite(determinism_scenarios ${determinism} --combined PART builds ONLY full PROCESSORS 2 NEEDS asan-ubsan TIMEOUT 3600)
 
 # These write to the build folder or to Maven's local repository.
 set(installs ONLY full LOCK installation TIMEOUT 1800)
@@ -134,5 +140,6 @@ wg_suite(cluster_keys suites/cluster_keys.py ${root} PART lint)
 # Mutants go stale when their lines change: every patch has to apply.
 wg_suite(planted_bugs ${python_in_root} script/mutants --patches PART lint)
 wg_suite(manual env -C ${root} build/lint/bin/mkdocs build --strict PART lint)
-wg_suite(linters ${python_in_root} script/lint PART lint ONLY default PROCESSORS 2)
-wg_suite(analyzer ${python_in_root} script/lint --shallow PART lint ONLY full PROCESSORS 2 TIMEOUT 1800)
+wg_suite(linters_changed ${python_in_root} script/lint --changed PART lint ONLY default PROCESSORS 2)
+wg_suite(linters ${python_in_root} script/lint PART lint ONLY extended PROCESSORS 2 NEEDS check)
+wg_suite(analyzer ${python_in_root} script/lint --shallow PART lint ONLY full PROCESSORS 2 NEEDS check TIMEOUT 1800)

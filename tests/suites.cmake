@@ -6,9 +6,11 @@ set(WG_PARTS lint sanitized builds core reports card card-table postgresql redis
 # A COMMAND that starts with a .py file, relative to the current folder, is run by Python.
 #
 #   PART part              one of WG_PARTS; the default is core
-#   ONLY tier              default or full; otherwise both tiers run it
+#   ONLY tier...           some of default, extended and full; without it, default and full.
+#                          The extended tier also runs the cases in slow_cases.txt
 #   SANITIZED              the full tier runs it in the sanitizer build instead of the release build
-#   SAMPLE tier [case...]  from that tier on, the sanitizer build runs it too, without WAGGLE_TEST_FULL
+#   SAMPLE tier [case...]  from that tier on (extended or full), the sanitizer build runs it too, without
+#                          WAGGLE_TEST_FULL
 #   SHARDS n               divides its cases among the tests NAME_1 to NAME_n
 #   PROCESSORS n           the cores that it keeps busy; the default is 1
 #   TIMEOUT seconds        the default is 900
@@ -16,13 +18,13 @@ set(WG_PARTS lint sanitized builds core reports card card-table postgresql redis
 #   NEEDS preset...        other builds that it uses
 #   ENVIRONMENT NAME=VALUE...
 function(wg_suite name)
-  cmake_parse_arguments(ARG "SANITIZED" "PART;ONLY;SHARDS;PROCESSORS;TIMEOUT;LOCK" "SAMPLE;NEEDS;ENVIRONMENT" ${ARGN})
+  cmake_parse_arguments(ARG "SANITIZED" "PART;SHARDS;PROCESSORS;TIMEOUT;LOCK" "ONLY;SAMPLE;NEEDS;ENVIRONMENT" ${ARGN})
   wg_default(ARG_PART core)
   wg_default(ARG_ONLY default full)
   wg_default(ARG_SHARDS 1)
   wg_default(ARG_PROCESSORS 1)
   wg_default(ARG_TIMEOUT 900)
-  if(NOT ARG_PART IN_LIST WG_PARTS OR NOT ARG_ONLY MATCHES "^(default|full|default;full)$")
+  if(NOT ARG_PART IN_LIST WG_PARTS OR NOT "${ARG_ONLY};" MATCHES "^((default|extended|full);)+$")
     message(FATAL_ERROR "${name}: unknown part or tier: ${ARG_PART}, ${ARG_ONLY}")
   endif()
   set(command ${ARG_UNPARSED_ARGUMENTS})
@@ -43,10 +45,12 @@ function(wg_suite name)
     list(APPEND command ${ARG_SAMPLE})
     list(APPEND ARG_ENVIRONMENT WAGGLE_TEST_FULL=)
     set(ARG_SHARDS 1)
-    set(ARG_PART sanitized)
+    list(APPEND tiers sanitized)
   elseif(ARG_SANITIZED)
     set(tiers full)
-    string(REGEX REPLACE "^core$" sanitized ARG_PART ${ARG_PART})
+    if(ARG_PART STREQUAL core)
+      list(APPEND tiers sanitized)
+    endif()
   else()
     return()
   endif()
@@ -54,6 +58,7 @@ function(wg_suite name)
     list(APPEND ARG_NEEDS asan-ubsan)
   endif()
   list(TRANSFORM ARG_NEEDS PREPEND needs:)
+  list(APPEND ARG_NEEDS from:${CMAKE_CURRENT_SOURCE_DIR})
 
   foreach(shard RANGE 1 ${ARG_SHARDS})
     set(test ${name})

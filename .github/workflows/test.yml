@@ -1,4 +1,4 @@
-# Waggle's own tests: the default tier for every change, the full tier and a search once a night.
+# Waggle's own tests: two tiers for every change, and the full tier and a search once a night.
 # Tests that need the data folder beside the repository are listed as skipped.
 name: test
 on:
@@ -27,6 +27,7 @@ jobs:
           java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: script/test
+      - run: script/test --extended
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -57,7 +58,7 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v4
@@ -68,7 +69,7 @@ jobs:
           distribution: temurin
           java-version: 21
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: script/search --time-budget 50m
+      - run: script/search --time-budget 100m
       - if: always()
         uses: actions/upload-artifact@v4
         with:

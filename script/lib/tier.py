@@ -11,6 +11,7 @@ import subprocess
 import sys
 import time
 
+import changes
 import skips
 import tier_queue
 import tier_tests
@@ -27,7 +28,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("names", metavar="PART", nargs="*", help="only these parts or tests")
     tiers, modes = parser.add_mutually_exclusive_group(), parser.add_mutually_exclusive_group()
     for group, flag, text in (
-        (tiers, "--quick", "unit tests and one simulation, in the debug build"),
+        (tiers, "--quick", "only unit tests and one simulation"),
+        (tiers, "--extended", "what CI adds: sanitizers, slow cases, linters, release build"),
         (tiers, "--full", "also slow suites, real servers, other languages and packages"),
         (tiers, "--real", "like --full, but S3 and OpenSearch may not be skipped"),
         (modes, "--retry", "only what failed or has not run, even if the sources have changed"),
@@ -38,9 +40,18 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument(
         "--strict", action="store_true", help="a skip for missing data or tools is a failure"
     )
+    parser.add_argument(
+        "--changed",
+        metavar="COMMIT",
+        nargs="?",
+        const="",
+        help="only what the changes since COMMIT can affect; default: since the branch began",
+    )
+    parser.add_argument("--list", action="store_true", help="print the tests, and run nothing")
     options = parser.parse_intermixed_args()
-    is_full = options.full or options.real
-    options.tier = "full" if is_full else "quick" if options.quick else "default"
+    options.full |= options.real
+    chosen = (name for name in ("quick", "extended", "full") if getattr(options, name))
+    options.tier = next(chosen, "default")
     return options
 
 
@@ -76,6 +87,12 @@ class Tier:
                     return "skipped because " + line.split("\t")[1]
         return ""
 
+    def select(self, tests: list[Test]) -> list[Test]:
+        tests = tier_tests.select(tests, self.options.names)
+        if self.options.changed is None:
+            return tests
+        return changes.affected(tests, changes.changed_files(self.options.changed))
+
     def is_due(self, test: Test) -> bool:
         result = self.results.get(test)
         if result is None or self.options.fresh:
@@ -89,7 +106,7 @@ class Tier:
         for preset in sorted({preset for test in tests for preset in test.builds}):
             print(f"building {preset}: ", end="", flush=True)
             started = time.monotonic()
-            if not tier_tests.build(preset):
+            if not tier_tests.build(self.options.tier, preset):
                 return False
             print(f"{time.monotonic() - started:.0f} s", flush=True)
         for number, test in enumerate(tier_queue.run(tests, self.results), 1):
@@ -103,7 +120,7 @@ class Tier:
             sys.stdout.flush()
         return True
 
-    def summarize(self, tests: list[Test]) -> bool:
+    def summarize(self, tests: list[Test], remark: str = "") -> bool:
         """Returns True if each test has passed."""
         known = {test: result for test in tests if (result := self.results.get(test))}
         failures = {test: why for test in known if (why := self.failure(test, known[test]))}
@@ -126,6 +143,12 @@ class Tier:
         is_complete = len(known) == len(tests) and not failures
         if not is_complete:
             print("Use --retry to run only the tests that failed or have not run.")
+        if remark:
+            print(remark)
+        skipped = sum(known[test].is_skipped for test in known.keys() - failures.keys())
+        passed = len(known) - len(failures) - skipped
+        skipped += len(tests) - len(known)
+        print(f"{passed} passed, {len(failures)} failed, {skipped} skipped")
         return is_complete
 
 
@@ -135,23 +158,29 @@ def run_tier(tier: Tier) -> bool:
     try:
         tier_tests.configure(name)
         registered = tier_tests.registered(name)
-        tests = tier_tests.select(registered, tier.options.names)
+        tests = tier.select(registered)
         if not tier.run([test for test in tests if tier.is_due(test)]):
+            print(f"0 passed, 1 failed, {len(tests)} skipped")  # the build has failed
             return False
     finally:
-        if name != "quick":
+        if "release" in tier_tests.PRESETS[name]:
             tier_tests.lend_fake_program(False)  # it would be stale after the next change
     tier.results.write_durations(registered)
-    passed = tier.summarize(tests)
-    print(f"The {name} tier ran for {time.monotonic() - started:.0f} s.")
-    return passed
+    seconds = time.monotonic() - started
+    share = f"{len(tests)} of {len(registered)} tests"
+    return tier.summarize(tests, f"The {name} tier ran for {seconds:.0f} s, with {share}.")
 
 
 def main() -> bool:
     options = parse_arguments()
     tier = Tier(options)
     if options.status:
-        return tier.summarize(tier_tests.select(tier_tests.registered(options.tier), options.names))
+        return tier.summarize(tier.select(tier_tests.registered(options.tier)))
+    if options.list:
+        print(*tier.select(tier_tests.registered(options.tier)), sep="\n")
+        return True
+    if options.changed is not None:
+        os.environ["WAGGLE_CHANGED_SINCE"] = changes.base(options.changed)  # for the linters
     with (tier.results.folder.parent / "lock").open("w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -62,13 +62,15 @@ def next_test(waiting: list[Test], jobs: list[Job], meter: IdleMeter) -> Test | 
 
 def start(test: Test, results: Results) -> Job:
     """The test stays in this process group, so that Ctrl-C reaches it."""
-    skip_log = results.file(test, "skips")
-    skip_log.write_text("")
+    logs = {"WAGGLE_SKIP_LOG": "skips", "WAGGLE_COST_LOG": "costs"}
+    for extension in logs.values():
+        results.file(test, extension).write_text("")
+    variables = {name: str(results.file(test, extension)) for name, extension in logs.items()}
     with results.file(test, "log").open("w") as log:
         process = subprocess.Popen(
             test.command(),
             cwd=ROOT,
-            env=os.environ | {"WAGGLE_SKIP_LOG": str(skip_log)},
+            env=os.environ | variables | test.environment(),
             stdin=subprocess.DEVNULL,
             stdout=log,
             stderr=log,

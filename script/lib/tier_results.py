@@ -2,12 +2,14 @@
 
 import hashlib
 import json
+import re
 from pathlib import Path
 from typing import NamedTuple
 
 from tier_tests import ROOT, Test, output_of
 
 DURATIONS = ROOT / "tests/durations.tsv"
+SKIPPED = re.compile(r"OK \(skipped=|\*\*\*Skipped")  # by unittest and by ctest
 
 
 class Result(NamedTuple):
@@ -17,6 +19,7 @@ class Result(NamedTuple):
     cpu_seconds: float
     flaky: bool  # it has failed before with the same sources
     skips: str  # lines as in skips.py
+    is_skipped: bool = False  # as a whole
 
 
 def hash_sources() -> str:
@@ -51,7 +54,9 @@ class Results:
         last = self.get(test)
         flaky = bool(last and last.sources == self.sources and (last.flaky or not last.passed))
         skips = self.file(test, "skips").read_text()
-        result = Result(passed, self.sources, seconds, cpu_seconds, flaky, skips)
+        log = self.file(test, "log").read_text(errors="replace")
+        ran_no_case = bool(SKIPPED.search(log)) and not self.file(test, "costs").read_text()
+        result = Result(passed, self.sources, seconds, cpu_seconds, flaky, skips, ran_no_case)
         if not passed:
             self.file(test, "log").replace(self.file(test, "failed.log"))
         self.file(test, "new").write_text(json.dumps(result._asdict()))

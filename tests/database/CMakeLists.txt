@@ -20,12 +20,12 @@ wg_suite(database database_suite.py ${waggle} PART postgresql ONLY full SANITIZE
 add_executable(reopen_database reopen_database.c)
 target_link_libraries(reopen_database PRIVATE sim_database)
 wg_link_as_is(reopen_database)
-wg_suite(database_revert revert_suite.py ${waggle} PART postgresql
+wg_suite(database_revert revert_suite.py ${waggle} PART postgresql ONLY extended full
          ENVIRONMENT REOPEN_DATABASE=$<TARGET_FILE:reopen_database>)
-wg_suite(sink_model_basics model_suite.py ${waggle} correct_projection dropped_entities PART postgresql ONLY default)
+wg_suite(sink_model_basics model_suite.py ${waggle} correct_projection dropped_entities PART postgresql ONLY extended)
 wg_suite(sink_model model_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
 wg_suite(any_sink any_sink_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
-wg_suite(database_safety_basics safety_suite.py ${waggle} stop_the_run one_database PART postgresql ONLY default)
+wg_suite(database_safety_basics safety_suite.py ${waggle} stop_the_run one_database PART postgresql ONLY extended)
 wg_suite(database_safety safety_suite.py ${waggle} PART postgresql ONLY full SANITIZED TIMEOUT 1800)
 
 wg_suite(mysql_database mysql_database_suite.py ${waggle} PART mysql ONLY full SANITIZED TIMEOUT 1800)

@@ -30,6 +30,12 @@ STEP = """cd "$(dirname "$0")/build"
 echo "$1$2" >>ran
 [ ! -e "$1$2.sh" ] || . "./$1$2.sh"
 """
+PRESETS = {"release": "", "dev": "", "check": "", "asan-ubsan": "address"}
+MAP = """*:
+CMake* script step .gitignore tests: *
+code: first
+code/deep: redis
+"""
 ALL = "first second secondsample third"
 SHARDED = f"""import sys
 sys.path.append("{cases.ROOT}/tests/lib")
@@ -46,18 +52,18 @@ class Tiers(unittest.TestCase):
         presets = [
             {"name": name, "generator": "Ninja", "binaryDir": f"build/{name}"}
             | {"cacheVariables": {"WG_SANITIZE": sanitize, "Python3_EXECUTABLE": sys.executable}}
-            for name, sanitize in (("release", ""), ("dev", ""), ("asan-ubsan", "address"))
+            for name, sanitize in PRESETS.items()
         ]
         self.write("CMakePresets.json", json.dumps({"version": 6, "configurePresets": presets}))
         self.write("CMakeLists.txt", PROJECT)
         self.write("step", STEP)
-        self.write(".gitignore", "build\n")
+        self.write(".gitignore", "build\n__pycache__\n")
         self.write("script/bootstrap", "#!/bin/sh\n")
         self.write("script/build", "#!/bin/sh\n[ ! -e build/broken ]\n")
         subprocess.run(["git", "init", "--quiet", self.root], check=True)
 
     def write(self, name, text):
-        (self.root / name).parent.mkdir(exist_ok=True)
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
     def expect(self, arguments, code, ran):
@@ -130,6 +136,68 @@ class Tiers(unittest.TestCase):
         self.write("CMakeLists.txt", PROJECT + "wg_suite(sharded sharded.py SHARDS 2)")
         self.expect("sharded_2", 0, "all")
         self.expect("sharded", 0, "abs all any")
+
+    def test_the_extended_tier_runs_the_cases_that_the_default_tier_leaves(self):
+        self.write("sharded.py", SHARDED)
+        suites = "wg_suite(sharded sharded.py SHARDS 2)\nwg_suite(more ${step} more ONLY extended)"
+        self.write("CMakeLists.txt", PROJECT + suites)
+        self.write("tests/slow_cases.txt", "sharded all\n")
+        self.expect("", 0, "first second abs any")
+        self.expect("--extended", 0, "all more")
+        self.expect("--full sharded", 0, "abs all any")
+        self.write("tests/slow_cases.txt", "sharded renamed\n")
+        self.assertIn("lacks: ['renamed']", self.expect("sharded", 1, ""))
+
+    def test_the_last_line_counts_the_tests(self):
+        self.write("build/first.sh", "exit 1")
+        self.write("build/second.sh", "exit 77")
+        self.assertTrue(self.expect("--full", 1, ALL).endswith("\n2 passed, 1 failed, 1 skipped\n"))
+
+    def commit_with_map(self):
+        self.write("tests/affected.txt", MAP.replace("code: first", "code: first\nsim: second"))
+        self.write("code/a.c", "")
+        self.write("code/deep/b.c", '#include "sim/c.h"\n')
+        self.write("sim/c.h", "")
+        self.commit()
+
+    def commit(self):
+        git = ["git", "-C", self.root, "-c", "user.name=a", "-c", "user.email=a@example.com"]
+        subprocess.run([*git, "add", "."], check=True)
+        subprocess.run([*git, "commit", "--quiet", "--message", "a"], check=True)
+
+    def test_changed_runs_the_tests_of_the_most_specific_rule(self):
+        self.commit_with_map()
+        self.expect("--changed", 0, "")
+        self.write("code/a.c", "changed")
+        self.expect("--changed", 0, "first")
+        self.commit()
+        self.expect("--changed HEAD", 0, "")
+        self.expect("--changed HEAD~1", 0, "first")
+        (self.root / "code/deep/b.c").unlink()
+        self.expect("--full --changed HEAD", 0, "third")
+        self.assertIn("does not know nowhere", self.expect("--changed nowhere", 2, ""))
+
+    def test_a_changed_header_selects_the_tests_of_its_users(self):
+        self.commit_with_map()
+        self.write("sim/c.h", "changed")
+        self.expect("--full --changed", 0, "second secondsample third")
+
+    def test_a_file_without_a_rule_selects_all_tests_and_is_a_gap_in_the_map(self):
+        self.commit_with_map()
+
+        def gaps():
+            command = [sys.executable, "-B", self.root / "script/lib/changes.py"]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, int(bool(done.stdout)), done.stderr)
+            return done.stdout
+
+        self.assertEqual(gaps(), "")
+        self.write("new/d.c", "")
+        self.expect("--changed", 0, "first second")
+        self.assertIn("no rule covers all files of new/", gaps())
+        self.write("tests/affected.txt", MAP + "gone: fourth\n")
+        for gap in ("gone matches no file", "fourth matches no test", "no rule selects second"):
+            self.assertIn(gap, gaps())
 
     def test_an_unknown_part_and_a_test_without_a_part_are_errors(self):
         self.assertIn("core, redis, sanitized", self.expect("--full reddis", 2, ""))

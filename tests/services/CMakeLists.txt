@@ -13,7 +13,7 @@ if(NOT WG_SANITIZE)
   endif()
 endif()
 set(suite services_suite.py ${waggle} $<TARGET_FILE:services_poster>)
-wg_suite(services ${suite} ${groups} PART services SAMPLE default)
+wg_suite(services ${suite} ${groups} PART services SAMPLE extended)
 if(MICROHTTPD_FOUND)
   # Waits for 40 s in real time.
   wg_suite(services_no_timeout ${suite} Silence.test_a_client_without_a_timeout_fails_and_is_no_hang

@@ -235,6 +235,17 @@ def prune(root):
     print(f"{len(lines) - len(kept)} old lines are gone, {len(kept)} are left")
 
 
+def changed_files(root):
+    """Under `script/test --changed`. None means all files, also if the rules have changed."""
+    if "WAGGLE_CHANGED_SINCE" not in os.environ:
+        return None
+    sys.path.append(os.path.join(root, "script", "lib"))
+    import changes
+
+    paths = changes.changed_files(os.environ["WAGGLE_CHANGED_SINCE"])
+    return None if any(path.startswith("tests/tidy/") for path in paths) else set(paths)
+
+
 def main():
     if sys.argv[1:] == ["--self-test"]:
         return 1 if self_test() or not exemptions.self_test() else 0
@@ -244,9 +255,11 @@ def main():
         return 0
     libs = sys.argv[3:] if len(sys.argv) > 3 and sys.argv[2] == "--libraries" else []
     findings, files, old = layers.check_folders(root), 0, read_old()
+    changed = changed_files(root)
     for path, text in texts(root):
-        findings += check_file(path, text, old)
-        files += 1
+        if changed is None or path in changed:
+            findings += check_file(path, text, old)
+            files += 1
     findings += exemptions.check(exemptions.read_sources(root), exemptions.LIMITS)
     if libs:
         findings += check_engine_symbols([lib for lib in libs if "/engine/" in lib])

@@ -128,7 +128,7 @@ function(wg_link_as_is target)
   if(WG_LTO AND type STREQUAL "EXECUTABLE") # the libraries still need it
     target_link_options(${target} PRIVATE $<IF:$<C_COMPILER_ID:GNU>,-flto=auto,-flto>)
   elseif(WG_LLD AND CMAKE_C_COMPILER_ID STREQUAL "Clang" AND type STREQUAL "EXECUTABLE")
-    target_link_options(${target} PRIVATE -fuse-ld=lld)
+    target_link_options(${target} PRIVATE -fuse-ld=lld LINKER:--as-needed)
   endif()
 endfunction()
 

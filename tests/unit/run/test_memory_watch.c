@@ -34,7 +34,7 @@ static void take_at_once(int call) { kept = call == 37 ? malloc(900 * MIB) : NUL
 static void take_some(int call) { kept = call == 37 ? malloc(300 * MIB) : NULL; }
 static void take_most(int call) { kept = call == 38 ? malloc(600 * MIB) : NULL; }
 static void take_late(int call) { kept = call == AFTER_A_WHILE ? malloc(900 * MIB) : NULL; }
-static void map_slowly(int call) { map(call <= 14 ? 64 * MIB : 1); }
+static void map_slowly(int call) { map(call <= 30 ? 30 * MIB : 1); }
 static void map_at_once(int call) { map(call == 37 ? 900 * MIB : 1); }
 
 static void take_for_pool(int call) {
@@ -110,7 +110,7 @@ static void test_a_plugin_is_blamed_in_the_call_that_passes_the_limit(void **sta
     expect_both_ways(nothing, leak, 10);
     expect_both_ways(nothing, take_at_once, 37);
     expect_both_ways(take_some, take_most, 38);
-    expect_both_ways(nothing, map_slowly, 12); /* in a process that starts below 64 MiB */
+    expect_both_ways(nothing, map_slowly, 26);
     expect_both_ways(nothing, map_at_once, 37);
     expect_both_ways(nothing, fill_heap, 37);
 }

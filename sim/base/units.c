@@ -37,13 +37,15 @@ const struct sim_quantity sim_sizes = {
     .other_units = other_sizes};
 
 static const struct sim_quantity_unit per_day[] = {{"/d", 1}, {NULL, 0}}; /* divided later */
-static const struct sim_quantity_unit printed_rates[] = {
-    {"/min", 60}, {"records/s", 3600}, {"instances/s", 3600}, {NULL, 0}};
-const struct sim_quantity sim_rates = {.what = "a rate",
-                                       .example = "20/s",
-                                       .units = {{"/h", 1}, {"/m", 60}, {"/s", 3600}},
-                                       .other_units = per_day,
-                                       .printed_units = printed_rates};
+#define RATES_OF(things)                                                                           \
+    {.what = "a rate",                                                                             \
+     .example = "20/s",                                                                            \
+     .units = {{"/h", 1}, {"/m", 60}, {"/s", 3600}},                                               \
+     .other_units = per_day,                                                                       \
+     .printed_units =                                                                              \
+         (const struct sim_quantity_unit[]){{"/min", 60}, {things "/s", 3600}, {NULL, 0}}}
+const struct sim_quantity sim_rates = RATES_OF("instances");
+const struct sim_quantity sim_record_rates = RATES_OF("records");
 const struct sim_quantity sim_percentages = {
     .what = "a percentage", .example = "2%", .units = {{"%", 10000}}};
 
@@ -203,7 +205,7 @@ static bool is_iso_duration(const char *text) {
            (isdigit((unsigned char)text[1]) || tolower((unsigned char)text[1]) == 't');
 }
 
-/* A time on a timeline: 2:01:25, or 1:25.425. 1:25 could be hours or minutes. */
+/* A time on a timeline, which always ends with seconds: 1:25, 1:25.425 or 2:01:25. */
 static struct sim_parsed_quantity parse_clock(const char *text) {
     uint64_t ns = 0, part;
     uint32_t fields = 0, decimals = 0;
@@ -221,9 +223,7 @@ static struct sim_parsed_quantity parse_clock(const char *text) {
     if (*rest != '\0' || strchr(text, ',') != NULL) {
         return (struct sim_parsed_quantity){SIM_QUANTITY_NO_NUMBER, 0, text};
     }
-    return fields == 2 && decimals == 0
-               ? (struct sim_parsed_quantity){SIM_QUANTITY_HOURS_OR_MINUTES, 0, text}
-               : (struct sim_parsed_quantity){SIM_QUANTITY_OK, ns, NULL};
+    return (struct sim_parsed_quantity){SIM_QUANTITY_OK, ns, NULL};
 }
 
 static struct sim_parsed_quantity parse_quantity(const struct sim_quantity *kind, const char *text,
@@ -271,11 +271,7 @@ int64_t sim_compact_quantity_value(const struct sim_quantity *kind, const char *
 }
 
 const char *sim_number_hint(const char *text) {
-    enum sim_quantity_status status = sim_quantity_parse(&sim_durations, text).status;
-    if (status == SIM_QUANTITY_HOURS_OR_MINUTES) {
-        return "a time with one colon could be in hours or in minutes; write 1h30m or 1m30s";
-    }
-    return status == SIM_QUANTITY_COMMA
+    return sim_quantity_parse(&sim_durations, text).status == SIM_QUANTITY_COMMA
                ? "a comma may only separate thousands, as in 1,500; write decimals as in 1.5"
                : NULL;
 }

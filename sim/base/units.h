@@ -29,15 +29,16 @@ struct sim_quantity {
  * per day, which are rounded to whole events per hour. All are also read as reports print them:
  * with a space before the unit, thousands separators, and decimals that need rounding. */
 extern const struct sim_quantity sim_durations, sim_sizes, sim_rates, sim_percentages;
+/* Like sim_rates, but it takes `records/s` instead of `instances/s`. */
+extern const struct sim_quantity sim_record_rates;
 
 struct sim_parsed_quantity {
-    enum sim_quantity_status {
+    enum {
         SIM_QUANTITY_OK,
         SIM_QUANTITY_NO_NUMBER,
         SIM_QUANTITY_NO_UNIT,
         SIM_QUANTITY_UNKNOWN_UNIT,
-        SIM_QUANTITY_COMMA,            /* one that does not separate thousands */
-        SIM_QUANTITY_HOURS_OR_MINUTES, /* 1:30 */
+        SIM_QUANTITY_COMMA,       /* one that does not separate thousands */
         SIM_QUANTITY_OUT_OF_RANGE /* above INT64_MAX, or a fraction of the smallest value */
     } status;
     uint64_t value;
@@ -51,7 +52,7 @@ int64_t sim_quantity_value(const struct sim_quantity *kind, const char *text);
 int64_t sim_compact_quantity_value(const struct sim_quantity *kind, const char *text);
 /* Whether the text begins with a number whose comma does not separate thousands, as in 1,5. */
 bool sim_has_stray_comma(const char *text);
-/* How to write a number that is ambiguous, such as 1,5 or 1:30; NULL for any other text. */
+/* How to write a number that is ambiguous, such as 1,5; NULL for any other text. */
 const char *sim_number_hint(const char *text);
 /* Uses the largest unit that gives a whole number. */
 void sim_quantity_format(const struct sim_quantity *kind, uint64_t value,

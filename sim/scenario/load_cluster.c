@@ -422,8 +422,8 @@ static const struct sim_field cluster_rows[] = {
      "Virtual time that the broker's work takes. `production` is calibrated against published "
      "measurements of Zeebe; `default` exports and replays much faster.",
      "default", NULL, 0},
-    {"exportRate", sim_read_rate, CLUSTER(export_per_hour), 3600, 3600 * UINT64_C(1000000), false,
-     NULL,
+    {"exportRate", sim_read_record_rate, CLUSTER(export_per_hour), 3600, 3600 * UINT64_C(1000000),
+     false, NULL,
      "Records that each partition exports while it catches up, as measured on your cluster, such "
      "as `4000/s`. It replaces the export costs of `costs`; waiting for a sink adds to it.",
      NULL, NULL, 0},

@@ -93,6 +93,9 @@ static const struct sim_quantity *quantity_of(sim_reader read) {
     if (read == sim_read_rate) {
         return &sim_rates;
     }
+    if (read == sim_read_record_rate) {
+        return &sim_record_rates;
+    }
     return read == sim_read_percent || read == sim_read_percent64 ? &sim_percentages : NULL;
 }
 
@@ -126,7 +129,9 @@ static void complain_ambiguous(struct sim_loader *loader, const struct sim_yaml_
 static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node *node,
                           const struct sim_quantity *quantity, const struct sim_field *field,
                           uint64_t *ret_value) {
-    const char *text = sim_scalar_text(loader, node);
+    /* 1:25 needs no quotes: YAML 1.1 reads it as 85, which is its value in seconds. */
+    bool is_valid = node->kind == SIM_YAML_SCALAR && sim_quantity_value(quantity, node->text) >= 0;
+    const char *text = is_valid ? node->text : sim_scalar_text(loader, node);
     if (text == NULL) {
         return false;
     }
@@ -136,8 +141,7 @@ static bool read_quantity(struct sim_loader *loader, const struct sim_yaml_node 
         help_units(sim_load_error(loader, node, SIM_WG_NUMBER, "`%.60s` is not %s", at,
                                   quantity->what),
                    quantity);
-    } else if (parsed.status == SIM_QUANTITY_COMMA ||
-               parsed.status == SIM_QUANTITY_HOURS_OR_MINUTES) {
+    } else if (parsed.status == SIM_QUANTITY_COMMA) {
         complain_ambiguous(loader, node);
     } else if (parsed.status == SIM_QUANTITY_NO_UNIT) {
         help_units(sim_load_error(loader, node, SIM_WG_UNIT, "`%.60s` has no unit", at), quantity);
@@ -185,6 +189,10 @@ void sim_read_rate(struct sim_loader *loader, const struct sim_yaml_node *node,
     if (read_quantity(loader, node, &sim_rates, field, &value)) {
         *(uint64_t *)member(field, target) = value;
     }
+}
+
+SIM_READER(sim_read_record_rate) {
+    read_quantity(loader, node, &sim_record_rates, field, member(field, target));
 }
 
 void sim_read_percent64(struct sim_loader *loader, const struct sim_yaml_node *node,

@@ -116,6 +116,7 @@ SIM_READER(sim_read_duration); /* wg_time */
 SIM_READER(sim_read_size); /* uint64_t */
 SIM_READER(sim_read_size32); /* uint32_t */
 SIM_READER(sim_read_rate); /* uint64_t, per hour */
+SIM_READER(sim_read_record_rate); /* likewise */
 SIM_READER(sim_read_percent); /* uint32_t, per million */
 SIM_READER(sim_read_percent64); /* uint64_t */
 SIM_READER(sim_read_word); /* uint32_t */

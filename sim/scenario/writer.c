@@ -66,6 +66,7 @@ static const struct type {
     {sim_read_size, sizeof(uint64_t), SIZE},
     {sim_read_size32, sizeof(uint32_t), SIZE},
     {sim_read_rate, sizeof(uint64_t), RATE},
+    {sim_read_record_rate, sizeof(uint64_t), RATE},
     {sim_read_percent, sizeof(uint32_t), PERCENT},
     {sim_read_percent64, sizeof(uint64_t), PERCENT},
     {sim_read_word, sizeof(uint32_t), WORD},

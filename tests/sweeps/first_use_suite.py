@@ -226,7 +226,21 @@ class Numbers(Case):
             )
             self.waggle(f"check {path}", 2, f"`{value}` is ambiguous")
         self.waggle(f"run {self.scenario('s')} --seeds 1,5", 2, "write decimals as in 1.5")
-        self.waggle("run scenarios --time-budget 1:30", 2, "write 1h30m or 1m30s")
+
+    def test_times_of_a_timeline(self):
+        fault = "faults: [{ at: %s, fault: sink.down, for: %s }]\n"
+        self.assertEqual(
+            self.as_loaded(GREEN + fault % ("0:01.250", "1:25"))["faults"],
+            self.as_loaded(GREEN + fault % ("1250ms", "85s"))["faults"],
+        )
+
+    def test_records_are_not_taken_for_instances(self):
+        text = "cluster: { exportRate: 200 %s/s }\n"
+        text += "workload: [{ process: one-task, rate: 2 %s/s, until: 1s }]\n"
+        self.waggle(f"check {self.scenario('s', text % ('records', 'instances'))}")
+        for unit in "records", "instances":
+            path = self.scenario("s", text % (unit, unit))
+            self.waggle(f"check {path}", 2, f"`{unit}/s` is not a unit")
 
     def test_options(self):
         line = f"run {self.scenario('s')} --seeds 1,000..1,001 --time-budget '1.5 min' -j 1"

@@ -31,9 +31,7 @@ static struct wg_phrase span(uint64_t ns) { return wg_span((int64_t)ns); }
 
 static struct wg_phrase clock_ms(uint64_t ns) { return wg_clock_ms((int64_t)ns); }
 
-static struct wg_phrase clock_of_hours(uint64_t ns) {
-    return ns < 3600 * (uint64_t)WG_SECOND ? span(ns) : wg_clock((int64_t)ns);
-}
+static struct wg_phrase clock_seconds(uint64_t ns) { return wg_clock((int64_t)ns); }
 
 static struct wg_phrase time_of_run(uint64_t ns) {
     struct wg_phrase phrase;
@@ -71,12 +69,12 @@ static void printed_quantities_are_read_back(void **state) {
     } formatters[] = {
         {span, &sim_durations, 58, 50, 0.05},
         {clock_ms, &sim_durations, 56, 1e6, 0},
-        {clock_of_hours, &sim_durations, 56, 50, 0.05},
+        {clock_seconds, &sim_durations, 56, 1e9, 0},
         {time_of_run, &sim_durations, 58, 1e6, 1.0 / 60},
         {estimated_time, &sim_durations, 60, 0.5e9, 0.055},
         {wg_size, &sim_sizes, 56, 0, 0.1},
         {short_size, &sim_sizes, 56, 0, 0.1},
-        {estimated_rate, &sim_rates, 36, 1, 0.06},
+        {estimated_rate, &sim_record_rates, 36, 1, 0.06},
         {ratio, &sim_percentages, 24, 0, 0},
         {share, &sim_percentages, 20, 0, 0.005},
     };
@@ -117,8 +115,7 @@ static void ambiguous_numbers_are_rejected_with_a_hint(void **state) {
         assert_int_equal(sim_quantity_value(&sim_sizes, wg_phrase("%sKiB", numbers[i]).text), -1);
         assert_non_null(strstr(sim_number_hint(duration.text), "thousands"));
     }
-    assert_int_equal(sim_quantity_value(&sim_durations, "1:30"), -1);
-    assert_non_null(strstr(sim_number_hint("1:30"), "1m30s"));
+    assert_int_equal(sim_quantity_value(&sim_durations, "1:5"), -1);
     assert_null(sim_number_hint("1,500"));
 }
 

@@ -19,7 +19,7 @@
 #define ISO_DURATION                                                                               \
     "[Pp](" DECIMAL "[Ww])?(" DECIMAL "[Dd])?"                                                     \
     "([Tt](" DECIMAL "[Hh])?(" DECIMAL "[Mm])?(" DECIMAL "[Ss])?)?"
-#define CLOCK "[0-9]+:[0-5][0-9](\\.[0-9]+|:[0-5][0-9](\\.[0-9]+)?)"
+#define CLOCK "[0-9]+(:[0-5][0-9]){1,2}(\\.[0-9]+)?"
 #define DURATION_PATTERN                                                                           \
     "((" NUMBER "(ns|us|ms|s|min|m|h|days?|d|years?) ?)+|" CLOCK "|" ISO_DURATION ")$"
 #define ARG_SIZE_PATTERN "^([0-9]+|" NUMBER "(B|[KMGT](iB|i|B)|[kMGT]))$"

@@ -14,7 +14,9 @@ static bool is_set(const char *variable) {
 }
 
 void sim_browser_open(const char *path) {
-    if (!isatty(STDOUT_FILENO) || !(is_set("DISPLAY") || is_set("WAYLAND_DISPLAY"))) {
+    bool has_display = is_set("DISPLAY") || is_set("WAYLAND_DISPLAY");
+    /* A CI job may have both a pseudo-terminal and a virtual display. */
+    if (!isatty(STDOUT_FILENO) || !has_display || is_set("CI")) {
         return;
     }
     char *absolute = realpath(path, NULL); /* so that it cannot be read as an option or a URL */

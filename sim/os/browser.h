@@ -2,8 +2,8 @@
 #ifndef SIM_OS_BROWSER_H
 #define SIM_OS_BROWSER_H
 
-/* Opens the file with the desktop's browser if standard output is a terminal and there is a
- * display. It does not wait for the browser, and ignores errors. */
+/* Opens the file with the desktop's browser if standard output is a terminal, there is a display,
+ * and CI is not set. It does not wait for the browser, and ignores errors. */
 void sim_browser_open(const char *path);
 
 #endif

@@ -285,6 +285,21 @@ static int render(const struct cli_page_request *request, const struct wg_page *
     return status;
 }
 
+/* Results may lie in any folder, where another tool may have written a report of the same name. */
+static bool has_foreign_page(const char *folder) {
+    static const char mark[] = "<footer>Waggle ";
+    if (cli_is_run_dir(folder)) {
+        return false;
+    }
+    char *path = cli_text("%s/" WG_PAGE_FILE, folder);
+    size_t len = 0;
+    char *text = cli_file_bytes(path, &len);
+    bool is_foreign = text != NULL && memmem(text, len, mark, strlen(mark)) == NULL;
+    free(text);
+    free(path);
+    return is_foreign;
+}
+
 int cli_page_write(const struct cli_page_request *request) {
     if (request->says_where && is_card(request->run)) {
         return show_card(request);
@@ -302,6 +317,11 @@ int cli_page_write(const struct cli_page_request *request) {
     if (status == CLI_OK && file.run_count == 0 && (request->scenario || request->seed)) {
         fprintf(stderr, "waggle: %s has no such run\n", request->run);
         status = CLI_NOTHING;
+    }
+    if (status == CLI_OK && request->out == NULL && has_foreign_page(run_dir)) {
+        status = cli_usage_error("%s/" WG_PAGE_FILE " was not written by Waggle; choose another "
+                                 "file with --out",
+                                 run_dir);
     }
     if (status == CLI_OK) {
         struct wg_runs runs = {file.runs, file.run_count};

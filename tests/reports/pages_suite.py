@@ -160,6 +160,15 @@ class Pages(Case):
         self.assertEqual(self.waggle("report"), "waggle-out/card/card.html\n")
         self.assertEqual(self.report(), "a card")
 
+    def test_the_page_of_another_tool_is_kept(self):
+        self.results("r", [seed(1)])
+        for _ in range(2):  # Waggle replaces its own page
+            self.waggle("report", "r/results.json")
+        self.write("r/report.html", "mine")
+        self.waggle("report", "r/results.json", codes=(2,))
+        self.assertIn("not written by Waggle", self.stderr)
+        self.assertEqual((self.folder / "r/report.html").read_text(), "mine")
+
     def test_a_browser_starts_only_on_a_terminal_with_a_display(self):
         self.results("waggle-out/r", [seed(1)])
         self.write("bin/xdg-open", '#!/bin/sh\necho "$CASE $1" >> opened\n')
@@ -171,9 +180,11 @@ class Pages(Case):
             ("pipe", subprocess.PIPE, ":0", []),
             ("ssh", terminal, "", []),
             ("file", terminal, ":0", ["--out", "page.html"]),
+            ("ci", terminal, ":0", []),
             ("desktop", terminal, ":0", []),
         ):
             env = {"PATH": str(self.folder / "bin"), "DISPLAY": display, "CASE": case}
+            env["CI"] = "true" if case == "ci" else ""
             command = [WAGGLE, "report", *args]
             subprocess.run(command, cwd=self.folder, env=env, stdout=stdout, check=True)
         opened, deadline = self.folder / "opened", time.monotonic() + 30

@@ -1,8 +1,6 @@
 /* Chooses the violation that reports show first. */
 #include "reports/finding.h"
 
-#include "reports/figures.h"
-
 #include <string.h>
 
 static const struct wg_result_export *loss_of(const struct wg_run_result *run,
@@ -34,20 +32,6 @@ struct wg_finding wg_finding_of(const struct wg_run_result *run) {
         }
     }
     return finding;
-}
-
-const char *wg_finding_loser(const struct wg_run_result *run, const struct wg_finding *finding) {
-    const struct wg_result_violation *violation = finding->violation;
-    if (finding->loss != NULL) {
-        return finding->loss->exporter;
-    }
-    bool about_losses = violation != NULL && violation->exporter != NULL &&
-                        (strcmp(violation->invariant, "ack-soundness") == 0 ||
-                         strcmp(violation->invariant, "safe-operations") == 0 ||
-                         strcmp(violation->invariant, "sink-loss") == 0);
-    return about_losses && wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST].value > 0
-               ? violation->exporter
-               : NULL;
 }
 
 uint64_t wg_violation_times(const struct wg_result_violation *violation) {

@@ -13,8 +13,6 @@ struct wg_finding {
 
 /* A loss of records if there is one, else the first violation that counts. */
 struct wg_finding wg_finding_of(const struct wg_run_result *run);
-/* The exporter whose lost records the finding is about, whichever checker found them; or NULL. */
-const char *wg_finding_loser(const struct wg_run_result *run, const struct wg_finding *finding);
 /* More than one for the violation that stands for those which are not listed. */
 uint64_t wg_violation_times(const struct wg_result_violation *violation);
 bool wg_run_is_red(const struct wg_run_result *run);

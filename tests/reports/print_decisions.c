@@ -31,7 +31,7 @@ static json_t *decisions_of(const struct wg_result_file *file, const struct wg_r
     return json_pack("{so sI sI sI ss? ss? sI sI}", "group", group_of(file, run), "finding",
                      (json_int_t)(finding.violation - run->violations), "position",
                      (json_int_t)finding.position, "index", (json_int_t)finding.index, "loser",
-                     wg_finding_loser(run, &finding), "advice",
+                     finding.loss == NULL ? NULL : finding.loss->exporter, "advice",
                      main_violation == NULL ? NULL : wg_advice(main_violation), "line",
                      (json_int_t)wg_failure_cause(run)->line, "violations", violations);
 }

@@ -142,6 +142,11 @@ class Limits(Summary):
         tiles = re.findall(r"<dt>([\w ]+)</dt><dd><b>(\d+)", page)
         self.assertEqual(tiles, [("Passed", "1"), ("Known failures", "1"), ("Not applicable", "1")])
 
+    def test_a_pass_shows_the_records_that_were_stored_twice(self):
+        text = self.screen(0, "test", "recorder", "--only", "restart")
+        count = re.search(r"(\d+) stored twice<", (self.folder / "out/card.html").read_text())[1]
+        self.assertIn(f"up to {int(count):,} records stored twice", self.row(text, "duplicates"))
+
     def unseen(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
         return self.screen(4, "test", "--only", "steady", *program)
@@ -176,6 +181,14 @@ class Fuzzer(Summary):
         self.assertIn("waggle plugin test", self.row(text, "next"))
         words = ["plugin", "fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
         self.assertEqual(json.loads(self.waggle(0, *words).stdout)["text"], text)
+
+
+class Approval(Summary):
+    def test_a_failure_is_a_finding(self):
+        target = [*buggy("last_words"), "--leaks", "ignore"]
+        text = self.screen(1, "approve", *target, "--approved", "kept", "--state", "echo a")
+        self.assertRegex(text, r"\AFAILED  nothing was approved: libmine.so ")
+        self.assertFalse((self.folder / "kept").exists())
 
 
 class Mistakes(Summary):

@@ -1,6 +1,7 @@
 /* Builds the summary of a report card: its verdict, each finding once, and its limits. */
 #include "sim/kit/summary/card_summary.h"
 
+#include "reports/figures.h"
 #include "sim/base/junit_caller.h"
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/summary/story.h"
@@ -138,6 +139,24 @@ static void add_model(struct wg_overview *summary, const struct kit_card *card) 
     json_decref(lines);
 }
 
+/* Duplicates in the sink fail no case by themselves. */
+static void add_stored_twice(struct wg_overview *summary, const struct kit_card *card) {
+    const char *name = NULL;
+    uint64_t most = 0;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        struct wg_figures figures = wg_run_figures(&mark->job.result, card->naming.id);
+        if (mark->verdict == WG_PASSED && figures.of[WG_FIGURE_STORED_TWICE].value > most) {
+            most = figures.of[WG_FIGURE_STORED_TWICE].value;
+            name = mark->name;
+        }
+    }
+    if (name != NULL) {
+        wg_overview_add(summary, WG_ROW_FIGURE, "duplicates",
+                        "up to %s stored twice in one run (%s), which fails no case",
+                        wg_counted(most, "record").text, name);
+    }
+}
+
 /* --- the whole card --------------------------------------------------------------------------- */
 
 /* Explains the last number of the closing line. */
@@ -170,6 +189,7 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
         describe_findings(&summary, card, totals);
     } else {
         describe_outcome(&summary, card, totals);
+        add_stored_twice(&summary, card);
         add_model(&summary, card);
     }
     if (card->unchecked_sink != NULL) {

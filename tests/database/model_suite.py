@@ -18,7 +18,8 @@ LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
 LINE = (
     "jobs: one row for each JOB key; key <- key; process_instance_key <- value.processInstanceKey; "
     "element_instance_key <- value.elementInstanceKey; worker <- value.worker; "
-    "assignee always null; trace generated. Checked against the sample log"
+    "assignee always null; trace generated. Checked against the sample log, which has only the "
+    "events CREATED, COMPLETED, FAILED, RETRIES_UPDATED"
 )
 
 

@@ -185,7 +185,7 @@ class Fuzzer(Summary):
 
 class Approval(Summary):
     def test_a_failure_is_a_finding(self):
-        target = [*buggy("last_words"), "--leaks", "ignore"]
+        target = [*buggy("last_words"), "--leaks", "ignore", "--clear", "true"]
         text = self.screen(1, "approve", *target, "--approved", "kept", "--state", "echo a")
         self.assertRegex(text, r"\AFAILED  nothing was approved: libmine.so ")
         self.assertFalse((self.folder / "kept").exists())

@@ -15,6 +15,7 @@ static const struct {
     [SIM_JUNIT_WHOLE] = {"WAGGLE_JUNIT_WHOLE", "mvn test -Dwaggle.whole=true"},
     [SIM_JUNIT_FUZZ] = {"WAGGLE_JUNIT_FUZZ", "mvn test -Dwaggle.fuzz={}"},
     [SIM_JUNIT_APPROVE] = {"WAGGLE_JUNIT_APPROVE", "mvn test -Dwaggle.approve=true"},
+    [SIM_JUNIT_VERBOSE] = {"WAGGLE_JUNIT_VERBOSE", "mvn test -Dwaggle.verbose=true"},
 };
 
 bool sim_caller_is_junit(void) {

@@ -13,7 +13,8 @@ enum sim_junit_command {
     SIM_JUNIT_OPTIONS, /* WAGGLE_JUNIT_OPTIONS: passes options, such as `--only kill`, for {} */
     SIM_JUNIT_WHOLE,   /* WAGGLE_JUNIT_WHOLE: runs the whole card */
     SIM_JUNIT_FUZZ,    /* WAGGLE_JUNIT_FUZZ: fuzzes for a duration, such as `5m`, given for {} */
-    SIM_JUNIT_APPROVE  /* WAGGLE_JUNIT_APPROVE: writes the approved state */
+    SIM_JUNIT_APPROVE, /* WAGGLE_JUNIT_APPROVE: writes the approved state */
+    SIM_JUNIT_VERBOSE  /* WAGGLE_JUNIT_VERBOSE: shows the same result with all details */
 };
 
 bool sim_caller_is_junit(void);

@@ -113,7 +113,7 @@ struct wg_overview_row *kit_add_list(struct wg_overview *overview, enum wg_row_k
 void kit_set_verbose_hint(struct wg_overview *overview) {
     static struct wg_phrase hint; /* a summary does not own it */
     if (sim_caller_is_junit()) {
-        char *command = sim_junit_command(SIM_JUNIT_OPTIONS, "--verbose");
+        char *command = sim_junit_command(SIM_JUNIT_VERBOSE, "");
         hint = wg_phrase("`%s`", command);
         overview->verbose_hint = hint.text;
         free(command);

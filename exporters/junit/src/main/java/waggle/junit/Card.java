@@ -31,6 +31,7 @@ public final class Card {
       Pattern.compile("(?is)://.*:.+@|[?&][^=&]*(pass|pwd|secret|token|key|auth)[^=&]*=[^&]");
 
   private final TestProject project;
+  private final NextCommands nextCommands;
   private final List<String> options;
   private final Map<String, Object> args = new LinkedHashMap<>();
   private final Map<String, Object> previousArgs = new LinkedHashMap<>();
@@ -44,6 +45,7 @@ public final class Card {
 
   Card(TestProject project, List<String> target) {
     this.project = project;
+    nextCommands = new NextCommands(project.buildTool());
     options = new ArrayList<>(target);
   }
 
@@ -169,12 +171,12 @@ public final class Card {
     if (!time.isEmpty() && !time.equals("false")) {
       List<String> words = joined(ofChecks, forEach("--save", findings));
       words.addAll(time.equals("true") ? List.of() : List.of("--time", time));
-      return single("fuzz", folder -> command("fuzz", folder, words, List.of()).runAsTest());
+      return single("fuzz", folder -> CardProcess.fuzz(command("fuzz", folder, words, List.of())));
     }
     String[] saved = findings.toFile().list((folder, name) -> name.matches(".*\\.ya?ml"));
     return saved != null && saved.length > 0 ? scenarios(findings) : single("fuzz", folder -> {
-      throw CaseResult.withoutStack(new TestAbortedException(
-          "not tested: " + findings + " has no finding; -Dwaggle.fuzz=1m searches for one"));
+      throw CaseResult.withoutStack(new TestAbortedException("not tested: " + findings
+          + " has no finding; to search for one, run `" + nextCommands.fuzz("1m") + "`"));
     });
   }
 
@@ -219,8 +221,7 @@ public final class Card {
 
   private Command command(String verb, Path folder, List<String> more, List<String> selection) {
     List<String> words = joined(List.of(verb), options);
-    String given = Program.setting("waggle.options").strip();
-    words.addAll(given.isEmpty() ? List.of() : List.of(given.split("\\s+")));
+    words.addAll(Program.options());
     words.addAll(joined(more, selection));
     if (verb.equals("test") && !isWhole && !words.contains("--exhaustive")) {
       words.add("--quick");
@@ -251,14 +252,17 @@ public final class Card {
     }
     if (database != null) {
       // Only if necessary, because the command that repeats a failure needs the variable too.
-      String literal = database.replaceAll("\\$\\{env\\.[^}]*}", "");
-      boolean isPublic = !MAY_HAVE_SECRET.matcher(literal).find();
+      boolean isPublic = !mayHaveSecret(database);
       environment.putAll(isPublic ? Map.of() : Map.of(DATABASE_VARIABLE, database));
       words.addAll(List.of("--database", isPublic ? database : reference(DATABASE_VARIABLE)));
     }
     words.addAll(List.of("--class-path", project.classPath(), "--out", folder.toString()));
     return new Command(words, environment,
-        new Callbacks(verb.equals("approve") ? List.of() : checks, sink));
+        new Callbacks(verb.equals("approve") ? List.of() : checks, sink), nextCommands);
+  }
+
+  static boolean mayHaveSecret(String url) {
+    return MAY_HAVE_SECRET.matcher(url.replaceAll("\\$\\{env\\.[^}]*}", "")).find();
   }
 
   private static boolean lacks(List<String> words, String optionPattern) {

@@ -4,27 +4,31 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A running {@code waggle plugin test}, whose card is read while it is printed. */
+/** A running {@code waggle plugin test} or {@code fuzz}, whose output is read while it is printed. */
 final class CardProcess {
   private static final int MESSAGES_KEPT = 10;
   static final int EXIT_FAILED = 1;
   private static final int EXIT_NOTHING_TESTED = 4;
 
   private final Process process;
-  private final Callbacks callbacks;
+  private final Command command;
   private final BufferedReader card;
   private final CompletableFuture<Void> forwarding;
   private final List<String> lastMessages = new CopyOnWriteArrayList<>();
-  private volatile String summary = "";
+  private final Map<String, String> firstCaseOfError = new HashMap<>();
+  private volatile CardEvent summary = new CardEvent(Map.of());
+  private boolean isFinished;
   private volatile String uncheckedSink; // the reason, or null
 
   CardProcess(Command command) {
-    callbacks = command.callbacks();
+    this.command = command;
     process = command.start(false, "--format", "ndjson");
     card = process.inputReader(StandardCharsets.UTF_8);
     forwarding = CompletableFuture.runAsync(this::forwardMessages, task -> {
@@ -40,12 +44,12 @@ final class CardProcess {
       var event = CardEvent.parse(line);
       switch (event.get("type")) {
         case "case" -> {
-          return Optional.of(new CaseResult(event, !callbacks.isEmpty()));
+          return Optional.of(new CaseResult(event, command, sameCauseAs(event)));
         }
-        case "summary" -> summary = event.get("text");
+        case "summary" -> summary = event;
         case "unchecked_sink" -> {
           uncheckedSink = event.get("reason");
-          System.out.print(event.get("text"));
+          System.out.print(command.isVerbose() ? event.get("text") : "");
         }
         default -> System.out.print(event.get("text"));
       }
@@ -54,15 +58,39 @@ final class CardProcess {
     return Optional.empty();
   }
 
+  private String sameCauseAs(CardEvent event) {
+    if (!event.get("verdict").equals("error")) {
+      return event.get("same_cause_as");
+    }
+    String first = firstCaseOfError.putIfAbsent(event.get("happened"), event.get("name"));
+    return first == null ? "" : first;
+  }
+
+  /** Runs a search as the current test, which fails with the finding. */
+  static void fuzz(Command command) {
+    var search = new CardProcess(command);
+    try {
+      search.next(); // a search has no cases
+    } finally {
+      search.stop();
+    }
+    int exitCode = search.printSummary();
+    if (exitCode == EXIT_FAILED && search.hasSummary()) {
+      throw CaseResult.withoutStack(new AssertionError(search.summary.get("headline") + "."));
+    }
+    if (exitCode != 0) {
+      throw CaseResult.withoutStack(new IllegalStateException(
+          search.explain("Waggle could not complete the search", exitCode, true)));
+    }
+    command.callbacks().requireComplete();
+  }
+
   /**
    * Prints the end of the card, and fails unless Waggle has passed, or has failed for the reason
    * that a test reports.
    */
   synchronized void finish(boolean reportsFailure, boolean reportsSkip) {
-    final int exitCode = process.onExit().join().exitValue();
-    forwarding.join();
-    System.out.print(summary);
-    summary = "";
+    final int exitCode = printSummary();
     if (exitCode == EXIT_NOTHING_TESTED && uncheckedSink != null) {
       throw CaseResult.withoutStack(new AssertionError(
           "The sink was not checked (exit code " + exitCode + "): " + uncheckedSink));
@@ -73,13 +101,33 @@ final class CardProcess {
       String meaning = exitCode == EXIT_FAILED ? "The card has failed"
           : exitCode == EXIT_NOTHING_TESTED ? "No case was tested"
           : "Waggle could not run the card";
-      String text = meaning + " (exit code " + exitCode + "):\n" + String.join("\n", lastMessages);
-      if (exitCode != EXIT_FAILED && callbacks.haveThrown()) {
+      boolean isVerdict = exitCode == EXIT_FAILED || exitCode == EXIT_NOTHING_TESTED;
+      String text = explain(meaning, exitCode, isVerdict || lastMessages.isEmpty());
+      if (exitCode != EXIT_FAILED && command.callbacks().haveThrown()) {
         throw CaseResult.withoutStack(new IllegalStateException(text));
       }
       throw CaseResult.withoutStack(new AssertionError(text));
     }
-    callbacks.requireComplete();
+    command.callbacks().requireComplete();
+  }
+
+  /** Returns the exit code. */
+  private int printSummary() {
+    final int exitCode = process.onExit().join().exitValue();
+    forwarding.join();
+    System.out.print(isFinished ? "" : summary.get("text"));
+    isFinished = true;
+    return exitCode;
+  }
+
+  private boolean hasSummary() {
+    return !summary.get("headline").isEmpty();
+  }
+
+  private String explain(String meaning, int exitCode, boolean prefersHeadline) {
+    String reason = prefersHeadline && hasSummary() ? " " + summary.get("headline")
+        : "\n" + String.join("\n", lastMessages);
+    return meaning + " (exit code " + exitCode + "):" + reason;
   }
 
   /** Waggle then removes the databases that it has created. */

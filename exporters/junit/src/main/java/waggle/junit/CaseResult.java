@@ -2,8 +2,8 @@ package waggle.junit;
 
 import org.opentest4j.TestAbortedException;
 
-/** One case of the card. */
-record CaseResult(CardEvent event, boolean hasCallbacks) {
+/** One case of the card. {@code sameCauseAs} names an earlier case, or is empty. */
+record CaseResult(CardEvent event, Command command, String sameCauseAs) {
   String name() {
     return event.get("name");
   }
@@ -20,13 +20,22 @@ record CaseResult(CardEvent event, boolean hasCallbacks) {
     return !event.get("applies").equals("false");
   }
 
-  /** With a failure's details, because Maven shows exceptions only after the whole card. */
+  /** The details, if they are wanted. Otherwise only the summary describes the cases. */
   void print() {
-    System.out.print(text());
-    System.out.flush();
+    if (command.isVerbose()) {
+      System.out.print(details());
+      System.out.flush();
+    }
   }
 
-  /** Ends the current test with this result. */
+  /** For a failure whose card was stopped before its summary. */
+  void printFinding() {
+    if (!command.isVerbose()) {
+      System.out.print(event.get("story"));
+    }
+  }
+
+  /** Ends the current test with this result. Build tools repeat the message, so it is short. */
   void report() {
     print();
     if (isSkipped()) {
@@ -35,37 +44,29 @@ record CaseResult(CardEvent event, boolean hasCallbacks) {
       String kind = isKnown ? "" : applies() ? "not tested: " : "n/a: ";
       throw withoutStack(new TestAbortedException(kind + event.get("happened") + remedy));
     }
+    String message = sameCauseAs.isEmpty()
+        ? event.fields().getOrDefault("headline", event.get("happened"))
+        : "Same cause as " + sameCauseAs + ".";
     if (event.get("verdict").equals("error")) {
-      throw withoutStack(new IllegalStateException(event.get("happened")));
+      throw withoutStack(new IllegalStateException(message));
     }
     if (isFailure()) {
-      // Build tools repeat the message in their summary, but print the cause only once.
-      String message = event.fields().getOrDefault("headline", event.get("happened"));
-      throw withoutStack(
-          new AssertionError(message, withoutStack(new Details("\n" + text()))));
+      throw withoutStack(new AssertionError(message));
     }
   }
 
-  private String text() {
+  private String details() {
     String repeat = event.get("repeat");
-    if (!hasCallbacks || repeat.isEmpty()) {
+    if (command.callbacks().isEmpty() || repeat.isEmpty()) {
       return event.get("text");
     }
-    return event.get("text").replace(repeat, "this test with -Dwaggle.options=\"--only " + name()
-        + "\", because only it has the callbacks for: " + repeat);
+    return event.get("text").replace(repeat, command.next().withOptions("--only " + name())
+        + ", because only the test has the callbacks for: " + repeat);
   }
 
   /** It would only show this library. */
   static <T extends Throwable> T withoutStack(T failure) {
     failure.setStackTrace(new StackTraceElement[0]);
     return failure;
-  }
-
-  private static final class Details extends Exception {
-    private static final long serialVersionUID = 1;
-
-    Details(String text) {
-      super(text);
-    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinTask;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -31,12 +32,12 @@ final class CaseTests implements Iterator<DynamicTest> {
   private final Path namesFile;
   private final List<String> earlierNames;
   private final List<String> names = new ArrayList<>();
+  private final List<CaseResult> reportedFailures = new CopyOnWriteArrayList<>();
   private CardProcess wholeCard;
   private boolean runsSingleCases;
   private boolean hasFailedCase;
   private volatile boolean lastTestRan = true;
   private volatile boolean anyTestRan;
-  private volatile boolean failureRan;
   private volatile boolean summaryRan;
 
   CaseTests(OutputFolder folder, Function<List<String>, CardProcess> starter) {
@@ -78,7 +79,9 @@ final class CaseTests implements Iterator<DynamicTest> {
       return;
     }
     wholeCard.stop();
-    if (!runsSingleCases && !hasNext() && !summaryRan) {
+    if (runsSingleCases || hasNext()) {
+      reportedFailures.forEach(CaseResult::printFinding);
+    } else if (!summaryRan) {
       wholeCard.finish(hasFailedCase, true);
     }
     if (!anyTestRan && !isParallel()) {
@@ -115,13 +118,15 @@ final class CaseTests implements Iterator<DynamicTest> {
       CaseResult found = result.get();
       hasFailedCase |= found.isFailure();
       return test(found.name(), () -> {
-        failureRan |= found.isFailure();
+        if (found.isFailure()) {
+          reportedFailures.add(found);
+        }
         found.report();
       });
     }
     DynamicTest summary = test(SUMMARY, () -> {
       summaryRan = true;
-      wholeCard.finish(hasFailedCase && (failureRan || isParallel()), false);
+      wholeCard.finish(hasFailedCase && (!reportedFailures.isEmpty() || isParallel()), false);
     });
     saveNames();
     return summary;

@@ -6,16 +6,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** One use of {@code waggle plugin}. The words begin with its subcommand. */
-record Command(List<String> words, Map<String, String> environment, Callbacks callbacks) {
+record Command(
+    List<String> words, Map<String, String> environment, Callbacks callbacks, NextCommands next) {
+  boolean isVerbose() {
+    return !Program.setting("waggle.verbose").matches("|0|false")
+        || words.contains("--verbose") || words.contains("-v");
+  }
+
   Process start(boolean mergesErrors, String... more) {
     var builder = new ProcessBuilder(new ArrayList<>(List.of(Program.path(), "plugin")));
     builder.command().addAll(words);
     builder.command().addAll(List.of(more));
     builder.environment().putIfAbsent("WAGGLE_JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("WAGGLE_JUNIT", "1");
+    builder.environment().put("WAGGLE_VERBOSE", isVerbose() ? "1" : "0");
+    builder.environment().putAll(next.variables(words.get(0).equals("test")));
     builder.environment().putAll(environment);
     try {
       Process process = callbacks.start(builder.redirectErrorStream(mergesErrors));
@@ -30,12 +36,12 @@ record Command(List<String> words, Map<String, String> environment, Callbacks ca
   void runAsTest() {
     Process process = start(true);
     try {
-      String output = process.inputReader(StandardCharsets.UTF_8).lines()
-          .peek(System.out::println).collect(Collectors.joining("\n"));
+      String lastLine = process.inputReader(StandardCharsets.UTF_8).lines()
+          .peek(System.out::println).reduce("", (earlier, later) -> later);
       int exitCode = process.onExit().join().exitValue();
       if (exitCode != 0) {
         String message =
-            "plugin %s failed (exit code %d):\n%s".formatted(words.get(0), exitCode, output);
+            "plugin %s failed (exit code %d): %s".formatted(words.get(0), exitCode, lastLine);
         if (exitCode == CardProcess.EXIT_FAILED) {
           throw CaseResult.withoutStack(new AssertionError(message));
         }

@@ -50,8 +50,17 @@ final class Program {
 
   /** A system property, or else its variable. Gradle passes only variables on to tests. */
   static String setting(String property) {
-    String variable = property.replace('.', '_').toUpperCase(Locale.ROOT);
-    return System.getProperty(property, System.getenv().getOrDefault(variable, ""));
+    return System.getProperty(property, System.getenv().getOrDefault(variableOf(property), ""));
+  }
+
+  static String variableOf(String property) {
+    return property.replace('.', '_').toUpperCase(Locale.ROOT);
+  }
+
+  /** The words of the setting {@code waggle.options}. */
+  static List<String> options() {
+    String given = setting("waggle.options").strip();
+    return given.isEmpty() ? List.of() : List.of(given.split("\\s+"));
   }
 
   static String path() {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,13 +26,22 @@ final class TestProject {
 
   private final Class<?> testClass;
   private final String testMethod;
+  private final boolean isTestFactory;
   private final Class<?> exporter;
 
   /** The exporter is null if a scenario names it. */
   TestProject(StackFrame test, Class<?> exporter) {
     testClass = test.getDeclaringClass();
     testMethod = test.getMethodName();
+    isTestFactory = Waggle.isTestFactory(test);
     this.exporter = exporter;
+  }
+
+  /** An inherited test runs under the name of a subclass, which the stack does not show. */
+  BuildTool buildTool() {
+    String name = Modifier.isAbstract(testClass.getModifiers()) ? "*"
+        : testClass.getName().replaceFirst(".*\\.", "");
+    return new BuildTool(name, isTestFactory ? testMethod : null);
   }
 
   String testClassName() {

@@ -42,7 +42,7 @@ public final class Waggle {
         .filter(Waggle::isTestFactory).findFirst().orElse(frames.get(0));
   }
 
-  private static boolean isTestFactory(StackFrame frame) {
+  static boolean isTestFactory(StackFrame frame) {
     return Stream.of(frame.getDeclaringClass().getDeclaredMethods()).anyMatch(method ->
         method.getName().equals(frame.getMethodName())
             && method.isAnnotationPresent(TestFactory.class));

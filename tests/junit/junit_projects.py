@@ -2,6 +2,7 @@
 
 import functools
 import os
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -50,6 +51,20 @@ def outcomes(report):
     """For each test in a JUnit XML file: passed, failure, error or skipped."""
     tests = ElementTree.parse(report).iter("testcase")
     return {test.get("name").split()[-1]: outcome(test) for test in tests}
+
+
+def shell(line, folder, **variables):
+    """As a user would type it, so without the details that the other tests read."""
+    variables = install() | {"WAGGLE_VERBOSE": "0"} | variables
+    done = execute("sh", "-c", f"exec 2>&1; {line}", cwd=folder, variables=variables)
+    return done.returncode, done.stdout
+
+
+def row(printed, label):
+    """The text of a summary's row, which must be printed once."""
+    found = re.findall(rf"(?m)^ +{label}  +(.*)$", printed)
+    assert len(found) == 1, printed[-4000:]
+    return found[0]
 
 
 class Maven:

@@ -21,6 +21,8 @@ from junit_projects import (
     install,
     outcomes,
     replace,
+    row,
+    shell,
     template,
     waggle,
 )
@@ -53,14 +55,48 @@ def the_template_passes_the_quick_card():
 
 
 @case
-def a_failure_has_its_name_and_its_details_are_printed_at_once():
+def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
     folder = without_sync()
     run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss")
     assert run.code == 1 and re.search("(?s)advice:.*tested with Zeebe", run.printed), run.printed
-    assert "ReportCardTest.power-loss Exporter mine" in run.printed, run.printed[-3000:]
+    assert "ReportCardTest.power-loss MyExporter " in run.printed, run.printed[-3000:]
     assert (run.tests["restart"], run.tests["power-loss"]) == ("passed", "failure"), run.tests
     run = Maven(folder, "test", "-Dwaggle.options=--only no-such-case")
     assert run.tests == {"summary": "failure"} and "exit code 2" in run.printed
+
+
+@case
+def one_bug_is_printed_once_and_its_command_repeats_it():
+    folder = without_sync()
+    shutil.copy(HERE / "cards/CardsTest.java", folder / "src/test/java/example")
+    options = '-Dwaggle.options="--seed 2 --only power-loss,each-power-loss"'
+    code, printed = shell(f"mvn -B -q test -Dtest=ReportCardTest {options}", folder)
+    (finding,) = re.findall(r"(?m)^FAILED  power-loss: (MyExporter .*)", printed)
+    assert code == 1 and f"AssertionError: {finding}" in printed and row(printed, "advice"), printed
+    assert "ReportCardTest.each-power-loss Same cause as power-loss.\n" in printed, printed
+    assert not re.search(r"\bmine\b|expected:|WAGGLE_", printed), printed
+    repeat = row(printed, "repeat")
+    assert '"--seed 2 --only power-loss"' in repeat, repeat
+    code, printed = shell(repeat, folder)
+    assert code == 1 and f"FAILED  power-loss: {finding}" in printed, printed
+    assert "CardsTest" not in printed and "\n0 passed, 1 failed" in printed, printed
+
+
+@case
+def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
+    folder = template()
+    replace(folder / "src/test/java/example/ReportCardTest.java", ".tests()", ".fuzz()")
+    write = "    batch.put(record.getPosition(), "
+    parse = "    Integer.parseInt(record.getValueType().name());\n"
+    replace(folder / "src/main/java/example/MyExporter.java", write, parse + write)
+    search = 'mvn -B -q test -Dwaggle.fuzz=5m -Dwaggle.options="--seed 1 --shrink off"'
+    code, printed = shell(search, folder)
+    (finding,) = re.findall(r"(?m)^FAILED  (MyExporter .*)", printed)
+    assert code == 1 and f"ReportCardTest.fuzz {finding}" in printed, printed
+    assert printed.count("NumberFormatException") == 1 and "?at" not in printed, printed
+    assert (folder / row(printed, "saved")).exists()
+    code, printed = shell(row(printed, "repeat"), folder)
+    assert code == 1 and re.search(r"(?m)^FAILED  scenario-\S+ MyExporter", printed), printed
 
 
 @case
@@ -104,7 +140,7 @@ def a_build_under_timeout_leaves_the_card_of_the_finished_cases():
     while not (summary.exists() and "never ran" in summary.read_text()):
         assert time.monotonic() < deadline, list(card.iterdir())
         time.sleep(0.1)
-    assert re.search(r"(?s): not run\n.*\n[1-9]\d* passed, 0 failed", summary.read_text())
+    assert re.search(r"(?s):\s+not\s+run\n.*\n[1-9]\d* passed, 0 failed", summary.read_text())
     assert "steady" in (card / "card.html").read_text()
 
 
@@ -136,6 +172,65 @@ def verdicts_come_from_the_fields_of_the_stream():
     program = wrapped_program(f"echo from a wrapper; cat {shlex.quote(str(stream))}; exit 1")
     cards = Cards().run("scenario", "", WAGGLE_PROGRAM=program)
     cards.expect(1, "failure passed", "AssertionError: a loss", text, "from a wrapper")
+
+
+def printing_program(variable):
+    """Prints one of the commands that the library passes to Waggle, as a summary's row."""
+    return wrapped_program(f'printf "  next  %s\\n" "$WAGGLE_JUNIT_{variable}"')
+
+
+@case
+def commands_keep_the_settings_but_no_password_and_suit_the_project():
+    cards, program = Cards(), printing_program("OPTIONS")
+    options = "--only=kill --database redis://me:secret@host --seed 7"
+
+    def command():
+        cards.run("scenario", options, WAGGLE_PROGRAM=program, WAGGLE_WHOLE="true")
+        return row(cards.printed, "next").replace(f'"{program}"', "P")
+
+    kept = '"--database ***** --seed 7 {}"'
+    properties = f"-Dwaggle.program=P -Dwaggle.options={kept} -Dwaggle.whole=true"
+    assert command() == f"mvn test {properties} -Dtest=CardsTest#scenario"
+    (cards.folder / "pom.xml").unlink()
+    variables = f"WAGGLE_PROGRAM=P WAGGLE_OPTIONS={kept} WAGGLE_WHOLE=true"
+    assert command() == f"this test with {variables}"
+    for name in "build.gradle.kts", "gradlew":
+        (cards.folder / name).touch()
+    assert command() == f"{variables} ./gradlew test --rerun --tests CardsTest.scenario"
+
+
+PARENT = """<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId>
+<artifactId>parent</artifactId><version>1</version><packaging>pom</packaging>
+<modules><module>other</module><module>exporter</module></modules></project>"""
+
+
+@case
+def the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
+    root, program = harness.new_folder(), printing_program("WHOLE")
+    (root / "pom.xml").write_text(PARENT)
+    tests = shutil.copytree(template(), root / "exporter") / "src/test/java/example"
+    shutil.copytree(root / "exporter", root / "other")
+    replace(root / "other/pom.xml", "my-exporter", "other")
+    replace(root / "other/src/test/java/example/ReportCardTest.java", " card()", " another()")
+    replace(tests / "ReportCardTest.java", "final class", "abstract class")
+    (tests / "SubTest.java").write_text("package example; class SubTest extends ReportCardTest {}")
+    _, printed = shell("mvn -B -q test", root / "exporter", WAGGLE_PROGRAM=program)
+    command = row(printed, "next")
+    code, printed = shell(command, root)
+    assert code == 0 and row(printed, "next") == command, printed
+
+
+@case
+def the_first_case_alone_still_prints_its_finding():
+    failed = {"type": "case", "verdict": "failed", "headline": "It lost a row."}
+    events = [failed | {"name": name, "story": f"story of {name}\n"} for name in ("a", "b")]
+    stream = harness.new_folder() / "stream"
+    stream.write_text("".join(json.dumps(event) + "\n" for event in events))
+    program = wrapped_program(f"cat {shlex.quote(str(stream))}; exit 1")
+    variables = {"WAGGLE_PROGRAM": program, "WAGGLE_VERBOSE": "0"}
+    cards = Cards().run("scenario", "", **variables).expect(1, "failure failure passed")
+    assert "story" not in cards.printed, cards.printed  # that is left to the summary
+    cards.run("scenario", "", number=1, **variables).expect(1, "failure", "story of a")
 
 
 @case
@@ -287,6 +382,55 @@ def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     assert outcomes(reports[0]) == expected and "Zeebe 8.8" in reports[0].read_text()
     assert (folder / "build/waggle/example.DatabaseTest.card/card.html").exists()
     assert server.query("SELECT count(*) FROM records") == "0\n"
+
+
+@case
+def gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
+    root, log = harness.new_folder(), harness.new_folder() / "arguments"
+    module = shutil.copytree(template(), root / "exporter")
+    (root / "settings.gradle").write_text("include 'exporter'\n")
+    (root / "gradle.properties").write_text("org.gradle.jvmargs=-XX:TieredStopAtLevel=1\n")
+    page = (harness.ROOT / "docs/reference/junit.md").read_text()
+    (manual,) = re.findall(r"(?s)```groovy\n(.*?)```", page)
+    script = (HERE / "gradle/build.gradle").read_text().partition("test {")[0]
+    script = script.replace("${waggle}", VERSION) + manual
+    (module / "build.gradle").write_text(re.sub(r" *inputs\..*\n", "", script))
+    test = module / "src/test/java/example/ReportCardTest.java"
+    replace(test, "card() {", "state() {\n return Waggle.card(MyExporter.class).approvedState(); }"
+            "@TestFactory DynamicNode fuzz() { return Waggle.card(MyExporter.class).fuzz(); }"
+            "@TestFactory DynamicNode card() {")  # fmt: skip
+    prints = 'for each in OPTIONS WHOLE FUZZ APPROVE; do printenv "WAGGLE_JUNIT_$each"; done'
+    program = wrapped_program(f'echo "$@" >>{shlex.quote(str(log))}; {prints}')
+    path = f"{Path(gradle()).parent}:{os.environ['PATH']}"
+    # With a home folder of its own, `--stop` ends no other daemon.
+    variables = {"PATH": path, "WAGGLE_PROGRAM": program, "GRADLE_USER_HOME": harness.new_folder()}
+
+    def build(line):
+        log.write_text("")
+        code, printed = shell(line, root, **variables)
+        assert code == 0, printed[-4000:]
+        return printed, log.read_text()
+
+    try:
+        advice = re.findall("WAGGLE_PROGRAM=.*", build("gradle test")[0].replace("{}", "-j1"))
+        assert build("WAGGLE_WHOLE=true gradle test")[1] == ""
+
+        def follow(variable, method):
+            line = next(one for one in advice if variable in one and one.endswith(method))
+            (arguments,) = build(line)[1].splitlines()
+            return arguments
+
+        assert re.match("plugin test .* -j1 .*--quick", follow("WAGGLE_OPTIONS", ".card"))
+        assert "--quick" not in follow("WAGGLE_WHOLE", ".card")
+        assert follow("WAGGLE_APPROVE", ".state").startswith("plugin approve")
+        (results,) = module.glob("build/test-results/test/*.xml")
+        assert outcomes(results) == {"approve": "passed"}
+        advice = [one.replace(".card", ".fuzz").replace("-j1", "5m") for one in advice]
+        assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
+        (module / "build.gradle").write_text(script)
+        assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
+    finally:
+        build("gradle --stop")
 
 
 @case

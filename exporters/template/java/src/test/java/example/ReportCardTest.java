@@ -5,7 +5,10 @@ import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 import waggle.junit.Waggle;
 
-/** Runs the quick report card, with one test for each case. -Dwaggle.whole=true runs all. */
+/**
+ * Runs the quick report card, with one test for each case. -Dwaggle.whole=true runs all cases, and
+ * -Dwaggle.verbose=true prints their details.
+ */
 final class ReportCardTest {
   @TestFactory
   DynamicNode card() {

@@ -93,7 +93,7 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     code, printed = shell(search, folder)
     (finding,) = re.findall(r"(?m)^FAILED  (MyExporter .*)", printed)
     assert code == 1 and f"ReportCardTest.fuzz {finding}" in printed, printed
-    assert printed.count("NumberFormatException") == 1 and "?at" not in printed, printed
+    assert printed.count("did not converge") == 1 and "?at" not in printed, printed
     assert (folder / row(printed, "saved")).exists()
     code, printed = shell(row(printed, "repeat"), folder)
     assert code == 1 and re.search(r"(?m)^FAILED  scenario-\S+ MyExporter", printed), printed

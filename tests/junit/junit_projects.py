@@ -60,11 +60,15 @@ def shell(line, folder, **variables):
     return done.returncode, done.stdout
 
 
-def row(printed, label):
-    """The text of a summary's row, which must be printed once."""
-    found = re.findall(rf"(?m)^ +{label}  +(.*)$", printed)
+def only_match(pattern, printed):
+    found = re.findall(pattern, printed)
     assert len(found) == 1, printed[-4000:]
     return found[0]
+
+
+def row(printed, label):
+    """The text of a summary's row, which must be printed once."""
+    return only_match(rf"  {label}  +(.*)", printed)
 
 
 class Maven:

@@ -19,6 +19,7 @@ from junit_projects import (
     Cards,
     Maven,
     install,
+    only_match,
     outcomes,
     replace,
     row,
@@ -67,18 +68,19 @@ def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
 
 @case
 def one_bug_is_printed_once_and_its_command_repeats_it():
-    folder = without_sync()
+    folder = template()
+    replace(folder / STORE, "records.values()", "records.headMap(records.lastKey()).values()")
     shutil.copy(HERE / "cards/CardsTest.java", folder / "src/test/java/example")
-    options = '-Dwaggle.options="--seed 2 --only power-loss,each-power-loss"'
+    options = '-Dwaggle.options="--no-code-coverage --only steady,restart"'
     code, printed = shell(f"mvn -B -q test -Dtest=ReportCardTest {options}", folder)
-    (finding,) = re.findall(r"(?m)^FAILED  power-loss: (MyExporter .*)", printed)
+    finding = only_match("FAILED  steady: (MyExporter .*)", printed)
     assert code == 1 and f"AssertionError: {finding}" in printed and row(printed, "advice"), printed
-    assert "ReportCardTest.each-power-loss Same cause as power-loss.\n" in printed, printed
+    assert "ReportCardTest.restart Same cause as steady.\n" in printed, printed
     assert not re.search(r"\bmine\b|expected:|WAGGLE_", printed), printed
     repeat = row(printed, "repeat")
-    assert '"--seed 2 --only power-loss"' in repeat, repeat
+    assert '"--no-code-coverage --only steady"' in repeat, repeat
     code, printed = shell(repeat, folder)
-    assert code == 1 and f"FAILED  power-loss: {finding}" in printed, printed
+    assert code == 1 and f"FAILED  steady: {finding}" in printed, printed
     assert "CardsTest" not in printed and "\n0 passed, 1 failed" in printed, printed
 
 
@@ -91,12 +93,12 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     replace(folder / "src/main/java/example/MyExporter.java", write, parse + write)
     search = 'mvn -B -q test -Dwaggle.fuzz=5m -Dwaggle.options="--seed 1 --shrink off"'
     code, printed = shell(search, folder)
-    (finding,) = re.findall(r"(?m)^FAILED  (MyExporter .*)", printed)
+    finding = only_match("FAILED  (MyExporter .*)", printed)
     assert code == 1 and f"ReportCardTest.fuzz {finding}" in printed, printed
     assert printed.count("did not converge") == 1 and "?at" not in printed, printed
     assert (folder / row(printed, "saved")).exists()
     code, printed = shell(row(printed, "repeat"), folder)
-    assert code == 1 and re.search(r"(?m)^FAILED  scenario-\S+ MyExporter", printed), printed
+    assert code == 1 and re.search(r"FAILED  scenario-\S+ MyExporter", printed), printed
 
 
 @case

@@ -5,10 +5,7 @@
 #include "reports/html/overview.h"
 #include "reports/overview_runs.h"
 #include "reports/replay_line.h"
-#include "reports/text.h"
 
-#include <fnmatch.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct wg_overview wg_page_overview(struct wg_runs runs) {
@@ -54,18 +51,6 @@ static bool mentions(const struct wg_overview *overview, const char *text) {
     return false;
 }
 
-/* A run of minutes does not tell how much disk a cluster needs, although its page has a peak. */
-static void put_capacity_hint(const struct wg_overview *overview, const struct wg_run_result *run,
-                              FILE *out) {
-    if (run->question != NULL && fnmatch("*[Dd]isk*", run->question, 0) == 0 &&
-        run->scenario_path != NULL && !mentions(overview, "waggle capacity ")) {
-        char *path = wg_shell_word(run->scenario_path);
-        wg_html(out, "<p class=\"apart\">To size the disks for longer outages, run <code>waggle "
-                     "capacity %s</code>.</p>\n", path);
-        free(path);
-    }
-}
-
 void wg_put_head(const struct wg_page *page, const struct wg_overview *overview, FILE *out) {
     const struct wg_run_result *run = representative(page->runs);
     const char *subject = overview->subject;
@@ -84,8 +69,5 @@ void wg_put_head(const struct wg_page *page, const struct wg_overview *overview,
     wg_html_overview_rows(overview, out);
     if (mentions(overview, WG_ANSWERS_OPTION WG_STORED_ANSWERS)) {
         fputs("<p><small>The recording is in the run directory.</small></p>\n", out);
-    }
-    if (run != NULL) {
-        put_capacity_hint(overview, run, out);
     }
 }

@@ -96,9 +96,10 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     finding = only_match("FAILED  (MyExporter .*)", printed)
     assert code == 1 and f"ReportCardTest.fuzz {finding}" in printed, printed
     assert printed.count("did not converge") == 1 and "?at" not in printed, printed
-    assert (folder / row(printed, "saved")).exists()
+    saved = folder / row(printed, "saved")
     code, printed = shell(row(printed, "repeat"), folder)
-    assert code == 1 and re.search(r"FAILED  scenario-\S+ MyExporter", printed), printed
+    assert code == 1 and saved.exists() and f"FAILED  steady: {finding}" in printed, printed
+    assert row(printed, "fails") == f"2 cases: steady, scenario-{saved.stem}", printed
 
 
 @case

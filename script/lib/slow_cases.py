@@ -1,8 +1,8 @@
 """The test cases that the default tier leaves to the extended tier.
 
 Run this file after `.ci/run` to write tests/slow_cases.txt again. Each suite keeps its cheapest
-cases, up to a budget of CPU time, and at least one. A case that is not listed, such as a new one,
-is in the default tier."""
+cases, up to a budget of CPU time, and at least one. It also keeps those that detect a mutant. A
+case that is not listed, such as a new one, is in the default tier."""
 
 import functools
 import re
@@ -43,12 +43,18 @@ def measured() -> dict[str, dict[str, float]]:
     return suites
 
 
+@functools.cache
+def detecting_mutants() -> set[str]:
+    patches = (path.read_text() for path in ROOT.glob("tests/mutants/*.patch"))
+    return {case for text in patches for case in re.findall(r"^Scenario: (\w+)$", text, re.M)}
+
+
 def over_budget(costs: dict[str, float]) -> list[str]:
     cases = sorted(costs, key=lambda case: (costs[case], case))
     kept = 1
     while kept < len(cases) and sum(costs[case] for case in cases[: kept + 1]) <= BUDGET_SECONDS:
         kept += 1
-    return cases[kept:]
+    return [case for case in cases[kept:] if case.split(".")[-1] not in detecting_mutants()]
 
 
 def main() -> None:

@@ -81,7 +81,7 @@ wg_suite(behaviour suites/behaviour_suite.py ${waggle} ${root} ONLY full PROCESS
 wg_suite(cli_pages package/cli_pages_suite.py ${waggle} SANITIZED)
 wg_suite(scripts package/scripts_suite.py)
 wg_suite(tiers package/tiers_suite.py)
-wg_suite(test_map ${python_in_root} script/lib/changes.py PART lint ONLY default)
+wg_suite(test_map ${python_in_root} script/lib/changes.py PART lint NEEDS check)
 wg_suite(skips lib/skips_suite.py ${waggle})
 
 # The one simulation of `script/test --quick`.

@@ -45,6 +45,12 @@ def name_of(test):
     return test.id().removeprefix("__main__.")
 
 
+def is_defined(name):
+    """Which classes a suite is started with may depend on the libraries that are installed."""
+    owner, _, method = name.partition(".")
+    return hasattr(getattr(sys.modules["__main__"], owner, None), method)
+
+
 def cpu_seconds():
     return sum(os.times()[:4])
 
@@ -79,7 +85,8 @@ class RecordingRunner(unittest.TextTestRunner):
 
     def run(self, test):
         every = flatten(test)
-        if unknown := SLOW_CASES - set(map(name_of, every)):
+        unselected = SLOW_CASES - set(map(name_of, every))
+        if unknown := [name for name in unselected if not is_defined(name)]:
             sys.exit(f"tests/slow_cases.txt names cases that {SUITE} lacks: {sorted(unknown)}")
         chosen = [case for case in every if (name_of(case) in SLOW_CASES) == RUNS_SLOW_CASES]
         shard = chosen[SHARD - 1 :: SHARDS]

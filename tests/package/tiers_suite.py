@@ -148,6 +148,15 @@ class Tiers(unittest.TestCase):
         self.write("tests/slow_cases.txt", "sharded renamed\n")
         self.assertIn("lacks: ['renamed']", self.expect("sharded", 1, ""))
 
+    def test_a_slow_case_may_be_in_a_class_that_is_not_selected(self):
+        classes = [f"class {name}(cases.unittest.TestCase):\n  def test(_): pass" for name in "AB"]
+        self.write("two.py", "\n".join([*SHARDED.splitlines()[:3], *classes, "cases.main()"]))
+        self.write("CMakeLists.txt", PROJECT + "wg_suite(two two.py A)")
+        self.write("tests/slow_cases.txt", "two B.test\n")
+        self.expect("two", 0, "")
+        self.write("tests/slow_cases.txt", "two B.test_renamed\n")
+        self.assertIn("lacks: ['B.test_renamed']", self.expect("two", 1, ""))
+
     def test_the_last_line_counts_the_tests(self):
         self.write("build/first.sh", "exit 1")
         self.write("build/second.sh", "exit 77")

@@ -7,6 +7,7 @@
 #include "reports/summary.h"
 #include "reports/wording.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define SCENARIOS_NAMED 2u
@@ -59,9 +60,10 @@ static const struct wg_result_violation *add_loss(struct wg_overview *overview,
     const struct wg_result_violation *excuse = excuse_for_loss(lost.worst);
     struct wg_phrase text =
         lost.runs == 1 ? wg_phrase("the run passes although it lost records,")
-                       : wg_phrase("%s of the runs that passed lost records, %s at worst; that "
-                                   "run passes",
-                                   wg_count(lost.nonzero_runs).text, wg_count(lost.most).text);
+                       : wg_phrase("%s of the runs that passed lost records, %s at worst (seed "
+                                   "%" PRIu64 "); that run passes",
+                                   wg_count(lost.nonzero_runs).text, wg_count(lost.most).text,
+                                   lost.worst->seed);
     if (excuse == NULL) {
         wg_phrase_add(&text, " because no invariant forbids this loss; to fail on it, limit the "
                              "figure `lost`");
@@ -74,9 +76,29 @@ static const struct wg_result_violation *add_loss(struct wg_overview *overview,
     return excuse;
 }
 
+/* Drawn scenarios tolerate too many different things for a row each. */
+static void add_tolerating_runs(struct wg_overview *overview, const struct wg_report *part) {
+    uint32_t runs = 0;
+    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
+        bool tolerates = false;
+        for (uint32_t i = 0; i < run->violation_count; i++) {
+            tolerates = tolerates || run->violations[i].tolerated != NULL;
+        }
+        runs += tolerates;
+    }
+    if (runs > 0) {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "tolerated",
+                        "violations in %s; --list-limits lists them", wg_counted(runs, "run").text);
+    }
+}
+
 void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part) {
     const struct wg_result_violation *quoted = add_loss(overview, part);
-    for (uint32_t r = 0; r < part->run_count && !wg_scenarios_vary(part); r++) {
+    if (wg_scenarios_vary(part)) {
+        add_tolerating_runs(overview, part);
+        return;
+    }
+    for (uint32_t r = 0; r < part->run_count; r++) {
         for (uint32_t i = 0; i < part->runs[r].violation_count; i++) {
             const struct wg_result_violation *each = &part->runs[r].violations[i];
             bool is_quoted = quoted != NULL && quoted->tolerated != NULL &&

@@ -230,7 +230,7 @@ static void add_instances(struct wg_overview *overview, const struct wg_report *
 
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) {
     if (wg_scenarios_vary(part)) {
-        add(overview, USUAL, "scenarios", wg_drawn_phrase(part->runs));
+        add(overview, USUAL, "scenarios", wg_drawn_phrase(wg_first_completed(part)));
         return;
     }
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);

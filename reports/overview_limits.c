@@ -205,7 +205,7 @@ void wg_add_held_limits(struct wg_overview *overview, const struct wg_report *pa
 }
 
 bool wg_has_limit_on(const struct wg_report *part, const char *figure) {
-    const struct wg_run_result *run = &part->runs[0];
+    const struct wg_run_result *run = wg_first_completed(part);
     struct wg_phrase name = wg_limit_name(figure);
     for (uint32_t i = 0; i < run->limit_count; i++) {
         if (strcmp(run->limits[i].name, name.text) == 0) {

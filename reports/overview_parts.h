@@ -31,6 +31,8 @@ const char *wg_per_run(struct wg_range range);
 /* "failover and restart": the causes of repeated deliveries in these runs; may be empty. */
 struct wg_phrase wg_duplicate_causes(const struct wg_run_result *runs, uint32_t count,
                                      const char *exporter);
+/* A skipped run says little about its scenario. The first run if all were skipped. */
+const struct wg_run_result *wg_first_completed(const struct wg_report *part);
 /* Whether each seed has its own scenario, so that lines, faults and disks cannot be compared. */
 bool wg_scenarios_vary(const struct wg_report *part);
 bool wg_has_several_exporters(const struct wg_run_result *run);

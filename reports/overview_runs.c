@@ -108,7 +108,7 @@ static struct wg_phrase figures_answer(const struct wg_report *part) {
     add_clause(&text, "", change_answer(part).text);
     add_clause(&text, "; ", sinks_are_equal(part) ? "both sinks hold the same documents" : "");
     /* A scenario that changes the cluster asks about that change, which has its own row. */
-    bool has_question = part->runs[0].question != NULL && text.text[0] == '\0';
+    bool has_question = wg_first_completed(part)->question != NULL && text.text[0] == '\0';
     add_clause(&text, "; ", records_answer(part, has_question).text);
     struct wg_range disk = wg_named_range(part, "diskPeak");
     if (has_question && disk.most > 0) {
@@ -120,14 +120,15 @@ static struct wg_phrase figures_answer(const struct wg_report *part) {
 }
 
 static struct wg_phrase answer_of_pass(const struct wg_report *part) {
-    struct wg_phrase text = figures_answer(part);
-    bool has_violations = false;
+    bool is_stopped = wg_first_completed(part)->stopped != NULL, has_violations = false;
+    struct wg_phrase text = is_stopped ? (struct wg_phrase){""} : figures_answer(part);
     for (uint32_t i = 0; i < part->run_count; i++) {
         has_violations = has_violations || part->runs[i].violation_count > 0;
     }
     if (text.text[0] == '\0') {
-        text = wg_phrase("%s", has_violations ? "no violation, except those that were allowed"
-                                              : "no invariant was violated");
+        text = wg_phrase("%s%s", is_stopped ? "stopped early; until then, " : "",
+                         has_violations ? "no violation, except those that were allowed"
+                                        : "no invariant was violated");
     }
     add_clause(&text, "; ", wg_headline_warnings(part->runs, part->run_count).text);
     return text;
@@ -136,10 +137,7 @@ static struct wg_phrase answer_of_pass(const struct wg_report *part) {
 /* "prod, seed 7", "prod, 3 seeds", or "prod, 2 of 3 seeds" if the subject is about `some`. */
 static struct wg_phrase subject_of(const struct wg_report *part, uint32_t some) {
     uint32_t completed = completed_runs(part);
-    const struct wg_run_result *run = part->runs;
-    while (completed == 1 && run->verdict == WG_SKIPPED) {
-        run++;
-    }
+    const struct wg_run_result *run = wg_first_completed(part);
     if (completed == 1) {
         return wg_phrase("%s, seed %" PRIu64, run->scenario, run->seed);
     }
@@ -280,8 +278,27 @@ static void describe_scenarios(struct wg_overview *overview, const struct wg_rep
     wg_add_caveat_counts(overview, report);
 }
 
+/* Options can fail a command although every run has passed. */
+static void add_unmet_requirements(struct wg_overview *overview, const struct wg_report *report) {
+    uint32_t rows = overview->row_count, unreached = 0;
+    for (uint32_t kind = 0; report->requires_reached && kind < WG_REACHED_KINDS; kind++) {
+        unreached += wg_reached_zeros(report->reached, kind);
+    }
+    if (report->requires_complete && wg_report_count(report).skipped > 0) {
+        wg_overview_add(overview, WG_ROW_FINDING, "FAIL",
+                        "--require-complete: the sweep is not complete");
+    }
+    if (unreached > 0) {
+        wg_overview_add(overview, WG_ROW_FINDING, "FAIL", "--require-reached: %s never reached",
+                        wg_counted(unreached, "item").text);
+    }
+    if (overview->row_count > rows && overview->verdict == WG_OVERVIEW_PASSED) {
+        overview->verdict = WG_OVERVIEW_FAILED;
+    }
+}
+
 static void add_page(struct wg_overview *overview, const struct wg_report *report) {
-    if (overview->verdict == WG_OVERVIEW_PASSED) {
+    if (wg_report_count(report).passed == completed_runs(report)) { /* no page was written */
         char *folder = wg_shell_word(report->run_dir);
         wg_overview_add(overview, WG_ROW_PAGE, "page", "%s report %s",
                         report->program == NULL ? "waggle" : report->program, folder);
@@ -306,6 +323,7 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
     } else {
         describe_scenarios(&overview, report);
     }
+    add_unmet_requirements(&overview, report);
     if (totals.skipped > 0) {
         wg_overview_add(&overview, WG_ROW_NOT_CHECKED, "not run", "%s of %s skipped%s%s",
                         wg_count(totals.skipped).text,

@@ -84,8 +84,17 @@ struct wg_phrase wg_duplicate_causes(const struct wg_run_result *runs, uint32_t 
     return text;
 }
 
+const struct wg_run_result *wg_first_completed(const struct wg_report *part) {
+    for (uint32_t i = 0; i < part->run_count; i++) {
+        if (part->runs[i].verdict != WG_SKIPPED) {
+            return &part->runs[i];
+        }
+    }
+    return part->runs;
+}
+
 bool wg_scenarios_vary(const struct wg_report *part) {
-    return part->run_count > 1 && part->runs[0].drawn;
+    return part->run_count > 1 && wg_first_completed(part)->drawn;
 }
 
 bool wg_has_several_exporters(const struct wg_run_result *run) {

@@ -79,6 +79,8 @@ static int write_reports(const struct cli_run_arguments *arguments,
     located.shows_reached =
         arguments->coverage || arguments->list_unreached || arguments->require_reached;
     located.list_unreached = arguments->list_unreached;
+    located.requires_complete = arguments->require_complete;
+    located.requires_reached = arguments->require_reached && report->reached != NULL;
     located.lists_limits = arguments->list_limits;
     located.shows_excused = arguments->coverage || arguments->list_limits ? NULL : concerns_users;
     int status = publish(arguments, &located);
@@ -112,8 +114,7 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     if (totals.skipped == 0) {
         return CLI_OK;
     }
-    bool is_failure = completed == 0 || arguments->require_complete;
-    if (is_failure || arguments->format != CLI_HUMAN || sim_is_verbose()) { /* else summarised */
+    if (arguments->format != CLI_HUMAN || sim_is_verbose()) { /* otherwise the summary says it */
         fprintf(stderr, "waggle: the sweep is not complete: %u of %u runs were skipped%s%s\n",
                 totals.skipped, totals.skipped + completed,
                 sweep->stopped_by == NULL ? "" : " because of ",
@@ -122,7 +123,7 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     if (completed == 0) {
         fputs("waggle: no run was completed, so nothing was tested\n", stderr);
     }
-    return is_failure ? CLI_FAILED : CLI_OK;
+    return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
 }
 
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,

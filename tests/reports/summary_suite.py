@@ -27,6 +27,12 @@ def limits(duplicates, recovery):
     )
 
 
+def tolerated_loss():
+    names = ("ack-soundness", "export-at-least-once", "liveness")
+    scope = {"exporter": "es", "max": 20, "reason": "a known bug"}
+    return f"{LOSSY}tolerate: {json.dumps([{'invariant': name, **scope} for name in names])}\n"
+
+
 def screen_lines(text):
     return sum(max(1, -(-len(line) // 100)) for line in text.splitlines())
 
@@ -120,11 +126,50 @@ class Summary(Case):
         self.assertRegex(replayed, r"^FAILED s, seed \d+: Exporter es acknowledged records that")
 
     def test_a_tolerated_loss_is_explained(self):
-        names = ("ack-soundness", "export-at-least-once", "liveness")
-        scope = {"exporter": "es", "max": 20, "reason": "a known bug"}
-        entries = [{"invariant": name, **scope} for name in names]
-        text = self.fits(self.run_scenario(f"{LOSSY}tolerate: {json.dumps(entries)}\n"), PASS)
+        text = self.fits(self.run_scenario(tolerated_loss()), PASS)
         self.assertRegex(text, "1 record lost.* its scenario tolerates the loss: a known bug")
+
+    def test_a_swarm_explains_a_tolerated_loss_and_names_its_seed(self):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{tolerated_loss()}")
+        # Some drawn runs have more violations than a scenario may tolerate.
+        self.waggle("swarm", "s.yaml", *SEEDS, "--shrink", "off", codes=(0, 1))
+        results = self.read_json("out/results.json")
+        results["runs"] = [run for run in results["runs"] if run["verdict"] == "passed"]
+        lost = {
+            run["seed"]: sum(each["figures"]["lost"] for each in run["duplicates"])
+            for run in results["runs"]
+        }
+        worst = max(lost, key=lost.get)
+        wanted = (
+            rf"lost \d of the runs that passed lost records, {lost[worst]} at worst "
+            rf"\(seed {worst}\).* tolerates the loss: a known bug tolerated violations in "
+        )
+        not_run = results["runs"][0] | {"seed": 0, "verdict": "skipped", "drawn": False}
+        for skipped in ([], [not_run | {"violations": []}]):
+            edited = json.dumps(results | {"runs": skipped + results["runs"]})
+            out = self.call(RENDER, self.write("edited.json", edited), "human")
+            self.assertRegex(self.fits(out, PASS), f"^PASSED .*{wanted}")
+            self.assertNotIn("nothing lost", out)
+
+    def test_a_replay_that_stops_early_says_so_in_its_headline(self):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{GOOD}")
+        out = self.waggle("replay", "s.yaml", "--seed", 1, "--until", "record:20")
+        self.assertRegex(self.fits(out, PASS), "^PASSED s, seed 1: stopped early; until then, no ")
+
+    def test_an_unmet_requirement_is_not_called_a_pass(self):
+        self.run_scenario(GOOD, "--seeds", 4, "--shard", "1/3", "--out", "part")
+        merge = ("merge", "part", "--allow-missing", "--out")
+        self.assertRegex(self.waggle(*merge, "a"), "^PASSED")
+        for option in ("--require-complete", "--require-reached"):
+            out = self.waggle(*merge, option[2:], option, "--reporter", "md=r.md", codes=(1,))
+            self.assertRegex(out, f"(?ms)^FAILED .* FAIL +{option}: .* report ")
+            self.assertRegex((self.folder / "r.md").read_text(), "^# FAILED")
+
+    def test_shrinking_adds_no_lines_of_progress(self):
+        self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{LOSSY}")
+        line = f"{shlex.quote(WAGGLE)} run s.yaml --seed 1 2>&1"
+        out = self.call("env", "-u", "WAGGLE_SHRINK", "sh", "-c", line, codes=(1,))
+        self.assertIn(" shrunk waggle-out/", self.fits(out, FAILURE))
 
     def test_a_sink_that_was_not_seen_is_not_called_complete(self):
         self.run_scenario(GOOD)

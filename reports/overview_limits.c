@@ -144,6 +144,8 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
     if (violation == NULL && !wg_limit_held(limit)) {
         free(row->label);
         row->label = sim_must_copy("tolerated");
+        row->kind = WG_ROW_NOT_CHECKED;
+        row->priority = WG_ROW_PRIORITY(row->kind);
     }
     if (violation != NULL && violation->message != NULL &&
         (!limit->value.known || limit->counts_events)) {

@@ -338,9 +338,9 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
     return overview;
 }
 
-char *wg_overview_text_of_runs(const struct wg_run_result *runs, uint32_t count) {
-    struct wg_overview overview =
-        wg_overview_of_runs(&(struct wg_report){.runs = runs, .run_count = count});
+char *wg_overview_text_of_run(const struct wg_run_result *run) {
+    struct wg_report report = {.runs = run, .run_count = 1};
+    struct wg_overview overview = wg_overview_of_runs(&report);
     char *text = wg_overview_plain(&overview);
     wg_overview_done(&overview);
     return text;

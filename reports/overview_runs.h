@@ -8,7 +8,7 @@
 /* Figures are those of one run: a range over the seeds, or the worst seed, whose command follows.
  * Commands start with `program` (NULL = "waggle"). Without `run_dir`, no page is named. */
 struct wg_overview wg_overview_of_runs(const struct wg_report *report);
-/* The same as plain text for a file, which may be read on another machine. To be freed. */
-char *wg_overview_text_of_runs(const struct wg_run_result *runs, uint32_t count);
+/* That of one run as plain text for a file, which may be read on another machine. To be freed. */
+char *wg_overview_text_of_run(const struct wg_run_result *run);
 
 #endif

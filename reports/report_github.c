@@ -38,7 +38,7 @@ static void annotate(const struct wg_report *report, const struct wg_failure_gro
     const struct wg_run_result *run = wg_group_worst(group);
     const struct wg_result_violation *cause = wg_failure_cause(run);
     char *path = report->locate == NULL ? NULL : report->locate(run->scenario_path);
-    char *overview = wg_overview_text_of_runs(run, 1);
+    char *overview = wg_overview_text_of_run(run);
     fputs("::error file=", out);
     put_escaped(path != NULL ? path : run->scenario_path, true, out);
     fprintf(out, ",line=%u,title=", cause == NULL || cause->line == 0 ? 1 : cause->line);

@@ -42,7 +42,7 @@ static void describe_violation(const struct wg_result_violation *violation, FILE
 /* All of it, as some readers do not show the attribute `message`. */
 static void describe(const struct wg_run_result *run, FILE *out) {
     uint32_t count = 0;
-    char *overview = wg_overview_text_of_runs(run, 1);
+    char *overview = wg_overview_text_of_run(run);
     fputs(overview, out);
     free(overview);
     if (!sim_is_verbose()) {
@@ -130,10 +130,12 @@ static void print_details(const struct wg_report *part, FILE *out) {
 }
 
 static void print_output(const struct wg_report *part, FILE *out) {
-    char *overview = wg_overview_text_of_runs(part->runs, part->run_count);
+    struct wg_overview overview = wg_overview_of_runs(part);
+    char *text = wg_overview_plain(&overview);
     fputs("    <system-out>", out);
-    print_escaped(overview, out);
-    free(overview);
+    print_escaped(text, out);
+    free(text);
+    wg_overview_done(&overview);
     print_escaped(part->runs->sink_model != NULL ? part->runs->sink_model : "", out);
     if (sim_is_verbose()) {
         print_details(part, out);
@@ -146,6 +148,7 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     struct wg_report part = *report;
     part.runs = report->runs + first;
     part.run_count = 0;
+    part.program = part.run_dir = NULL; /* the file may be read on another machine */
     int64_t wall_ns = 0;
     while (first + part.run_count < report->run_count &&
            strcmp(part.runs[part.run_count].scenario, part.runs[0].scenario) == 0) {

@@ -226,7 +226,7 @@ class Interruption(Card):
     def ends_with(self, process, pid):
         process.kill()
         wait_until(lambda: not is_alive(pid))
-        self.assertIn("steady; interrupted", (self.folder / "card.txt").read_text())
+        self.assertIn("steady: interrupted", (self.folder / "card.txt").read_text())
 
     def outlives(self, process, pid):
         process.kill()

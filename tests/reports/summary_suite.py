@@ -161,7 +161,9 @@ class Summary(Case):
         merge = ("merge", "part", "--allow-missing", "--out")
         self.assertRegex(self.waggle(*merge, "a"), "^PASSED")
         for option in ("--require-complete", "--require-reached"):
-            out = self.waggle(*merge, option[2:], option, "--reporter", "md=r.md", codes=(1,))
+            files = ("--reporter", "md=r.md", "--junit", "r.xml")
+            out = self.waggle(*merge, option[2:], option, *files, codes=(1,))
+            self.assertRegex((self.folder / "r.xml").read_text(), f"(?s)>FAILED .* {option}: ")
             self.assertRegex(out, f"(?ms)^FAILED .* FAIL +{option}: .* report ")
             self.assertRegex((self.folder / "r.md").read_text(), "^# FAILED")
 

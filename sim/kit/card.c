@@ -27,8 +27,15 @@ bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
     }
 }
 
+/* After a leak in `steady`, other runs may reach the limit of the whole run first. */
+static bool is_effect_of_leak(const struct kit_mark *first, const struct kit_mark *later) {
+    return first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
+           strcmp(kit_mark_violation(first)->invariant, "plugin-memory") == 0 &&
+           later->verdict == WG_ERROR && strstr(later->happened, "its memory limit") != NULL;
+}
+
 static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
-    return later->cause.first == first ||
+    return later->cause.first == first || is_effect_of_leak(first, later) ||
            (first->verdict == WG_ERROR && later->verdict == WG_ERROR &&
             kit_marks_read_alike(first, later));
 }

@@ -26,6 +26,7 @@ struct kit_card {
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     char *sink_model;          /* that of `steady`, or NULL */
     bool is_exhaustive, requires_complete, is_interrupted;
+    const char *unwritten;       /* the path of a report that could not be written, or NULL */
     const char *missed_handlers; /* why --require-handlers fails the card, or NULL */
     struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */

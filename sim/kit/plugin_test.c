@@ -210,7 +210,7 @@ static void put_summary(const struct kit_test *test, FILE *out) {
     kit_output_end(&test->card, test->page, out);
 }
 
-static int write_report(const struct kit_test *test, const char *path,
+static int write_report(struct kit_test *test, const char *path,
                         void (*put)(const struct kit_test *test, FILE *out)) {
     FILE *out = fopen(path, "w");
     if (out != NULL) {
@@ -218,6 +218,7 @@ static int write_report(const struct kit_test *test, const char *path,
     }
     if (out == NULL || fclose(out) != 0) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+        test->card.unwritten = test->card.unwritten != NULL ? test->card.unwritten : path;
         return CLI_INTERNAL;
     }
     return CLI_OK;
@@ -253,15 +254,15 @@ static int exit_of(const struct kit_test *test) {
     return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
-static int write_card(const struct kit_test *test) {
-    char summary[PATH_MAX];
-    cli_bench_path(test->bench, SUMMARY_FILE, summary);
+static int write_card(struct kit_test *test, const char *summary) {
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
 
 static int report(struct kit_test *test) {
     struct cli_bench *bench = test->bench;
+    char summary[PATH_MAX];
+    cli_bench_path(bench, SUMMARY_FILE, summary);
     if (test->card.count > 0) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
@@ -270,25 +271,27 @@ static int report(struct kit_test *test) {
     if (bench->stopped != 0 && bench->coverage.is_wanted) {
         struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
         early.card.coverage = &(struct kit_coverage){0};
-        write_card(&early);
+        write_card(&early, summary);
     }
     kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
     test->card.missed_handlers = missed_handlers(bench);
-    int status = cli_worse(exit_of(test), write_card(test));
+    int status = cli_worse(exit_of(test), write_card(test, summary));
+    if (bench->junit != NULL) {
+        status = cli_worse(status, write_report(test, bench->junit, put_junit));
+    }
     if (test->progress.terminal) {
         fputs("\r\033[K", stderr);
     }
     if (bench->json) {
         fprintf(stderr, "waggle: the report card in HTML: %s\n", test->page);
     }
-    if (test->card.missed_handlers != NULL) {
+    if (test->card.missed_handlers != NULL && (bench->json || bench->ndjson)) {
         fprintf(stderr, "waggle: --require-handlers fails the card: %s\n",
                 test->card.missed_handlers);
-        status = cli_worse(status, CLI_FAILED);
     }
     kit_output_summary(bench, &test->card, test->page);
-    return bench->junit == NULL ? status
-                                : cli_worse(status, write_report(test, bench->junit, put_junit));
+    test->card.unwritten = NULL;
+    return test->card.missed_handlers != NULL ? cli_worse(status, CLI_FAILED) : status;
 }
 
 /* A command that ends in an error writes no card, and an earlier one must not pass for it. Nor

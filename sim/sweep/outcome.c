@@ -1,5 +1,6 @@
 /* What `run` and `replay` share. */
 #include "sim/sweep/outcome.h"
+#include "reports/overview.h"
 #include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
@@ -34,6 +35,15 @@ static void warn_about_variables(const struct sim_scenario *scenario,
     }
 }
 
+static uint32_t announced_lines;
+
+uint32_t cli_announced_lines(void) { return announced_lines; }
+
+/* `length` includes the line's end. */
+static void count_announcement(int length) {
+    announced_lines += length < 2 ? 0 : (uint32_t)(length - 2) / WG_OVERVIEW_COLUMNS + 1;
+}
+
 /* A JUnit test names the code that it runs, and the library supplies the commands. */
 static bool announces_code(void) { return !sim_caller_is_junit() || sim_is_verbose(); }
 
@@ -43,8 +53,8 @@ static void announce_command(const struct sim_scenario *scenario,
     if (command != NULL && !sim_is_implied(command) && announces_code()) {
         char *masked = cli_text("%s", command);
         sim_secrets_mask_text(scenario->secrets, masked);
-        fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path, exporter->id, what,
-                masked);
+        count_announcement(fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path,
+                                   exporter->id, what, masked));
         free(masked);
     }
 }
@@ -59,9 +69,9 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
                 continue;
             }
             if (announces_code()) {
-                fprintf(stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n",
-                        scenario->path, exporter->id,
-                        refuse ? "is rejected because it runs" : "runs", exporter->path);
+                count_announcement(fprintf(
+                    stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
+                    exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path));
             }
             if (!refuse) {
                 sim_shared_values_init();

@@ -11,6 +11,8 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
                            int64_t run_timeout_ns, bool only_built_in);
 /* Says what foreign code will run, or refuses it. */
 int cli_announce_foreign(const struct cli_selection *selection, bool refuse);
+/* The lines that those announcements have taken, at the width of a summary. */
+uint32_t cli_announced_lines(void);
 /* A report over the results of a sweep; `runs` is freed by the caller (not its elements, which
  * belong to the jobs). */
 struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep);

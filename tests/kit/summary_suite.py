@@ -11,6 +11,7 @@ import python_targets
 from bench import ROOT, Bench, buggy, cases, full_tier
 
 COLUMNS, PASS_LINES, FAILURE_LINES = 100, 16, 24
+PROGRESS = r"\d+/\d+ runs, |waggle: (still |\d+ seeded runs so far)"
 EARLY = ["faulty", "--args", "mode: acks-early"]
 MODES = re.findall(
     r'^    \{"([\w-]+)", FAULTY_', (ROOT / "exporters/faulty/faulty_args.c").read_text(), re.M
@@ -43,6 +44,35 @@ class Careless:
 
 serve(Careless)
 """
+# It stores a re-delivered record in another table, which depends on whether it was closed.
+FORGETFUL = """
+import os, sys
+sys.path.append(sys.argv[1])
+from host import serve
+
+class Forgetful:
+    def configure(self, call):
+        self.path = call.given["args"]["path"]
+        self.has_exported = False
+
+    def open(self, call):
+        pass
+
+    def export(self, call):
+        position, self.has_exported = call.given["record"]["position"], True
+        with open(self.path, "a+") as out:
+            out.seek(0)
+            is_new = f"jobs: position={position}\\n" not in out.read()
+            again = "closed" if os.path.exists(self.path + ".closed") else "killed"
+            out.write(f"{'jobs' if is_new else again}: position={position}\\n")
+        call.do("ack", position=position)
+
+    def close(self, call):
+        if self.has_exported:
+            open(self.path + ".closed", "w").close()
+
+serve(Forgetful)
+"""
 
 
 def flat(text):
@@ -56,9 +86,10 @@ class Summary(Bench):
 
     def screen(self, code, verb, *words):
         done = self.waggle(code, "plugin", verb, "--out", "out", "-j", 1, *words)
-        rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines())
+        notes = [line for line in done.stderr.splitlines() if not re.match(PROGRESS, line)]
+        rows = sum(-(-len(line) // COLUMNS) for line in done.stdout.splitlines() + notes)
         limit = FAILURE_LINES if re.match("FAILED|ERROR", done.stdout) else PASS_LINES
-        self.assertLessEqual(rows, limit, done.stdout)
+        self.assertLessEqual(rows, limit, done.stdout + done.stderr)
         self.assertEqual(done.stdout.startswith("PASSED"), done.returncode == 0, done.stdout)
         return done.stdout
 
@@ -116,6 +147,34 @@ class Findings(Summary):
         self.assertRegex(text, r"(?s)Broker 0 was killed.*receives record .* again\n")
         self.assertRegex(self.row(text, "fails"), "^3 cases: ")
 
+    def test_a_story_says_first_that_it_does_not_need_the_faults_of_its_case(self):
+        lines = self.screen(1, "test", *EARLY, "--only", "sink-down").splitlines()
+        lost = re.search(r"; (\d+) records were lost", lines[0])[1]
+        self.assertRegex(lines[1], "^  needs +no fault; .*without the conditions that sink-down")
+        self.assertRegex(lines[3], "acknowledges position 1, but record 1 is not durable")
+        self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
+
+    @full_tier
+    def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
+        """Which runs end in an error depends on the allocation that fails first."""
+        self.environment["WAGGLE_MEMORY"] = "512MiB"
+        words = ["faulty", "--args", "mode: leaks", "--quick", "--junit", "j.xml"]
+        text = self.screen(None, "test", *words, "--shrink", "off")
+        self.assertRegex(text, r"\AFAILED  steady: faulty leaked ")
+        errors = len(ElementTree.parse(self.folder / "j.xml").findall(".//error"))
+        shown = re.search(r"(\d+) cases? ended in an error", text)
+        self.assertEqual(int(shown[1]) if shown else 0, errors)
+
+    @full_tier
+    def test_extra_rows_of_different_tables_are_two_findings(self):
+        (self.folder / "forgetful.py").write_text(FORGETFUL)
+        words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]
+        words += ["--state", 'cat "${run.folder}/rows" || true', "--shrink", "off"]
+        program = ["--", sys.executable, "-BS", "forgetful.py", ROOT / "tests/kit"]
+        text = self.screen(1, "test", *words, *program)
+        self.assertRegex(self.row(text, "finding 1"), "^kill: .* rows of killed")
+        self.assertRegex(self.row(text, "finding 2"), "^restart: .* rows of closed")
+
     def test_two_bugs_are_two_findings(self):
         defects = {"defects": ["resumption", "error"]}
         target = python_targets.write(self.folder, "picky_program.py", defects, {})
@@ -147,6 +206,13 @@ class Limits(Summary):
         count = re.search(r"(\d+) stored twice<", (self.folder / "out/card.html").read_text())[1]
         self.assertIn(f"up to {int(count):,} records stored twice", self.row(text, "duplicates"))
 
+    def test_a_report_that_cannot_be_written_is_not_a_pass(self):
+        (self.folder / "out/card.html/taken").mkdir(parents=True)
+        text = self.screen(None, "test", "recorder", "--only", "steady")
+        self.assertRegex(text, r"\AERROR  recorder")
+        self.assertRegex(self.row(text, "error"), "^cannot write .*card.html$")
+        self.assertNotIn("  page  ", text)
+
     def unseen(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
         return self.screen(4, "test", "--only", "steady", *program)
@@ -171,9 +237,14 @@ class Fuzzer(Summary):
     def test_a_finding_is_printed_once(self):
         text = self.screen(1, "fuzz", *EARLY, "--shrink", "off")
         self.assertRegex(text, r"\AFAILED  faulty acknowledged records that were not in its sink")
-        self.assertRegex(text, r"\d s +faulty acknowledges position \d+\n")
-        self.assertEqual(text.count("was not durable"), 1)
+        self.assertRegex(text, r"\d s +faulty acknowledges position \d+, but record \d+ is not")
+        self.assertEqual(text.count("not durable"), 1)
         self.assertIn("ack-soundness", self.shell(1, self.row(text, "repeat")).stdout)
+
+    def test_a_search_that_passes_a_known_failure_says_so(self):
+        known = ["--known-failure", "* ack-soundness,export-at-least-once,liveness because T-8"]
+        text = self.screen(0, "fuzz", *EARLY, "--runs", 1, *known)
+        self.assertRegex(text, r"\APASSED .*: no new failure in 1 random run\n")
 
     def test_a_search_without_a_finding_recommends_the_card(self):
         text = self.screen(0, "fuzz", "recorder", "--runs", 1)

@@ -1,6 +1,7 @@
 /* See cause.h, and "Findings" in docs/reference/plugin.md. */
 #include "sim/kit/findings/cause.h"
 
+#include "reports/state_difference.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/findings/needs.h"
@@ -60,6 +61,14 @@ static bool fails_on_redelivery(const struct kit_mark *mark) {
             is_equal(violation->reason, "lines-extra"));
 }
 
+/* One bug may damage several tables, but nothing shows that it is only one. */
+static bool damage_other_tables(const struct kit_mark *one, const struct kit_mark *other) {
+    struct wg_state_difference a, b;
+    return wg_state_difference_of(kit_mark_violation(one), &a) &&
+           wg_state_difference_of(kit_mark_violation(other), &b) && a.table.len > 0 &&
+           b.table.len > 0 && !text_equal(a.table, b.table);
+}
+
 static bool has_same_cause(const struct kit_mark *mark, const struct sim_scenario *scenario,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
@@ -67,7 +76,7 @@ static bool has_same_cause(const struct kit_mark *mark, const struct sim_scenari
         return false;
     }
     if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
-        return true;
+        return !damage_other_tables(mark, earlier);
     }
     const struct sim_scenario *known = earlier->job.scenario;
     uint64_t error = error_of(&mark->job.result), known_error = error_of(&earlier->job.result);

@@ -6,11 +6,13 @@
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
+#include "sim/sweep/outcome.h"
 
 #include <stdlib.h>
 
 enum {
     FINDINGS_PREFERRED = 4, /* to the limits of the card */
+    MOST_LINES_YIELDED = 5,
     FURTHER_FINDING = WG_ROW_PRIORITY(WG_ROW_PAGE) - 50,
     ALWAYS = WG_ROW_PRIORITY(WG_ROW_FINDING)
 };
@@ -18,7 +20,10 @@ enum {
 uint32_t kit_summary_lines(const struct wg_overview *summary) {
     bool has_failed = summary->verdict == WG_OVERVIEW_FAILED ||
                       summary->verdict == WG_OVERVIEW_ERROR;
-    return has_failed ? WG_LINES_STORY : WG_LINES_CARD_PASS;
+    /* The announced commands share the screen. The limits of a pass do not make room for them. */
+    uint32_t announced = cli_announced_lines();
+    announced = announced < MOST_LINES_YIELDED ? announced : MOST_LINES_YIELDED;
+    return has_failed ? WG_LINES_STORY - announced : WG_LINES_CARD_PASS;
 }
 
 char *kit_case_repeat(const struct kit_mark *mark) {
@@ -50,18 +55,18 @@ static void add_story(struct wg_overview *summary, const struct kit_card *card,
 }
 
 static void describe_finding(struct wg_overview *summary, const struct kit_card *card,
-                             const struct kit_mark *mark) {
+                             const struct kit_mark *mark, const char *after) {
     char *headline = kit_story_headline(&card->naming, mark);
     summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_subject(summary, "%s", mark->name);
-    wg_overview_set_answer(summary, "%s", headline);
+    wg_overview_set_answer(summary, "%s%s", headline, after);
     add_story(summary, card, mark, true);
     free(headline);
 }
 
 struct wg_overview kit_case_summary(const struct kit_card *card, const struct kit_mark *mark) {
     struct wg_overview summary = {0};
-    describe_finding(&summary, card, mark);
+    describe_finding(&summary, card, mark, "");
     return summary;
 }
 
@@ -78,9 +83,13 @@ static void add_finding(struct wg_overview *summary, const struct kit_card *card
 static void describe_findings(struct wg_overview *summary, const struct kit_card *card,
                               struct kit_card_totals totals) {
     uint32_t number = 0;
+    struct wg_phrase errors = {""}; /* their rows may not fit, or belong to a failure's finding */
+    if (totals.errors > 0) {
+        errors = wg_phrase("; %s ended in an error", wg_counted(totals.errors, "case").text);
+    }
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
         if (kit_mark_is_finding(card, mark) && totals.findings == 1) {
-            describe_finding(summary, card, mark);
+            describe_finding(summary, card, mark, mark->verdict == WG_FAILED ? errors.text : "");
             return;
         }
         if (kit_mark_is_finding(card, mark)) {
@@ -88,8 +97,8 @@ static void describe_findings(struct wg_overview *summary, const struct kit_card
         }
     }
     summary->verdict = totals.failed > totals.errors ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
-    wg_overview_set_answer(summary, "%u findings in %u of %u cases", totals.findings, totals.failed,
-                           card->count);
+    wg_overview_set_answer(summary, "%u findings in %u of %u cases%s", totals.findings,
+                           totals.failed, card->count, errors.text);
 }
 
 /* --- cards without findings ------------------------------------------------------------------- */
@@ -153,7 +162,8 @@ static void add_stored_twice(struct wg_overview *summary, const struct kit_card 
     if (name != NULL) {
         wg_overview_add(summary, WG_ROW_FIGURE, "duplicates",
                         "up to %s stored twice in one run (%s), which fails no case",
-                        wg_counted(most, "record").text, name);
+                        wg_counted(most, "record").text, name)
+            ->priority = ALWAYS;
     }
 }
 
@@ -197,7 +207,11 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     }
     kit_add_card_limits(&summary, card);
     add_skipped(&summary, totals);
-    if (page != NULL) {
+    if (card->unwritten != NULL) {
+        summary.verdict = WG_OVERVIEW_ERROR;
+        wg_overview_add(&summary, WG_ROW_FINDING, "error", "cannot write %s", card->unwritten);
+    }
+    if (page != NULL && page != card->unwritten) {
         wg_overview_add(&summary, WG_ROW_PAGE, "page", "%s", kit_coverage_short_path(page));
     }
     return summary;

@@ -28,15 +28,24 @@ static void describe_finding(struct wg_overview *summary, const struct kit_namin
     free(headline);
 }
 
+static bool has_known_failure(const struct kit_known_failures *known) {
+    bool has_occurred = false;
+    for (size_t i = 0; i < known->count; i++) {
+        has_occurred |= json_object_size(known->items[i].messages) > 0;
+    }
+    return has_occurred;
+}
+
 static void describe_search(struct wg_overview *summary, const struct cli_bench *bench,
                             const struct kit_naming *naming,
                             const struct kit_search_outcome *outcome) {
     bool has_passed = outcome->has_checked && bench->stopped == 0;
+    const char *pass = has_known_failure(&bench->known) ? "no new failure in" : "no failure in";
     summary->verdict = has_passed ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_overview_set_subject(summary, "%s, Zeebe %s, fuzzing", naming->name,
                             kit_target_version(&bench->target));
     wg_overview_set_answer(summary, "%s %s",
-                           has_passed            ? "no failure in"
+                           has_passed            ? pass
                            : bench->stopped != 0 ? "stopped after"
                                                  : "the exporter could not be checked in",
                            wg_counted(outcome->runs, "random run").text);

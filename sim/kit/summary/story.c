@@ -2,6 +2,7 @@
 #include "sim/kit/summary/story.h"
 
 #include "reports/failure_sentence.h"
+#include "reports/figures.h"
 #include "reports/logs.h"
 #include "reports/state_difference.h"
 #include "sim/base/verbose.h"
@@ -57,6 +58,9 @@ static void add_quote(const struct story *story, const char *label, const char *
     if (len > width && !sim_is_verbose()) {
         const char *space = memrchr(named + width / 2, ' ', width / 2);
         len = space != NULL ? (size_t)(space - named) : width;
+        while (len > 0 && ((unsigned char)named[len] & 0xc0) == 0x80) { /* within a character */
+            len--;
+        }
     }
     wg_overview_add(story->overview, WG_ROW_STEP, label, "%.*s%s", (int)len, named,
                     named[len] != '\0' ? " ..." : "")
@@ -110,15 +114,44 @@ static void add_step(const struct story *story, int64_t at_ns, struct wg_phrase 
     free(named);
 }
 
+/* A case may add to the violation's message, for example the path of a file. */
+static const char *message_of(const struct story *story) {
+    struct wg_phrase blame = wg_phrase("(blame: %s): ", story->violation->blame);
+    const char *found = strstr(story->mark->happened, blame.text);
+    return found != NULL ? found + strlen(blame.text) : story->mark->happened;
+}
+
+/* The step that is itself the violation, if the message says nothing more; otherwise NULL. */
+static const struct kit_step *early_acknowledgement(const struct story *story) {
+    const struct kit_steps *steps = &story->mark->cause.steps;
+    for (size_t i = 0; story->violation != NULL && i < steps->count; i++) {
+        const struct kit_step *step = &steps->items[i];
+        if (step->is_in_story && step->kind == SIM_SEQUENCE_ACKNOWLEDGEMENT) {
+            struct wg_phrase words = wg_phrase("acknowledged position %" PRId64 " while record "
+                                               "%" PRId64 " was not durable in its sink",
+                                               step->position, story->violation->position);
+            const char *found = strstr(message_of(story), words.text);
+            return found != NULL && strcmp(found, words.text) == 0 ? step : NULL;
+        }
+    }
+    return NULL;
+}
+
 /* Returns whether a step shows a fault. A run without a sequence has only its last hits. */
 static bool add_steps(const struct story *story) {
     const struct kit_steps *steps = &story->mark->cause.steps;
     const struct wg_run_result *run = &story->mark->job.result;
+    const struct kit_step *early = early_acknowledgement(story);
     bool has_fault = false;
     for (size_t i = 0; i < steps->count; i++) {
         const struct kit_step *step = &steps->items[i];
         if (step->is_in_story) {
-            add_step(story, step->at_ns, describe_step(story->naming->name, step));
+            struct wg_phrase text = describe_step(story->naming->name, step);
+            if (step == early) {
+                wg_phrase_add(&text, ", but record %" PRId64 " is not durable in its sink",
+                              story->violation->position);
+            }
+            add_step(story, step->at_ns, text);
             has_fault |= step->kind == SIM_SEQUENCE_HIT || step->kind == SIM_SEQUENCE_CLUSTER;
         }
     }
@@ -142,11 +175,15 @@ static void add_rows(const struct story *story, const struct wg_state_difference
               story->essential);
 }
 
-/* A case may add to the violation's message, for example the path of a file. */
-static const char *message_of(const struct story *story) {
-    struct wg_phrase blame = wg_phrase("(blame: %s): ", story->violation->blame);
-    const char *found = strstr(story->mark->happened, blame.text);
-    return found != NULL ? found + strlen(blame.text) : story->mark->happened;
+static void add_loss(const struct story *story) {
+    struct wg_figure lost = wg_run_figures(&story->mark->job.result, story->violation->exporter)
+                                .of[WG_FIGURE_LOST];
+    if (lost.value > 0) {
+        struct wg_phrase text =
+            wg_phrase("at the end of the run, the sink lacks %s acknowledged record%s",
+                      wg_figure_phrase(lost).text, lost.value == 1 ? "" : "s");
+        add_quote(story, "lost", text.text, QUOTE_WIDTH, story->essential);
+    }
 }
 
 static void add_damage(const struct story *story) {
@@ -156,6 +193,8 @@ static void add_damage(const struct story *story) {
         add_quote(story, "error", story->mark->happened, MESSAGE_WIDTH, story->essential);
     } else if (wg_state_difference_of(violation, &difference)) {
         add_rows(story, &difference);
+    } else if (early_acknowledgement(story) != NULL) {
+        add_loss(story);
     } else {
         char *message = kit_word_options(message_of(story), false);
         add_quote(story, "happened", message, MESSAGE_WIDTH, story->essential);
@@ -180,6 +219,19 @@ static void add_output(const struct story *story) {
     }
 }
 
+static const char *label_of_inputs(const struct kit_cause *cause) {
+    return cause->is_minimal ? "needs" : "inputs";
+}
+
+/* Otherwise the reader would look for the case's faults in the steps. */
+static void add_unrelated(const struct story *story) {
+    const struct kit_mark *mark = story->mark;
+    char *text = cli_text("%s; it also fails without the conditions that %s tests",
+                          mark->cause.needs, mark->name);
+    add_quote(story, label_of_inputs(&mark->cause), text, MESSAGE_WIDTH, story->sequence);
+    free(text);
+}
+
 /* A single fault needs no row if the steps have shown it. */
 static void add_inputs(const struct story *story, bool steps_show_fault) {
     const struct kit_cause *cause = &story->mark->cause;
@@ -188,9 +240,9 @@ static void add_inputs(const struct story *story, bool steps_show_fault) {
         add_quote(story, "with args", args, LOG_WIDTH, story->essential);
         free(args);
     }
-    if (cause->needs != NULL && (!steps_show_fault || strchr(cause->needs, ';') != NULL)) {
-        add_quote(story, cause->is_minimal ? "needs" : "inputs", cause->needs, QUOTE_WIDTH,
-                  story->supporting);
+    if (cause->needs != NULL && !cause->is_unrelated &&
+        (!steps_show_fault || strchr(cause->needs, ';') != NULL)) {
+        add_quote(story, label_of_inputs(cause), cause->needs, QUOTE_WIDTH, story->supporting);
     }
 }
 
@@ -203,6 +255,9 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
                           .essential = is_first ? FIRST_ESSENTIAL : LATER_ESSENTIAL,
                           .supporting = is_first ? FIRST_SUPPORTING : LATER_SUPPORTING,
                           .sequence = is_first ? FIRST_ESSENTIAL - 1 : LATER_SUPPORTING};
+    if (mark->cause.is_unrelated) {
+        add_unrelated(&story);
+    }
     bool shows_fault = add_steps(&story);
     add_damage(&story);
     add_output(&story);

@@ -126,3 +126,20 @@ const char *wg_leading_cause(const char *figure, const struct wg_run_result *run
     }
     return NULL;
 }
+
+struct wg_phrase wg_leading_cause_phrase(const char *cause) {
+    static const char *const of_peaks[][2] = {
+        {"backup", "a backup that held the log"},
+        {"continuous_backup", "records that no backup had saved"},
+        {"exporter", "an exporter that fell behind"},
+        {"exporting_pause", "paused exporting"},
+        {"outdated_positions", "a follower's outdated exporter positions"},
+        {"snapshot_period", "the time between snapshots"},
+    };
+    for (size_t i = 0; i < sizeof of_peaks / sizeof *of_peaks; i++) {
+        if (strcmp(of_peaks[i][0], cause) == 0) {
+            return wg_phrase("%s", of_peaks[i][1]);
+        }
+    }
+    return wg_spaced(cause);
+}

@@ -3,6 +3,7 @@
 #ifndef WG_REPORTS_LEADING_CAUSE_H
 #define WG_REPORTS_LEADING_CAUSE_H
 
+#include "reports/phrase.h"
 #include "reports/result.h"
 
 /* For the figure of that name in figure_table.h, of one exporter or (NULL) of all: the cause of
@@ -13,5 +14,7 @@ const char *wg_leading_cause(const char *figure, const struct wg_run_result *run
                              const char *exporter);
 /* The same for one replica's log at its peak. */
 const char *wg_leading_cause_of_peak(const struct wg_result_peak *peak);
+/* A cause as it follows "due to": "power loss", "an exporter that fell behind". */
+struct wg_phrase wg_leading_cause_phrase(const char *cause);
 
 #endif

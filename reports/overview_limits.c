@@ -2,6 +2,7 @@
 #include "reports/overview_parts.h"
 
 #include "reports/failure_sentence.h"
+#include "reports/leading_cause.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -109,9 +110,10 @@ static struct wg_phrase value_phrase(const struct outcome *outcome) {
     }
     struct wg_phrase text = amount(limit, limit->value.value);
     wg_phrase_add(&text, "%s", outcome->range.runs > 1 ? " at worst" : "");
-    struct wg_phrase causes = wg_duplicate_causes(outcome->run, 1, limit->exporter);
-    if (strcmp(limit->name, wg_limit_name("deliveredAgain").text) == 0 && causes.text[0] != '\0') {
-        wg_phrase_add(&text, ", due to %s", causes.text);
+    const struct wg_result_violation *violation = violation_of(outcome);
+    if (violation != NULL && violation->bound.leading_cause != NULL) {
+        wg_phrase_add(&text, ", due to %s",
+                      wg_leading_cause_phrase(violation->bound.leading_cause).text);
     }
     return text;
 }

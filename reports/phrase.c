@@ -94,3 +94,11 @@ struct wg_phrase wg_clock(int64_t ns) {
 struct wg_phrase wg_clock_ms(int64_t ns) {
     return wg_phrase("%s.%03" PRIu64, wg_clock(ns).text, magnitude(ns) / 1000000 % 1000);
 }
+
+struct wg_phrase wg_spaced(const char *name) {
+    struct wg_phrase phrase = wg_phrase("%s", name);
+    for (char *at = strchr(phrase.text, '_'); at != NULL; at = strchr(at, '_')) {
+        *at = ' ';
+    }
+    return phrase;
+}

@@ -24,5 +24,7 @@ struct wg_phrase wg_size(uint64_t bytes);                      /* "56.0 MiB" */
 struct wg_phrase wg_span(int64_t ns);                          /* "48 ms", "2.5 s", "12 min" */
 struct wg_phrase wg_clock(int64_t ns);                         /* "1:25", "2:01:25" */
 struct wg_phrase wg_clock_ms(int64_t ns);                      /* "1:25.425" */
+/* "power loss" for "power_loss" */
+struct wg_phrase wg_spaced(const char *name);
 
 #endif

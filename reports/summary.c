@@ -234,12 +234,7 @@ static bool is_explained(uint32_t cause) {
 }
 
 struct wg_phrase wg_cause_phrase(uint32_t cause) {
-    struct wg_phrase phrase =
-        wg_phrase("%s", is_explained(cause) ? wg_cause_name(cause) : "no known cause");
-    for (char *at = strchr(phrase.text, '_'); at != NULL; at = strchr(at, '_')) {
-        *at = ' ';
-    }
-    return phrase;
+    return wg_spaced(is_explained(cause) ? wg_cause_name(cause) : "no known cause");
 }
 
 struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]) {

@@ -150,7 +150,7 @@ class Findings(Summary):
     def test_a_story_says_first_that_it_does_not_need_the_faults_of_its_case(self):
         lines = self.screen(1, "test", *EARLY, "--only", "sink-down").splitlines()
         lost = re.search(r"; (\d+) records were lost", lines[0])[1]
-        self.assertRegex(lines[1], "^  needs +no fault; .*without the conditions that sink-down")
+        self.assertRegex(lines[1], r"^  needs +no fault \(found by shrinking sink-down")
         self.assertRegex(lines[3], "acknowledges position 1, but record 1 is not durable")
         self.assertRegex(lines[4], f"^  lost +at the end .* lacks {lost} acknowledged records$")
 

@@ -226,8 +226,7 @@ static const char *label_of_inputs(const struct kit_cause *cause) {
 /* Otherwise the reader would look for the case's faults in the steps. */
 static void add_unrelated(const struct story *story) {
     const struct kit_mark *mark = story->mark;
-    char *text = cli_text("%s; it also fails without the conditions that %s tests",
-                          mark->cause.needs, mark->name);
+    char *text = cli_text("%s (found by shrinking %s)", mark->cause.needs, mark->name);
     add_quote(story, label_of_inputs(&mark->cause), text, MESSAGE_WIDTH, story->sequence);
     free(text);
 }

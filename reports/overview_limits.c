@@ -133,6 +133,15 @@ static struct wg_phrase bound_phrase(const struct outcome *outcome) {
     return text;
 }
 
+static void add_definition(struct wg_overview *overview, const struct wg_limit *limit) {
+    for (uint32_t i = 0; i < wg_named_figure_count; i++) {
+        if (strcmp(wg_limit_name(wg_named_figures[i].name).text, limit->name) == 0) {
+            wg_overview_add(overview, WG_ROW_ADVICE, "", "This is the %s.",
+                            wg_named_figures[i].label);
+        }
+    }
+}
+
 static void add_row(struct wg_overview *overview, const struct outcome *outcome) {
     const struct wg_limit *limit = outcome->worst;
     const struct wg_result_violation *violation = violation_of(outcome);
@@ -154,6 +163,8 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
         const char *colon = strstr(violation->message, ": "); /* after the line number */
         wg_overview_add(overview, WG_ROW_STEP, "", "%s",
                         colon != NULL ? colon + 2 : violation->message);
+    } else if (violation != NULL && limit->unit != WG_UNIT_COUNT) { /* a count's name is clear */
+        add_definition(overview, limit);
     }
 }
 

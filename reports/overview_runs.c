@@ -229,7 +229,7 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
     }
     wg_add_held_limits(overview, part);
     wg_add_warnings(overview, part);
-    if (failed == 0 || (part->is_replay && stories == 0)) {
+    if (stories == 0) { /* the figures also explain a broken limit */
         wg_add_figures(overview, part);
     }
     if (part->is_replay && wg_run_has_counts(part->runs)) {

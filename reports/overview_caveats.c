@@ -131,8 +131,8 @@ static void add_unseen_sinks(struct wg_overview *overview, const struct wg_run_r
 static bool add_entries(struct wg_overview *overview, const struct wg_report *part,
                         const struct wg_run_result *run) {
     bool are_own = !wg_scenarios_vary(part) || !wg_has_drawn_exporters(run), left_out = false;
-    for (const struct wg_result_not_checked *each = run->not_checked;
-         each < run->not_checked + run->not_checked_count; each++) {
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        const struct wg_result_not_checked *each = &run->not_checked[i];
         if (!wg_scenarios_vary(part) || (are_own && each->exporter != NULL)) {
             add_once(overview, WG_ROW_NOT_CHECKED, "not checked",
                      wg_phrase("%s: %s", about(each->check, each->exporter).text, each->reason));

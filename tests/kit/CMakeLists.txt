@@ -10,7 +10,7 @@ foreach(suite concurrency conditions contract evidence fuzz gateway histories or
               findings generator storage time tutorial)
   wg_suite(kit_${suite} ${suite}_suite.py PART card ${card})
 endforeach()
-wg_suite(kit_summary summary_suite.py PART card ${card})
+wg_suite(kit_summary card_summary_suite.py PART card ${card})
 wg_suite(kit_own_scenarios own_scenarios_suite.py PART card ${card})
 wg_suite(kit_verdict verdict_suite.py PART card SANITIZED ${card})
 wg_suite(kit_baselines baselines_suite.py PART card SANITIZED ${card})

@@ -131,7 +131,9 @@ class Usage(Case):
             self.assertIn(f"ejected: {rejected:,} of {usage['requests']['sent']:,} requests", text)
             self.assertIn(f"es caught up {seconds} s after the outage ended at 1:50", text)
             self.assertNotIn("optimistic", text)
-        self.assertRegex(said, r"peak use of each 3.0 MiB disk: broker 0 2.\d MiB, broker 1 2.\d MiB")
+        self.assertRegex(
+            said, r"peak use of each 3.0 MiB disk: broker 0 2.\d MiB, broker 1 2.\d MiB"
+        )
         lines = (self.folder / "out/runs/s/1/timeline.ndjson").read_text().splitlines()
         events = defaultdict(list)
         for event in map(json.loads, lines):

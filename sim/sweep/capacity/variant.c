@@ -130,11 +130,14 @@ void capacity_variant_outage(struct capacity_variant *variant, bool has_service,
 
 bool capacity_variant_write(const struct capacity_variant *variant, const char *heading,
                             const char *path) {
+    char question[] = "How much disk space does this cluster use?"; /* the summary then answers */
+    struct sim_scenario scenario = variant->scenario;
+    scenario.description = question;
     char *text = NULL, *folder = sim_path_folder_of(path);
     size_t len = 0;
     FILE *out = sim_must(open_memstream(&text, &len));
     fputs(heading, out);
-    sim_scenario_dump_into(&variant->scenario, folder, out);
+    sim_scenario_dump_into(&scenario, folder, out);
     fclose(out);
     bool good = cli_write_bpmn(folder, &variant->scenario) && cli_replace_file(path, text, len);
     free(folder);

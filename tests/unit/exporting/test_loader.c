@@ -128,7 +128,7 @@ static void refuses_unknown_arguments(void **state) {
          "filter.valueTypes: unknown name \"JOBS\""},
         {"ndjson", "{\"filter\":{\"recordTypes\":\"EVENT\"}}",
          "filter.recordTypes: expected a list of names"},
-        {"recorder", "{\"bulk\":{\"memoryLimit\":\"1 GB\"}}",
+        {"recorder", "{\"bulk\":{\"memoryLimit\":\"1 gigo\"}}",
          "bulk.memoryLimit: expected a size such as \"64KiB\" or a number of bytes"},
         {"faulty", "{\"mode\":\"lazy\"}", "mode: unknown value \"lazy\""},
         {"faulty", "{\"mode\":\"loses\",\"in\":\"open\"}",

@@ -167,7 +167,9 @@ def capacity(context: Context) -> Findings:
 
 
 def designs(context: Context) -> Findings:
-    names = re.findall(r'^    "(\w+)": ', (ROOT / "tests/designs/designs.py").read_text(), re.M)
+    source = (ROOT / "tests/designs/designs.py").read_text()
+    table = source.split("\nDESIGNS = {")[1].split("\n}")[0]
+    names = re.findall(r'^    "(\w+)": ', table, re.M)
     random.shuffle(names)
 
     def command(seed: int) -> list[str]:

@@ -88,6 +88,8 @@ class Live(Case):
                 "PARTITION_RECONFIGURE_PRIORITY": 3,
             },
         )
+        with_slash = self.call("POST", "/cluster/brokers/?dryRun=true", list("012345"), 202)
+        self.assertEqual(with_slash, plan)
         expected = [[0, 1, 2], [1, 2, 3], [2, 3, 4], [3, 4, 5], [4, 5, 0], [5, 0, 1]]
         self.assertEqual(members(plan["expectedTopology"]), expected)
         unchanged = {"version": 1, "brokers": plan["currentTopology"]}

@@ -56,6 +56,7 @@ static const struct route {
     {"GET", "/cluster", sim_route_cluster},
     {"PATCH", "/cluster", sim_route_change_cluster},
     {"POST", "/cluster/brokers", sim_route_change_cluster},
+    {"POST", "/cluster/brokers/", sim_route_change_cluster}, /* as in Camunda's API reference */
     {"POST", "/cluster/purge", sim_route_purge},
     {"GET", "/flowControl", sim_route_get_flow_control},
     {"POST", "/flowControl", sim_route_set_flow_control},

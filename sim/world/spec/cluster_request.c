@@ -117,7 +117,8 @@ static void read_patch(struct sim_cluster_request *request, const json_t *body) 
 bool sim_cluster_request_parse(const char *request, const char *body,
                                struct sim_cluster_request *ret_request) {
     bool is_patch = sim_request_is(request, "PATCH /cluster");
-    if (!is_patch && !sim_request_is(request, "POST /cluster/brokers")) {
+    if (!is_patch && !sim_request_is(request, "POST /cluster/brokers") &&
+        !sim_request_is(request, "POST /cluster/brokers/")) {
         return false;
     }
     *ret_request = (struct sim_cluster_request){.error = ""};

@@ -54,6 +54,7 @@ struct wg_dump_consumer {
     void (*search)(void *ctx, const struct wg_dump_search *search);    /* may be NULL */
     uint16_t (*intern)(void *ctx, const char *name, size_t len);       /* may be NULL */
     bool keeps_json;
+    size_t largest_json; /* a longer value ends the reading; 0 = 1 GiB */
     /* Any object that is no envelope is a record, and may continue over any line break. */
     bool accepts_any_object;
 };

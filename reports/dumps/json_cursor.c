@@ -29,6 +29,10 @@ void wg_cursor_keep(struct wg_cursor *cursor, struct text *text) {
     cursor->keep_from = cursor->at;
 }
 
+static size_t largest_of(const struct wg_cursor *cursor) {
+    return cursor->largest != 0 ? cursor->largest : LONGEST_KEPT;
+}
+
 /* Stops reading the source, because the value may never end. */
 static void reject_large_value(struct wg_cursor *cursor) {
     cursor->keep = NULL;
@@ -40,7 +44,7 @@ size_t wg_cursor_flush(struct wg_cursor *cursor) {
     struct text *text = cursor->keep;
     text_put(text, text_between(cursor->keep_from, cursor->at));
     cursor->keep_from = cursor->at;
-    if (text->len > LONGEST_KEPT) {
+    if (text->len > largest_of(cursor)) {
         reject_large_value(cursor);
     }
     return text->len;
@@ -149,7 +153,7 @@ static bool make_room(struct wg_cursor *cursor, struct text *text, size_t more) 
     if (text->len + more > LONGEST_TEXT && !cursor->long_strings) {
         return wg_cursor_fail(cursor, "a record within a string has more than 32 MiB");
     }
-    if (text->len + more > LONGEST_KEPT) {
+    if (text->len + more > largest_of(cursor)) {
         reject_large_value(cursor);
         return wg_cursor_fail(cursor, WG_CURSOR_TOO_LARGE);
     }

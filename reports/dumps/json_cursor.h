@@ -33,7 +33,8 @@ struct wg_cursor {
     bool one_line;
     bool long_strings; /* the limit of wg_cursor_unquote is 1 GiB, not 32 MiB */
     bool triple_quotes; /* """text""" is a string without escapes, as in Kibana's console */
-    bool is_too_large;  /* a value has exceeded 1 GiB, and the source is no longer read */
+    size_t largest;     /* replaces the limit of 1 GiB, unless it is 0 */
+    bool is_too_large;  /* a value has exceeded that limit, and the source is no longer read */
     const char *error;
     struct text *keep; /* if not NULL, it gets the JSON from `keep_from` on */
     const char *keep_from;

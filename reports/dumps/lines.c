@@ -142,6 +142,7 @@ static void read_line(struct dump_reader *reader, struct wg_cursor *cursor) {
 
 void dump_read_lines(struct dump_reader *reader, struct wg_cursor *cursor) {
     cursor->triple_quotes = true;
+    cursor->largest = reader->consumer->largest_json;
     cursor->long_strings = cursor->long_strings || reader->consumer->keeps_json;
     for (read_line(reader, cursor); !reader->has_ended && wg_cursor_look(cursor) == '\n';
          read_line(reader, cursor)) {

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { FIRST_BYTES = 4096, MOST_BYTES = 64 << 20, KEY_BITS = 51 };
+enum { FIRST_BYTES = 4096, KEY_BITS = 51 };
 
 static bool fail(char *why, const char *name, const char *what) {
     snprintf(why, WG_IMPORT_WHY_BYTES, "%s%s%s", name, *name == '\0' ? "" : " ", what);
@@ -349,7 +349,7 @@ bool wg_import_record(const json_t *object, struct wg_imported *ret_imported, ch
     if (!wg_import_head(object, &imported, why)) {
         return false;
     }
-    for (size_t size = FIRST_BYTES; size <= MOST_BYTES; size *= 4) {
+    for (size_t size = FIRST_BYTES; size <= WG_IMPORT_MOST_BYTES; size *= 4) {
         bool full = false;
         imported.memory = malloc(size);
         bool good = imported.memory != NULL && fill(object, &imported, size, &full, why);

@@ -11,6 +11,7 @@
 #include <stddef.h>
 
 #define WG_IMPORT_WHY_BYTES 160
+#define WG_IMPORT_MOST_BYTES (64u << 20) /* of a record's value and texts together */
 
 /* A record and what its byte fields refer to. */
 struct wg_imported {

@@ -262,6 +262,13 @@ class RealRecords(Jobs):
         self.assertIn("(2000 records)", output)
         self.assertLess(int(output.split()[-1]), 45_000)
 
+    def test_a_huge_value_is_refused_before_its_end(self):
+        with (self.folder / "dump").open("w") as dump:
+            dump.write('{"position":1,"value":{"name":"')
+            dump.writelines("x" * 2**20 for _ in range(66))
+        words = ["plugin", "test", "recorder", "--only", "history", "--history", "dump"]
+        self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
+
     @full_tier
     def test_each_real_journal_agrees_with_its_dump(self):
         fields = ("partitionId", "position", "key", "valueType", "intent", "value")

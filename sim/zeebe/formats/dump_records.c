@@ -2,6 +2,7 @@
 #include "sim/zeebe/formats/dump_records.h"
 
 #include "reports/dumps/dump_reader.h"
+#include "reports/import/import_record.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/utf16.h"
 #include "sim/os/gunzip.h"
@@ -97,6 +98,7 @@ static void read_stream(struct reading *reading, FILE *in) {
                                         .malformed = take_malformed,
                                         .gave_up = give_up,
                                         .keeps_json = true,
+                                        .largest_json = reading->is_log ? WG_IMPORT_MOST_BYTES : 0,
                                         .accepts_any_object = !reading->is_log};
     FILE *text = sim_utf8_stream(in, head, head_len, NULL);
     wg_dump_read((struct wg_byte_source){read_file, text}, &consumer);

@@ -2,6 +2,7 @@
 #include "sim/os/scratch.h"
 
 #include "sim/os/files.h"
+#include "sim/os/scratch_orphans.h"
 
 #include <ftw.h>
 #include <inttypes.h>
@@ -11,7 +12,6 @@
 #include <sys/random.h>
 
 #define OPEN_FOLDERS 16
-#define PREFIX "waggle-"
 
 static const char *own_tag = "";
 
@@ -22,8 +22,10 @@ const char *sim_scratch_root(void) {
 
 char *cli_scratch_folder(void) {
     char *root = realpath(sim_scratch_root(), NULL), *path = NULL;
-    if (root != NULL && asprintf(&path, "%s/" PREFIX "%sXXXXXX", root, own_tag) < 0) {
-        abort();
+    if (root != NULL) {
+        char *creator = sim_scratch_creator();
+        path = cli_text("%s/" SIM_SCRATCH_PREFIX "%s%sXXXXXX", root, own_tag, creator);
+        free(creator);
     }
     free(root);
     if (path != NULL && mkdtemp(path) == NULL) {
@@ -48,7 +50,7 @@ void sim_scratch_remove_tagged(const char *tag) {
         return;
     }
     struct sim_listing listing = sim_list_folder(sim_scratch_root(), SIM_BY_BYTES);
-    char *start = cli_text(PREFIX "%s", tag);
+    char *start = cli_text(SIM_SCRATCH_PREFIX "%s", tag);
     for (size_t i = 0; i < listing.count; i++) {
         if (strncmp(listing.names[i], start, strlen(start)) == 0) {
             char *path = cli_text("%s/%s", sim_scratch_root(), listing.names[i]);

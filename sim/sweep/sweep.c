@@ -12,6 +12,7 @@
 #include "reports/text.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/os/scratch_orphans.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/os/attached_overlay.h"
 #include "sim/os/bpmn_version.h"
@@ -746,6 +747,11 @@ static void remind(const struct state *state, struct cli_running running) {
 static void begin_workers(struct state *state) {
     static char kept_tag[SIM_SCRATCH_TAG_BYTES];
     struct cli_sweep *sweep = state->sweep;
+    static bool has_removed_orphans;
+    if (!has_removed_orphans) {
+        sim_scratch_remove_orphans();
+        has_removed_orphans = true;
+    }
     cli_workers_adopt();
     if (!sweep->keeps_workers) {
         sim_scratch_make_tag(sweep->worker.scratch_tag);

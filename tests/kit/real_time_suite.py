@@ -209,6 +209,27 @@ class Interruption(Card):
         wait_until(lambda: list(temporary.glob("*/records")))
         return process
 
+    def test_a_later_run_removes_only_the_folders_of_a_killed_one(self):
+        temporary = self.folder / "tmp"
+        self.environment["TMPDIR"] = str(temporary)
+        later = ["run", self.scenario("type: recorder"), "--seed", 1]
+        process = self.start(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        (records,) = temporary.glob("*/records")
+        start, space, end = records.parent.name.split("_", 2)
+        creator = int(end.split("-")[0])
+        self.waggle(0, *later)
+        self.assertTrue(records.exists())
+        process.kill()
+        process.wait()
+        wait_until(lambda: not Path(f"/proc/{creator}").exists())
+        self.assertTrue(records.exists())
+        elsewhere = f"{start}_{int(space, 16) ^ 1:08x}_{end}"
+        others = {temporary / name for name in ("waggle-notes", elsewhere, f"mine_{space}_{end}")}
+        for folder in others:
+            folder.mkdir()
+        self.waggle(0, *later)
+        self.assertEqual(set(temporary.iterdir()), others)
+
     def start_under(self, *launcher, prefix=""):
         """The launcher, and Waggle's process ID. The launcher runs the command after its script."""
         shell = ["sh", "-c", f'echo $$ >pid; exec {prefix} "$@" >card.txt 2>&1', "sh"]

@@ -9,6 +9,7 @@
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/whole_file.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
@@ -40,7 +41,7 @@ void cli_bench_path(const struct cli_bench *bench, const char *name, char path[P
 static bool write_file(const char *path, const char *text) {
     FILE *out = fopen(path, "w");
     bool good = out != NULL && fputs(text, out) >= 0;
-    if (out == NULL || fclose(out) != 0 || !good) {
+    if (!sim_close_or_remove(out, path) || !good) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
         return false;
     }

@@ -16,6 +16,7 @@
 #include "sim/kit/single_runs.h"
 #include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
+#include "sim/os/whole_file.h"
 #include "sim/run/run.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/sweep/outcome.h"
@@ -216,7 +217,7 @@ static int write_report(struct kit_test *test, const char *path,
     if (out != NULL) {
         put(test, out);
     }
-    if (out == NULL || fclose(out) != 0) {
+    if (!sim_close_or_remove(out, path)) {
         fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
         test->card.unwritten = test->card.unwritten != NULL ? test->card.unwritten : path;
         return CLI_INTERNAL;

@@ -4,6 +4,7 @@
 #include "sim/base/scratch.h"
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/os/full_disk.h"
+#include "sim/os/whole_file.h"
 #include "sim/run/assembly.h"
 #include "sim/run/cluster/plugins.h"
 #include "sim/run/cluster/run_folder.h"
@@ -51,17 +52,14 @@ static void write_story(const struct sim_cluster *c, const char *name,
     char path[4200];
     snprintf(path, sizeof path, "%s/%s", c->run->output_dir, name);
     FILE *out = fopen(path, "w");
-    bool good = out != NULL;
-    if (good) {
+    if (out != NULL) {
         if (result != NULL) {
             sim_timeline_write(c->timeline, c->t0, result, out);
         } else {
             sim_history_write(c->history, c->t0, out);
         }
-        good = !ferror(out);
-        good = fclose(out) == 0 && good;
     }
-    if (!good) {
+    if (!sim_close_or_remove(out, path)) {
         fprintf(stderr, "waggle: cannot write %s\n", path);
     }
 }

@@ -3,11 +3,13 @@
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/whole_file.h"
 #include "sim/sweep/report_page.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* GitHub drops a step summary of more than 1 MiB as a whole. */
@@ -38,15 +40,19 @@ static bool write_file(const struct cli_reporter *reporter, const struct wg_repo
         return complain(reporter->path);
     }
     render(reporter->kind, report, out);
-    bool good = !ferror(out);
-    return (fclose(out) == 0 && good) || complain(reporter->path);
+    return sim_close_or_remove(out, reporter->path) || complain(reporter->path);
 }
 
 bool cli_can_write_file(const char *path) {
     if (!sim_input_allows_writing(path)) {
         return false;
     }
+    struct stat info;
+    bool is_new = lstat(path, &info) != 0;
     FILE *out = cli_make_parent_folders(path) ? fopen(path, "a") : NULL;
+    if (out != NULL && is_new) { /* the command may end before it has a report */
+        unlink(path);
+    }
     return (out != NULL && fclose(out) == 0) || complain(path);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/sweep/run_dir.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
+#include "sim/os/whole_file.h"
 #include "sim/scenario/scenario_dump.h"
 
 #include <errno.h>
@@ -34,7 +35,7 @@ bool cli_write_bpmn(const char *folder, const struct sim_scenario *scenario) {
         snprintf(path, sizeof path, "%s/%s", folder, name);
         FILE *out = fopen(path, "wb");
         good = out != NULL && fputs(scenario->processes[i].text, out) >= 0;
-        good = out != NULL && fclose(out) == 0 && good;
+        good = sim_close_or_remove(out, path) && good;
     }
     return good;
 }
@@ -48,9 +49,7 @@ static bool write_scenario(const char *folder, const struct sim_scenario *scenar
         return false;
     }
     sim_scenario_dump_into(scenario, folder, out);
-    bool good = !ferror(out);
-    good = fclose(out) == 0 && good;
-    return good && cli_write_bpmn(folder, scenario);
+    return sim_close_or_remove(out, path) && cli_write_bpmn(folder, scenario);
 }
 
 void cli_run_dir_scenario(const char *run_dir, const char *name, char *out, size_t size) {
@@ -137,9 +136,9 @@ bool cli_run_dir_write(const char *run_dir, const struct wg_report *report) {
     bool good = true;
     size_t count = report->started != NULL ? 3 : 2; /* a merge has no times */
     for (size_t i = 0; i < count; i++) {
-        char part[64];
-        snprintf(part, sizeof part, "%s.part", names[i]);
-        FILE *out = open_in(run_dir, part);
+        char part[PATH_ROOM];
+        snprintf(part, sizeof part, "%s/%s.part", run_dir, names[i]);
+        FILE *out = fopen(part, "w");
         if (out == NULL) {
             good = false;
             continue;
@@ -151,9 +150,7 @@ bool cli_run_dir_write(const char *run_dir, const struct wg_report *report) {
         } else {
             wg_report_timing(report, out);
         }
-        good = !ferror(out) && good;
-        good = fclose(out) == 0 && good;
-        good = good && put_in_place(run_dir, names[i]);
+        good = sim_close_or_remove(out, part) && put_in_place(run_dir, names[i]) && good;
     }
     if (!good) {
         fprintf(stderr, "waggle: cannot write results to %s: %s\n", run_dir, strerror(errno));

@@ -16,6 +16,7 @@
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/exporter_host/storage_checks/upgrade_check.h"
 #include "sim/judges/stored.h"
+#include "sim/os/whole_file.h"
 #include "sim/world/spec/storage.h"
 
 #include <stdio.h>
@@ -110,7 +111,7 @@ static void write_difference(const struct comparison *c, const struct sim_lines 
         write_lines(out, '-', missing);
         write_lines(out, '+', extra);
     }
-    if (out == NULL || fclose(out) != 0) {
+    if (!sim_close_or_remove(out, path.ptr)) {
         fprintf(stderr, "waggle: cannot write %s\n", path.ptr);
     }
     text_free(&path);

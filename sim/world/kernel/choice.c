@@ -256,7 +256,11 @@ bool sim_choices_save(const struct sim_choices *choices, const char *header, con
                 choice->value);
     }
     bool written = ferror(file) == 0;
-    return fclose(file) == 0 && written;
+    written = fclose(file) == 0 && written;
+    if (!written) {
+        remove(path); /* a part would replay another run */
+    }
+    return written;
 }
 
 static uint32_t concern_find(const char *name) {

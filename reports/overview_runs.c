@@ -280,20 +280,13 @@ static void describe_scenarios(struct wg_overview *overview, const struct wg_rep
 
 /* Options can fail a command although every run has passed. */
 static void add_unmet_requirements(struct wg_overview *overview, const struct wg_report *report) {
-    uint32_t rows = overview->row_count, unreached = 0;
-    for (uint32_t kind = 0; report->requires_reached && kind < WG_REACHED_KINDS; kind++) {
-        unreached += wg_reached_zeros(report->reached, kind);
+    struct wg_unmet_list unmet = wg_unmet_list_of(report->unmet);
+    for (uint32_t i = 0; i < unmet.count; i++) {
+        add_finding(overview, wg_phrase("%s", unmet.items[i].option), unmet.items[i].reason);
     }
-    if (report->requires_complete && wg_report_count(report).skipped > 0) {
-        wg_overview_add(overview, WG_ROW_FINDING, "FAIL",
-                        "--require-complete: the sweep is not complete");
-    }
-    if (unreached > 0) {
-        wg_overview_add(overview, WG_ROW_FINDING, "FAIL", "--require-reached: %s never reached",
-                        wg_counted(unreached, "item").text);
-    }
-    if (overview->row_count > rows && overview->verdict == WG_OVERVIEW_PASSED) {
+    if (unmet.count > 0 && overview->verdict == WG_OVERVIEW_PASSED) {
         overview->verdict = WG_OVERVIEW_FAILED;
+        wg_overview_set_answer(overview, "a requirement was not met; %s", overview->answer);
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "reports/phrase.h"
 #include "reports/reached.h"
+#include "reports/unmet.h"
 
 #include <stdio.h>
 
@@ -21,7 +22,7 @@ struct wg_report {
     const char *run_dir;  /* NULL = none */
     const char *stopped_by; /* why runs were skipped; NULL = unknown */
     bool is_replay;
-    bool requires_complete, requires_reached; /* the latter needs `reached` */
+    struct wg_unmet unmet;
     const struct wg_reached *reached; /* by all together; NULL = not told */
     bool shows_reached;               /* the terminal report counts it */
     bool list_unreached;              /* the terminal report names what no run reached */

@@ -80,6 +80,10 @@ void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out)
     if (report->reached != NULL) {
         json_object_set_new(object, "reached", reached(report->reached));
     }
+    json_t *unmet = wg_unmet_to_json(report->unmet);
+    if (unmet != NULL) {
+        json_object_set_new(object, WG_UNMET_KEY, unmet);
+    }
     if (with_timing) {
         json_object_set_new(object, "timing", timing(report));
     }

@@ -15,7 +15,6 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define VIOLATIONS_SHOWN 10u
 #define LOGS_SHOWN 10u
@@ -145,15 +144,11 @@ static void print_output(const struct wg_report *part, FILE *out) {
 
 /* Runs of one scenario follow each other; prints those from `first` and returns the next first. */
 static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE *out) {
-    struct wg_report part = *report;
-    part.runs = report->runs + first;
-    part.run_count = 0;
+    struct wg_report part = wg_report_part(report, first);
     part.program = part.run_dir = NULL; /* the file may be read on another machine */
     int64_t wall_ns = 0;
-    while (first + part.run_count < report->run_count &&
-           strcmp(part.runs[part.run_count].scenario, part.runs[0].scenario) == 0) {
-        wall_ns += part.runs[part.run_count].wall_ns;
-        part.run_count++;
+    for (uint32_t i = 0; i < part.run_count; i++) {
+        wall_ns += part.runs[i].wall_ns;
     }
     fputs("  <testsuite name=\"", out);
     print_escaped(part.runs[0].scenario, out);
@@ -170,14 +165,36 @@ static uint32_t print_suite(const struct wg_report *report, uint32_t first, FILE
     return first + part.run_count;
 }
 
+/* Without it, a reader of this file would see only passed and skipped tests. */
+static void print_unmet(const struct wg_unmet_list *unmet, FILE *out) {
+    fputs("  <testsuite name=\"requirements\"", out);
+    print_counts((struct wg_report_totals){.failed = unmet->count}, out);
+    fputs(" skipped=\"0\" time=\"0.000\">\n", out);
+    for (uint32_t i = 0; i < unmet->count; i++) {
+        const char *option = unmet->items[i].option, *reason = unmet->items[i].reason.text;
+        fprintf(out,
+                "    <testcase classname=\"requirements\" name=\"%s\" time=\"0.000\">\n"
+                "      <failure type=\"requirement\" message=\"%s\">%s: %s</failure>\n"
+                "    </testcase>\n",
+                option, reason, option, reason);
+    }
+    fputs("  </testsuite>\n", out);
+}
+
 void wg_report_junit(const struct wg_report *report, FILE *out) {
+    struct wg_unmet_list unmet = wg_unmet_list_of(report->unmet);
+    struct wg_report_totals totals = wg_report_count(report);
+    totals.failed += unmet.count;
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
-    print_counts(wg_report_count(report), out);
+    print_counts(totals, out);
     fputs(" time=\"", out);
     print_seconds(report->wall_ns, out);
     fputs("\">\n", out);
     for (uint32_t i = 0; i < report->run_count;) {
         i = print_suite(report, i, out);
+    }
+    if (unmet.count > 0) {
+        print_unmet(&unmet, out);
     }
     fputs("</testsuites>\n", out);
 }

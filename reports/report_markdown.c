@@ -154,7 +154,6 @@ static void put_scenarios(const struct wg_report *report, FILE *out) {
         struct wg_report part = wg_report_part(report, i);
         struct wg_report_totals totals = wg_report_count(&part);
         if (totals.passed + totals.failed + totals.errors > 0) {
-            part.requires_reached = false; /* of all scenarios together */
             fputc('\n', out);
             put_overview(part, 3, out);
             shown++;

@@ -114,6 +114,9 @@ struct wg_report wg_report_part(const struct wg_report *report, uint32_t first) 
     struct wg_report part = *report;
     part.runs = report->runs + first;
     part.run_count = wg_table_part(report, first);
+    if (part.run_count < report->run_count) { /* they concern all scenarios together */
+        part.unmet = (struct wg_unmet){0};
+    }
     return part;
 }
 

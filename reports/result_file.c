@@ -78,6 +78,7 @@ static bool take_object(const json_t *root, const char *path, struct wg_result_f
     }
     file->version = strdup(version);
     file->reached = json_incref(json_object_get(root, "reached"));
+    file->unmet = wg_unmet_from_json(json_object_get(root, WG_UNMET_KEY));
     if (!read_runs(runs, file)) {
         char what[80];
         snprintf(what, sizeof what, "runs[%u] is not a run of " WG_RESULT_SCHEMA,

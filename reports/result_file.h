@@ -4,6 +4,7 @@
 #define WG_REPORTS_RESULT_FILE_H
 
 #include "reports/result.h"
+#include "reports/unmet.h"
 
 #include <stddef.h>
 
@@ -15,6 +16,7 @@ struct wg_result_file {
     struct wg_run_result *runs;
     uint32_t run_count;
     struct json_t *reached; /* as in results.json, or NULL */
+    struct wg_unmet unmet;
 };
 
 /* false with a sentence in `message`; *ret_file is empty then. */

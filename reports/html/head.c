@@ -8,20 +8,21 @@
 
 #include <string.h>
 
-struct wg_overview wg_page_overview(struct wg_runs runs) {
-    return wg_overview_of_runs(&(struct wg_report){.runs = runs.all, .run_count = runs.count});
+struct wg_overview wg_page_overview(const struct wg_page *page) {
+    return wg_overview_of_runs(&(struct wg_report){
+        .runs = page->runs.all, .run_count = page->runs.count, .unmet = page->unmet});
 }
 
 static void put_subject(const struct wg_overview *overview, struct wg_runs runs, FILE *out) {
-    bool has_failed =
-        overview->verdict == WG_OVERVIEW_FAILED || overview->verdict == WG_OVERVIEW_ERROR;
+    struct wg_report_totals totals =
+        wg_report_count(&(struct wg_report){.runs = runs.all, .run_count = runs.count});
     if (overview->subject == NULL) {
         return;
     }
     wg_html(out, "<p class=\"meta\">%s", overview->subject);
     if (runs.count == 1) {
         wg_html(out, " · %s of cluster time", wg_span(runs.all->sim_ns).text);
-    } else if (has_failed) {
+    } else if (totals.failed + totals.errors > 0) {
         fputs(" failed", out); /* "prod, 2 of 3 seeds" */
     }
     fputs("</p>\n", out);

@@ -5,7 +5,7 @@
 #include "reports/html/page.h"
 #include "reports/overview.h"
 
-struct wg_overview wg_page_overview(struct wg_runs runs);
+struct wg_overview wg_page_overview(const struct wg_page *page);
 /* Begins the page with the summary of all its runs. */
 void wg_put_head(const struct wg_page *page, const struct wg_overview *overview, FILE *out);
 

@@ -4,6 +4,7 @@
 
 #include "reports/phrase.h"
 #include "reports/result.h"
+#include "reports/unmet.h"
 
 #include <stdio.h>
 
@@ -37,6 +38,7 @@ struct wg_page {
     /* A sentence on the cluster and load of the run; empty if they are unknown. */
     struct wg_phrase (*setup_of)(void *ctx, const struct wg_run_result *run);
     void *ctx;
+    struct wg_unmet unmet;
 };
 
 /* `out` must be able to tell its position. */

@@ -134,7 +134,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     struct wg_page alone = *page;
     const struct wg_run_result *before = wg_runs_find(page->before, run);
     alone.before = before == NULL ? page->before : (struct wg_runs){before, 1};
-    struct wg_overview overview = wg_page_overview(page->runs);
+    struct wg_overview overview = wg_page_overview(page);
     wg_put_head(page, &overview, out);
     wg_overview_done(&overview);
     if (before != NULL && before->verdict == WG_PASSED && wg_run_is_red(run)) {
@@ -156,7 +156,7 @@ bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run,
     struct wg_run_view view = wg_run_view_of(page, run, out);
     fputs("<article>\n", out);
     if (!is_summarised) {
-        struct wg_overview overview = wg_page_overview((struct wg_runs){run, 1});
+        struct wg_overview overview = wg_page_overview(&(struct wg_page){.runs = {run, 1}});
         wg_html_overview_headline(&overview, "h2", out);
         wg_html_overview_rows(&overview, out);
         wg_overview_done(&overview);

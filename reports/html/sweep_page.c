@@ -227,7 +227,7 @@ static void put_runs(struct sweep *sweep) {
 
 void wg_sweep_page(const struct wg_page *page, FILE *out) {
     struct sweep sweep = {.page = page, .out = out, .kinds = wg_kinds_of(page)};
-    struct wg_overview overview = wg_page_overview(page->runs);
+    struct wg_overview overview = wg_page_overview(page);
     survey(&sweep, &overview);
     /* Exporters of different scenarios have nothing in common but their names. */
     bool is_uniform = sweep.scenarios == 1 && !wg_has_drawn_exporters(page->runs.all);

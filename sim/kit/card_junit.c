@@ -48,7 +48,7 @@ static void put_summary(struct wg_overview summary, FILE *out) {
 
 static void put_problem(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
     const struct wg_result_violation *violation = kit_mark_violation(mark);
-    const char *element = violation != NULL ? "failure" : "error";
+    const char *element = mark->verdict == WG_FAILED ? "failure" : "error";
     char *message = kit_with_name(&card->naming, violation ? violation->message : mark->happened);
     fprintf(out, "      <%s", element);
     put_attribute("type", violation != NULL ? violation->invariant : element, out);
@@ -92,11 +92,21 @@ static void put_suite(const struct kit_card *card, const struct kit_mark *mark, 
 }
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
-    struct kit_mark unchecked = {
-        .name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink};
+    bool is_incomplete = card->requires_complete && kit_card_totals(card).not_tested > 0;
+    struct kit_mark own[] = { /* tests of the whole card, which are listed only if they fail */
+        {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
+        {.name = "--require-complete",
+         .verdict = WG_FAILED,
+         .happened = is_incomplete ? (char[]){"a case was not tested"} : NULL},
+        {.name = "--require-handlers",
+         .verdict = WG_FAILED,
+         .happened = (char *)card->missed_handlers}};
+    const size_t own_count = sizeof own / sizeof *own;
     struct counts counts = {0};
-    if (card->unchecked_sink != NULL) {
-        add_case(&counts, unchecked.verdict, 0);
+    for (size_t i = 0; i < own_count; i++) {
+        if (own[i].happened != NULL) {
+            add_case(&counts, own[i].verdict, 0);
+        }
     }
     for (uint32_t i = 0; i < card->count; i++) {
         add_case(&counts, card->marks[i].verdict, card->marks[i].job.result.wall_ns);
@@ -104,11 +114,11 @@ void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
     put_counts(counts, out);
     fputs(">\n", out);
-    if (card->unchecked_sink != NULL) {
-        put_suite(card, &unchecked, page, out);
-    }
-    for (uint32_t i = 0; i < card->count; i++) {
-        put_suite(card, &card->marks[i], i == 0 && card->unchecked_sink == NULL ? page : NULL, out);
+    for (size_t i = 0; i < own_count + card->count; i++) {
+        if (i >= own_count || own[i].happened != NULL) {
+            put_suite(card, i < own_count ? &own[i] : &card->marks[i - own_count], page, out);
+            page = NULL;
+        }
     }
     fputs("</testsuites>\n", out);
 }

@@ -214,6 +214,7 @@ static void select_runs(const struct cli_page_request *request, const char *run_
     if (kept < file->run_count) { /* it is the sum of all */
         json_decref(file->reached);
         file->reached = NULL;
+        file->unmet = (struct wg_unmet){0};
     }
     file->run_count = kept;
 }
@@ -328,7 +329,7 @@ int cli_page_write(const struct cli_page_request *request) {
         struct borrowed before = runs_before(runs, &earlier);
         struct wg_page page = {file.version, runs,      {before.all, before.count},
                                file.reached, situation, files_of,
-                               setup_of,     run_dir};
+                               setup_of,     run_dir,   file.unmet};
         status = render(request, &page, run_dir);
         free(before.all);
     }
@@ -355,7 +356,8 @@ char *cli_page_of_run(char *run_dir, const struct wg_run_result *run) {
     struct wg_run_result shown = *run;
     shown.replay = wg_replay_line_in(run, run_dir);
     struct wg_page page = {CLI_VERSION, {&shown, 1}, {NULL, 0}, NULL,
-                           situation,   files_of,    setup_of,  run_dir};
+                           situation,   files_of,    setup_of,  run_dir,
+                           {0}};
     bool is_written = render(&(struct cli_page_request){0}, &page, folder) == CLI_OK;
     char *path = is_written ? cli_text("%s/" WG_PAGE_FILE, folder) : NULL;
     free(shown.replay);

@@ -79,8 +79,6 @@ static int write_reports(const struct cli_run_arguments *arguments,
     located.shows_reached =
         arguments->coverage || arguments->list_unreached || arguments->require_reached;
     located.list_unreached = arguments->list_unreached;
-    located.requires_complete = arguments->require_complete;
-    located.requires_reached = arguments->require_reached && report->reached != NULL;
     located.lists_limits = arguments->list_limits;
     located.shows_excused = arguments->coverage || arguments->list_limits ? NULL : concerns_users;
     int status = publish(arguments, &located);
@@ -126,9 +124,21 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
 }
 
+static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
+                                const struct cli_sweep *sweep, const struct wg_report *report) {
+    struct wg_unmet unmet = {
+        .skipped_runs = arguments->require_complete ? wg_report_count(report).skipped : 0};
+    for (uint32_t kind = 0; arguments->require_reached && kind < WG_REACHED_KINDS; kind++) {
+        unmet.unreached_items += wg_reached_zeros(&sweep->reached, kind);
+    }
+    return unmet;
+}
+
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
                      const struct wg_report *report) {
-    int status = cli_worse(write_reports(arguments, report), cli_sweep_exit(sweep));
+    struct wg_report whole = *report;
+    whole.unmet = unmet_of(arguments, sweep, report);
+    int status = cli_worse(write_reports(arguments, &whole), cli_sweep_exit(sweep));
     if (arguments->require_reached) {
         status = cli_worse(status, check_reached(&sweep->reached));
     }

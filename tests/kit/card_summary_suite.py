@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 import python_targets
 
-from bench import ROOT, Bench, buggy, cases, full_tier
+from bench import ROOT, WAGGLE, Bench, buggy, cases, full_tier
 
 COLUMNS, PASS_LINES, FAILURE_LINES = 100, 16, 24
 PROGRESS = r"\d+/\d+ runs, |waggle: (still |\d+ seeded runs so far)"
@@ -212,6 +212,29 @@ class Limits(Summary):
         self.assertRegex(text, r"\AERROR  recorder")
         self.assertRegex(self.row(text, "error"), "^cannot write .*card.html$")
         self.assertNotIn("  page  ", text)
+
+    def test_a_report_that_does_not_fit_is_removed(self):
+        (self.folder / "small").mkdir()
+        script = 'mount -t tmpfs -o size=4k none small && "$@"; echo "left: $(ls small)."'
+        if self.shell(None, "unshare -rm mount -t tmpfs none small").returncode != 0:
+            self.skipTest("tool: unshare cannot mount a file system")
+        words = ["plugin", "test", "recorder", "--only", "steady", "--html", "small/card.html"]
+        done = self.command(0, "unshare", "-rm", "sh", "-c", script, "sh", WAGGLE, *words)
+        self.assertIn("cannot write small/card.html: No space left", done.stderr)
+        self.assertIn("left: .", done.stdout)
+
+    def test_a_card_that_ends_early_leaves_no_empty_report(self):
+        (self.folder / "out/steady.yaml").mkdir(parents=True)
+        words = ["recorder", "--only", "steady", "--out", "out", "--junit", "j.xml"]
+        self.assertIn("cannot write", self.waggle(3, "plugin", "test", *words).stderr)
+        self.assertFalse((self.folder / "j.xml").exists())
+
+    def test_handlers_that_are_required_are_a_test_in_junit_xml(self):
+        words = ["recorder", "--only", "steady", "--require-handlers", "--junit", "j.xml"]
+        self.waggle(1, "plugin", "test", *words)
+        suites = ElementTree.parse(self.folder / "j.xml").getroot()
+        failed = [test.get("classname") for test in suites.iterfind(".//testcase[failure]")]
+        self.assertEqual((suites.get("failures"), failed), ("1", ["--require-handlers"]))
 
     def unseen(self):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]

@@ -168,6 +168,27 @@ class Summary(Case):
             self.assertRegex((self.folder / "r.xml").read_text(), f"(?s)>FAILED .* {option}: ")
             self.assertRegex(out, f"(?ms)^FAILED .* FAIL +{option}: .* report ")
             self.assertRegex((self.folder / "r.md").read_text(), "^# FAILED")
+            suites = ElementTree.parse(self.folder / "r.xml").getroot()
+            failed = [test.get("name") for test in suites.iterfind(".//testcase[failure]")]
+            self.assertEqual((suites.get("failures"), failed), ("1", [option]))
+            page = self.waggle("report", option[2:], "--out", "-")
+            self.assertRegex(page, f"(?s)<title>FAILED.*{option}: ")
+            self.assertNotIn("seeds failed", page)
+
+    def test_a_scenario_is_not_blamed_for_a_requirement_of_the_whole_sweep(self):
+        for name in "ab":
+            self.write(f"two/{name}.yaml", f"apiVersion: waggle/v1alpha1\nname: {name}\n{GOOD}")
+        words = ("run", "two", "--seed", 1, "--require-reached", "--junit", "r.xml")
+        self.assertIn("FAILED  2 scenarios: a requirement was", self.waggle(*words, codes=(1,)))
+        outputs = ElementTree.parse(self.folder / "r.xml").iter("system-out")
+        self.assertEqual([output.text.split()[0] for output in outputs], ["PASSED"] * 2)
+
+    def test_a_file_that_cannot_be_written_completely_is_removed(self):
+        self.run_scenario(GOOD, "--seed", 1, "--out", "part")
+        merge = f"{shlex.quote(WAGGLE)} merge part --out all --reporter json=r.json"
+        self.call("sh", "-c", f"trap '' XFSZ; ulimit -f 8; {merge}", codes=(3,))
+        self.assertIn("cannot write r.json", self.stderr)
+        self.assertEqual([*self.folder.glob("r.json"), *self.folder.glob("all/*.part")], [])
 
     def test_shrinking_adds_no_lines_of_progress(self):
         self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{LOSSY}")

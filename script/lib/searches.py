@@ -24,6 +24,8 @@ SWARM_BATCH = 100
 FUZZ_SECONDS = 20
 DESIGN_FUZZ_SECONDS = 120
 SCENARIOS_PER_TRIAL = 20
+EXPORTERS_PER_BATCH = 40
+EXPORTER_SECONDS = 5
 
 
 class Context(NamedTuple):
@@ -181,6 +183,24 @@ def designs(context: Context) -> Findings:
     return trials(context, command)
 
 
+def exporters(context: Context) -> Findings:
+    findings = Findings()
+    size = min(EXPORTERS_PER_BATCH, math.ceil(context.seconds / EXPORTER_SECONDS))
+    for first in context.seeds(size):
+        log, seeds = context.out / f"{first}.log", f"{first}..{first + size - 1}"
+        options = ["-j", str(os.cpu_count() or 1), "--out", str(context.out)]
+        run_logged([PYTHON, "tests/drawn/drawn_batch.py", context.waggle, seeds, *options], log)
+        text = log.read_text(errors="replace")
+        right = re.search(r"^\d+ draws: (\d+) right", text, re.M)
+        if right is None:
+            raise ValueError(f"see {log}")
+        wrong = re.findall(r"^(false \w+): (.*?)  # (.*)", text, re.M)
+        findings.failures += [f"{command}  # {kind}: {why}" for kind, command, why in wrong]
+        findings.tried += int(right[1]) + len(wrong)
+        findings.untested += size - int(right[1]) - len(wrong)
+    return findings
+
+
 def clients(context: Context) -> Findings:
     source = (ROOT / "tests/tcp/reuse_suite.py").read_text()
     defects = re.findall(r'^    "([A-Z_]+)": ', source, re.M)
@@ -228,6 +248,7 @@ SEARCHES = {
     "card-table": card_table,
     "capacity": capacity,
     "designs": designs,
+    "exporters": exporters,
     "clients": clients,
     "determinism": determinism,
     "analyzer": analyzer,

@@ -1,0 +1,52 @@
+"""A program exporter that behaves as `description.json` says, in the folder `draw` of its args."""
+
+from __future__ import annotations
+
+import json
+import sys
+
+from drawn_correct import Exporter
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from drawn_shapes import Json
+
+
+def create(call: Json) -> Exporter:
+    with open(f"{call['args']['draw']}/description.json") as file:
+        description = json.load(file)
+    kind = Exporter
+    if description["defect"]:
+        from drawn_defects import DEFECTS  # noqa: PLC0415
+
+        kind = DEFECTS[description["defect"]["name"]]
+    return kind(description, call["args"], call["partition"])
+
+
+def respond(instances: dict[int, Exporter], call: Json) -> Json:
+    response = {"call": call["call"], "result": "ok"}
+    if call["do"] in ("configure", "destroy") and call["instance"] in instances:
+        instances.pop(call["instance"]).disconnect()
+    if call["do"] == "destroy":
+        return response
+    if call["do"] == "configure":
+        instances[call["instance"]] = create(call)
+        response["features"] = ["instances"]
+    exporter = instances[call["instance"]]
+    exporter.now, exporter.actions = call["now"], []
+    try:
+        getattr(exporter, call["do"])(call)
+    except OSError as error:
+        response |= {"result": "retry", "reason": str(error)}
+    exporter.schedule()
+    return response | {"actions": exporter.actions}
+
+
+def main() -> None:
+    instances: dict[int, Exporter] = {}
+    for line in sys.stdin:
+        print(json.dumps(respond(instances, json.loads(line))), flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,66 @@
+"""Waggle gives the right verdict for a few drawn exporters, and a wrong one would be noticed."""
+
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import drawn_batch
+from drawn_batch import FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, RIGHT
+from drawn_defects import DEFECTS
+from drawn_description import draw
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import cases  # type: ignore
+
+WAGGLE = sys.argv[1]
+
+
+def defect_of(description):
+    return description["defect"] and description["defect"]["name"]
+
+
+class FixedDraws(unittest.TestCase):
+    def check(self, seed, server, defect, reason):
+        description = draw(seed)
+        self.assertEqual((description["server"], defect_of(description)), (server, defect))
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
+        outcome = drawn_batch.run_draw(WAGGLE, description, folder)
+        self.assertEqual(outcome.kind, RIGHT, outcome.reason + (folder / "log").read_text())
+        self.assertRegex(outcome.reason, reason)
+
+    def test_a_correct_exporter_passes(self):
+        self.check(3, "sqlite", None, "^passed")
+
+    def test_counting_twice_fails(self):
+        self.check(1, "redis", "twice/re-delivery", "^re-delivery: ")
+
+
+class Generator(unittest.TestCase):
+    def test_each_defect_is_drawn(self):
+        self.assertEqual({defect_of(draw(seed)) for seed in range(300)}, {None, *DEFECTS})
+
+    def test_verdicts_are_compared_with_the_witness(self):
+        rows = [
+            (None, 0, "kill", "passed", "", RIGHT),
+            (None, 1, "kill", "failed", "", FALSE_ALARM),
+            (None, 1, "kill", "skipped", "", NO_VERDICT),
+            ("a defect", 1, "kill", "failed", "damage", RIGHT),
+            ("a defect", 1, "kill", "failed", "", FALSE_ALARM),
+            ("a defect", 0, "kill", "passed", "damage", FALSE_PASS),
+            ("a defect", 0, "kill", "passed", "", NOT_PROVOKED),
+            ("a defect", 0, "kill", "passed", "early", NOT_PROVOKED),
+            ("a defect", 0, "sink-down", "passed", "early", FALSE_PASS),
+            ("a defect", 0, "kill", "skipped", "damage", NO_VERDICT),
+            ("a defect", 2, "kill", "error", "damage", NO_VERDICT),
+        ]
+        for row in rows:
+            defect, code, name, verdict, witnessed, expected = row
+            description = {"defect": defect, "cases": ["steady", name]}
+            case = {"name": name, "verdict": verdict, "happened": "", "applies": True}
+            card = {"situations": [case]}
+            outcome = drawn_batch.classify(description, code, card, set(witnessed.split()))
+            self.assertEqual(outcome.kind, expected, row)
+
+
+cases.main(sys.argv[2:])

@@ -64,7 +64,7 @@ class Exporter:
 
     def receive(self, record: Json) -> None:
         changes = self.changes_for(record)
-        if self.description["reports_skips"] and not Exporter.changes_for(self, record):
+        if self.description["reports_skips"] and not changes:
             self.actions.append({"do": "skip", "position": record["position"]})
         self.pending += changes
         self.received = record["position"]

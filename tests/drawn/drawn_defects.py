@@ -48,8 +48,10 @@ class Defect(Exporter):
     def is_lost(self, change: Change) -> bool:
         return change.table is self.table and change.key in self.lost
 
-    def changes_for(self, record: Json) -> list[Change]:
-        return [change for change in super().changes_for(record) if not self.is_lost(change)]
+    def receive(self, record: Json) -> None:
+        super().receive(record)
+        if self.lost:
+            self.pending = [change for change in self.pending if not self.is_lost(change)]
 
     def lose(self, change: Change) -> None:
         """With all other pending and later changes of its row, which could repair it."""

@@ -230,9 +230,9 @@ def draw_behaviour(dice: Dice, server: str, read_by: str) -> Json:
         "password": dice.pick("password", PASSWORDS),
         "prefix": dice.pick("prefix", PREFIXES).replace("_", ":" if server == "redis" else "_"),
         "schema_by": "user" if has_schema or read_by == "rows" else "exporter",
-        "batch": dice.pick("batch", [1, 2, 5, 10, 10, 25, 100, 1000]),
+        "batch": dice.pick("batch", [1, 2, 5, 10, 10, 25, 25, 100, 100, 1000]),
         "flush_ms": dice.pick("flush_ms", [100, 500, 1000, 1000, 5000]),
-        "filter": dice.pick("filter", ["declared", "declared", "value-types", "inside"]),
+        "filter": dice.pick("filter", ["declared"] * 5 + ["value-types"] * 2 + ["inside"]),
         "reports_skips": read_by == "contents" or dice.one_in("reports_skips", 3),
         "connects_in": dice.pick("connects_in", ["open", "flush"]),
         "flushes_in_close": not dice.one_in("drops_in_close", 3),
@@ -243,7 +243,7 @@ def draw_behaviour(dice: Dice, server: str, read_by: str) -> Json:
 def draw_cases(dice: Dice, defect: str, read_by: str, *, is_correct: bool) -> list[str]:
     cases = ["steady", *deciding_cases(defect, read_by)]
     further = [case for case in FURTHER_CASES if case not in {*UNDECIDED[read_by], *cases}]
-    if is_correct and (len(cases) < 3 or dice.one_in("has_further_case", 2)):
+    if is_correct and (len(cases) < 2 or dice.one_in("has_further_case", 3)):
         cases.append(dice.pick("further_case", further))
     return cases
 

@@ -45,7 +45,8 @@ def respond(instances: dict[int, Exporter], call: Json) -> Json:
 def main() -> None:
     instances: dict[int, Exporter] = {}
     for line in sys.stdin:
-        print(json.dumps(respond(instances, json.loads(line))), flush=True)
+        sys.stdout.write(json.dumps(respond(instances, json.loads(line))) + "\n")
+        sys.stdout.flush()
 
 
 if __name__ == "__main__":

@@ -49,7 +49,6 @@ class Change:
 
 def fields(record: Json) -> Json:
     value = record["value"]
-    is_variable = record["valueType"] == "VARIABLE"
     return {
         "partition": record["partitionId"],
         "position": record["position"],
@@ -57,7 +56,7 @@ def fields(record: Json) -> Json:
         "kind": record["valueType"],
         "state": record["intent"],
         "time": record["timestamp"],
-        "value": value.get("value", "") if is_variable else json.dumps(value),
+        "value": value.get("value", ""),
         "instance": value.get("processInstanceKey", -1),
         "parent": value.get("parentProcessInstanceKey", -1),
         "scope": value.get("scopeKey", -1),
@@ -74,11 +73,12 @@ def fields(record: Json) -> Json:
 def change_for(table: Json, record: Json) -> Change | None:
     if record["recordType"] != "EVENT" or record["valueType"] not in table["types"]:
         return None
-    source, row = table["source"], fields(record)
+    source = table["source"]
     is_process = record["value"].get("bpmnElementType") == "PROCESS"
     ends = record["intent"] in ENDS
     if source in ("instances", "open-instances") and not is_process:
         return None
+    row = fields(record)
     if source == "elements" and is_process:
         return Change(table, "delete", row, final=True) if ends and table["deletes"] else None
     if source == "elements":
@@ -137,6 +137,8 @@ def cells(change: Change, broker_ms: int) -> Json:
     """By role, in the order of the columns. The server fills in those that are missing."""
     table = change.table
     row = change.row | {"last_position": change.position, "constant": table.get("constant")}
+    if table["shape"] in ("records", "queue") and table["encoding"] in ("columns", "binary"):
+        row["value"] = json.dumps(row["record"]["value"])
     if "payload" in table["columns"]:
         row["payload"] = payload(table, row)
     if table.get("surrogate", "sequence") != "sequence":

@@ -65,7 +65,7 @@ def in_files(description: Json) -> Setup:
     args, sql = {"folder": "${run.folder}"}, Dialect(description)
     if description["server"] == "files":
         command = "find \"${run.folder}\" -name '*.ndjson' -exec cat {} +"
-        return ["--contents", command, "--state-match", "at-least"], args
+        return ["--contents", command], args
     first = description["tables"][0]
     if description["read_by"] == "contents":
         queries = [f"SELECT {sql.column(first, 'payload')} FROM {sql.quoted(first['name'])}"]

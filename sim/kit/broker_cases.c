@@ -22,33 +22,14 @@
 /* Records arrive just before a fault at 10300ms. At a whole second, timers have just flushed. */
 #define BUSY .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 20s"
 
-/* The log is short, so nothing is left to chance. In this order: a second version is deleted before
- * it has instances, as brokers require; a job fails; two jobs set the same variable; a third
- * version gets instances; an instance is cancelled at its timer. The step behind that timer is
- * never reached, but its `result` is the variable that every job sets. */
-const char kit_history[] =
-    "processes:\n"
-    "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"
-    "  - id: cancelled\n"
-    "    steps: [{ timer: wait, after: 10s },\n"
-    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"
-    "workload:\n"
-    "  - { process: one-task, until: 1900ms, burst: { size: 1, every: 1800ms }, failures: 100%,\n"
-    "      redeploy: 1s, deleteAfter: 100ms, workers: { timeout: 1s }, trickle: 4s }\n"
-    "  - { process: two-tasks, from: 1900ms, until: 4s, burst: { size: 1, every: 2s },\n"
-    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"
-    "  - { process: one-task, from: 4s, until: 6100ms, burst: { size: 2, every: 2s },\n"
-    "      redeploy: 1500ms, workers: { timeout: 1s } }\n"
-    "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"
-    "      cancels: 100%, workers: { timeout: 1s } }\n";
-#define HISTORY(partitions)                                                                        \
-    .cluster = KIT_HISTORY_CLUSTER(partitions), .write = write_history,                            \
+#define HISTORY(partitions, keys)                                                                  \
+    .cluster = KIT_HISTORY_CLUSTER(partitions), .yaml = KIT_HISTORY keys,                          \
     .claim = KIT_CLAIM_STATE, .decide = decide_history
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
     "  - { at: " tens "1s, fault: sink.down, for: 6s }\n"                                          \
-    "  - { at: " tens "8s, fault: exporter.disable, exporter: @, for: 1s }\n"
+    "  - { at: " tens "8s, fault: exporter.disable, exporter: tested, for: 1s }\n"
 
 /* Formatters that are shared do harm only if they get different dates at the same time. */
 #define OTHER_DATE(time)                                                                           \
@@ -58,17 +39,13 @@ const char kit_history[] =
 /* --- steady ----------------------------------------------------------------------------------- */
 
 /* Without `verify: brief`: the long load after healing lets logs be compacted. */
-static void write_steady(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    kit_put_setting(target, test->cluster, test->workload, false, out);
+static json_t *steady_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = kit_case_keys(test, target);
+    json_object_del(keys, "verify");
+    return keys;
 }
 
 /* --- batch-ends and partition-order ----------------------------------------------------------- */
-
-static void write_history(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    kit_put_cluster(target, test->cluster, out);
-    fputs(kit_history, out);
-    kit_put_case_keys(test, out);
-}
 
 /* Whether a simulated search engine holds anything else than one document for each record. */
 static bool holds_entities(const struct wg_run_result *run, const struct kit_target *target) {
@@ -106,12 +83,12 @@ static struct kit_fit if_threads_can_run(const struct kit_target *target) {
 }
 
 /* A service has no reference run, but compares the documents that it gets again. */
-static void write_concurrency(const struct kit_case *test, const struct kit_target *target,
-                              FILE *out) {
-    kit_write_case(test, target, out);
+static json_t *concurrency_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = kit_case_keys(test, target);
     if (target->exporter->service != 0) {
-        fputs("  - { at: 7s, fault: broker.kill, target: all, for: 1s }\n", out);
+        KIT_ADD(keys, "faults", "at: 7s, fault: broker.kill, target: all, for: 1s");
     }
+    return keys;
 }
 
 static void decide_concurrency(struct kit_mark *mark, const struct kit_case *test,
@@ -149,7 +126,8 @@ static const struct kit_case rows[] = {
     {.name = "steady",
      .expected = "stores and acknowledges every record when nothing goes wrong",
      .advice = "Fix this case first: all others build on it.",
-     .write = write_steady,
+     .workers = KIT_PATIENT_WORKERS,
+     .keys = steady_keys,
      .conditions = {GOT_RECORDS}},
     {.name = "content",
      .rank = 70,
@@ -290,8 +268,7 @@ static const struct kit_case rows[] = {
                "not tested if a simulated search engine holds other documents too.",
      .advice = "One batch can create, change and delete the same entity: apply its records in "
                "their order.",
-     HISTORY("1"),
-     .yaml = "contract: batchEnds\n",
+     HISTORY("1", "contract: batchEnds\n"),
      .conditions = {GOT_RECORDS}},
     {.name = "partition-order",
      .rank = 150,
@@ -302,13 +279,13 @@ static const struct kit_case rows[] = {
      .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
                "definitions from one partition only, or keep a mark for deleted ones. If a column "
                "only names the last writer, exclude it with --state-ignore REGEX.",
-     HISTORY("2"),
-     .yaml = "contract: partitionOrder\n"
+     HISTORY("2",
+             "contract: partitionOrder\n"
              "steps:\n"
              "  - { at: 500ms, do: pauseExporting, partition: 2 }\n"
              "  - { at: 4500ms, do: resumeExporting, partition: 2 }\n"
              "  - { at: 4600ms, do: pauseExporting, partition: 1 }\n"
-             "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n",
+             "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n"),
      .conditions = {PARTITIONS(2)}},
     {.name = "two-partitions",
      .rank = 90,
@@ -340,7 +317,7 @@ static const struct kit_case rows[] = {
      .yaml = "contract: concurrency\n" OTHER_DATES,
      .needs = "a JAR, and an empty sink for each run",
      .applies = if_threads_can_run,
-     .write = write_concurrency,
+     .keys = concurrency_keys,
      .decide = decide_concurrency,
      .diagnose = try_without_threads,
      .conditions = {KIT_NEEDS("exporter.overlappingOpens", "no calls of open overlapped"),
@@ -401,7 +378,7 @@ static const struct kit_case rows[] = {
      .advice = "Enabled again, an exporter has no position and no metadata, and sees the end of "
                "process instances whose start it missed.",
      .workers = "timeout: 6s, slow: 50%, slowBy: 4s", /* so that instances span the start */
-     .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: @, for: 6s }]\n",
+     .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: tested, for: 6s }]\n",
      .neighbour = "mode: none", /* alone it would begin with the oldest record */
      .conditions = {CLOSED, KIT_CONTINUED},
      .claim = KIT_CLAIM_CALLS},
@@ -435,7 +412,7 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_ONLY_IF("exposed.unusualRecords",
                                 "the exporter's filter accepts no such record")},
      .claim = KIT_CLAIM_CALLS,
-     .write = kit_write_with_built_in_load},
+     .needs_built_in_load = true},
     {.name = "every-type",
      .rank = 190,
      .expected = "accepts each value type and intent, with empty values",

@@ -4,13 +4,10 @@
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/own_load.h"
-#include "sim/kit/text_stream.h"
-#include "sim/os/files.h"
 
-#define USUAL_RATE "rate: 2/s"
-#define USUAL_LOAD "failures: 20%"
-#define SHORT_LOAD USUAL_LOAD ", workers: { timeout: 1s }"
-#define MANY_INCIDENTS "failures: 50%" /* for an exporter that accepts only those */
+#include <string.h>
+
+#define USUAL_RATE "2/s"
 
 enum { USUAL_INSTANCES = 40, FEWEST_INSTANCES = 8, ENOUGH_RECORDS = 250 }; /* in 20 s */
 
@@ -75,33 +72,14 @@ static struct kit_fit fit_of_capability(uint32_t capability, const struct kit_ta
 struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target *target) {
     struct kit_fit fit = kit_require(test->records == NULL || !target->log_only, KIT_UNRELATED,
                                      "the exporter gets no generated records");
-    if (fit.kind == KIT_FITS && test->service_fault != NULL) {
-        fit = kit_require(kit_target_fits_fault(target, test->service_fault), KIT_UNRELATED,
-                          KIT_NO_SUCH_SERVICE);
+    if (fit.kind == KIT_FITS && kit_case_service_fault(test) != NULL) {
+        fit = kit_require(kit_target_fits_fault(target, kit_case_service_fault(test)),
+                          KIT_UNRELATED, KIT_NO_SUCH_SERVICE);
     }
     if (fit.kind == KIT_FITS && test->capability != 0) {
         fit = fit_of_capability(test->capability, target);
     }
     return fit.kind == KIT_FITS && test->applies != NULL ? test->applies(target) : fit;
-}
-
-static void put_built_in_load(const char *load, const char *keys, FILE *out) {
-    fprintf(out, "workload: [{ process: one-task, %s, %s, variables: 16B, trickle: 4s }]\n", load,
-            keys);
-}
-
-static const char *or_default(const char *load) {
-    return load == NULL ? USUAL_RATE ", until: 20s" : load;
-}
-
-void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
-                     bool is_short, FILE *out) {
-    kit_put_cluster(target, cluster, out);
-    if (target->workload != NULL) {
-        kit_put_own_load(target, or_default(load), out);
-    } else {
-        put_built_in_load(or_default(load), is_short ? SHORT_LOAD : USUAL_LOAD, out);
-    }
 }
 
 uint64_t kit_records_kept(const struct kit_target *target) {
@@ -115,35 +93,49 @@ uint64_t kit_backlog_limit(const struct kit_target *target) {
     return most + (kept == 0 ? 0 : most * target->steady_unselected / kept);
 }
 
-void kit_put_case_keys(const struct kit_case *test, FILE *out) {
-    /* Generated records find a place in the long load after healing. */
-    fputs(test->records == NULL || !test->needs_full_load ? "verify: brief\n" : "", out);
-    fputs(test->yaml == NULL ? "" : test->yaml, out);
+const json_t *kit_case_yaml(const struct kit_case *test) {
+    return test->yaml == NULL ? NULL : kit_literal("%s", test->yaml);
 }
 
-static void write_built_in(const struct kit_case *test, const struct kit_target *target,
-                           const char *keys, FILE *out) {
-    kit_put_cluster(target, test->cluster, out);
-    put_built_in_load(or_default(test->workload), keys, out);
-    kit_put_case_keys(test, out);
+const char *kit_case_service_fault(const struct kit_case *test) {
+    const char *first = kit_text_in(kit_entry(kit_case_yaml(test), "faults", 0), "fault");
+    return strncmp(first, "service.", strlen("service.")) == 0 ? first : NULL;
 }
 
-void kit_write_with_built_in_load(const struct kit_case *test, const struct kit_target *target,
-                                  FILE *out) {
-    write_built_in(test, target, USUAL_LOAD, out);
+static const char *arrivals_of(const struct kit_case *test) {
+    return test->workload == NULL ? "rate: " USUAL_RATE ", until: 20s" : test->workload;
 }
 
-void kit_write_case(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    if (test->records != NULL) {
-        write_built_in(test, target, MANY_INCIDENTS, out);
-    } else if (test->workers != NULL && target->workload == NULL) {
-        char *keys = cli_text("%s, workers: { %s }", USUAL_LOAD, test->workers);
-        write_built_in(test, target, keys, out);
-        free(keys);
-    } else {
-        kit_put_setting(target, test->cluster, test->workload, true, out);
-        kit_put_case_keys(test, out);
+static json_t *cluster_of(const struct kit_case *test, const struct kit_target *target) {
+    json_t *cluster = kit_keys("%s, distributionInterval: 2s",
+                               test->cluster == NULL ? KIT_ONE_BROKER : test->cluster);
+    /* A case that sets `deployments` brings its own load. */
+    if (target->workload != NULL && json_object_get(cluster, "deployments") == NULL) {
+        kit_fit_cluster_to_own_load(cluster, target);
     }
+    return cluster;
+}
+
+static void add_load(json_t *keys, const struct kit_case *test, const struct kit_target *target) {
+    bool is_built_in = test->needs_built_in_load || test->records != NULL;
+    if (target->workload != NULL && !is_built_in) {
+        kit_add_own_load(keys, target, arrivals_of(test));
+        return;
+    }
+    const char *workers = is_built_in ? KIT_PATIENT_WORKERS : "timeout: 1s";
+    unsigned failures = test->records != NULL ? 50 : 20; /* some exporters accept only incidents */
+    KIT_ADD(keys, "workload",
+            "process: one-task, %s, failures: %u%%, workers: { %s }, variables: 16B, "
+            "trickle: 4s",
+            arrivals_of(test), failures, test->workers != NULL ? test->workers : workers);
+}
+
+json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = json_pack("{soss}", "cluster", cluster_of(test, target), "verify", "brief");
+    if (json_object_get(kit_case_yaml(test), "workload") == NULL) {
+        add_load(keys, test, target);
+    }
+    return kit_merge(keys, json_deep_copy(kit_case_yaml(test)));
 }
 
 static uint64_t enough_instances(const struct kit_target *target) {
@@ -154,29 +146,30 @@ static uint64_t enough_instances(const struct kit_target *target) {
     return count > FEWEST_INSTANCES ? count : FEWEST_INSTANCES;
 }
 
+static bool has_usual_rate(const struct kit_case *test) {
+    return test->keys == NULL && json_object_get(kit_case_yaml(test), "workload") == NULL &&
+           strcmp(kit_text_in(kit_literal("{ %s }", arrivals_of(test)), "rate"), USUAL_RATE) == 0;
+}
+
 bool kit_case_is_light(const struct kit_case *test, const struct kit_target *target) {
     return !test->needs_full_load && target->has_external_storage &&
-           kit_target_can_repeat(target) &&
-           (test->write == NULL || test->write == kit_write_with_built_in_load) &&
-           strncmp(or_default(test->workload), USUAL_RATE, strlen(USUAL_RATE)) == 0 &&
+           kit_target_can_repeat(target) && has_usual_rate(test) &&
            enough_instances(target) < USUAL_INSTANCES;
 }
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
-    struct kit_text text;
-    struct kit_case sized = *test;
-    char load[160];
-    sized.needs_full_load = !kit_case_is_light(test, target);
-    if (!sized.needs_full_load) {
-        snprintf(load, sizeof load, "rate: %u/m%s", 3 * (unsigned)enough_instances(target),
-                 or_default(test->workload) + strlen(USUAL_RATE));
-        sized.workload = load;
+    json_t *keys = (test->keys != NULL ? test->keys : kit_case_keys)(test, target);
+    if (kit_case_is_light(test, target)) {
+        for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
+            KIT_SET(kit_entry(keys, "workload", i), "rate: %u/m",
+                    3 * (unsigned)enough_instances(target));
+        }
+    } else if (test->records != NULL) {
+        json_object_del(keys, "verify"); /* they find a place in the long load after healing */
     }
-    (test->write != NULL ? test->write : kit_write_case)(&sized, target, kit_text_open(&text));
     return (struct kit_plan){
-        .yaml = kit_text_close(&text),
-        .exporter_yaml = test->exporter_yaml == NULL ? NULL : test->exporter_yaml(target),
-        .last_yaml = test->last_yaml == NULL ? NULL : test->last_yaml(target),
+        .keys = keys,
+        .exporter = test->exporter == NULL ? NULL : test->exporter(target),
         .neighbour = test->neighbour,
         .may_store_nothing = test->may_store_nothing,
         .records = test->records == NULL ? NULL : test->records(target),

@@ -46,19 +46,19 @@ struct kit_case {
     uint32_t rank;
     bool needs_new_processes; /* it neither reuses a program nor imitates its kill */
 
-    const char *cluster;  /* its keys; NULL = one broker */
-    const char *workload; /* its keys; NULL = a light one for 20 s */
-    bool may_store_nothing; /* as in a plan */
-    bool needs_full_load; /* else see kit_case_is_light */
-    const char *workers;  /* the keys of the built-in workload's workers, or NULL */
-    const char *yaml;     /* faults and steps, or NULL; as in a plan, and `neighbour` too */
-    const char *neighbour;
+    /* YAML, which is parsed before it is used (document.h). Each may be NULL. */
+    const char *cluster;   /* its keys; NULL = one broker */
+    const char *workload;  /* the keys for arrivals, with `until`; NULL = a light load for 20 s */
+    const char *workers;   /* the keys of the built-in workload's workers */
+    const char *yaml;      /* more of a plan's `keys`. A `workload` there replaces the usual one */
+    const char *neighbour; /* these two as in a plan */
+    bool may_store_nothing;
+    bool needs_full_load;     /* else see kit_case_is_light */
+    bool needs_built_in_load; /* also with --workload own; `records` implies it */
     json_t *(*records)(const struct kit_target *target);
 
     struct kit_condition conditions[KIT_CONDITIONS_MAX]; /* at least one */
     enum kit_claim claim;
-    /* The case exists only for exporters whose service or `sink.url` this fault fits. */
-    const char *service_fault;
     uint32_t capability; /* WG_EXPORTER_CAN_ bit that the version must have, or 0 */
 
     /* The case's own functions, in the order of their use. Each may be NULL. */
@@ -67,11 +67,9 @@ struct kit_case {
     const char *needs; /* what `applies` requires, for the manual */
     /* Replaces the single run with others. The functions below are then not used. */
     void (*plan_runs)(struct kit_test *test, struct kit_trials *trials);
-    /* These return the members of a plan with the same names. */
-    const char *(*exporter_yaml)(const struct kit_target *target);
-    const char *(*last_yaml)(const struct kit_target *target);
-    /* Writes the scenario's keys in place of kit_write_case. */
-    void (*write)(const struct kit_case *test, const struct kit_target *target, FILE *out);
+    /* These return the members of a plan with the same names; `keys` replaces kit_case_keys. */
+    const json_t *(*exporter)(const struct kit_target *target);
+    json_t *(*keys)(const struct kit_case *test, const struct kit_target *target);
     /* Sets the verdict of a run without a failure in place of kit_decide. */
     void (*decide)(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target);
@@ -102,6 +100,10 @@ struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target
 /* Whether the case gets fewer instances than it names, because each record costs real time. If that
  * run decides nothing, one with `needs_full_load` follows. */
 bool kit_case_is_light(const struct kit_case *test, const struct kit_target *target);
+/* Its `yaml` as data, or NULL. */
+const json_t *kit_case_yaml(const struct kit_case *test);
+/* Its first fault if that is a `service.*`, or NULL. The case exists only where that fits. */
+const char *kit_case_service_fault(const struct kit_case *test);
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target);
 
 /* --- for a case's own functions --------------------------------------------------------------- */
@@ -113,25 +115,36 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
 struct kit_fit kit_require(bool is_met, enum kit_fit_kind otherwise, const char *reason);
 struct kit_fit kit_unless_leaks_are_ignored(const struct kit_target *target);
 
-void kit_write_case(const struct kit_case *test, const struct kit_target *target, FILE *out);
-/* The same, but it disregards --workload own. */
-void kit_write_with_built_in_load(const struct kit_case *test, const struct kit_target *target,
-                                  FILE *out);
-/* The YAML of cluster and workload. `cluster` and `load` are keys; NULL = the defaults.
- * `is_short`: the built-in workers stop polling, and so writing records, soon after the load. */
-void kit_put_setting(const struct kit_target *target, const char *cluster, const char *load,
-                     bool is_short, FILE *out);
-/* The keys that follow cluster and workload. */
-void kit_put_case_keys(const struct kit_case *test, FILE *out);
+/* A plan's `keys`, from the members `cluster`, `workload`, `workers` and `yaml`. */
+json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *target);
 
 /* How many records of `steady` the exporter stored. */
 uint64_t kit_records_kept(const struct kit_target *target);
 /* The scenario's `maxBacklog` that stands for --max-backlog. */
 uint64_t kit_backlog_limit(const struct kit_target *target);
 
+/* By default, the built-in workers stop polling, and so writing records, soon after the load. */
+#define KIT_PATIENT_WORKERS "timeout: 30s"
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
-/* Processes and a workload with versions, a deletion, incidents and a cancellation. */
-extern const char kit_history[];
+/* The log is short, so nothing is left to chance. In this order: a second version is deleted before
+ * it has instances, as brokers require; a job fails; two jobs set the same variable; a third
+ * version gets instances; an instance is cancelled at its timer. The step behind that timer is
+ * never reached, but its `result` is the variable that every job sets. */
+#define KIT_HISTORY                                                                                \
+    "processes:\n"                                                                                 \
+    "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"                          \
+    "  - id: cancelled\n"                                                                          \
+    "    steps: [{ timer: wait, after: 10s },\n"                                                   \
+    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"   \
+    "workload:\n"                                                                                  \
+    "  - { process: one-task, until: 1900ms, burst: { size: 1, every: 1800ms }, failures: 100%,\n" \
+    "      redeploy: 1s, deleteAfter: 100ms, workers: { timeout: 1s }, trickle: 4s }\n"            \
+    "  - { process: two-tasks, from: 1900ms, until: 4s, burst: { size: 1, every: 2s },\n"          \
+    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"                           \
+    "  - { process: one-task, from: 4s, until: 6100ms, burst: { size: 2, every: 2s },\n"           \
+    "      redeploy: 1500ms, workers: { timeout: 1s } }\n"                                         \
+    "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"   \
+    "      cancels: 100%, workers: { timeout: 1s } }\n"
 #define KIT_HISTORY_CLUSTER(count) KIT_ONE_BROKER ", deployments: distributed, partitions: " count
 
 #endif

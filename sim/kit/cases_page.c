@@ -67,8 +67,8 @@ static void put_case(const struct kit_case *test, FILE *out) {
     if (test->records != NULL) {
         text_add(&needs, "; generated records");
     }
-    if (test->service_fault != NULL) {
-        text_format(&needs, "; `%s`", test->service_fault);
+    if (kit_case_service_fault(test) != NULL) {
+        text_format(&needs, "; `%s`", kit_case_service_fault(test));
     }
     if (test->capability != 0) {
         text_format(&needs, "; Zeebe %s", sim_contract_since(test->capability));

@@ -2,19 +2,22 @@
 #include "sim/kit/conditions.h"
 
 #include "sim/kit/plan.h"
-#include "sim/kit/text_stream.h"
+
+#include <string.h>
 
 static bool is_met(const struct kit_condition *condition, const struct kit_target *target,
                    const struct wg_run_result *run) {
     if (condition->counter[0] == '.') {
         return kit_service_counter(run, target, condition->counter + 1) >= condition->least;
     }
-    struct kit_text text;
-    kit_put_for_target(condition->counter, target, kit_text_open(&text));
-    char *name = kit_text_close(&text);
-    uint64_t value = kit_counter(run, name);
-    free(name);
-    return value >= condition->least;
+    const char *counter = condition->counter;
+    char name[80];
+    if (strncmp(counter, KIT_EFFECT, strlen(KIT_EFFECT)) == 0) {
+        snprintf(name, sizeof name, KIT_EFFECT "%s",
+                 kit_fault_for(target, counter + strlen(KIT_EFFECT)));
+        counter = name;
+    }
+    return kit_counter(run, counter) >= condition->least;
 }
 
 const struct kit_condition *

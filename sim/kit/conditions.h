@@ -8,7 +8,7 @@
 
 /* A counter of the result must reach a value. */
 struct kit_condition {
-    /* As for kit_put_for_target. `.NAME` is a figure of the exporter's service. NULL = none. */
+    /* `.NAME` is a figure of the exporter's service. NULL = none. */
     const char *counter;
     const char *otherwise; /* why it may stay lower; NULL = the sink fault hit nothing */
     uint32_t least;
@@ -21,7 +21,8 @@ struct kit_condition {
 #define KIT_AT_LEAST(count, name, reason) {(name), (reason), (count), false}
 #define KIT_NEEDS(name, reason) KIT_AT_LEAST(1, name, reason)
 #define KIT_ONLY_IF(name, reason) {(name), (reason), 1, true}
-#define KIT_HIT(fault) KIT_NEEDS("fault.effect." fault, NULL)
+#define KIT_EFFECT "fault.effect." /* before a fault, as for kit_fault_for */
+#define KIT_HIT(fault) KIT_NEEDS(KIT_EFFECT fault, NULL)
 /* `name`: see sim/run/observers/exposure.h. */
 #define KIT_EXPOSED(name, reason) KIT_NEEDS("exposed." name, reason)
 #define KIT_CONTINUED KIT_EXPOSED("recordsAfterFault", "the exporter got no record after the fault")

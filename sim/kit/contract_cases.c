@@ -33,11 +33,6 @@ static struct kit_fit if_partitions_can_be_added(const struct kit_target *target
                        KIT_UNRELATED, "adding partitions needs --zeebe-version 8.8 or later");
 }
 
-static void write_scaling(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    kit_put_cluster(target, test->cluster, out);
-    kit_put_case_keys(test, out);
-}
-
 /* That a new partition's log lacks the definitions is inferred, so it must not fail the case. */
 static void try_with_new_version(struct kit_test *test, const struct kit_case *failed,
                                  struct kit_mark *mark) {
@@ -125,7 +120,6 @@ static const struct kit_case rows[] = {
      .yaml = ADDS_PARTITIONS(""),
      .needs = "Zeebe 8.8",
      .applies = if_partitions_can_be_added,
-     .write = write_scaling,
      .diagnose = try_with_new_version,
      .conditions = {KIT_AT_LEAST(2, "exposed.partitions",
                                  "the exporter got no record in a new partition")}},

@@ -25,16 +25,6 @@ static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test
     }
 }
 
-/* There are no jobs or variables. */
-static void write_ignored(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    kit_put_cluster(target, test->cluster, out);
-    fputs("processes: [{ id: waits, steps: [{ timer: wait, after: 1s }] }]\n"
-          "workload: [{ process: waits, burst: { size: 1, every: 1s }, until: 1500ms,\n"
-          "             workers: { timeout: 1s }, trickle: 4s }]\n",
-          out);
-    kit_put_case_keys(test, out);
-}
-
 /* A filter that accepts nothing here leaves the acknowledgements to the broker. */
 static void decide_ignored(struct kit_mark *mark, const struct kit_case *test,
                            const struct kit_target *target) {
@@ -77,10 +67,12 @@ static const struct kit_case rows[] = {
      .advice = "Start the timer in open, and acknowledge ignored records too. In open, the broker "
                "may have a position although the sink has none.",
      .cluster = KIT_HISTORY_CLUSTER("2"),
-     .yaml = "steps: [{ at: 12s, do: takeSnapshot }]\n"
+     .yaml = "processes: [{ id: waits, steps: [{ timer: wait, after: 1s }] }]\n"
+             "workload: [{ process: waits, burst: { size: 1, every: 1s }, until: 1500ms,\n"
+             "             workers: { timeout: 1s }, trickle: 4s }]\n"
+             "steps: [{ at: 12s, do: takeSnapshot }]\n"
              "faults: [{ at: 13s, fault: broker.stop, target: all, for: 1s }]\n",
      .may_store_nothing = true,
-     .write = write_ignored,
      .decide = decide_ignored,
      .conditions = {KIT_ONLY_IF("exposed.closes", KIT_NO_RECORDS)},
      .claim = KIT_CLAIM_CALLS},

@@ -120,8 +120,8 @@ static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *
 
 /* A fault that hits operations must have hit one; any other must have begun. */
 static bool was_injected(const struct kit_injection *injection, const struct wg_run_result *run) {
-    char name[64], counter[80];
-    snprintf(name, sizeof name, "%.*s", (int)strcspn(injection->fault, ","), injection->fault);
+    const char *name = kit_injection_fault(injection);
+    char counter[80];
     bool hits = sim_fault_row((uint32_t)sim_fault_find(name))->hits_operations;
     snprintf(counter, sizeof counter, "fault.%s.%s", hits ? "effect" : "fired", name);
     return kit_counter(run, counter) > 0;

@@ -12,8 +12,7 @@
 #define CERTAIN ", probability: 100%"
 #define KILL "broker.kill, for: 1s"
 #define POWER_LOSS "broker.powerLoss, for: 1s"
-#define AFTER_HIT(delay, fault)                                                                    \
-    "{ after: { event: sink.fault, delay: " delay " }, fault: " fault " }"
+#define AFTER_HIT(delay, fault) "after: { event: sink.fault, delay: " delay " }, fault: " fault
 
 #define AT(when, what, where) .event = (when), .fault = (what), .logs = (where)
 #define RESUMED .replay = KIT_REPLAY_LATEST

@@ -2,7 +2,6 @@
 #include "sim/kit/fault_points.h"
 
 #include "sim/kit/marks.h"
-#include "sim/kit/text_stream.h"
 
 #include <inttypes.h>
 
@@ -25,7 +24,7 @@ static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
     return value < least ? least : value > most ? most : value;
 }
 
-static void put_bursts(const struct kit_target *target, enum kit_log log, FILE *out) {
+static json_t *burst_keys(const struct kit_target *target, enum kit_log log) {
     char load[80];
     if (log == KIT_LOG_FULL) {
         snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1s }, until: 1500ms",
@@ -35,58 +34,51 @@ static void put_bursts(const struct kit_target *target, enum kit_log log, FILE *
         snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1200ms }, until: %us",
                  (instances + 2) / 3, SHORT_SECONDS);
     }
-    kit_put_setting(target,
-                    log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2"
-                                              : KIT_ONE_BROKER ", partitions: 2",
-                    load, true, out);
-}
-
-static void put_log(const struct kit_target *target, enum kit_log log, FILE *out) {
-    if (log == KIT_LOG_HISTORY) {
-        kit_put_cluster(target, KIT_HISTORY_CLUSTER("1"), out);
-        fputs(kit_history, out);
-    } else {
-        put_bursts(target, log, out);
-    }
-    fputs("verify: brief\nfaults:\n", out);
-    if (log == KIT_LOG_RESTARTED) {
-        fputs("  - { at: 2600ms, fault: broker.stop, target: all, for: 200ms }\n", out);
-    }
+    const char *cluster =
+        log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2" : KIT_ONE_BROKER ", partitions: 2";
+    return kit_case_keys(&(struct kit_case){.cluster = cluster, .workload = load}, target);
 }
 
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) {
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    put_log(target, log, out);
-    fputs(log == KIT_LOG_RESTARTED ? "" : "  []\n", out);
-    return (struct kit_plan){.yaml = kit_text_close(&text)};
+    static const struct kit_case history = {.cluster = KIT_HISTORY_CLUSTER("1"),
+                                            .yaml = KIT_HISTORY};
+    json_t *keys =
+        log == KIT_LOG_HISTORY ? kit_case_keys(&history, target) : burst_keys(target, log);
+    if (log == KIT_LOG_RESTARTED) {
+        KIT_ADD(keys, "faults", "at: 2600ms, fault: broker.stop, target: all, for: 200ms");
+    }
+    return (struct kit_plan){.keys = keys};
 }
 
 struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log) {
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    put_log(target, log, out);
-    fputs("  - { at: 1ms, fault: db.overloaded, for: 1us }\n", out);
-    return (struct kit_plan){.yaml = kit_text_close(&text)};
+    struct kit_plan plan = kit_log_plan(target, log);
+    KIT_ADD(plan.keys, "faults", "at: 1ms, fault: db.overloaded, for: 1us");
+    return plan;
 }
 
 /* --- counting --------------------------------------------------------------------------------- */
 
+const char *kit_injection_fault(const struct kit_injection *injection) {
+    return kit_text_in(kit_literal("{ fault: %s }", injection->fault), "fault");
+}
+
+static bool begins_with(const char *name, const char *prefix) {
+    return strncmp(name, prefix, strlen(prefix)) == 0;
+}
+
 static bool fits(const struct kit_injection *injection, const struct kit_target *target) {
-    char fault[40];
-    snprintf(fault, sizeof fault, "%.*s", (int)strcspn(injection->fault, ","), injection->fault);
+    const char *fault = kit_injection_fault(injection);
     if (injection->in_pairs && target->exporter->isolated != 0) {
         return false;
     }
     if (strcmp(fault, "sink.down") == 0) { /* the others have families of their own */
         return !target->has_external_storage && target->exporter->service == 0;
     }
-    return strncmp(fault, "service.", strlen("service.")) != 0 ||
-           kit_target_fits_fault(target, fault);
+    return !begins_with(fault, "service.") || kit_target_fits_fault(target, fault);
 }
 
 bool kit_family_needs_database(const struct kit_family *family) {
-    return strncmp(family->injections[0].event, "db.", strlen("db.")) == 0;
+    return begins_with(family->injections[0].event, "db.");
 }
 
 static bool may_occur(const char *event, const struct kit_target *target) {
@@ -122,7 +114,7 @@ static bool fits_protocol(const struct kit_injection *injection, const struct wg
 
 bool kit_injection_may_apply(const struct kit_injection *injection, const struct kit_target *target,
                              const struct wg_run_result *run) {
-    bool needs_protocol = run != NULL && strncmp(injection->fault, "db.", strlen("db.")) == 0 &&
+    bool needs_protocol = run != NULL && begins_with(kit_injection_fault(injection), "db.") &&
                           kit_counter(run, "reached.db.write") > 0;
     return may_occur(injection->event, target) && fits(injection, target) &&
            (!needs_protocol || fits_protocol(injection, run));
@@ -213,7 +205,7 @@ static bool is_by_kind(const struct kit_point_group *group) {
 /* Single faults at the operations of the short log are the cheapest runs, and find the most.
  * Rare operations have few points, and should all be tried. */
 static uint64_t share_of(const struct kit_point_group *group) {
-    bool is_at_operation = strncmp(group->injection->event, "exporter.", strlen("exporter.")) != 0;
+    bool is_at_operation = !begins_with(group->injection->event, "exporter.");
     if (kit_family_needs_database(group->family)) {
         return 1; /* there are many groups, one for each error */
     }
@@ -224,9 +216,10 @@ static uint64_t share_of(const struct kit_point_group *group) {
 }
 
 static bool starts_process(const struct kit_point_group *group) {
-    const struct kit_injection *injection = group->injection;
-    return group->log == KIT_LOG_RESTARTED || strstr(injection->fault, "broker.") != NULL ||
-           (injection->then != NULL && strstr(injection->then, "broker.") != NULL);
+    const char *then = group->injection->then != NULL ? group->injection->then : "";
+    return group->log == KIT_LOG_RESTARTED ||
+           begins_with(kit_injection_fault(group->injection), "broker.") ||
+           begins_with(kit_text_in(kit_literal("{ %s }", then), "fault"), "broker.");
 }
 
 /* Adds rounds over all groups. Returns what is left of the budget. */
@@ -249,7 +242,7 @@ static uint64_t deal(struct kit_points *points, uint64_t budget, uint64_t most_w
 }
 
 static bool has_few_kinds(const struct kit_point_group *group) {
-    return is_by_kind(group) && strncmp(group->injection->event, "file.", strlen("file.")) != 0;
+    return is_by_kind(group) && !begins_with(group->injection->event, "file.");
 }
 
 static uint64_t least_of(const struct kit_point_group *group, uint64_t budget, bool starts_slowly) {
@@ -310,63 +303,60 @@ static uint64_t point_at(const struct kit_point_group *group, uint64_t index, ui
     return (wg_hash_mix(seed, group->points) % group->points + index * step) % group->points;
 }
 
-static void put_fault(const struct kit_injection *injection, uint64_t nth, FILE *out) {
-    fprintf(out, "  - { after: { event: %s, nth: %" PRIu64 " }, fault: %s }\n", injection->event,
-            nth, injection->fault);
+static void add_fault(json_t *keys, const struct kit_injection *injection, uint64_t nth) {
+    KIT_ADD(keys, "faults", "after: { event: %s, nth: %" PRIu64 " }, fault: %s",
+            injection->event, nth, injection->fault);
 }
 
-static void put_pair(const struct kit_injection *injection, uint64_t point, FILE *out) {
+static void add_pair(json_t *keys, const struct kit_injection *injection, uint64_t point) {
     uint64_t second = 1;
     for (; point >= second; second++) {
         point -= second;
     }
-    put_fault(injection, point + 1, out);
-    put_fault(injection, second + 1, out);
+    add_fault(keys, injection, point + 1);
+    add_fault(keys, injection, second + 1);
 }
 
-static void put_snapshots(uint32_t first_ms, uint32_t count, FILE *out) {
-    fputs("steps:\n", out);
+static void add_snapshots(json_t *keys, uint32_t first_ms, uint32_t count) {
     for (uint32_t i = 0; i < count; i++) {
-        fprintf(out, "  - { at: %ums, do: takeSnapshot }\n", first_ms + i * SNAPSHOT_EVERY_MS);
+        KIT_ADD(keys, "steps", "at: %ums, do: takeSnapshot", first_ms + i * SNAPSHOT_EVERY_MS);
     }
 }
 
 /* A light load first lets the client connect. A burst then waits in the log of one partition. */
-static void put_backlog(const struct kit_target *target, const struct kit_injection *injection,
-                        uint32_t pause_ms, FILE *out) {
+static json_t *backlog_keys(const struct kit_target *target, const struct kit_injection *injection,
+                            uint32_t pause_ms) {
     char load[80];
     snprintf(load, sizeof load, "rate: 2/s, burst: { size: %" PRIu64 ", every: 3s }, until: 3500ms",
              clamp(kit_instances_for(target, BACKLOG_RECORDS), 10, 1000));
-    kit_put_setting(target, NULL, load, true, out);
-    fprintf(out,
-            "verify: brief\nfaults:\n  - { at: %ums, fault: exporting.pause, for: %ums }\n"
-            "  - { at: %ums, fault: %s }\n",
-            BACKLOG_FROM_MS, pause_ms, BACKLOG_FROM_MS + pause_ms, injection->fault);
+    json_t *keys = kit_case_keys(&(struct kit_case){.workload = load}, target);
+    KIT_ADD(keys, "faults", "at: %ums, fault: exporting.pause, for: %ums", BACKLOG_FROM_MS,
+            pause_ms);
+    KIT_ADD(keys, "faults", "at: %ums, fault: %s", BACKLOG_FROM_MS + pause_ms, injection->fault);
+    return keys;
 }
 
 struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
                                uint64_t index, uint64_t seed) {
     const struct kit_injection *injection = group->injection;
     uint64_t point = point_at(group, index, seed);
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
     if (injection->after_backlog) {
-        put_backlog(target, injection, backlog_pauses_ms[point], out);
-        return (struct kit_plan){.yaml = kit_text_close(&text), .seed = seed};
+        return (struct kit_plan){.keys = backlog_keys(target, injection, backlog_pauses_ms[point]),
+                                 .seed = seed};
     }
-    put_log(target, group->log, out);
+    json_t *keys = kit_log_plan(target, group->log).keys;
     if (injection->in_pairs) {
-        put_pair(injection, point, out);
+        add_pair(keys, injection, point);
     } else {
-        put_fault(injection, point % group->events + 1, out);
+        add_fault(keys, injection, point % group->events + 1);
     }
     if (injection->then != NULL) {
-        fprintf(out, "  - %s\n", injection->then);
+        KIT_ADD(keys, "faults", "%s", injection->then);
     }
     if (injection->replay == KIT_REPLAY_LATEST) {
-        put_snapshots(FIRST_SNAPSHOT_MS, (SHORT_SECONDS + 1) * 1000 / SNAPSHOT_EVERY_MS, out);
+        add_snapshots(keys, FIRST_SNAPSHOT_MS, (SHORT_SECONDS + 1) * 1000 / SNAPSHOT_EVERY_MS);
     } else if (injection->replay == KIT_REPLAY_EACH) {
-        put_snapshots(FIRST_SNAPSHOT_MS + (uint32_t)(point / group->events) * 1000, 1, out);
+        add_snapshots(keys, FIRST_SNAPSHOT_MS + (uint32_t)(point / group->events) * 1000, 1);
     }
-    return (struct kit_plan){.yaml = kit_text_close(&text), .seed = seed};
+    return (struct kit_plan){.keys = keys, .seed = seed};
 }

@@ -30,7 +30,7 @@ struct kit_injection {
     const char *fault; /* name, and further keys */
     uint32_t logs;     /* bit per enum kit_log */
     enum kit_replay replay;
-    const char *then; /* a further entry of `faults`, or NULL */
+    const char *then; /* the keys of a further entry of `faults`, or NULL */
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
     /* Not at each occurrence, but at the first one after a backlog of several batches. */
     bool after_backlog;
@@ -57,6 +57,9 @@ struct kit_family {
 
 extern const struct kit_family kit_families[];
 extern const uint32_t kit_family_count;
+
+/* The name of its fault. */
+const char *kit_injection_fault(const struct kit_injection *injection);
 
 bool kit_family_needs_database(const struct kit_family *family);
 /* Whether the exporter's kind of sink can have such fault points. Only the logs show if it does. */

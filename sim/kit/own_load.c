@@ -1,5 +1,4 @@
-/* See own_load.h. The target's workload is the text of a dump, one entry a line, from which
- * target.c has removed the times that only make sense in the original scenario. */
+/* See own_load.h. */
 #include "sim/kit/own_load.h"
 
 #include "sim/base/units.h"
@@ -15,40 +14,32 @@
 #define USUAL_SEGMENT MIB
 #define SEGMENTS_ON_DISK 64u /* as by default */
 
-static wg_time length_of(const char *load) {
-    static const char key[] = "until: ";
-    const char *value = strstr(load, key) + strlen(key);
-    char text[SIM_QUANTITY_BYTES];
-    snprintf(text, sizeof text, "%.*s", (int)strcspn(value, ","), value);
-    return sim_quantity_value(&sim_durations, text);
-}
+/* When and how instances are requested. Each case decides that for itself. */
+static const char *const arrival_keys[] = {"rate",    "burst",   "clients", "think",
+                                           "timeout", "retries", "from",    "until"};
 
-static void put_at_most(const char *key, wg_time value, wg_time most, FILE *out) {
+static void limit_duration(json_t *entry, const char *key, wg_time most) {
     char text[SIM_QUANTITY_BYTES];
-    sim_quantity_format(&sim_durations, (uint64_t)(value < most ? value : most), text);
-    fprintf(out, ", %s: %s", key, text);
-}
-
-/* Most cases are shorter than the scenario, and should still see a new version and its deletion. */
-static void put_versions(const struct sim_workload_options *workload, wg_time length, FILE *out) {
-    if (workload->redeploy > 0) {
-        wg_time most = length / 2 > WG_SECOND ? length / 2 : WG_SECOND;
-        put_at_most("redeploy", workload->redeploy, most, out);
-    }
-    if (workload->delete_after > 0) {
-        put_at_most("deleteAfter", workload->delete_after, length / 4, out);
+    if (sim_quantity_value(&sim_durations, kit_text_in(entry, key)) > most) {
+        sim_quantity_format(&sim_durations, (uint64_t)most, text);
+        json_object_set_new(entry, key, json_string(text));
     }
 }
 
-void kit_put_own_load(const struct kit_target *target, const char *load, FILE *out) {
-    const char *entry = target->workload;
-    fprintf(out, "%sworkload:\n", target->processes);
+void kit_add_own_load(json_t *keys, const struct kit_target *target, const char *load) {
+    kit_merge(keys, json_deep_copy(target->workload));
     for (uint32_t i = 0; i < target->source->workload_count; i++) {
-        entry = strchr(entry, '\n') + 1;
-        const char *tail = strstr(entry, ", failures: ");
-        fprintf(out, "%.*s, %s, trickle: 4s", (int)strcspn(entry, ","), entry, load);
-        put_versions(&target->source->workloads[i], length_of(load), out);
-        fprintf(out, "%.*s\n", (int)strcspn(tail, "\n"), tail);
+        json_t *entry = kit_entry(keys, "workload", i);
+        for (size_t k = 0; k < SIM_COUNT_OF(arrival_keys); k++) {
+            json_object_del(entry, arrival_keys[k]);
+        }
+        json_object_del(json_object_get(entry, "workers"), "until");
+        KIT_SET(entry, "%s, trickle: 4s", load);
+        wg_time length = sim_quantity_value(&sim_durations, kit_text_in(entry, "until"));
+        /* Most cases are shorter than the scenario, and should still see a new version and its
+         * deletion. */
+        limit_duration(entry, "redeploy", length / 2 > WG_SECOND ? length / 2 : WG_SECOND);
+        limit_duration(entry, "deleteAfter", length / 4);
     }
 }
 
@@ -84,18 +75,20 @@ static uint64_t segment_needed(const struct sim_scenario *source) {
 }
 
 /* Segments stay as small as possible, because cases rely on the log being compacted. */
-void kit_put_own_cluster_keys(const struct kit_target *target, bool has_disk, FILE *out) {
-    const struct sim_cluster_options *cluster = &target->source->cluster;
+void kit_fit_cluster_to_own_load(json_t *cluster, const struct kit_target *target) {
+    const struct sim_cluster_options *own = &target->source->cluster;
     uint64_t needed = segment_needed(target->source);
-    fputs(cluster->distribute_deployments ? "deployments: distributed, " : "", out);
-    if (cluster->segment_bytes > USUAL_SEGMENT && needed > USUAL_SEGMENT / 2) {
+    if (own->distribute_deployments) {
+        KIT_SET(cluster, "deployments: distributed");
+    }
+    if (own->segment_bytes > USUAL_SEGMENT && needed > USUAL_SEGMENT / 2) {
         uint64_t segment = (2 * needed / MIB + 1) * MIB;
-        segment = segment < cluster->segment_bytes ? segment : cluster->segment_bytes;
+        segment = segment < own->segment_bytes ? segment : own->segment_bytes;
         uint64_t disk = SEGMENTS_ON_DISK * segment;
-        fprintf(out, "logSegmentSize: %" PRIu64 "B, ", segment);
-        if (!has_disk) {
-            fprintf(out, "disk: { size: %" PRIu64 "B }, ",
-                    disk > cluster->disk_bytes ? disk : cluster->disk_bytes);
+        KIT_SET(cluster, "logSegmentSize: %" PRIu64 "B", segment);
+        if (json_object_get(cluster, "disk") == NULL) {
+            KIT_SET(cluster, "disk: { size: %" PRIu64 "B }",
+                    disk > own->disk_bytes ? disk : own->disk_bytes);
         }
     }
 }

@@ -4,13 +4,11 @@
 
 #include "sim/kit/target.h"
 
-#include <stdio.h>
-
-/* Writes `processes:` and `workload:`. `load`, the case's arrivals and its `until`, takes the place
- * of those in each entry. */
-void kit_put_own_load(const struct kit_target *target, const char *load, FILE *out);
-/* Writes the keys of `cluster:` that this workload needs, each followed by a comma. */
-void kit_put_own_cluster_keys(const struct kit_target *target, bool has_disk, FILE *out);
+/* Adds `processes` and `workload` to a plan's keys. The keys `load`, the case's arrivals and its
+ * `until`, take the place of those in each entry. */
+void kit_add_own_load(json_t *keys, const struct kit_target *target, const char *load);
+/* Adds what this workload needs to the keys of a `cluster`. */
+void kit_fit_cluster_to_own_load(json_t *cluster, const struct kit_target *target);
 /* Copies its BPMN files to the folder of the cases. false leaves errno set. */
 bool kit_copy_own_models(const struct kit_target *target, const char *folder);
 

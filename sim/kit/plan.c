@@ -1,70 +1,71 @@
 /* From a plan to a scenario. */
 #include "sim/kit/plan.h"
 
-#include "sim/kit/cases.h"
+#include "sim/base/text.h"
 #include "sim/kit/generator/variants.h"
-#include "sim/kit/own_load.h"
-#include "sim/kit/text_stream.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/stand_in.h"
+#include "sim/world/spec/storage.h"
 
-#define GENERIC_LENGTH (sizeof "sink.down" - 1)
-#define OUTAGE "fault: sink.down,"
-
-void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *out) {
-    fputs("cluster: { ", out);
-    if (target->source->cluster.has_version) {
-        fprintf(out, "version: \"%s\", ", kit_target_version(target));
-    }
-    /* A case that sets `deployments` brings its own load. */
-    if (target->workload != NULL && (keys == NULL || strstr(keys, "deployments") == NULL)) {
-        kit_put_own_cluster_keys(target, keys != NULL && strstr(keys, "disk:") != NULL, out);
-    }
-    fprintf(out, "%s, distributionInterval: 2s }\n", keys == NULL ? KIT_ONE_BROKER : keys);
-}
+#include <stdlib.h>
 
 void kit_plan_done(struct kit_plan *plan) {
-    free(plan->yaml);
+    json_decref(plan->keys);
     json_decref(plan->records);
     json_decref(plan->rewrite);
     *plan = (struct kit_plan){0};
 }
 
-/* What stands for `sink.down` and `sink.slow` with this exporter's sink; NULL = these themselves.
- */
-static const char *fault_for(const struct kit_target *target, const char *text) {
-    bool is_down = strncmp(text, "sink.down", GENERIC_LENGTH) == 0;
-    if (target->exporter->service != 0 && is_down) {
-        return "service.refused";
+const char *kit_fault_for(const struct kit_target *target, const char *fault) {
+    bool is_service = target->exporter->service != 0;
+    if (strcmp(fault, "sink.down") == 0) {
+        return is_service ? "service.refused" : kit_target_has_files(target) ? "file.error" : fault;
     }
-    if (target->exporter->service != 0 && strncmp(text, "sink.slow", GENERIC_LENGTH) == 0) {
-        return "service.slow";
-    }
-    return is_down && kit_target_has_files(target) ? "file.error" : NULL;
+    return is_service && strcmp(fault, "sink.slow") == 0 ? "service.slow" : fault;
 }
 
-static bool is_shared_outage(const struct kit_target *target, const char *text) {
-    return strncmp(text, OUTAGE, strlen(OUTAGE)) == 0 && fault_for(target, "sink.down") == NULL;
-}
-
-void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out) {
-    while (*text != '\0') {
-        const char *fault = fault_for(target, text);
-        if (fault != NULL) {
-            fputs(fault, out);
-            text += GENERIC_LENGTH;
-        } else if (is_shared_outage(target, text)) {
-            /* A neighbour that rejects records would keep them from the exporter under test. */
-            fprintf(out, OUTAGE " exporter: \"%s\",", target->exporter->id);
-            text += strlen(OUTAGE);
-        } else if (text[0] == '@' && (text[1] == ',' || text[1] == ' ')) {
-            fprintf(out, "\"%s\"", target->exporter->id);
-            text++;
-        } else {
-            fputc(*text++, out);
+static void fit_entries(json_t *list, const struct kit_target *target) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *entry = json_array_get(list, i);
+        const char *fault = kit_fault_for(target, kit_text_in(entry, "fault"));
+        /* An outage of a neighbour would keep records from the exporter under test. */
+        if (strcmp(fault, "sink.down") == 0 ||
+            strcmp(kit_text_in(entry, "exporter"), "tested") == 0) {
+            json_object_set_new(entry, "exporter", kit_quoted(target->exporter->id));
+        }
+        if (*fault != '\0') {
+            json_object_set_new(entry, "fault", json_string(fault));
         }
     }
+}
+
+static void add_exporters(json_t *document, const struct kit_plan *plan,
+                          const struct kit_target *target) {
+    kit_merge(document, json_deep_copy(plan->exporter != NULL ? plan->exporter : target->setup));
+    json_t *tested = kit_entry(document, "exporters", 0);
+    if (plan->may_store_nothing && target->exporter->contents != NULL &&
+        target->exporter->selects_by.count == 0) {
+        KIT_SET(tested, "sink: { selectsBy: [" SIM_ALWAYS_SELECTABLE "] }");
+    }
+    if (plan->variant != NULL) {
+        json_object_set_new(tested, "args", kit_variant_args(target, plan->variant));
+    }
+    if (plan->neighbour != NULL) {
+        KIT_ADD(document, "exporters", "id: its-neighbour, type: faulty, args: { %s }",
+                plan->neighbour);
+    }
+}
+
+static json_t *document_of(const struct kit_plan *plan, const struct kit_target *target,
+                           const char *name) {
+    json_t *document = json_pack("{ssss}", "apiVersion", SIM_SCENARIO_API, "name", name);
+    add_exporters(document, plan, target);
+    kit_merge(document, json_deep_copy(plan->keys));
+    fit_entries(json_object_get(document, "faults"), target);
+    fit_entries(json_object_get(document, "steps"), target);
+    fit_entries(json_object_get(document, "tolerate"), target);
+    return plan->checks_leaks ? KIT_SET(document, "leaks: check") : document;
 }
 
 static void put_rewrite(const json_t *list, FILE *out) {
@@ -83,19 +84,13 @@ static void put_rewrite(const json_t *list, FILE *out) {
 
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name) {
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    fprintf(out, "apiVersion: " SIM_SCENARIO_API "\nname: %s\n", name);
-    bool is_selective = plan->may_store_nothing && target->selective_yaml != NULL;
-    const char *usual = is_selective ? target->selective_yaml : target->yaml;
-    kit_put_variant(target, plan->exporter_yaml != NULL ? plan->exporter_yaml : usual,
-                    plan->variant, out);
-    if (plan->neighbour != NULL) {
-        fprintf(out, "  - { id: its-neighbour, type: faulty, args: { %s } }\n", plan->neighbour);
-    }
-    kit_put_for_target(plan->yaml, target, out);
-    fputs(plan->last_yaml != NULL ? plan->last_yaml : "", out);
-    fputs(plan->checks_leaks ? "leaks: check\n" : "", out);
+    json_t *document = document_of(plan, target, name);
+    char *beginning = kit_document_text(document);
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    fputs(beginning, out);
+    free(beginning);
+    json_decref(document);
     put_rewrite(plan->rewrite, out);
     fputs(json_array_size(plan->records) == 0 ? "" : "records:\n", out);
     for (size_t i = 0; i < json_array_size(plan->records); i++) {
@@ -103,5 +98,6 @@ char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *ta
         sim_stand_in_dump(i == 0 ? plan->records_from : 0, json, out);
         free(json);
     }
-    return kit_text_close(&text);
+    fclose(out);
+    return text.ptr;
 }

@@ -11,9 +11,10 @@
 
 struct kit_plan {
     uint64_t seed;
-    char *yaml;            /* cluster, workload, faults, steps, for kit_put_for_target */
-    const char *last_yaml; /* follows it unchanged, or NULL */
-    const char *exporter_yaml; /* in place of the target's `yaml`, or NULL */
+    /* The scenario's cluster, workload, faults, steps and so on (document.h). `exporter: tested`
+     * in an entry means the target, and faults are chosen by kit_fault_for. */
+    json_t *keys;
+    const json_t *exporter; /* in place of the target's `setup`, or NULL */
     const char *neighbour; /* args of a `faulty` exporter behind it, or NULL */
     json_t *records;       /* list for `records:`, or NULL */
     /* For `rewrite:`, or NULL: objects with the `kind`, `name`, `value` and `except` of each. */
@@ -25,11 +26,8 @@ struct kit_plan {
 };
 
 void kit_plan_done(struct kit_plan *plan);
-/* Writes `text` with the exporter's id for `@`; if its sink is a service or files, with their
- * faults for `sink.down` and `sink.slow`. */
-void kit_put_for_target(const char *text, const struct kit_target *target, FILE *out);
-/* Writes `cluster:` with the target's version and `keys`; NULL = one broker. */
-void kit_put_cluster(const struct kit_target *target, const char *keys, FILE *out);
+/* `fault` itself, unless it is `sink.down` or `sink.slow` and the sink is a service or files. */
+const char *kit_fault_for(const struct kit_target *target, const char *fault);
 /* The text of its scenario, to be freed. */
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name);

@@ -266,15 +266,11 @@ static void suggest_interpreter(const struct cli_bench *bench) {
 }
 
 static int try_target(struct cli_bench *bench) {
-    char yaml[64] = "duration: 1s\n";
-    if (bench->target.source->cluster.has_version) {
-        snprintf(yaml, sizeof yaml, "duration: 1s\ncluster: { version: \"%s\" }\n",
-                 kit_target_version(&bench->target));
-    }
+    struct kit_plan plan = {.keys = kit_parse("duration: 1s")};
     struct cli_job job;
     int status = CLI_INTERNAL;
     kit_feedback_request(&bench->target, CLI_BENCH_TARGET);
-    if (cli_bench_job(bench, &(struct kit_plan){.yaml = yaml}, CLI_BENCH_TARGET, true, &job)) {
+    if (cli_bench_job(bench, &plan, CLI_BENCH_TARGET, true, &job)) {
         struct sim_scenario *list = (struct sim_scenario *)job.scenario;
         struct cli_selection selection = {.scenarios = &list, .count = 1};
         status = cli_validate_exporters(&selection, 1, bench->run_timeout_ns, false);
@@ -288,7 +284,9 @@ static int try_target(struct cli_bench *bench) {
         bench->was_probed = kit_probe(job.scenario, seconds, &bench->target.traits);
     }
     cli_bench_job_done(&job, true);
-    return status == CLI_OK ? kit_variants_make(bench, (struct kit_plan){.yaml = yaml}) : status;
+    status = status == CLI_OK ? kit_variants_make(bench, plan) : status;
+    kit_plan_done(&plan);
+    return status;
 }
 
 /* A debugger should show the user's own code, without probes. */

@@ -1,5 +1,5 @@
 /* Test cases in which the sink fails. `sink.down` and `sink.slow` stand for the faults that fit the
- * exporter's sink (kit_put_for_target). */
+ * exporter's sink (kit_fault_for). */
 #include "reports/figures.h"
 #include "reports/usage.h"
 #include "sim/kit/advice.h"
@@ -15,22 +15,20 @@
     KIT_AT_LEAST(count, "exposed.outagesThatHit", "the exporter sends less often than every 10 s")
 #define WROTE_AFTERWARDS KIT_EXPOSED("recordsDuringFault", "no record came after the fault")
 
-#define OF_SERVICE(fault, keys)                                                                    \
-    .service_fault = (fault), .yaml = "faults: [{ fault: " fault ", " keys " }]\n"
+#define OF_SERVICE(fault, keys) .yaml = "faults: [{ fault: " fault ", " keys " }]\n"
 #define REQUESTS(fault, keys)                                                                      \
     OF_SERVICE(fault, "at: 4s, for: 12s" keys), .conditions = {KIT_HIT(fault)}
 #define SOME_REQUESTS(fault, keys, reason)                                                         \
     OF_SERVICE(fault, keys), .conditions = {ONLY_IF(fault, reason)}
 /* The service destroys data, so the exporter only has to continue. */
 #define DESTROYS(fault, keys, tolerated, then)                                                     \
-    .service_fault = (fault),                                                                      \
     .conditions = {KIT_NEEDS("fault.effect." fault, "the service had nothing to lose yet"), then}, \
     .yaml = "faults: [{ fault: " fault ", " keys " }]\ntolerate:\n" tolerated
 #define TOLERATE(invariant, whose)                                                                 \
     "  - { invariant: " invariant ", " whose ", max: 20, reason: \"caused by the service\" }\n"
 #define LOSSES TOLERATE("sink-loss", "blame: sink") TOLERATE("operator-view", "blame: sink")
 #define DUPLICATES                                                                                 \
-    TOLERATE("sink-duplicates", "exporter: @") TOLERATE("operator-view", "exporter: @")
+    TOLERATE("sink-duplicates", "exporter: tested") TOLERATE("operator-view", "exporter: tested")
 
 /* Few hits: a client may wait for Retry-After in real time, or back off past the next fault. */
 #define ERROR_PAGE(at, status)                                                                     \
@@ -46,13 +44,12 @@
 #define NO_UPDATES "the exporter sends no updates"
 #define NO_SCHEMA "the exporter does not change templates or mappings"
 #define WHILE_OPENING(fault)                                                                       \
-    .service_fault = (fault), .conditions = {ONLY_IF(fault, NO_SCHEMA)},                           \
+    .conditions = {ONLY_IF(fault, NO_SCHEMA)},                                                     \
     .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",                            \
     .yaml = "faults:\n  - { at: 0s, fault: " fault ", for: 14s }\n"                                \
             "  - { at: 5s, fault: broker.kill, target: all, for: 1s }\n"
 /* With a restart, because many exporters search only in open, for their last position. */
 #define WHILE_SEARCHING(fault)                                                                     \
-    .service_fault = (fault),                                                                      \
     .conditions = {KIT_ONLY_IF(".lateSearches", "it does not search while it exports or opens")},  \
     .yaml = "faults:\n  - { at: 4s, fault: " fault ", delay: 10s, for: 16s }\n"                    \
             "  - { at: 12s, fault: broker.stop, target: all, for: 2s }\n"
@@ -101,18 +98,10 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
 /* --- long-outage ------------------------------------------------------------------------------ */
 
 #define FLOOD_SECONDS 50u
-#define WITH_RECOVERY "# The exporter catches up after the outage.\n"
-
-static void put_outage(uint64_t flood_seconds, bool recovers, FILE *out) {
-    fprintf(out, "faults: [{ at: 0s, fault: sink.down, for: %" PRIu64 "s }]\n", flood_seconds + 12);
-    if (!recovers) {
-        fprintf(out, "steps: [{ at: %" PRIu64 "s, do: disableExporter, exporter: @ }]\n",
-                flood_seconds + 11);
-    }
-}
+#define WITH_RECOVERY "steps: []" /* the exporter is not disabled, and catches up */
 
 /* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
-static void write_flood(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+static json_t *flood_keys(const struct kit_case *test, const struct kit_target *target) {
     uint64_t wanted = target->max_backlog + target->max_backlog / 4;
     uint64_t kept = kit_records_kept(target);
     uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
@@ -123,12 +112,18 @@ static void write_flood(const struct kit_case *test, const struct kit_target *ta
     char load[80];
     snprintf(load, sizeof load, "rate: %" PRIu64 "/s, until: %" PRIu64 "s",
              is_feasible ? instances / seconds + 1 : 1, seconds);
-    kit_put_setting(target, test->cluster, load, false, out);
+    struct kit_case flood = *test;
+    flood.workload = load;
+    json_t *keys = kit_case_keys(&flood, target);
     if (is_feasible) {
-        fprintf(out, "maxBacklog: %" PRIu64 "\n", kit_backlog_limit(target));
+        KIT_SET(keys, "maxBacklog: %" PRIu64, kit_backlog_limit(target));
     }
-    kit_put_case_keys(test, out);
-    put_outage(seconds, test->yaml != NULL, out);
+    KIT_ADD(keys, "faults", "at: 0s, fault: sink.down, for: %" PRIu64 "s", seconds + 12);
+    if (json_object_get(keys, "steps") == NULL) {
+        KIT_ADD(keys, "steps", "at: %" PRIu64 "s, do: disableExporter, exporter: tested",
+                seconds + 11);
+    }
+    return keys;
 }
 
 /* Whether the load gave the exporter more to store than it may buffer. */
@@ -295,7 +290,8 @@ static const struct kit_case rows[] = {
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
-     .write = write_flood,
+     .workers = KIT_PATIENT_WORKERS,
+     .keys = flood_keys,
      .decide = decide_flood,
      .diagnose = try_with_recovery},
 
@@ -311,7 +307,6 @@ static const struct kit_case rows[] = {
                "if the exporter misses one.",
      .advice = CHECK_STATUS,
      .workload = "rate: 1/s, until: 48s",
-     .service_fault = "service.error",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.error, status: unavailable, for: 10s }\n"
              "  - { at: 13s, fault: service.error, status: internal, for: 10s }\n"
@@ -322,7 +317,6 @@ static const struct kit_case rows[] = {
      .expected = "does not take a redirect for a success",
      .advice = "A 3xx response means that nothing was stored. " CHECK_STATUS,
      .workload = "rate: 2/s, until: 24s",
-     .service_fault = "service.redirect",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.redirect, status: found, for: 10s }\n"
              "  - { at: 13s, fault: service.redirect, status: temporaryRedirect, for: 10s }\n",
@@ -332,7 +326,6 @@ static const struct kit_case rows[] = {
      .expected = "does not take the page that a redirect leads to for a success",
      .advice = "Many HTTP clients follow a 302 with GET and without the body, and a login page "
                "responds with 200. Switch redirects off, or check the body of the response.",
-     .service_fault = "service.redirect",
      .yaml = "faults: [{ at: 4s, fault: service.redirect, to: login, for: 12s }]\n",
      .conditions = {KIT_HIT("service.redirect")}},
     {.name = "gateway-errors",
@@ -343,7 +336,6 @@ static const struct kit_case rows[] = {
      .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "
                "or 504, the request may have taken effect. " CHECK_STATUS,
      .workload = "rate: 2/s, until: 68s",
-     .service_fault = "service.gatewayError",
      .yaml = "faults:\n" ERROR_PAGE("2s", "unavailable") ERROR_PAGE("13s", "tooManyRequests")
          ERROR_PAGE("24s", "requestTimeout") ERROR_PAGE("35s", "originDown, interim: continue")
              ERROR_PAGE("46s", "badGateway") ERROR_PAGE("57s", "gatewayTimeout"),
@@ -377,22 +369,20 @@ static const struct kit_case rows[] = {
      .advice = "Split a batch that gets 413, or limit batches by bytes.",
      /* The record of a larger job batch would exceed the limit by itself. */
      .workload = "burst: { size: 3, every: 2s }, until: 7s",
-     .service_fault = "service.tooLarge",
      /* Long enough for an exporter that sends one small request every few seconds. */
      .yaml = "faults: [{ at: 0s, fault: service.tooLarge, limit: 4KiB, for: 302s }]\n"
-             "steps: [{ at: 301s, do: disableExporter, exporter: @ }]\n",
+             "steps: [{ at: 301s, do: disableExporter, exporter: tested }]\n",
      .neighbour = "mode: none",
      .conditions = {ONLY_IF("service.tooLarge", "its requests are small")},
      .claim = KIT_CLAIM_CALLS,
      .needs = "a simulated service",
      .applies = if_service_is_simulated, /* only that counts its records */
-     .write = kit_write_with_built_in_load,
+     .needs_built_in_load = true,
      .decide = decide_size_limit},
     {.name = "service-denies",
      .expected = "retries after 401 or 403",
      .advice = "Credentials expire and are renewed. " CHECK_STATUS,
      .workload = "rate: 1/s, until: 26s",
-     .service_fault = "service.denied",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.denied, status: unauthorized, for: 10s }\n"
              "  - { at: 13s, fault: service.denied, status: forbidden, for: 10s }\n",
@@ -412,7 +402,6 @@ static const struct kit_case rows[] = {
      .advice = "HTTP clients report this with other exceptions than a broken connection: catch "
                "them too, open a new connection, and retry.",
      .workload = "rate: 2/s, until: 35s",
-     .service_fault = "service.malformed",
      .yaml = "faults:\n" MALFORMED("2s", "garbage") MALFORMED("13s", "lastChunk")
          MALFORMED("24s", "chunkSize"),
      .conditions = {KIT_HIT("service.malformed"),
@@ -466,7 +455,6 @@ static const struct kit_case rows[] = {
      .rank = 500,
      .expected = "retries a bulk whose response is cut short",
      .advice = "If you cannot read a bulk response, you do not know which items failed: retry.",
-     .service_fault = "service.itemBusy",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: service.itemBusy, probability: 20%, for: 12s }\n"
              "  - { at: 4s, fault: service.truncated, probability: 70%, for: 12s }\n",

@@ -4,8 +4,8 @@
 
 #include "reports/result_json.h"
 #include "sim/base/references.h"
+#include "sim/base/text.h"
 #include "sim/kit/counters.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/os/scratch.h"
@@ -16,11 +16,10 @@
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/scenario/yaml_write.h"
 #include "sim/world/spec/storage.h"
 
-#include <jansson.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -40,48 +39,48 @@ static bool refuse(const char *why) {
     return false;
 }
 
-static void put_quoted(const char *before, const char *text, FILE *out) {
-    json_t *string = wg_json_text(text); /* valid UTF-8 */
-    fputs(before, out);
-    sim_yaml_write_text(json_string_value(string), out);
-    json_decref(string);
+/* Made valid UTF-8. NULL for NULL, with which Jansson sets no member. */
+static json_t *quoted(const char *word) {
+    json_t *valid = word == NULL ? NULL : wg_json_text(word);
+    json_t *scalar = kit_quoted(json_string_value(valid));
+    json_decref(valid);
+    return scalar;
 }
 
 /* One word that names a file here means that file, as for a shared object; not one on the PATH. */
-static void put_command(const struct kit_target_words *given, FILE *out) {
+static json_t *command_of(const struct kit_target_words *given) {
     char program[PATH_MAX];
     const char *first = given->words[0];
     bool here = given->count == 1 && strchr(first, '/') == NULL && access(first, F_OK) == 0;
     snprintf(program, sizeof program, "%s%s", here ? "./" : "", first);
-    put_quoted("type: stdio\n    command: [", program, out);
-    for (uint32_t i = 1; i < given->count; i++) {
-        put_quoted(", ", given->words[i], out);
+    json_t *command = json_array();
+    for (uint32_t i = 0; i < given->count; i++) {
+        json_array_append_new(command, quoted(i == 0 ? program : given->words[i]));
     }
-    fputc(']', out);
+    return command;
 }
 
 /* Entries are separated by colons, as for `java`. */
-static void put_class_path(const char *list, FILE *out) {
-    char *entries = sim_must_copy(list), *rest;
-    for (char *entry = strtok_r(entries, ":", &rest); entry != NULL;
+static void add_class_path(json_t *entries, const char *list) {
+    char *copy = sim_must_copy(list), *rest;
+    for (char *entry = strtok_r(copy, ":", &rest); entry != NULL;
          entry = strtok_r(NULL, ":", &rest)) {
-        put_quoted("\n      - ", entry, out);
+        json_array_append_new(entries, quoted(entry));
     }
-    free(entries);
+    free(copy);
 }
 
 /* The target is a JAR, a folder of classes, or the value of --class-path itself. */
-static void put_java(const struct kit_target_words *given, FILE *out) {
+static void set_java(json_t *entry, const struct kit_target_words *given) {
     const char *first = given->words[0];
     bool is_jar = first != given->class_path && ends_with(first, ".jar");
-    put_quoted("className: ", given->class_name, out);
-    if (is_jar) {
-        put_quoted("\n    jarPath: ", first, out);
-    }
+    json_object_set_new(entry, "className", quoted(given->class_name));
+    json_object_set_new(entry, "jarPath", quoted(is_jar ? first : NULL));
     if (!is_jar || given->class_path != NULL) {
-        fputs("\n    classPath:", out);
-        put_class_path(is_jar || first == given->class_path ? "" : first, out);
-        put_class_path(given->class_path == NULL ? "" : given->class_path, out);
+        json_t *entries = json_array();
+        add_class_path(entries, is_jar || first == given->class_path ? "" : first);
+        add_class_path(entries, given->class_path == NULL ? "" : given->class_path);
+        json_object_set_new(entry, "classPath", entries);
     }
 }
 
@@ -93,20 +92,18 @@ static bool is_java_code(const struct kit_target_words *given) {
                                  (given->class_name != NULL && is_folder));
 }
 
-static void put_code(const struct kit_target_words *given, FILE *out) {
+static void set_code(json_t *entry, const struct kit_target_words *given) {
     const char *first = given->words[0];
     if (given->class_name != NULL) {
-        put_java(given, out);
+        set_java(entry, given);
     } else if (given->count == 1 && (ends_with(first, ".so") || strstr(first, ".so.") != NULL)) {
-        put_quoted("path: ", first, out);
+        json_object_set_new(entry, "path", quoted(first));
     } else if (given->count == 1 && sim_exporter_type(first) != NULL) {
-        put_quoted("type: ", first, out);
+        json_object_set_new(entry, "type", quoted(first));
     } else {
-        put_command(given, out);
+        json_object_set_new(KIT_SET(entry, "type: stdio"), "command", command_of(given));
     }
 }
-
-static bool has_items(const char *const *list) { return list != NULL && list[0] != NULL; }
 
 /* Without a database, `equal` is the default, unless a scenario says otherwise. */
 static bool insists_on_equal(const struct kit_target_words *given) {
@@ -114,25 +111,17 @@ static bool insists_on_equal(const struct kit_target_words *given) {
            (given->database != NULL || given->rows != NULL || kit_target_is_scenario(given));
 }
 
-static bool has_sink_options(const struct kit_target_words *given) {
-    return given->contents != NULL || given->proxy != NULL || given->state != NULL ||
-           given->rows != NULL || insists_on_equal(given) ||
-           given->clear != NULL || given->state_at_least || has_items(given->state_ignore) ||
-           has_items(given->content_ignore) || given->database != NULL || given->disposable ||
-           has_items(given->selects_by) || has_items(given->keep_tables) ||
-           has_items(given->empty_tables) || given->assertion != NULL;
-}
-
-static void put_list(const char *key, const char *const *list, FILE *out) {
-    if (has_items(list)) {
-        fprintf(out, "\n      %s:", key);
-        for (; *list != NULL; list++) {
-            put_quoted("\n        - ", *list, out);
+static void set_list(json_t *sink, const char *key, const char *const *words) {
+    if (words != NULL && *words != NULL) {
+        json_t *list = json_array();
+        for (; *words != NULL; words++) {
+            json_array_append_new(list, quoted(*words));
         }
+        json_object_set_new(sink, key, list);
     }
 }
 
-static void put_sink(const struct kit_target_words *given, FILE *out) {
+static json_t *sink_of(const struct kit_target_words *given) {
     const char *equal = insists_on_equal(given) ? "equal" : NULL;
     const char *const keys[][2] = {{"contents", given->contents},
                                    {"database", given->database},
@@ -143,18 +132,16 @@ static void put_sink(const struct kit_target_words *given, FILE *out) {
                                    {"clear", given->clear},
                                    {"assert", given->assertion},
                                    {"stateMatch", given->state_at_least ? "atLeast" : equal}};
-    fputs("\n    sink:", out);
+    json_t *sink = json_object();
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        if (keys[i][1] != NULL) {
-            fprintf(out, "\n      %s", keys[i][0]);
-            put_quoted(": ", keys[i][1], out);
-        }
+        json_object_set_new(sink, keys[i][0], quoted(keys[i][1]));
     }
-    put_list("stateIgnore", given->state_ignore, out);
-    put_list("contentIgnore", given->content_ignore, out);
-    put_list("selectsBy", given->selects_by, out);
-    put_list("keepTables", given->keep_tables, out);
-    put_list("emptyTables", given->empty_tables, out);
+    set_list(sink, "stateIgnore", given->state_ignore);
+    set_list(sink, "contentIgnore", given->content_ignore);
+    set_list(sink, "selectsBy", given->selects_by);
+    set_list(sink, "keepTables", given->keep_tables);
+    set_list(sink, "emptyTables", given->empty_tables);
+    return sink;
 }
 
 /* Args in a variable keep their passwords out of the process list. */
@@ -162,39 +149,40 @@ static bool is_in_variable(const char *args) {
     return strncmp(args, WG_ENV_REFERENCE, strlen(WG_ENV_REFERENCE)) == 0;
 }
 
-static void put_args(const char *given, FILE *out) {
+/* The user's own YAML is passed on unparsed, so that the scenario's loader reports its errors. */
+static json_t *args_of(const char *given) {
     char *args =
         is_in_variable(given) ? sim_env_expand(given, SIM_ENV_PLAIN) : sim_must_copy(given);
-    fputs("\n    args:\n      ", out);
-    for (const char *at = args; *at != '\0'; at++) {
-        fprintf(out, *at == '\n' ? "%c      " : "%c", *at);
-    }
+    char *lines = cli_text("\n%s", args);
+    json_t *scalar = json_string_nocheck(lines);
+    free(lines);
     free(args);
+    return scalar;
 }
 
-static void put_options(const struct kit_target_words *given, FILE *out) {
-    if (has_sink_options(given)) {
-        put_sink(given, out);
-    }
-    if (given->args != NULL) {
-        put_args(given->args, out);
-    }
+/* Returns whether there are any. */
+static bool set_options(json_t *entry, const struct kit_target_words *given) {
+    json_t *sink = sink_of(given);
+    bool has_sink = json_object_size(sink) > 0;
+    json_object_set(entry, "sink", has_sink ? sink : NULL);
+    json_object_set_new(entry, "args", given->args == NULL ? NULL : args_of(given->args));
+    json_decref(sink);
+    return has_sink || given->args != NULL;
 }
 
 static void parse_words(const struct kit_target_words *given, struct sim_scenario **ret,
                         struct sim_diagnostics *diagnostics) {
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    fputs("apiVersion: " SIM_SCENARIO_API "\nname: target\nduration: 1s\n", out);
+    json_t *document = kit_parse("apiVersion: " SIM_SCENARIO_API "\nname: target\nduration: 1s");
     if (given->has_version) { /* the arguments of built-in exporters depend on it */
-        fprintf(out, "cluster: { version: \"%s\" }\n", wg_zeebe_version_names[given->version]);
+        KIT_SET(document, "cluster: { version: '%s' }", wg_zeebe_version_names[given->version]);
     }
-    fputs("exporters:\n  - id: mine\n    ", out);
-    put_code(given, out);
-    put_options(given, out);
-    char *yaml = kit_text_close(&text);
-    sim_scenario_parse("(command line)", yaml, text.len, ret, diagnostics);
+    json_t *entry = KIT_ADD(document, "exporters", "id: mine");
+    set_code(entry, given);
+    set_options(entry, given);
+    char *yaml = kit_document_text(document);
+    sim_scenario_parse("(command line)", yaml, strlen(yaml), ret, diagnostics);
     free(yaml);
+    json_decref(document);
 }
 
 bool kit_target_overlay(const struct kit_target_words *given, char **ret_yaml) {
@@ -205,16 +193,10 @@ bool kit_target_overlay(const struct kit_target_words *given, char **ret_yaml) {
         fprintf(stderr, "waggle: --args: the variable %s is not set\n", unset);
         return false;
     }
-    if (given->args != NULL || has_sink_options(given)) {
-        struct kit_text text;
-        FILE *out = kit_text_open(&text);
-        fputs("exporters:\n  -", out);
-        if (given->exporter != NULL) {
-            put_quoted(" id: ", given->exporter, out);
-        }
-        put_options(given, out);
-        *ret_yaml = kit_text_close(&text);
-    }
+    json_t *document = kit_parse("exporters: [{}]"), *entry = kit_entry(document, "exporters", 0);
+    json_object_set_new(entry, "id", quoted(given->exporter));
+    *ret_yaml = set_options(entry, given) ? kit_document_text(document) : NULL;
+    json_decref(document);
     return true;
 }
 
@@ -287,16 +269,20 @@ static struct sim_exporter_options *pick(const struct sim_scenario *source, cons
     return NULL;
 }
 
-/* In a dump all that belongs to a top-level key is indented. */
-static void copy_block(const char *dump, const char *head, FILE *out) {
-    const char *start = strstr(dump, head), *end = start;
-    if (start == NULL) {
-        return;
+/* The top-level `keys` of a scenario for `folder`, in their order. The list ends with NULL. */
+static json_t *part_of(const struct sim_scenario *scenario, const char *folder,
+                       const char *const *keys) {
+    struct text dump = {0};
+    FILE *out = sim_must(open_memstream(&dump.ptr, &dump.len));
+    sim_scenario_dump_into(scenario, folder, out);
+    fclose(out);
+    json_t *all = kit_parse(dump.ptr), *part = json_object();
+    for (; *keys != NULL; keys++) {
+        json_object_set(part, *keys, json_object_get(all, *keys));
     }
-    do {
-        end = strchr(end + 1, '\n');
-    } while (end[1] == ' ');
-    fwrite(start + 1, 1, (size_t)(end - start), out);
+    json_decref(all);
+    text_free(&dump);
+    return part;
 }
 
 /* A topic with the default limit would reject `huge-record` for ever, which no exporter can help.
@@ -313,55 +299,37 @@ static struct sim_service_options *with_room(const struct sim_scenario *source) 
     return services;
 }
 
-static char *yaml_of(const struct sim_scenario *source, const struct sim_exporter_options *picked,
-                     const char *folder) {
-    struct sim_exporter_options exporter = *picked;
+json_t *kit_target_setup(const struct kit_target *target,
+                         const struct sim_exporter_options *exporter, const char *folder) {
+    const struct sim_scenario *source = target->source;
+    struct sim_exporter_options copy = *exporter;
     struct sim_service_options *services = with_room(source);
     struct sim_scenario alone = {.name = source->name,
                                  .cluster = source->cluster,
                                  .origin = source->origin,
                                  .project = source->project,
                                  .secrets = source->secrets,
-                                 .exporters = &exporter,
+                                 .exporters = &copy,
                                  .exporter_count = 1,
                                  .services = services,
                                  .service_count = source->service_count};
-    struct kit_text text;
-    sim_scenario_dump_into(&alone, folder, kit_text_open(&text));
-    char *dump = kit_text_close(&text);
-    FILE *out = kit_text_open(&text);
-    copy_block(dump, "\norigin:", out);
-    copy_block(dump, "\nservices:", out);
-    copy_block(dump, "\nexporters:", out);
-    free(services);
-    free(dump);
-    return kit_text_close(&text);
-}
-
-static char *block_of(const struct sim_scenario *source, const char *folder, const char *head) {
-    struct kit_text text;
-    sim_scenario_dump_into(source, folder, kit_text_open(&text));
-    char *dump = kit_text_close(&text);
-    copy_block(dump, head, kit_text_open(&text));
-    free(dump);
-    return kit_text_close(&text);
-}
-
-/* Without the times that each test case sets for itself (own_load.c). */
-static void take_workload(struct kit_target *target, const char *folder) {
-    struct sim_scenario timeless = *target->source;
-    timeless.workloads = sim_must_zeros(timeless.workload_count * sizeof *timeless.workloads);
-    for (uint32_t i = 0; i < timeless.workload_count; i++) {
-        struct sim_workload_options *workload = &timeless.workloads[i];
-        *workload = target->source->workloads[i];
-        workload->redeploy = workload->delete_after = 0;
-        workload->trickle = workload->workers.until = 0;
+    json_t *setup =
+        part_of(&alone, folder, (const char *[]){"origin", "services", "exporters", NULL});
+    if (source->cluster.has_version) {
+        KIT_SET(setup, "cluster: { version: '%s' }", kit_target_version(target));
     }
-    free(target->processes);
-    free(target->workload);
-    target->processes = block_of(target->source, folder, "\nprocesses:");
-    target->workload = block_of(&timeless, folder, "\nworkload:");
-    free(timeless.workloads);
+    free(services);
+    return setup;
+}
+
+static json_t *workload_of(const struct sim_scenario *source) {
+    struct sim_scenario alone = {.name = source->name,
+                                 .cluster = source->cluster,
+                                 .processes = source->processes,
+                                 .process_count = source->process_count,
+                                 .workloads = source->workloads,
+                                 .workload_count = source->workload_count};
+    return part_of(&alone, NULL, (const char *[]){"processes", "workload", NULL});
 }
 
 /* Without a scenario file, the exporter's own file identifies the checkout (origin.h). NULL if no
@@ -407,19 +375,18 @@ struct sim_scenario *kit_target_load_into(const struct kit_target *target, const
                                           uint32_t *ret_exporter) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
-    char *exporter = yaml_of(target->source, target->exporter, NULL), *with_version = NULL;
+    json_t *setup = kit_target_setup(target, target->exporter, NULL);
+    char *yaml = kit_document_text(setup);
+    struct sim_overlay overlay = {.yaml = yaml};
     if (target->source->cluster.has_version) {
-        with_version =
-            cli_text("%scluster: { version: \"%s\" }\n", exporter, kit_target_version(target));
         sim_bpmn_set_version(kit_target_version(target));
     }
-    struct sim_overlay overlay = {.yaml = with_version != NULL ? with_version : exporter};
     sim_secrets_export(target->source->secrets);
     sim_scenario_load_with(path, NULL, &overlay, &scenario, &diagnostics);
     sim_diagnostics_print(&diagnostics, stderr);
     sim_diagnostics_done(&diagnostics);
-    free(with_version);
-    free(exporter);
+    free(yaml);
+    json_decref(setup);
     *ret_exporter = overlay.exporter;
     return scenario;
 }
@@ -478,11 +445,11 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
         if (ret_target->source->workload_count == 0) {
             return refuse("--workload: the scenario has no workload");
         }
-        take_workload(ret_target, NULL);
+        ret_target->workload = workload_of(ret_target->source);
     }
     ret_target->exporter = exporter;
     ret_target->max_backlog = given->max_backlog == 0 ? DEFAULT_MAX_BACKLOG : given->max_backlog;
-    ret_target->yaml = yaml_of(ret_target->source, exporter, NULL);
+    kit_target_set_folder(ret_target, NULL);
     /* What these two store is compared with the log, so they have to get the log. */
     const char *type = exporter->type != NULL ? exporter->type : "";
     ret_target->log_only =
@@ -491,22 +458,8 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
 }
 
 void kit_target_set_folder(struct kit_target *target, const char *folder) {
-    free(target->yaml);
-    target->yaml = yaml_of(target->source, target->exporter, folder);
-    if (target->exporter->contents != NULL && target->exporter->selects_by.count == 0) {
-        char field[] = SIM_ALWAYS_SELECTABLE, *fields[] = {field};
-        struct sim_exporter_options selective = *target->exporter;
-        selective.selects_by = (struct sim_patterns){.items = fields, .count = 1};
-        target->selective_yaml = yaml_of(target->source, &selective, folder);
-    }
-    if (target->workload != NULL) {
-        take_workload(target, folder);
-    }
-}
-
-char *kit_target_yaml(const struct kit_target *target, const struct sim_exporter_options *exporter,
-                      const char *folder) {
-    return yaml_of(target->source, exporter, folder);
+    json_decref(target->setup);
+    target->setup = kit_target_setup(target, target->exporter, folder);
 }
 
 void kit_target_note_sink(struct kit_target *target, const struct wg_run_result *run) {
@@ -521,19 +474,17 @@ void kit_target_done(struct kit_target *target) {
         cli_remove_folder(target->feedback);
     }
     free(target->feedback);
-    free(target->selective_yaml);
     free(target->approved);
     free(target->history);
-    free(target->approved_yaml);
-    free(target->history_yaml);
-    free(target->previous_yaml);
-    free(target->upgrade_yaml);
+    json_decref(target->with_approved);
+    json_decref(target->with_history);
+    json_decref(target->previous);
+    json_decref(target->build);
     json_decref(target->settings);
     json_decref(target->variants);
     sim_scenario_free(target->source);
-    free(target->yaml);
-    free(target->processes);
-    free(target->workload);
+    json_decref(target->setup);
+    json_decref(target->workload);
 }
 
 const char *kit_target_version(const struct kit_target *target) {
@@ -574,9 +525,7 @@ bool kit_target_has_files(const struct kit_target *target) {
 }
 
 bool kit_target_fits_fault(const struct kit_target *target, const char *fault) {
-    char name[40];
-    snprintf(name, sizeof name, "%.*s", (int)strcspn(fault, ","), fault);
-    const struct sim_fault_row *row = sim_fault_row((uint32_t)sim_fault_find(name));
+    const struct sim_fault_row *row = sim_fault_row((uint32_t)sim_fault_find(fault));
     uint32_t service = target->exporter->service;
     return service != 0 ? sim_fault_fits_service(row, target->source, service - 1)
                         : target->exporter->url != NULL &&

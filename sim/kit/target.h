@@ -2,10 +2,9 @@
 #ifndef SIM_KIT_TARGET_H
 #define SIM_KIT_TARGET_H
 
+#include "sim/kit/document.h"
 #include "sim/world/spec/scenario.h"
 #include "waggle/node.h"
-
-#include <jansson.h>
 
 struct wg_run_result;
 
@@ -37,16 +36,15 @@ struct kit_traits {
 struct kit_target {
     struct sim_scenario *source;
     const struct sim_exporter_options *exporter; /* one of the source's */
-    char *yaml; /* `services:`, then `exporters:` with this one */
-    char *selective_yaml; /* the same with a declared filter, if that matters; else NULL */
+    json_t *setup; /* the keys of a scenario that give it this exporter: see kit_target_setup */
     /* See baselines/baselines.h. Each is NULL unless it was given. */
     char *approved, *history;                           /* absolute paths */
-    char *approved_yaml, *history_yaml, *previous_yaml; /* in place of `yaml` */
-    char *upgrade_yaml;                                 /* the keys of `build` */
+    json_t *with_approved, *with_history, *previous;    /* in place of `setup` */
+    json_t *build;                                      /* of the step that upgrades `previous` */
     bool checks_leaks;  /* with LeakSanitizer */
     bool ignores_leaks; /* of any kind */
     bool log_only;            /* it gets no made-up records */
-    char *processes, *workload; /* these keys of the source, with --workload own; else NULL */
+    json_t *workload;         /* the source's `processes` and `workload`, if it uses them */
     uint64_t max_backlog;
     struct kit_traits traits; /* after kit_probe */
     char *feedback;           /* the folder of generator/feedback.h, or NULL */
@@ -67,11 +65,11 @@ bool kit_target_overlay(const struct kit_target_words *given, char **ret_yaml);
 /* Loads a scenario or BPMN file with the target as its exporter. NULL after a message. */
 struct sim_scenario *kit_target_load_into(const struct kit_target *target, const char *path,
                                           uint32_t *ret_exporter);
-/* Makes the paths in `yaml` relative, for scenarios in `folder`. */
+/* Makes the paths in `setup` relative, for scenarios in `folder`. */
 void kit_target_set_folder(struct kit_target *target, const char *folder);
-/* The same YAML with a changed copy of the exporter. To be freed. */
-char *kit_target_yaml(const struct kit_target *target, const struct sim_exporter_options *exporter,
-                      const char *folder);
+/* `origin`, `services`, `exporters` and the version, with a changed copy of the exporter. */
+json_t *kit_target_setup(const struct kit_target *target,
+                         const struct sim_exporter_options *exporter, const char *folder);
 /* Learns from a fault-free run where it stores. */
 void kit_target_note_sink(struct kit_target *target, const struct wg_run_result *run);
 void kit_target_done(struct kit_target *target);
@@ -92,7 +90,7 @@ bool kit_target_may_use_database(const struct kit_target *target);
 bool kit_target_can_repeat(const struct kit_target *target);
 /* Whether it stores in files, as far as its configuration tells. */
 bool kit_target_has_files(const struct kit_target *target);
-/* Whether the `service.*` fault with that name fits its sink. Further keys may follow a comma. */
+/* Whether the `service.*` fault with that name fits its sink. */
 bool kit_target_fits_fault(const struct kit_target *target, const char *fault);
 /* How many process instances give it about so many records. */
 uint64_t kit_instances_for(const struct kit_target *target, uint64_t records);

@@ -29,7 +29,7 @@ static uint64_t records_in_round(uint32_t round, const struct kit_target *target
     return records;
 }
 
-static void write_growth(const struct kit_case *test, const struct kit_target *target, FILE *out) {
+static json_t *growth_keys(const struct kit_case *test, const struct kit_target *target) {
     uint64_t instances = kit_instances_for(target, records_in_round(test->round, target));
     bool is_feasible = instances <= KIT_INSTANCES_MAX;
     uint64_t needed = is_feasible ? kit_seconds_for(target, instances) / 60 + 1 : 0;
@@ -37,9 +37,10 @@ static void write_growth(const struct kit_case *test, const struct kit_target *t
     char load[80];
     snprintf(load, sizeof load, "rate: %" PRIu64 "/m, until: %" PRIu64 "m",
              is_feasible ? instances / minutes + 1 : 1, minutes);
-    kit_put_setting(target, test->cluster, load, true, out);
-    fprintf(out, "leaks: check\nmaxBacklog: %" PRIu64 "\n", kit_backlog_limit(target));
-    kit_put_case_keys(test, out);
+    struct kit_case sized = *test;
+    sized.workload = load;
+    return KIT_SET(kit_case_keys(&sized, target), "leaks: check, maxBacklog: %" PRIu64,
+                   kit_backlog_limit(target));
 }
 
 static void decide_growth(struct kit_mark *mark, const struct kit_case *test,
@@ -121,7 +122,7 @@ static const struct kit_case rows[] = {
      .advice = "Look for collections and caches that get an entry for each record or key.",
      .needs = "a program or a JAR, and `--leaks check`",
      .applies = if_memory_is_measured,
-     .write = write_growth,
+     .keys = growth_keys,
      .decide = decide_growth,
      .next_run = run_longer,
      .conditions = {KIT_NEEDS("exporter.memoryGrowthBelow",

@@ -202,8 +202,6 @@ static bool workload_key(struct sim_writer *writer, const struct sim_field *fiel
            (is(field, "think") && workload->clients == 0);
 }
 
-/* sim/kit/own_load.c relies on one line per entry, which starts with `process`, and on `failures`
- * following the keys that say when instances are created. */
 static void put_workloads(struct sim_copy *copy, FILE *out) {
     static const struct sim_workload_options defaults = {.workers = SIM_WORKERS_STANDARD,
                                                          .messages = SIM_MESSAGES_STANDARD};

@@ -10,7 +10,7 @@
 #include "sim/kit/fault_points.h"
 #include "sim/kit/generator/draw.h"
 #include "sim/kit/marks.h"
-#include "sim/kit/text_stream.h"
+#include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <signal.h>
@@ -55,9 +55,9 @@ static struct kit_target target_of(const struct sink *sink) {
     char text[400];
     snprintf(text, sizeof text, "apiVersion: " SIM_SCENARIO_API "\nname: t\nduration: 1s\n%s",
              sink->yaml);
-    struct kit_target target = {
-        .source = parse(text), .yaml = sim_must_copy(sink->yaml), .max_backlog = 100};
+    struct kit_target target = {.source = parse(text), .max_backlog = 100};
     target.exporter = target.source->exporters;
+    kit_target_set_folder(&target, NULL);
     target.writes_files = target.exporter->contents != NULL;
     target.has_external_storage = target.writes_files || target.exporter->proxy != NULL;
     memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
@@ -124,13 +124,14 @@ static void every_case_is_a_scenario_for_some_sink(void **state) {
         for (const struct sink *sink = sinks; sink < sinks + KIT_COUNT(sinks); sink++) {
             struct kit_target target = target_of(sink);
             target.variants = json_array();
-            target.approved_yaml = sim_must_copy(sink->yaml);
-            target.history_yaml = sim_must_copy(sink->yaml);
-            target.previous_yaml = sim_must_copy(sink->yaml);
-            target.upgrade_yaml = sim_must_copy("      args: {}\n");
+            target.with_approved = json_incref(target.setup);
+            target.with_history = json_incref(target.setup);
+            target.previous = json_incref(target.setup);
+            target.build = kit_keys("args: {}");
             if (test->capability != 0 || kit_case_fit(test, &target).kind == KIT_UNRELATED) {
                 target.source->cluster.version = WG_ZEEBE_NEWEST;
                 target.source->cluster.has_version = true;
+                kit_target_set_folder(&target, NULL);
             }
             bool is_repeat = test->records != NULL && fitting > 0; /* some records are huge */
             if (kit_case_fit(test, &target).kind != KIT_UNRELATED && !is_repeat) {
@@ -204,11 +205,8 @@ static char *drawn_text(const struct kit_target *target, uint64_t seed) {
     struct kit_input input = kit_input_of_seed(seed, bytes, sizeof bytes);
     struct kit_draw draw = {.target = target, .is_quick = seed % 8 == 0, .may_be_slow = true};
     struct kit_history history = kit_draw_history(&draw, KIT_HISTORY_DRAWN, &input);
-    struct kit_plan plan = {.rewrite = json_array()};
-    struct kit_text text;
-    kit_put_history(target, &history, kit_text_open(&text));
-    plan.neighbour = kit_draw_faults(&draw, &history, &input, text.stream);
-    plan.yaml = kit_text_close(&text);
+    struct kit_plan plan = {.keys = kit_history_keys(target, &history), .rewrite = json_array()};
+    kit_draw_faults(&draw, &history, &input, &plan);
     if (seed % 4 == 0) {
         kit_draw_values(&draw, &history, &input, plan.rewrite);
     }
@@ -216,10 +214,8 @@ static char *drawn_text(const struct kit_target *target, uint64_t seed) {
 }
 
 static void expect_drawn(const char *all, const char *fault) {
-    char name[40];
-    snprintf(name, sizeof name, "%.*s", (int)strcspn(fault, ","), fault);
-    if (strstr(all, name) == NULL) {
-        fail_msg("%s was never drawn", name);
+    if (strstr(all, fault) == NULL) {
+        fail_msg("%s was never drawn", fault);
     }
 }
 
@@ -239,15 +235,72 @@ static void drawn_plans_are_scenarios_and_have_all_faults_of_the_card(void **sta
     expect_drawn(text_terminate(&all), "db.rewind");
     for (uint32_t i = 0; i < kit_family_count; i++) {
         for (const struct kit_injection *each = kit_families[i].injections; each->event; each++) {
-            expect_drawn(all.ptr, each->fault);
+            expect_drawn(all.ptr, kit_injection_fault(each));
         }
     }
     for (uint32_t i = 0; i < kit_case_count(); i++) {
-        if (kit_case_at(i)->service_fault != NULL) {
-            expect_drawn(all.ptr, kit_case_at(i)->service_fault);
+        if (kit_case_service_fault(kit_case_at(i)) != NULL) {
+            expect_drawn(all.ptr, kit_case_service_fault(kit_case_at(i)));
         }
     }
     text_free(&all);
+}
+
+/* As the loader understands the case. To be freed. */
+static char *dump_of_case(const struct kit_case *test, const struct kit_target *target) {
+    char *text = valid_text(kit_case_plan(test, target), target), *dump;
+    size_t len;
+    struct sim_scenario *scenario = parse(text);
+    FILE *out = open_memstream(&dump, &len);
+    sim_scenario_dump(scenario, out);
+    fclose(out);
+    sim_scenario_free(scenario);
+    free(text);
+    return dump;
+}
+
+static void the_layout_of_a_case_does_not_matter(void **state) {
+    static const struct kit_case usual = {
+        .workload = "rate: 2/s, until: 9s",
+        .yaml = "faults: [{ at: 4s, fault: service.busy, for: 2s },\n"
+                "         { at: 7s, fault: sink.down, for: 1s }]\n"
+                "steps: [{ at: 8s, do: disableExporter, exporter: tested }]\n"};
+    static const struct kit_case reformatted = {
+        .workload = "until: '9s',rate:  \"2/s\"",
+        .yaml = "# tolerate: fault: service.reset\n"
+                "steps:\n- exporter: 'tested'\n  do: disableExporter\n  at: 8s\n"
+                "faults:\n- for: 2s\n  fault:   \"service.busy\"\n  at: 4s\n"
+                "- {for: 1s, at: 7s, 'fault': sink.down}\n"};
+    struct kit_target target = target_of(&sinks[KIT_COUNT(sinks) - 1]);
+    (void)state;
+    target.has_external_storage = true;
+    target.steady_records = 1500;
+    target.steady_instances = 45;
+    char *one = dump_of_case(&usual, &target), *other = dump_of_case(&reformatted, &target);
+    assert_string_equal(one, other);
+    assert_non_null(strstr(other, "fault: service.refused"));
+    assert_true(kit_case_is_light(&reformatted, &target));
+    /* The generator reads a case only through these two. */
+    assert_string_equal(kit_case_service_fault(&reformatted), "service.busy");
+    assert_null(json_object_get(kit_case_yaml(&reformatted), "tolerate"));
+    free(one);
+    free(other);
+    kit_target_done(&target);
+}
+
+static void the_exporter_gets_its_args_unchanged(void **state) {
+    static const struct sink sink = {
+        EXPORTER("type: stdio, command: [cat], args: { real: 1.10, text: '5', 'on': 'true', "
+                 "'': [null, {}, []], 'a: b': \"x, y\\n\", fault: sink.down, exporter: tested }"),
+        ""};
+    struct kit_target target = target_of(&sink);
+    char *text = valid_text(kit_case_plan(kit_case_at(0), &target), &target);
+    struct sim_scenario *scenario = parse(text);
+    (void)state;
+    assert_string_equal(scenario->exporters->args_json, target.exporter->args_json);
+    sim_scenario_free(scenario);
+    free(text);
+    kit_target_done(&target);
 }
 
 int main(void) {
@@ -257,6 +310,8 @@ int main(void) {
         cmocka_unit_test(every_case_is_a_scenario_for_some_sink),
         cmocka_unit_test(every_injection_gives_distinct_scenarios_for_some_sink),
         cmocka_unit_test(drawn_plans_are_scenarios_and_have_all_faults_of_the_card),
+        cmocka_unit_test(the_layout_of_a_case_does_not_matter),
+        cmocka_unit_test(the_exporter_gets_its_args_unchanged),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -108,6 +108,7 @@ static void later_versions_get_their_own_types(void **state) {
     target.source->cluster.has_version = true;
     for (size_t v = 0; v < sizeof versions / sizeof *versions; v++) {
         target.source->cluster.version = versions[v];
+        kit_target_set_folder(&target, NULL);
         later_records = 0;
         for (uint64_t seed = 0; seed < 20; seed++) {
             check(plan_of_seed(&target, seed), &target);

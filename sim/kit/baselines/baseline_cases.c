@@ -10,7 +10,8 @@
 #include <unistd.h>
 
 #define TOLERATE(reason, why)                                                                      \
-    "  - { invariant: sink-state, exporter: @, reasonId: " reason ", max: 20, reason: " why " }\n"
+    "  - { invariant: sink-state, exporter: tested, reasonId: " reason ", max: 20, "               \
+    "reason: " why " }\n"
 /* What the sample log shows about the first build. */
 #define TOLERATE_MODEL(why)                                                                        \
     "tolerate:\n" TOLERATE("incomplete", why) TOLERATE("swapped-columns", why)                     \
@@ -20,22 +21,22 @@
 #define STORED_HISTORY                                                                             \
     .workload = "burst: { size: 1, every: 1s }, until: 1500ms",                                    \
     .yaml = TOLERATE_MODEL("steady reports it"), .decide = decide_history, .diagnose = name_file,  \
-    .claim = KIT_CLAIM_CALLS, .advice = "This needs no fault."
+    .may_store_nothing = true, .claim = KIT_CLAIM_CALLS, .advice = "This needs no fault."
 
-static const char *with_approved(const struct kit_target *target) { return target->approved_yaml; }
-static const char *with_history(const struct kit_target *target) { return target->history_yaml; }
-static const char *with_previous(const struct kit_target *target) { return target->previous_yaml; }
+static const json_t *approved_of(const struct kit_target *target) { return target->with_approved; }
+static const json_t *history_of(const struct kit_target *target) { return target->with_history; }
+static const json_t *previous_of(const struct kit_target *target) { return target->previous; }
 
 static struct kit_fit if_approved(const struct kit_target *target) {
-    return kit_require(target->approved_yaml != NULL, KIT_UNRELATED, "it needs --approved DIR");
+    return kit_require(target->with_approved != NULL, KIT_UNRELATED, "it needs --approved DIR");
 }
 
 static struct kit_fit if_history(const struct kit_target *target) {
-    return kit_require(target->history_yaml != NULL, KIT_UNRELATED, "it needs --history PATH");
+    return kit_require(target->with_history != NULL, KIT_UNRELATED, "it needs --history PATH");
 }
 
 static struct kit_fit if_previous(const struct kit_target *target) {
-    return kit_require(target->previous_yaml != NULL, KIT_UNRELATED, "it needs --previous FILE");
+    return kit_require(target->previous != NULL, KIT_UNRELATED, "it needs --previous FILE");
 }
 
 static void decide_history(struct kit_mark *mark, const struct kit_case *test,
@@ -68,14 +69,13 @@ static void name_file(struct kit_test *test, const struct kit_case *failed, stru
 }
 
 /* Slow workers keep instances open across the upgrade. The snapshot holds the old metadata. */
-static void write_upgrade(const struct kit_case *test, const struct kit_target *target, FILE *out) {
-    kit_write_case(test, target, out);
-    fputs("steps:\n  - { at: 9s, do: takeSnapshot }\n"
-          "  - at: 10s\n    do: upgrade\n    exporter: @ \n    build:\n",
-          out);
+static json_t *upgrade_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = kit_case_keys(test, target);
+    KIT_ADD(keys, "steps", "at: 9s, do: takeSnapshot");
+    json_object_set(KIT_ADD(keys, "steps", "at: 10s, do: upgrade, exporter: tested"), "build",
+                    target->build);
+    return keys;
 }
-
-static const char *new_build(const struct kit_target *target) { return target->upgrade_yaml; }
 
 static void decide_upgrade(struct kit_mark *mark, const struct kit_case *test,
                            const struct kit_target *target) {
@@ -92,7 +92,7 @@ static const struct kit_case rows[] = {
      .limits = "See [Approved state](approved-state.md).",
      .needs = "`--approved`",
      .applies = if_approved,
-     .exporter_yaml = with_approved,
+     .exporter = approved_of,
      STORED_HISTORY,
      .conditions = {KIT_NEEDS("sink.approvedRows", "the approved state was not compared")}},
     {.name = "history",
@@ -101,7 +101,7 @@ static const struct kit_case rows[] = {
      .limits = "What it stores is not checked. See [Real records](approved-state.md#real-records).",
      .needs = "`--history`",
      .applies = if_history,
-     .exporter_yaml = with_history,
+     .exporter = history_of,
      STORED_HISTORY,
      .conditions = {KIT_NEEDS("sink.historyRecords",
                               "the exporter's filter accepts no record of the history")}},
@@ -112,13 +112,12 @@ static const struct kit_case rows[] = {
      .advice = "The previous release exported the first half of this log.",
      .needs = "`--previous`",
      .applies = if_previous,
-     .exporter_yaml = with_previous,
-     .last_yaml = new_build,
+     .exporter = previous_of,
      .needs_new_processes = true,
      .workload = "rate: 1/s, burst: { size: 3, every: 8s }, until: 25s",
      .workers = "timeout: 10s, slow: 50%, slowBy: 5s",
      .yaml = TOLERATE_MODEL("a defect of the previous release"),
-     .write = write_upgrade,
+     .keys = upgrade_keys,
      .decide = decide_upgrade,
      .conditions = {KIT_EXPOSED("closes", "the previous release got no record"),
                     KIT_EXPOSED("recordsAfterClose", "the new build got no record")}},

@@ -21,13 +21,9 @@ void kit_warn_of_production_data(const char *folder) {
             folder);
 }
 
-char *kit_yaml_with_history(const struct cli_bench *bench, const char *approved,
-                            const char *history) {
+json_t *kit_setup_with_history(const struct cli_bench *bench, const char *approved,
+                               const char *history) {
     struct sim_exporter_options exporter = *bench->target.exporter;
-    char field[] = SIM_ALWAYS_SELECTABLE, *fields[] = {field};
-    if (exporter.contents != NULL && exporter.selects_by.count == 0) { /* the run's log is tiny */
-        exporter.selects_by = (struct sim_patterns){.items = fields, .count = 1};
-    }
     if (exporter.state != NULL) { /* it would only repeat the result of `steady` */
         exporter.assertion = NULL;
     }
@@ -40,10 +36,10 @@ char *kit_yaml_with_history(const struct cli_bench *bench, const char *approved,
     } else {
         set_path(&exporter.history, history);
     }
-    char *yaml = kit_target_yaml(&bench->target, &exporter, bench->folder);
+    json_t *setup = kit_target_setup(&bench->target, &exporter, bench->folder);
     free(exporter.approved);
     free(exporter.history);
-    return yaml;
+    return setup;
 }
 
 static int check_sink(const struct cli_bench *bench, bool has_history) {
@@ -82,10 +78,10 @@ int kit_baselines_load(struct cli_bench *bench) {
         status = kit_import_history(bench->history, path);
     }
     if (target->approved != NULL) {
-        target->approved_yaml = kit_yaml_with_history(bench, target->approved, NULL);
+        target->with_approved = kit_setup_with_history(bench, target->approved, NULL);
     }
     if (target->history != NULL) {
-        target->history_yaml = kit_yaml_with_history(bench, NULL, target->history);
+        target->with_history = kit_setup_with_history(bench, NULL, target->history);
     }
     bool has_previous =
         bench->previous != NULL || bench->previous_args != NULL || bench->previous_class != NULL;

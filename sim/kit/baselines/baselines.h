@@ -6,14 +6,14 @@
 #include "sim/kit/cases.h"
 #include "sim/kit/plugin.h"
 
-/* After the bench's folder is made, and before the target's YAML is. Returns an exit code. */
+/* After the bench's folder is made, and before the target's `setup` is. Returns an exit code. */
 int kit_baselines_load(struct cli_bench *bench);
-/* The target's YAML with `sink.approved` or `sink.history`. To be freed. */
-char *kit_yaml_with_history(const struct cli_bench *bench, const char *approved,
-                            const char *history);
+/* The target's `setup` with `sink.approved` or `sink.history`. */
+json_t *kit_setup_with_history(const struct cli_bench *bench, const char *approved,
+                               const char *history);
 void kit_warn_of_production_data(const char *folder);
 
-/* previous.c: sets `previous_yaml` and `upgrade_yaml` of the target. Returns an exit code. */
+/* previous.c: sets `previous` and `build` of the target. Returns an exit code. */
 int kit_previous_load(struct cli_bench *bench);
 
 /* baseline_cases.c */

@@ -6,7 +6,6 @@
 #include "sim/exporter_host/storage_checks/history_file.h"
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/kit/cases.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/run/run.h"
@@ -16,6 +15,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 enum { SORT_BYTES = 16 << 20 };
@@ -147,28 +147,28 @@ static const char instances[] =
     "      variables: 16B, workers: { timeout: 1s } }\n";
 
 static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
+    static const struct kit_case own = {.cluster = KIT_ONE_BROKER ", partitions: 2",
+                                        .workload = "burst: { size: 2, every: 10s }, until: 31s"};
+    static const struct kit_case built_in = {.cluster = KIT_HISTORY_CLUSTER("2"),
+                                             .yaml = instances};
+    const struct kit_target *target = &bench->target;
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
-    struct kit_text text;
     char path[PATH_MAX];
-    FILE *out = kit_text_open(&text);
-    fputs("apiVersion: " SIM_SCENARIO_API "\nname: history\nverify: brief\n"
-          "exporters: [{ id: all, type: recorder }]\n",
-          out);
-    if (bench->target.workload != NULL) {
-        kit_put_setting(&bench->target, KIT_ONE_BROKER ", partitions: 2",
-                        "burst: { size: 2, every: 10s }, until: 31s", true, out);
-    } else {
-        kit_put_cluster(&bench->target, KIT_HISTORY_CLUSTER("2"), out);
-        fputs(instances, out);
-    }
-    char *yaml = kit_text_close(&text);
+    json_t *recorder = kit_parse("exporters: [{ id: all, type: recorder }]");
+    json_object_set(recorder, "cluster", json_object_get(target->setup, "cluster"));
+    struct kit_plan plan = {
+        .keys = kit_case_keys(target->workload != NULL ? &own : &built_in, target),
+        .exporter = recorder};
+    char *yaml = kit_plan_scenario(&plan, target, "history");
     cli_bench_path(bench, "history.yaml", path); /* beside the BPMN files */
-    if (sim_scenario_parse(path, yaml, text.len, &scenario, &diagnostics) != 0) {
+    if (sim_scenario_parse(path, yaml, strlen(yaml), &scenario, &diagnostics) != 0) {
         sim_diagnostics_print(&diagnostics, stderr);
     }
     sim_diagnostics_done(&diagnostics);
     free(yaml);
+    kit_plan_done(&plan);
+    json_decref(recorder);
     return scenario;
 }
 

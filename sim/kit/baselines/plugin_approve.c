@@ -182,8 +182,8 @@ static int export_records(const struct approval *a, const char *folder) {
     struct cli_bench *bench = a->bench;
     struct kit_mark mark = kit_new_mark("approve", "", "");
     struct kit_plan plan = kit_case_plan(kit_approved_case, &bench->target);
-    char *yaml = kit_yaml_with_history(bench, folder, NULL);
-    plan.exporter_yaml = yaml;
+    json_t *setup = kit_setup_with_history(bench, folder, NULL);
+    plan.exporter = setup;
     plan.seed = bench->seed;
     if (cli_bench_job(bench, &plan, mark.name, true, &mark.job)) {
         struct cli_sweep sweep = {.jobs = &mark.job, .job_count = 1};
@@ -194,7 +194,7 @@ static int export_records(const struct approval *a, const char *folder) {
     int status = bench->stopped != 0 ? bench->stopped : conclude(a, &mark);
     kit_mark_done(&mark);
     kit_plan_done(&plan);
-    free(yaml);
+    json_decref(setup);
     return status;
 }
 

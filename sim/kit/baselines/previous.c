@@ -96,7 +96,7 @@ static bool replace_script(json_t *program, const char *given) {
     return false;
 }
 
-static char *yaml_of_old(const struct cli_bench *bench, const struct kit_target *old) {
+static json_t *setup_of_old(const struct cli_bench *bench, const struct kit_target *old) {
     struct sim_exporter_options exporter = *bench->target.exporter;
     json_t *program = json_loads(exporter.program_json, 0, NULL), *path = NULL;
     bool good = true;
@@ -113,15 +113,15 @@ static char *yaml_of_old(const struct cli_bench *bench, const struct kit_target 
     }
     exporter.args_json = old->exporter->args_json;
     exporter.program_json = json_dumps(program, JSON_COMPACT);
-    char *yaml = good ? kit_target_yaml(old, &exporter, bench->folder) : NULL;
+    json_t *setup = good ? kit_target_setup(old, &exporter, bench->folder) : NULL;
     free(exporter.program_json);
     json_decref(program);
     json_decref(path);
-    return yaml;
+    return setup;
 }
 
-/* The keys of the target's entry that an upgrade may change, one level deeper. */
-static char *yaml_of_new(const struct cli_bench *bench) {
+/* The keys of the target's entry that an upgrade may change. */
+static json_t *new_build(const struct cli_bench *bench) {
     struct sim_exporter_options exporter = *bench->target.exporter;
     json_t *program = json_loads(exporter.program_json, 0, NULL);
     if (kit_target_is_jar(&bench->target) && json_object_get(program, "classPath") == NULL) {
@@ -130,19 +130,15 @@ static char *yaml_of_new(const struct cli_bench *bench) {
                             json_pack("[O]", json_object_get(program, "jarPath")));
     }
     exporter.program_json = json_dumps(program, JSON_COMPACT);
-    char *yaml = kit_target_yaml(&bench->target, &exporter, bench->folder);
-    struct text keys = {0};
-    for (text_view rest = text_of(strstr(yaml, "exporters:\n")); rest.len > 0;) {
-        text_view line = text_cut(&rest, '\n'), value = line, key = text_cut(&value, ':');
-        if (strspn(line.ptr, " ") >= 4 && !text_is(key, "    sink") &&
-            !text_is(key, "    isolate")) {
-            text_format(&keys, "  %.*s\n", TEXT_ARG(line));
-        }
-    }
-    free(yaml);
+    json_t *setup = kit_target_setup(&bench->target, &exporter, bench->folder);
+    json_t *build = json_incref(kit_entry(setup, "exporters", 0));
+    json_object_del(build, "id");
+    json_object_del(build, "sink");
+    json_object_del(build, "isolate");
+    json_decref(setup);
     free(exporter.program_json);
     json_decref(program);
-    return text_terminate(&keys);
+    return build;
 }
 
 int kit_previous_load(struct cli_bench *bench) {
@@ -156,10 +152,10 @@ int kit_previous_load(struct cli_bench *bench) {
     }
     given.args = bench->previous_args;
     if (given.args == NULL || kit_target_load(&given, &old)) {
-        target->previous_yaml = yaml_of_old(bench, given.args == NULL ? target : &old);
+        target->previous = setup_of_old(bench, given.args == NULL ? target : &old);
     }
     kit_target_done(&old);
     sim_secrets_export(target->source->secrets);
-    target->upgrade_yaml = yaml_of_new(bench);
-    return target->previous_yaml == NULL ? CLI_USAGE : CLI_OK;
+    target->build = new_build(bench);
+    return target->previous == NULL ? CLI_USAGE : CLI_OK;
 }

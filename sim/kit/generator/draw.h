@@ -44,13 +44,14 @@ void kit_history_make_pair(struct kit_history *history);
 uint32_t kit_history_length_ms(const struct kit_history *history);
 /* Whether its process has this ID or name. */
 bool kit_history_has(const struct kit_history *history, const char *name);
-void kit_put_history(const struct kit_target *target, const struct kit_history *history, FILE *out);
+/* A plan's `keys`. */
+json_t *kit_history_keys(const struct kit_target *target, const struct kit_history *history);
 
 /* --- faults.c --------------------------------------------------------------------------------- */
 
-/* Writes `faults`, `steps` and what they need. Returns the plan's `neighbour`. */
-const char *kit_draw_faults(const struct kit_draw *draw, const struct kit_history *history,
-                            struct kit_input *input, FILE *out);
+/* Adds `faults`, `steps` and what they need to the plan. */
+void kit_draw_faults(const struct kit_draw *draw, const struct kit_history *history,
+                     struct kit_input *input, struct kit_plan *plan);
 
 /* --- values.c --------------------------------------------------------------------------------- */
 

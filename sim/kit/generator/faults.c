@@ -26,7 +26,7 @@ static const struct {
     {"neighbour-refuses", "exporter.error", false},
     {"pause", "exporting.pause", false},
     {"soft-pause", "exporting.softPause", false},
-    {"disable-and-enable", "exporter.disable, exporter: @", false},
+    {"disable-and-enable", "exporter.disable, exporter: tested", false},
     {"clock-jumps", "clock.jump, by: -1h" LEADER, false},
     {"clock-jumps", "clock.jump, by: 25h" LEADER, false},
 };
@@ -35,8 +35,7 @@ struct drawer {
     const struct kit_draw *draw;
     const struct kit_history *history;
     struct kit_input *input;
-    struct text faults, steps;
-    const char *neighbour;
+    struct kit_plan *plan;
 };
 
 /* --- moments ---------------------------------------------------------------------------------- */
@@ -52,26 +51,27 @@ static uint64_t surveyed(const struct drawer *d, const char *event) {
     return d->draw->survey == NULL ? UNCOUNTED_EVENTS : kit_counter(d->draw->survey, counter);
 }
 
-/* Early ones are more likely, because the plan may have fewer events than the survey. */
-static void add_after(struct drawer *d, const char *event) {
+/* Returns a new entry of `faults` that has only its time. Early events are more likely, because
+ * the plan may have fewer than the survey. */
+static json_t *add_after(struct drawer *d, const char *event) {
     uint64_t instances = (uint64_t)d->history->bursts * d->history->burst_size;
     uint64_t count = surveyed(d, event);
     count = strstr(event, ".newKind") != NULL ? count : count * instances / SURVEYED_INSTANCES;
     uint32_t bound = 1 + (uint32_t)(kit_one_in(d->input, 2) ? count : count / 2);
-    text_format(&d->faults, "  - { after: { event: %s, nth: %u }", event,
-                1 + kit_below(d->input, bound));
+    return KIT_ADD(d->plan->keys, "faults", "after: { event: %s, nth: %u }", event,
+                   1 + kit_below(d->input, bound));
 }
 
-static void add_anywhere(struct drawer *d, const char *fault, bool lasts) {
+/* Takes `fault` over, which has no times. */
+static void add_anywhere(struct drawer *d, json_t *fault, bool lasts) {
     static const char *const lengths[] = {"1s", "100ms", "1s", "3s", "8s", "20s"};
     uint32_t when = kit_choose(d->input, 4);
-    if (when < 2) {
-        text_format(&d->faults, "  - { at: %ums", draw_time_ms(d));
-    } else {
-        add_after(d, when == 2 ? "exporter.export" : "exporter.ack");
+    json_t *entry = when < 2 ? KIT_ADD(d->plan->keys, "faults", "at: %ums", draw_time_ms(d))
+                             : add_after(d, when == 2 ? "exporter.export" : "exporter.ack");
+    kit_merge(entry, fault);
+    if (lasts) {
+        KIT_SET(entry, "for: %s", KIT_PICK(d->input, lengths));
     }
-    text_format(&d->faults, ", fault: %s%s%s }\n", fault, lasts ? ", for: " : "",
-                lasts ? KIT_PICK(d->input, lengths) : "");
 }
 
 /* --- faults at operations --------------------------------------------------------------------- */
@@ -104,21 +104,17 @@ static const struct kit_injection *draw_injection(const struct drawer *d,
 }
 
 static void add_injection(struct drawer *d, const struct kit_injection *injection, bool repeats) {
-    const char *once = strstr(injection->fault, ", times: 1,");
     if (surveyed(d, injection->event) == 0 && kit_may_draw(d->draw, "restart")) {
-        text_format(&d->faults, "  - { at: %ums, fault: broker.stop" LEADER ", for: 200ms }\n",
-                    draw_time_ms(d)); /* it may occur in open and close */
+        KIT_ADD(d->plan->keys, "faults", "at: %ums, fault: broker.stop" LEADER ", for: 200ms",
+                draw_time_ms(d)); /* it may occur in open and close */
     }
-    add_after(d, injection->event);
-    if (once != NULL && repeats) {
+    json_t *entry = KIT_SET(add_after(d, injection->event), "fault: %s", injection->fault);
+    if (repeats && strcmp(kit_text_in(entry, "times"), "1") == 0) {
         uint32_t times = 1 + kit_magnitude(d->input, d->draw->may_be_slow ? 11 : 3);
-        text_format(&d->faults, ", fault: %.*s, times: %u, for: %us }\n",
-                    (int)(once - injection->fault), injection->fault, times, 2 * times);
-    } else {
-        text_format(&d->faults, ", fault: %s }\n", injection->fault);
+        KIT_SET(entry, "times: %u, for: %us", times, 2 * times);
     }
     if (injection->then != NULL) {
-        text_format(&d->faults, "  - %s\n", injection->then);
+        KIT_ADD(d->plan->keys, "faults", "%s", injection->then);
     }
 }
 
@@ -137,9 +133,9 @@ static void add_at_operation(struct drawer *d) {
 
 /* --- the faults of single cases --------------------------------------------------------------- */
 
-/* The end of the case's YAML if its fault destroys stored data, or else NULL. */
-static const char *tolerated_by(const struct kit_case *test) {
-    return test->yaml == NULL ? NULL : strstr(test->yaml, "tolerate:");
+/* NULL unless the case's fault destroys stored data. */
+static const json_t *tolerated_by(const struct kit_case *test) {
+    return json_object_get(kit_case_yaml(test), "tolerate");
 }
 
 static const struct kit_case *draw_sink_case(const struct drawer *d, bool destroys) {
@@ -148,8 +144,10 @@ static const struct kit_case *draw_sink_case(const struct drawer *d, bool destro
     for (uint32_t i = 0; i < kit_sink_cases.count; i++) {
         const struct kit_case *each = &kit_sink_cases.rows[i];
         bool waits = strcmp(each->name, "service-silent") == 0 && !d->draw->may_be_slow;
-        if (destroys == (tolerated_by(each) != NULL) && (destroys || each->service_fault != NULL) &&
-            !waits && kit_case_fit(each, d->draw->target).kind == KIT_FITS &&
+        bool is_of_sort = tolerated_by(each) != NULL
+                              ? destroys
+                              : !destroys && kit_case_service_fault(each) != NULL;
+        if (is_of_sort && !waits && kit_case_fit(each, d->draw->target).kind == KIT_FITS &&
             kit_may_draw(d->draw, each->name) && kit_one_in(d->input, ++count)) {
             drawn = each;
         }
@@ -159,23 +157,19 @@ static const struct kit_case *draw_sink_case(const struct drawer *d, bool destro
 
 /* One of the case's faults with its parameters, at another time. */
 static void add_of_case(struct drawer *d, const struct kit_case *test) {
-    static const char key[] = "fault: ";
-    const char *drawn = strstr(test->yaml, key);
+    const json_t *faults = json_object_get(kit_case_yaml(test), "faults");
+    size_t drawn = 0;
     uint32_t count = 1;
-    for (const char *at = drawn; (at = strstr(at + 1, "fault: service.")) != NULL;) {
-        drawn = kit_one_in(d->input, ++count) ? at : drawn;
-    }
-    text_view rest = text_between(drawn + strlen(key), strstr(drawn, " }"));
-    struct text fault = {0};
-    while (rest.len > 0) {
-        text_view part = text_cut(&rest, ',');
-        if (strncmp(part.ptr, " at:", strlen(" at:")) != 0 &&
-            strncmp(part.ptr, " for:", strlen(" for:")) != 0) {
-            text_format(&fault, "%s%.*s", fault.len > 0 ? "," : "", TEXT_ARG(part));
+    for (size_t i = 1; i < json_array_size(faults); i++) {
+        const char *name = kit_text_in(json_array_get(faults, i), "fault");
+        if (strncmp(name, "service.", strlen("service.")) == 0 && kit_one_in(d->input, ++count)) {
+            drawn = i;
         }
     }
-    add_anywhere(d, text_terminate(&fault), strstr(drawn, " for:") != NULL);
-    text_free(&fault);
+    json_t *fault = json_deep_copy(json_array_get(faults, drawn));
+    json_object_del(fault, "at");
+    bool lasts = json_object_del(fault, "for") == 0;
+    add_anywhere(d, fault, lasts);
 }
 
 static void add_fault(struct drawer *d) {
@@ -186,7 +180,7 @@ static void add_fault(struct drawer *d) {
         add_of_case(d, test);
     } else if (sort < 2 && kit_may_draw(d->draw, life_cycle[row].name) &&
                (d->history->brokers > 1 || !life_cycle[row].needs_replicas)) {
-        add_anywhere(d, life_cycle[row].fault, true);
+        add_anywhere(d, kit_keys("fault: %s", life_cycle[row].fault), true);
     } else {
         add_at_operation(d);
     }
@@ -197,25 +191,32 @@ static void add_fault(struct drawer *d) {
 /* Snapshots decide from which position records are delivered again. */
 static void add_steps(struct drawer *d) {
     for (uint32_t count = kit_choose(d->input, 4); count > 0; count--) {
-        text_format(&d->steps, "  - { at: %ums, do: takeSnapshot }\n", 500 + draw_time_ms(d));
+        KIT_ADD(d->plan->keys, "steps", "at: %ums, do: takeSnapshot", 500 + draw_time_ms(d));
     }
     if (d->history->partitions > 1 && kit_one_in(d->input, 3) &&
         kit_may_draw(d->draw, "partition-order")) {
         uint32_t partition = 1 + kit_choose(d->input, 2), from_ms = draw_time_ms(d) / 2;
-        text_format(&d->steps,
-                    "  - { at: %ums, do: pauseExporting, partition: %u }\n"
-                    "  - { at: %ums, do: resumeExporting, partition: %u }\n",
-                    from_ms, partition, from_ms + kit_history_length_ms(d->history), partition);
+        KIT_ADD(d->plan->keys, "steps", "at: %ums, do: pauseExporting, partition: %u", from_ms,
+                partition);
+        KIT_ADD(d->plan->keys, "steps", "at: %ums, do: resumeExporting, partition: %u",
+                from_ms + kit_history_length_ms(d->history), partition);
     }
 }
 
 /* The exporter's log ends at any record, so no later one repairs a row. Its timers still flush. */
 static void add_early_end(struct drawer *d) {
-    add_after(d, "exporter.export");
-    text_add(&d->faults, ", fault: exporting.pause }\n");
-    text_format(&d->steps, "  - { at: %ums, do: disableExporter, exporter: @ }\n",
-                kit_history_length_ms(d->history) + 20000);
-    d->neighbour = HEALTHY_NEIGHBOUR;
+    KIT_SET(add_after(d, "exporter.export"), "fault: exporting.pause");
+    KIT_ADD(d->plan->keys, "steps", "at: %ums, do: disableExporter, exporter: tested",
+            kit_history_length_ms(d->history) + 20000);
+    d->plan->neighbour = HEALTHY_NEIGHBOUR;
+}
+
+static bool has_fault(const json_t *keys, const char *name) {
+    bool any = false;
+    for (size_t i = 0; kit_entry(keys, "faults", i) != NULL; i++) {
+        any |= strcmp(kit_text_in(kit_entry(keys, "faults", i), "fault"), name) == 0;
+    }
+    return any;
 }
 
 static void add_mixture(struct drawer *d) {
@@ -224,36 +225,26 @@ static void add_mixture(struct drawer *d) {
         add_fault(d);
     }
     add_steps(d);
-    if (strstr(text_terminate(&d->faults), "exporter.disable") != NULL) {
-        d->neighbour = kit_one_in(d->input, 2) ? HEALTHY_NEIGHBOUR : NULL;
+    if (has_fault(d->plan->keys, "exporter.disable")) {
+        d->plan->neighbour = kit_one_in(d->input, 2) ? HEALTHY_NEIGHBOUR : NULL;
     } else if (kit_one_in(d->input, 12) && kit_may_draw(d->draw, "neighbour-refuses")) {
-        d->neighbour = "mode: fails, chance: 3, mendAfter: 20s";
+        d->plan->neighbour = "mode: fails, chance: 3, mendAfter: 20s";
     } else if (kit_one_in(d->input, 24) && kit_may_draw(d->draw, "neighbour-open-fails")) {
-        d->neighbour = "mode: open-fails, mendAfter: 2s";
+        d->plan->neighbour = "mode: open-fails, mendAfter: 2s";
     } else if (kit_one_in(d->input, 10) && kit_may_draw(d->draw, "open-entities")) {
         add_early_end(d);
     }
 }
 
-static void put_list(const char *key, struct text *items, FILE *out) {
-    if (items->len > 0) {
-        fprintf(out, "%s:\n%s", key, text_terminate(items));
-    }
-    text_free(items);
-}
-
-const char *kit_draw_faults(const struct kit_draw *draw, const struct kit_history *history,
-                            struct kit_input *input, FILE *out) {
-    struct drawer d = {.draw = draw, .history = history, .input = input};
+void kit_draw_faults(const struct kit_draw *draw, const struct kit_history *history,
+                     struct kit_input *input, struct kit_plan *plan) {
+    struct drawer d = {draw, history, input, plan};
     /* What it tolerates would hide the damage of other faults, so it comes alone. */
     const struct kit_case *destructive = kit_one_in(input, 32) ? draw_sink_case(&d, true) : NULL;
     if (destructive != NULL) {
         add_of_case(&d, destructive);
-        fputs(tolerated_by(destructive), out);
+        json_object_set_new(plan->keys, "tolerate", json_deep_copy(tolerated_by(destructive)));
     } else {
         add_mixture(&d);
     }
-    put_list("faults", &d.faults, out);
-    put_list("steps", &d.steps, out);
-    return d.neighbour;
 }

@@ -47,8 +47,3 @@ json_t *kit_feedback_take(const struct kit_target *target, const char *scenario)
     free(text);
     return lines;
 }
-
-const char *kit_text_in(const json_t *object, const char *name) {
-    const char *text = json_string_value(json_object_get(object, name));
-    return text != NULL ? text : "";
-}

@@ -14,7 +14,4 @@ void kit_feedback_request(const struct kit_target *target, const char *scenario)
 /* Ends that request. Returns an array of the lines, without those that contain a secret. */
 json_t *kit_feedback_take(const struct kit_target *target, const char *scenario);
 
-/* A member that is a string, or "". */
-const char *kit_text_in(const json_t *object, const char *name);
-
 #endif

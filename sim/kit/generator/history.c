@@ -2,7 +2,7 @@
  * and every run adds one after healing. */
 #include "sim/kit/generator/draw.h"
 
-#include "sim/kit/own_load.h"
+#include "sim/kit/cases.h"
 
 #include <string.h>
 
@@ -15,9 +15,9 @@ enum { ONE_TASK, BROAD };
 #define CATCHING "{ task: task, boundary: [{ error: fraud, code: FRAUD, steps: [] }] }"
 #define MESSAGE "{ message: paid, key: customer }"
 
-/* The steps of the process `order`. */
+/* The steps of the built-in process `one-task`, and those of the process `order`. */
 static const char *const processes[] = {
-    [ONE_TASK] = NULL,
+    [ONE_TASK] = "{ task: task }",
     [BROAD] = "{ task: task }, { user: review }, { timer: wait, after: 100ms }, " MESSAGE,
     "{ user: review }",
     MESSAGE,
@@ -97,61 +97,69 @@ uint32_t kit_history_length_ms(const struct kit_history *history) {
     return (history->bursts + 1) * history->interval_ms - 10; /* just before a further burst */
 }
 
+static bool has_value(json_t *data, const char *text) {
+    bool any = json_is_string(data) && strcmp(json_string_value(data), text) == 0;
+    const char *key;
+    json_t *member;
+    json_object_foreach(data, key, member) { any |= has_value(member, text); }
+    for (size_t i = 0; i < json_array_size(data); i++) {
+        any |= has_value(json_array_get(data, i), text);
+    }
+    return any;
+}
+
+static const json_t *process_of(const struct kit_history *history) {
+    return kit_literal("processes: [{ id: %s, steps: [%s] }]",
+                       history->process == ONE_TASK ? "one-task" : "order",
+                       processes[history->process]);
+}
+
 bool kit_history_has(const struct kit_history *history, const char *name) {
-    const char *steps = processes[history->process];
-    return steps == NULL ? strstr("one-task", name) != NULL
-                         : strcmp(name, "order") == 0 || strstr(steps, name) != NULL;
+    return has_value(kit_entry(process_of(history), "processes", 0), name);
 }
 
-static void put_share(const char *key, uint32_t share, FILE *out) {
-    if (share > 0) {
-        fprintf(out, "    %s: %u%%\n", key, share);
-    }
-}
-
-static void put_workload(const struct kit_history *h, uint32_t until_ms, FILE *out) {
+static void shape_built_in_load(json_t *keys, const struct kit_history *h) {
+    json_t *load = kit_entry(keys, "workload", 0);
+    json_object_del(load, "trickle");
     if (h->process != ONE_TASK) {
-        fprintf(out, "processes: [{ id: order, steps: [%s] }]\n", processes[h->process]);
+        kit_merge(keys, json_deep_copy(process_of(h)));
+        KIT_SET(load, "process: order");
     }
-    fprintf(out,
-            "workload:\n  - process: %s\n    burst: { size: %u, every: %ums }\n    until: %ums\n"
-            "    variables: 16B\n    workers: { timeout: 1s%s",
-            h->process == ONE_TASK ? "one-task" : "order", h->burst_size, h->interval_ms, until_ms,
-            h->has_slow_workers ? ", slow: 50%, slowBy: 3s" : "");
+    if (h->has_slow_workers) {
+        KIT_SET(load, "workers: { slow: 50%%, slowBy: 3s }");
+    }
     if (h->workers_until_ms > 0) {
-        fprintf(out, ", until: %ums", h->workers_until_ms);
+        KIT_SET(load, "workers: { until: %ums }", h->workers_until_ms);
     }
-    fputs(" }\n", out);
-    put_share("failures", h->failures, out);
-    put_share("errors", h->errors, out);
-    put_share("cancels", h->cancels, out);
-    put_share("mistakes", h->mistakes, out);
-    fputs(kit_history_has(h, "paid") ? "    messages: { early: 70% }\n" : "", out);
-    fputs(h->backs_off ? "    retryBackoff: 200ms\n" : "", out);
+    KIT_SET(load, "failures: %u%%, errors: %u%%, cancels: %u%%, mistakes: %u%%", h->failures,
+            h->errors, h->cancels, h->mistakes);
+    if (kit_history_has(h, "paid")) {
+        KIT_SET(load, "messages: { early: 70%% }");
+    }
+    if (h->backs_off) {
+        KIT_SET(load, "retryBackoff: 200ms");
+    }
     if (h->has_versions) {
-        fprintf(out, "    redeploy: %ums\n", h->interval_ms * 3 / 2);
+        KIT_SET(load, "redeploy: %ums", h->interval_ms * 3 / 2);
     }
-    /* Before the version has an instance, as brokers require. */
-    fputs(h->deletes_versions ? "    deleteAfter: 100ms\n" : "", out);
+    if (h->deletes_versions) { /* before the version has an instance, as brokers require */
+        KIT_SET(load, "deleteAfter: 100ms");
+    }
 }
 
-void kit_put_history(const struct kit_target *target, const struct kit_history *history,
-                     FILE *out) {
-    uint32_t until_ms = kit_history_length_ms(history);
-    char keys[200];
-    snprintf(keys, sizeof keys, "brokers: %u, replicationFactor: %u, partitions: %u%s%s",
-             history->brokers, history->brokers, history->partitions,
-             target->workload == NULL ? ", deployments: distributed" : "",
-             history->has_quirks
-                 ? ", quirks: [unopened-exporters-are-closed, failed-open-is-tried-again]"
-                 : "");
-    kit_put_cluster(target, keys, out);
-    if (target->workload != NULL) {
-        snprintf(keys, sizeof keys, "burst: { size: %u, every: %ums }, until: %ums",
-                 history->burst_size, history->interval_ms, until_ms);
-        kit_put_own_load(target, keys, out);
-    } else {
-        put_workload(history, until_ms, out);
+json_t *kit_history_keys(const struct kit_target *target, const struct kit_history *history) {
+    char cluster[80], load[80];
+    snprintf(cluster, sizeof cluster, "brokers: %u, replicationFactor: %u, partitions: %u",
+             history->brokers, history->brokers, history->partitions);
+    snprintf(load, sizeof load, "burst: { size: %u, every: %ums }, until: %ums",
+             history->burst_size, history->interval_ms, kit_history_length_ms(history));
+    json_t *keys = kit_case_keys(&(struct kit_case){.cluster = cluster, .workload = load}, target);
+    if (history->has_quirks) {
+        KIT_SET(keys, "cluster: { quirks: [unopened-exporters-are-closed, "
+                      "failed-open-is-tried-again] }");
     }
-    fputs("verify: brief\n", out);
+    if (target->workload == NULL) {
+        shape_built_in_load(KIT_SET(keys, "cluster: { deployments: distributed }"), history);
+    }
+    return keys;
 }

@@ -5,9 +5,9 @@
 #include "sim/kit/generator/hints.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/order.h"
-#include "sim/kit/text_stream.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 enum { SURVEY, BROAD, FIRST_DRAWN }; /* numbers of plans */
 enum { MIX, HISTORY, VALUES, FAULTS, RECORDS, STREAMS };
@@ -70,15 +70,15 @@ static uint64_t runs_needed(const struct kit_series *series) {
 }
 
 /* These oracles need further reference runs. */
-static void put_contract(const struct kit_draw *draw, const struct kit_history *history,
-                         struct kit_input *input, FILE *out) {
+static void draw_contract(const struct kit_draw *draw, const struct kit_history *history,
+                          struct kit_input *input, json_t *keys) {
     if (!kit_target_can_repeat(draw->target)) {
         return;
     }
     if (history->partitions > 1 && kit_may_draw(draw, "partition-order")) {
-        fputs("contract: partitionOrder\n", out);
+        KIT_SET(keys, "contract: partitionOrder");
     } else if (kit_one_in(input, 8) && kit_may_draw(draw, "batch-ends")) {
-        fputs("contract: batchEnds\n", out);
+        KIT_SET(keys, "contract: batchEnds");
     }
 }
 
@@ -129,18 +129,15 @@ static void draw_plan(struct kit_series *series, uint64_t number, struct pending
     p->origin.history = kit_draw_history(&draw, kind, &streams.of[HISTORY]);
     bool is_plain =
         number < FIRST_DRAWN || (number % 2 == 0 && follow_hint(series, &draw, &streams, p));
-    struct kit_text text;
-    FILE *out = kit_text_open(&text);
-    kit_put_history(draw.target, &p->origin.history, out);
+    p->plan.keys = kit_history_keys(draw.target, &p->origin.history);
     if (!is_plain && !draw.target->log_only) {
         draw_records(&draw, &streams, p);
     }
     if (!is_plain && kit_one_in(mix, 8)) {
-        put_contract(&draw, &p->origin.history, mix, out);
+        draw_contract(&draw, &p->origin.history, mix, p->plan.keys);
     } else if (!is_plain) {
-        p->plan.neighbour = kit_draw_faults(&draw, &p->origin.history, &streams.of[FAULTS], out);
+        kit_draw_faults(&draw, &p->origin.history, &streams.of[FAULTS], &p->plan);
     }
-    p->plan.yaml = kit_text_close(&text);
 }
 
 /* The survey, the broad history with each variant, and then the numbered plans. */
@@ -167,16 +164,14 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     struct kit_draw draw = {.target = target};
     struct kit_history history = kit_draw_history(&draw, KIT_HISTORY_SURVEY, &head);
     struct kit_plan plan = {.checks_leaks = target->checks_leaks};
-    struct kit_text text;
     plan.seed = 1 + kit_choose(&head, 256);
     plan.records_from = kit_choose(&head, 16);
     plan.records = target->log_only ? NULL : kit_records_of_input(target, &rest);
     history.bursts = 3; /* on one broker, because all would share the plugin's globals */
     history.partitions = kit_one_in(&head, 4) ? 2 : 1;
     history.has_quirks = kit_one_in(&head, 4);
-    kit_put_history(target, &history, kit_text_open(&text));
-    plan.neighbour = kit_draw_faults(&draw, &history, &head, text.stream);
-    plan.yaml = kit_text_close(&text);
+    plan.keys = kit_history_keys(target, &history);
+    kit_draw_faults(&draw, &history, &head, &plan);
     return plan;
 }
 

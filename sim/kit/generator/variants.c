@@ -59,26 +59,24 @@ static void set_path(const struct kit_target *target, json_t *args, const char *
     free(first);
 }
 
-/* The args are one line of the target's YAML. */
-void kit_put_variant(const struct kit_target *target, const char *yaml, const json_t *variant,
-                     FILE *out) {
-    static const char key[] = "\n    args: ";
-    if (variant == NULL) {
-        fputs(yaml, out);
-        return;
-    }
-    const char *name, *old = strstr(yaml, key) + strlen(key);
+/* One scalar, because the values are the user's, and only the scenario's loader may reject them. */
+json_t *kit_variant_args(const struct kit_target *target, const json_t *variant) {
+    const char *name;
     json_t *value, *args = json_loads(target->exporter->args_json, JSON_ALLOW_NUL, NULL);
     json_object_foreach((json_t *)(uintptr_t)variant, name, value) {
         set_path(target, args, name, value);
     }
     char *json = json_dumps(args, JSON_COMPACT);
-    fwrite(yaml, 1, (size_t)(old - yaml), out);
+    struct text yaml = {0};
+    FILE *out = sim_must(open_memstream(&yaml.ptr, &yaml.len));
     sim_yaml_write_json(json != NULL ? json : target->exporter->args_json, target->source->secrets,
                         out);
-    fputs(strchr(old, '\n'), out);
+    fclose(out);
+    json_t *scalar = json_string_nocheck(yaml.ptr);
+    text_free(&yaml);
     free(json);
     json_decref(args);
+    return scalar;
 }
 
 char *kit_variant_text(const json_t *variant) {

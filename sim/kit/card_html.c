@@ -3,10 +3,10 @@
 #include "reports/html/overview.h"
 #include "reports/logs.h"
 #include "reports/report.h"
+#include "sim/base/text.h"
 #include "sim/base/version.h"
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/summary/story.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -74,12 +74,14 @@ static void put_link(const struct kit_card *card, const struct kit_mark *mark, F
 
 static void put_evidence(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
     const struct wg_run_result *run = &mark->job.result;
-    struct kit_text text;
     /* The diagram has the hit that caused the damage; the result has only the last ones. */
     for (uint32_t i = 0; i < run->hit_count && mark->cause.steps.count == 0; i++) {
-        wg_hit_print(&run->hits[i], kit_text_open(&text));
-        put_entry("Injected", kit_text_close(&text), out);
-        free(text.bytes);
+        struct text hit = {0};
+        FILE *memory = sim_must(open_memstream(&hit.ptr, &hit.len));
+        wg_hit_print(&run->hits[i], memory);
+        fclose(memory);
+        put_entry("Injected", hit.ptr, out);
+        text_free(&hit);
     }
     if (mark->cause.steps.handler != NULL) {
         put_entry("Handler", mark->cause.steps.handler, out);

@@ -1,8 +1,8 @@
 /* The report card as JUnit XML: a suite with one test for each case. The first suite has the card's
  * summary as its output. */
 #include "reports/xml.h"
+#include "sim/base/text.h"
 #include "sim/kit/summary/card_summary.h"
-#include "sim/kit/text_stream.h"
 
 #include <inttypes.h>
 
@@ -38,11 +38,12 @@ static void put_counts(struct counts counts, FILE *out) {
 
 /* Frees the summary. */
 static void put_summary(struct wg_overview summary, FILE *out) {
-    struct kit_text text;
-    wg_overview_render(&summary, (struct wg_overview_style){.columns = UNWRAPPED},
-                       kit_text_open(&text));
-    wg_xml_text(kit_text_close(&text), out);
-    free(text.bytes);
+    struct text text = {0};
+    FILE *memory = sim_must(open_memstream(&text.ptr, &text.len));
+    wg_overview_render(&summary, (struct wg_overview_style){.columns = UNWRAPPED}, memory);
+    fclose(memory);
+    wg_xml_text(text.ptr, out);
+    text_free(&text);
     wg_overview_done(&summary);
 }
 

@@ -3,9 +3,9 @@
 #include "sim/kit/output.h"
 
 #include "reports/result_json.h"
+#include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/kit/summary/card_summary.h"
-#include "sim/kit/text_stream.h"
 #include "sim/sweep/progress.h"
 
 /* Frees `fields` and `text`, which people get only with --verbose. */
@@ -29,15 +29,17 @@ void kit_output_unchecked_sink(const struct cli_bench *bench, const struct kit_c
     if (card->unchecked_sink == NULL) {
         return;
     }
-    struct kit_text text;
-    kit_card_print_unchecked_sink(card, kit_text_open(&text));
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    kit_card_print_unchecked_sink(card, out);
+    fclose(out);
     json_t *fields = json_pack("{so}", "reason", wg_json_text(card->unchecked_sink));
-    put_part(bench, "unchecked_sink", fields, kit_text_close(&text));
+    put_part(bench, "unchecked_sink", fields, text.ptr);
 }
 
 void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
                      const struct kit_mark *mark, bool has_text) {
-    struct kit_text text;
+    struct text text = {0};
     json_t *fields = kit_mark_json(card, mark);
     if (bench->ndjson && kit_mark_is_finding(card, mark)) {
         struct wg_overview finding = kit_case_summary(card, mark);
@@ -46,11 +48,12 @@ void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
         free(story);
         wg_overview_done(&finding);
     }
-    FILE *out = kit_text_open(&text);
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
     if (has_text) {
         kit_card_print_mark(mark, out);
     }
-    put_part(bench, "case", fields, kit_text_close(&text));
+    fclose(out);
+    put_part(bench, "case", fields, text.ptr);
 }
 
 static void print_end(const struct wg_overview *summary, const char *details,
@@ -70,9 +73,11 @@ void kit_output_overview(const struct cli_bench *bench, const struct wg_overview
     if (bench->json) {
         cli_bench_print_json(fields);
     } else if (bench->ndjson) {
-        struct kit_text text;
-        print_end(summary, details, closing_line, kit_text_open(&text));
-        put_part(bench, "summary", fields, kit_text_close(&text));
+        struct text text = {0};
+        FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+        print_end(summary, details, closing_line, out);
+        fclose(out);
+        put_part(bench, "summary", fields, text.ptr);
     } else {
         print_end(summary, details, closing_line, stdout);
         json_decref(fields);
@@ -88,9 +93,11 @@ static struct wg_phrase closing_line_of(const struct kit_card *card) {
 
 /* To be freed. */
 static char *details_of(const struct kit_card *card) {
-    struct kit_text text;
-    kit_card_print_end(card, kit_text_open(&text));
-    return kit_text_close(&text);
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
+    kit_card_print_end(card, out);
+    fclose(out);
+    return text.ptr;
 }
 
 void kit_output_end(const struct kit_card *card, const char *page, FILE *out) {

@@ -6,7 +6,6 @@
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/own_load.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/whole_file.h"
@@ -86,15 +85,14 @@ bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const c
 bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario, const char *name,
                            bool complain, struct cli_job *ret_job) {
     char path[PATH_MAX];
-    struct kit_text text;
     scenario.name = cli_text("%s", name);
     cli_bench_path(bench, name, path);
     if (!cli_shrink_write_bpmn(&scenario, NULL, path)) {
         bench->stopped = CLI_INTERNAL;
     }
-    sim_scenario_dump_into(&scenario, bench->folder, kit_text_open(&text));
+    char *text = sim_scenario_text(&scenario, bench->folder);
     free(scenario.name);
-    return job_of_text(bench, kit_text_close(&text), name, complain, ret_job);
+    return job_of_text(bench, text, name, complain, ret_job);
 }
 
 void cli_bench_job_done(struct cli_job *job, bool keep_file) {
@@ -154,14 +152,13 @@ void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
 }
 
 char *cli_bench_repeat_line(const struct cli_bench *bench, const struct cli_job *job) {
-    struct kit_text text;
     char *program = wg_shell_word(bench->cli->program), *path = wg_shell_word(job->scenario->path);
     /* A replay would not call an isolated exporter again. */
-    fprintf(kit_text_open(&text), "%s %s %s --seed %" PRIu64, program,
-            bench->target.exporter->isolated != 0 ? "run" : "replay", path, job->seed);
+    const char *command = bench->target.exporter->isolated != 0 ? "run" : "replay";
+    char *line = cli_text("%s %s %s --seed %" PRIu64, program, command, path, job->seed);
     free(program);
     free(path);
-    return kit_text_close(&text);
+    return line;
 }
 
 void cli_bench_print_json(json_t *object) {

@@ -9,6 +9,7 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/verbose.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/evidence.h"
@@ -20,7 +21,6 @@
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/output.h"
 #include "sim/kit/summary/fuzz_summary.h"
-#include "sim/kit/text_stream.h"
 #include "sim/kit/trials.h"
 #include "sim/run/run.h"
 #include "sim/scenario/load_rewrite.h"
@@ -510,12 +510,13 @@ static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
 /* `job` has no scenario if nothing was found. */
 static void report(const struct fuzz *fuzz, const struct cli_job *job, bool ran_last, int status) {
     json_t *finding = job->scenario == NULL ? NULL : describe_finding(fuzz, job);
-    struct kit_text details;
-    FILE *out = kit_text_open(&details);
+    struct text details = {0};
+    FILE *out = sim_must(open_memstream(&details.ptr, &details.len));
     struct kit_mark mark = {0};
     if (finding != NULL) {
         mark = mark_of(fuzz, job, finding, ran_last, out);
     }
+    fclose(out);
     struct kit_search_outcome outcome = {
         .finding = finding != NULL ? &mark : NULL,
         .saved = json_string_value(json_object_get(finding, "saved")),
@@ -527,12 +528,12 @@ static void report(const struct fuzz *fuzz, const struct cli_job *job, bool ran_
         .unchecked_runs = fuzz->unchecked_runs,
         .why_unchecked = fuzz->why_unchecked};
     struct wg_overview summary = kit_fuzz_summary(fuzz->bench, &outcome);
-    kit_output_overview(fuzz->bench, &summary, search_json(fuzz, finding), kit_text_close(&details),
+    kit_output_overview(fuzz->bench, &summary, search_json(fuzz, finding), details.ptr,
                         closing_line_of(fuzz).text);
     wg_overview_done(&summary);
     mark.job.result = (struct wg_run_result){0};
     kit_mark_done(&mark);
-    free(details.bytes);
+    text_free(&details);
     json_decref(finding);
 }
 

@@ -14,7 +14,6 @@
 #include "sim/kit/output.h"
 #include "sim/kit/own_scenarios.h"
 #include "sim/kit/single_runs.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
 #include "sim/run/run.h"

@@ -3,8 +3,8 @@
 #include "sim/kit/target.h"
 
 #include "reports/result_json.h"
+#include "sim/base/memory.h"
 #include "sim/base/references.h"
-#include "sim/base/text.h"
 #include "sim/kit/counters.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
@@ -272,16 +272,13 @@ static struct sim_exporter_options *pick(const struct sim_scenario *source, cons
 /* The top-level `keys` of a scenario for `folder`, in their order. The list ends with NULL. */
 static json_t *part_of(const struct sim_scenario *scenario, const char *folder,
                        const char *const *keys) {
-    struct text dump = {0};
-    FILE *out = sim_must(open_memstream(&dump.ptr, &dump.len));
-    sim_scenario_dump_into(scenario, folder, out);
-    fclose(out);
-    json_t *all = kit_parse(dump.ptr), *part = json_object();
+    char *dump = sim_scenario_text(scenario, folder);
+    json_t *all = kit_parse(dump), *part = json_object();
     for (; *keys != NULL; keys++) {
         json_object_set(part, *keys, json_object_get(all, *keys));
     }
     json_decref(all);
-    text_free(&dump);
+    free(dump);
     return part;
 }
 

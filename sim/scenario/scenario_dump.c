@@ -631,3 +631,12 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
         }
     }
 }
+
+char *sim_scenario_text(const struct sim_scenario *scenario, const char *folder) {
+    char *text;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&text, &len));
+    sim_scenario_dump_into(scenario, folder, out);
+    fclose(out);
+    return text;
+}

@@ -15,6 +15,8 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out);
 /* The same for a file in `folder`, with paths relative to it (origin.h). Neither writes a literal
  * secret. */
 void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *folder, FILE *out);
+/* That text, to be freed. `folder` may be NULL. */
+char *sim_scenario_text(const struct sim_scenario *scenario, const char *folder);
 /* Adds the step with that index, which the scenario has got since. */
 void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index, FILE *out);
 /* What the BPMN file of entry `process` of `processes` is called beside the dump: a name that no

@@ -248,12 +248,9 @@ static void drawn_plans_are_scenarios_and_have_all_faults_of_the_card(void **sta
 
 /* As the loader understands the case. To be freed. */
 static char *dump_of_case(const struct kit_case *test, const struct kit_target *target) {
-    char *text = valid_text(kit_case_plan(test, target), target), *dump;
-    size_t len;
+    char *text = valid_text(kit_case_plan(test, target), target);
     struct sim_scenario *scenario = parse(text);
-    FILE *out = open_memstream(&dump, &len);
-    sim_scenario_dump(scenario, out);
-    fclose(out);
+    char *dump = sim_scenario_text(scenario, NULL);
     sim_scenario_free(scenario);
     free(text);
     return dump;

@@ -122,22 +122,17 @@ static json_t *setup_of_old(const struct cli_bench *bench, const struct kit_targ
 
 /* The keys of the target's entry that an upgrade may change. */
 static json_t *new_build(const struct cli_bench *bench) {
-    struct sim_exporter_options exporter = *bench->target.exporter;
-    json_t *program = json_loads(exporter.program_json, 0, NULL);
-    if (kit_target_is_jar(&bench->target) && json_object_get(program, "classPath") == NULL) {
-        /* It would inherit the old one. */
-        json_object_set_new(program, "classPath",
-                            json_pack("[O]", json_object_get(program, "jarPath")));
-    }
-    exporter.program_json = json_dumps(program, JSON_COMPACT);
-    json_t *setup = kit_target_setup(&bench->target, &exporter, bench->folder);
+    json_t *setup = kit_target_setup(&bench->target, bench->target.exporter, bench->folder);
     json_t *build = json_incref(kit_entry(setup, "exporters", 0));
+    if (kit_target_is_jar(&bench->target) && json_object_get(build, "classPath") == NULL) {
+        /* It would inherit the old one. */
+        json_object_set_new(build, "classPath",
+                            json_pack("[O]", json_object_get(build, "jarPath")));
+    }
     json_object_del(build, "id");
     json_object_del(build, "sink");
     json_object_del(build, "isolate");
     json_decref(setup);
-    free(exporter.program_json);
-    json_decref(program);
     return build;
 }
 

@@ -3,7 +3,6 @@
 
 #include "sim/base/text.h"
 #include "sim/kit/findings/needs.h"
-#include "sim/kit/text_stream.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/yaml_write.h"
@@ -50,10 +49,9 @@ static void put_changes(const struct sim_scenario *found, const struct kit_targe
 
 /* In a dump, all that belongs to a key or an entry is indented further. */
 static char *text_of_finding(const struct sim_scenario *found, const struct kit_target *target) {
-    struct kit_text text;
-    sim_scenario_dump(found, kit_text_open(&text));
-    char *dump = kit_text_close(&text);
-    FILE *out = kit_text_open(&text);
+    char *dump = sim_scenario_text(found, NULL);
+    struct text text = {0};
+    FILE *out = sim_must(open_memstream(&text.ptr, &text.len));
     size_t deepest = SIZE_MAX;
     for (text_view rest = text_of(dump), before = TEXT_NONE; rest.len > 0;) {
         text_view line = text_cut(&rest, '\n');
@@ -71,7 +69,8 @@ static char *text_of_finding(const struct sim_scenario *found, const struct kit_
         before = line;
     }
     free(dump);
-    return kit_text_close(&text);
+    fclose(out);
+    return text.ptr;
 }
 
 char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,

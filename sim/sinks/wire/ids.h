@@ -1,4 +1,4 @@
-/* A bounded set of IDs that a server has assigned. The oldest one is forgotten first. */
+/* A bounded set of IDs that a server has assigned, which forgets the oldest first, and a hash. */
 #ifndef SIM_WIRE_IDS_H
 #define SIM_WIRE_IDS_H
 
@@ -20,5 +20,7 @@ struct sim_wire_ids {
 bool sim_wire_ids_have(const struct sim_wire_ids *ids, text_view id);
 /* `id` has 1 to SIM_WIRE_ID_BYTES bytes. */
 void sim_wire_ids_add(struct sim_wire_ids *ids, text_view id);
+/* Continues an FNV-1a hash. */
+uint64_t sim_wire_hash(uint64_t hash, text_view bytes);
 
 #endif

@@ -93,25 +93,17 @@ bool kafka_produce_inspect(struct kafka_reader body, struct kafka_produce *ret_p
     return kafka_has_ended(&walk.in);
 }
 
-/* FNV-1a. */
-static uint64_t add_to_hash(uint64_t hash, text_view bytes) {
-    for (size_t i = 0; i < bytes.len; i++) {
-        hash = (hash ^ (uint8_t)bytes.ptr[i]) * UINT64_C(0x100000001b3);
-    }
-    return hash;
-}
-
 /* What a retry keeps, even if the producer adds records to it: the time of the first record, and
  * the producer's ID, epoch and sequence number. An exporter that sends the records again after a
  * failure changes at least one of these, or the connection. */
 static uint64_t identity_of(const struct walk *walk, text_view batch) {
     enum { FIRST_TIME_AT = 27, PRODUCER_AT = 43, PRODUCER_BYTES = 8 + 2 + 4 };
-    uint64_t hash = add_to_hash((uint64_t)walk->partition << 8, walk->topic);
+    uint64_t hash = sim_wire_hash((uint64_t)walk->partition << 8, walk->topic);
     if (walk->in.version < WITH_TRANSACTIONS || batch.len < PRODUCER_AT + PRODUCER_BYTES) {
-        return add_to_hash(hash, batch); /* an older format */
+        return sim_wire_hash(hash, batch); /* an older format */
     }
-    hash = add_to_hash(hash, (text_view){batch.ptr + FIRST_TIME_AT, 8});
-    return add_to_hash(hash, (text_view){batch.ptr + PRODUCER_AT, PRODUCER_BYTES});
+    hash = sim_wire_hash(hash, (text_view){batch.ptr + FIRST_TIME_AT, 8});
+    return sim_wire_hash(hash, (text_view){batch.ptr + PRODUCER_AT, PRODUCER_BYTES});
 }
 
 static enum sim_wire_fault fault_of_retry(struct sim_wire_session *session,

@@ -151,11 +151,7 @@ static size_t response_length(const struct sim_wire_session *session, text_view 
 /* --- prepared statements ---------------------------------------------------------------------- */
 
 static uint64_t hash_of(text_view name) {
-    uint64_t hash = UINT64_C(0xcbf29ce484222325);
-    for (size_t i = 0; i < name.len; i++) {
-        hash = (hash ^ (uint8_t)name.ptr[i]) * UINT64_C(0x100000001b3);
-    }
-    return hash;
+    return sim_wire_hash(UINT64_C(0xcbf29ce484222325), name);
 }
 
 static void remember(struct named *slots, size_t count, text_view name,

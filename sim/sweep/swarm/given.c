@@ -15,17 +15,6 @@ static const char *const kept_keys[] = {"processes", "services", "exporters", "e
                                         "contract",  "leaks",    "close",     "maxBacklog",
                                         "origin",    "maxWork"};
 
-/* Inlined, it causes a false -Wdangling-pointer warning with gcc -O3. */
-__attribute__((noinline)) static char *dump_of(const struct sim_scenario *scenario,
-                                               const char *folder) {
-    char *text = NULL;
-    size_t len = 0;
-    FILE *out = sim_must(open_memstream(&text, &len));
-    sim_scenario_dump_into(scenario, folder, out);
-    fclose(out);
-    return text;
-}
-
 /* The lines of a top-level key, without the last line break; empty if there is no such key. */
 static text_view section_of(const char *dump, const char *key) {
     char start[32];
@@ -111,7 +100,7 @@ static void note_exporters(struct swarm_draw *d) {
 }
 
 void swarm_keep_given(struct swarm_draw *d) {
-    char *dump = dump_of(d->given, d->folder);
+    char *dump = sim_scenario_text(d->given, d->folder);
     for (size_t i = 0; i < sizeof kept_keys / sizeof kept_keys[0]; i++) {
         text_view section = section_of(dump, kept_keys[i]);
         text_put(&d->w.out, section);
@@ -134,7 +123,7 @@ void swarm_keep_tolerated(struct swarm_draw *d) {
             entries[copy.tolerate_count++] = d->given->tolerates[i];
         }
     }
-    char *dump = dump_of(&copy, NULL);
+    char *dump = sim_scenario_text(&copy, NULL);
     text_view section = section_of(dump, "tolerate");
     if (section.len > 0) {
         text_put(&d->w.out, text_between(strchr(section.ptr, '\n'), section.ptr + section.len));

@@ -24,6 +24,12 @@
       <version>5.14.2</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>1.14.2</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Apache-2.0. Assertions get the records of the version in the user's project. -->
     <dependency>
       <groupId>io.camunda</groupId>

@@ -88,7 +88,7 @@ class Cards:
     def __init__(self):
         self.folder = template()
         self.out = self.folder / "target/waggle"
-        shutil.copy(HERE / "cards/CardsTest.java", self.folder / "src/test/java/example")
+        shutil.copytree(HERE / "cards", self.folder / "src/test/java/example", dirs_exist_ok=True)
         runtime = REPOSITORY.glob(f"waggle/waggle-linux-*/{VERSION}/*.jar")
         self.class_path = [self.folder / "target/test-classes", self.folder / "target/classes"]
         self.class_path += [LIBRARY, *runtime, host("8.10"), *fetch("junit-console").glob("*.jar")]

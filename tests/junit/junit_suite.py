@@ -219,8 +219,39 @@ def the_command_of_an_inherited_test_works_in_the_root_of_several_modules():
     (tests / "SubTest.java").write_text("package example; class SubTest extends ReportCardTest {}")
     _, printed = shell("mvn -B -q test", root / "exporter", WAGGLE_PROGRAM=program)
     command = row(printed, "next")
+    assert "-Dtest=SubTest#card" in command
     code, printed = shell(command, root)
     assert code == 0 and row(printed, "next") == command, printed
+
+
+@case
+def each_class_that_inherits_a_test_has_its_own_folder_and_finds_the_shared_one():
+    cards, log = Cards(), harness.new_folder() / "arguments"
+    program = wrapped_program(f'echo "$@" >>{shlex.quote(str(log))}')
+    resources = cards.folder / "src/test/resources/waggle"
+
+    def folders(method, **variables):
+        """Those that the two classes pass to Waggle, without the common parts of their names."""
+        log.write_text("")
+        tests = [f"-m=example.Inherited${name}#{method}" for name in ("First", "Second")]
+        command = [word for word in cards.command(method, *tests) if "--uid" not in str(word)]
+        variables |= install() | {"WAGGLE_PROGRAM": program}
+        harness.execute(*command, cwd=cards.folder, variables=variables)
+        return sorted(re.findall(r"resources/waggle/example\S*?(\w+)\.\w+ ", log.read_text()))
+
+    def save(folder, name):
+        (resources / folder).mkdir(parents=True)
+        (resources / folder / name).write_text("redacted")
+
+    assert folders("state", WAGGLE_APPROVE="true") == folders("state") == ["First", "Second"]
+    save("example.Inherited.state", "records.ndjson")
+    assert folders("state") == ["Inherited", "Inherited"]
+    assert folders("state", WAGGLE_APPROVE="true") == folders("state") == ["First", "Second"]
+    assert (resources / "example.Inherited$First.state/records.ndjson").read_text() == "redacted"
+    save("example.Inherited.fuzz", "old.yaml")
+    save("example.Inherited$First.fuzz", "new.yaml")
+    assert folders("fuzz") == ["First", "Inherited", "Inherited"]
+    assert folders("fuzz", WAGGLE_FUZZ="1s") == ["First", "Second"]
 
 
 @case
@@ -432,6 +463,7 @@ def gradle_runs_a_test_that_has_passed_again_if_the_advice_is_followed():
         assert re.match("plugin fuzz .* --time 5m", follow("WAGGLE_FUZZ", ".fuzz"))
         (module / "build.gradle").write_text(script)
         assert build("WAGGLE_OPTIONS=-j1 gradle test")[1] and build("gradle test")[1]
+        assert "plugin approve" in build("WAGGLE_APPROVE=true gradle test")[1]
     finally:
         build("gradle --stop")
 

@@ -1,5 +1,7 @@
 package waggle.junit;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -162,39 +164,70 @@ public final class Card {
 
   /** Replays the saved findings. With {@code -Dwaggle.fuzz=5m}, it searches for a new one. */
   public DynamicNode fuzz() {
-    return fuzz(project.resourceFolder());
+    return fuzz(project.resourceFolder(), project.sharedResourceFolder());
   }
 
   /** The same with another folder than the test's own below src/test/resources/waggle. */
   public DynamicNode fuzz(Path findings) {
+    return fuzz(findings, findings);
+  }
+
+  private DynamicNode fuzz(Path findings, Path shared) {
     String time = Program.setting("waggle.fuzz");
     if (!time.isEmpty() && !time.equals("false")) {
       List<String> words = joined(ofChecks, forEach("--save", findings));
       words.addAll(time.equals("true") ? List.of() : List.of("--time", time));
       return single("fuzz", folder -> CardProcess.fuzz(command("fuzz", folder, words, List.of())));
     }
-    String[] saved = findings.toFile().list((folder, name) -> name.matches(".*\\.ya?ml"));
-    return saved != null && saved.length > 0 ? scenarios(findings) : single("fuzz", folder -> {
+    Path[] saved =
+        Stream.of(findings, shared).distinct().filter(Card::hasFinding).toArray(Path[]::new);
+    return saved.length > 0 ? scenarios(saved) : single("fuzz", folder -> {
       throw CaseResult.withoutStack(new TestAbortedException("not tested: " + findings
           + " has no finding; to search for one, run `" + nextCommands.fuzz("1m") + "`"));
     });
   }
 
+  private static boolean hasFinding(Path findings) {
+    String[] saved = findings.toFile().list((folder, name) -> name.matches(".*\\.ya?ml"));
+    return saved != null && saved.length > 0;
+  }
+
   /** Compares the sink with its approved state, which {@code -Dwaggle.approve=true} writes. */
   public DynamicNode approvedState() {
-    return approvedState(project.resourceFolder());
+    Path own = project.resourceFolder();
+    Path shared = project.sharedResourceFolder();
+    if (Files.exists(own) || !Files.isDirectory(shared)) {
+      return approvedState(own);
+    }
+    return approvedState(approves() ? copyOf(shared, own) : shared);
   }
 
   /** The same with another folder than the test's own below src/test/resources/waggle. */
   public DynamicNode approvedState(Path approved) {
     List<String> words = forEach("--approved", approved);
-    if (!Boolean.parseBoolean(Program.setting("waggle.approve"))) {
+    if (!approves()) {
       return cases(joined(words, List.of("--only", "approved-state")));
     }
     // The team may have redacted the records that it has.
     boolean hasRecords = Files.exists(approved.resolve("records.ndjson"));
     List<String> all = hasRecords ? words : joined(words, history);
     return single("approve", folder -> command("approve", folder, all, List.of()).runAsTest());
+  }
+
+  private static boolean approves() {
+    return Boolean.parseBoolean(Program.setting("waggle.approve"));
+  }
+
+  /** A new approval keeps the records of the earlier one. */
+  private static Path copyOf(Path folder, Path copy) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(folder.relativize(file)));
+      }
+      return copy;
+    } catch (IOException failure) {
+      throw new UncheckedIOException("Cannot copy " + folder + " to " + copy, failure);
+    }
   }
 
   private DynamicNode cases(List<String> words) {

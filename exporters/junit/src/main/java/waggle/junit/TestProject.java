@@ -24,20 +24,22 @@ final class TestProject {
       "META-INF/maven/io.camunda/zeebe-exporter-api/pom.properties";
   private static final Set<String> BUILD_FOLDERS = Set.of("target", "build", "out");
 
-  private final Class<?> testClass;
+  private final Class<?> declaringClass;
+  private final Class<?> testClass; // a subclass of that one, if the test is inherited
   private final String testMethod;
   private final boolean isTestFactory;
   private final Class<?> exporter;
 
   /** The exporter is null if a scenario names it. */
   TestProject(StackFrame test, Class<?> exporter) {
-    testClass = test.getDeclaringClass();
+    declaringClass = test.getDeclaringClass();
+    testClass = RunningTest.Current.classOf(test).orElse(declaringClass);
     testMethod = test.getMethodName();
     isTestFactory = Waggle.isTestFactory(test);
     this.exporter = exporter;
   }
 
-  /** An inherited test runs under the name of a subclass, which the stack does not show. */
+  /** The class is abstract only if JUnit has not reported the subclass that runs the test. */
   BuildTool buildTool() {
     String name = Modifier.isAbstract(testClass.getModifiers()) ? "*"
         : testClass.getName().replaceFirst(".*\\.", "");
@@ -55,7 +57,8 @@ final class TestProject {
     return Stream.concat(
             Stream.of(entries.split(File.pathSeparator)).filter(entry -> !entry.isEmpty())
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize()),
-            Stream.of(testClass, exporter).filter(Objects::nonNull).map(TestProject::locationOf))
+            Stream.of(testClass, declaringClass, exporter).filter(Objects::nonNull)
+                .map(TestProject::locationOf))
         .filter(entry -> Files.isDirectory(entry) || entry.toString().endsWith(".jar"))
         .filter(Files::exists)
         .distinct().map(Path::toString).collect(Collectors.joining(":"));
@@ -94,7 +97,16 @@ final class TestProject {
 
   /** For files that the team commits. Build tools run tests in the folder of their module. */
   Path resourceFolder() {
-    return Path.of("src/test/resources/waggle", testClass.getName() + "." + testMethod);
+    return resourceFolderOf(testClass);
+  }
+
+  /** Where 0.5.0 kept those files for all classes that inherit the test. */
+  Path sharedResourceFolder() {
+    return resourceFolderOf(declaringClass);
+  }
+
+  private Path resourceFolderOf(Class<?> type) {
+    return Path.of("src/test/resources/waggle", type.getName() + "." + testMethod);
   }
 
   private static Path locationOf(Class<?> type) {

@@ -55,7 +55,8 @@
             <configuration><outputDirectory>${output}/lib</outputDirectory></configuration>
           </execution>
           <!-- The goal `copy` fetches no dependencies. That matters: these JARs are Apache-2.0, but
-               camunda-security-protocol, on which they depend from 8.8 on, is not open source. -->
+               camunda-security-protocol, on which they depend from 8.8 on, is not open source.
+               Patches add to the protocol, so each version has its latest. -->
           <execution>
             <id>api-8.6</id>
             <phase>validate</phase>
@@ -69,11 +70,11 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
-                  <version>8.6.0</version>
+                  <version>8.6.39</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
-                  <version>1.23.0</version>
+                  <version>1.23.1</version>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -91,7 +92,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
-                  <version>8.7.0</version>
+                  <version>8.7.26</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.agrona</groupId><artifactId>agrona</artifactId>
@@ -113,7 +114,7 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.camunda</groupId><artifactId>zeebe-protocol</artifactId>
-                  <version>8.8.0</version>
+                  <version>8.8.21</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.agrona</groupId><artifactId>agrona</artifactId>

@@ -115,6 +115,12 @@ def a_linkage_error_blames_the_configuration_wherever_it_happens():
 
 
 @case
+def a_constant_of_a_late_patch_is_known():
+    for version in "8.6", "8.7", "8.8":
+        assert "MULTI_INSTANCE" in Run(under(version, modern("patch"))).passes().stored("notes")[0]
+
+
+@case
 def an_exporter_may_try_out_a_newer_api():
     logs = Run(under("8.8", modern("tries"))).passes().result["logs"]
     assert "API 8.8 has no Context.getClusterId()" in logs[0]["text"], logs

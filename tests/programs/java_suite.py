@@ -100,6 +100,28 @@ def threads_in_real_time_are_waited_for():
     Run(scenario(batching("library"), cluster=ONE_BROKER)).passes()
 
 
+def virtual(mode):
+    return batching("virtual") | {"className": "probe.Virtual", "args": {"mode": mode}}
+
+
+@case
+def virtual_threads_are_waited_for():
+    workload = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
+    Run(scenario(virtual("slow"), cluster=ONE_BROKER, workload=workload)).passes()
+
+
+@case
+def a_virtual_thread_that_outlives_close_is_a_leak():
+    def leaks(mode):
+        words = ["--only", "leaks", "--no-code-coverage", "--shrink", "off", "--out", new_folder()]
+        return execute(WAGGLE, "plugin", "test", scenario(virtual(mode)), *words)
+
+    done = leaks("leaks")
+    assert done.returncode == 1 and "leaks a thread `virtual thread`" in done.stdout, done
+    done = leaks("stops")
+    assert done.returncode == 0, done
+
+
 @case
 def a_kill_kills():
     Run(scenario(batching("hasty"), cluster=ONE_BROKER, faults=[KILL])).finds("ack-soundness")
@@ -146,6 +168,13 @@ def differences(given, seen, path):
     return set().union(*(differences(*pair) for pair in pairs))
 
 
+# Patches of 8.8 added these getters. For a record of 8.8.0, they are empty or false.
+ADDED_BY_PATCHES = {
+    ("8.8", "IDENTITY_SETUP"): {"groupMembers", "groups", "tenants"},
+    ("8.8", "JOB"): {"jobToUserTaskMigration"},
+}
+
+
 def check_getters(lines, api="8.6"):
     """Returns the value types."""
     wrong, kinds = set(), set()
@@ -154,6 +183,8 @@ def check_getters(lines, api="8.6"):
         kinds.add(given["valueType"])
         if given["brokerVersion"] == f"{api}.0":  # no getter has to make its answer up
             lacking = seen["value"].keys() - given["value"].keys()
+            added = ADDED_BY_PATCHES.get((api, given["valueType"]), set())
+            lacking = {key for key in lacking if key not in added or seen["value"][key]}
             wrong |= {f"{given['valueType']} lacks {key}" for key in lacking}
         wrong |= differences(given, seen, given["valueType"])
     assert not wrong and len(kinds) >= 7, (sorted(wrong)[:30], kinds)

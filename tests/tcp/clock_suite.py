@@ -121,6 +121,12 @@ def java_cards():
 
 
 @case
+def the_stack_is_that_of_the_virtual_thread_that_waits():
+    run = Run(java(inBackground=True, isVirtual=True), once("tcp.halfOpen", 3), **ONCE)
+    run.finds("liveness", "WaitingExporter.store(WaitingExporter.java:")
+
+
+@case
 def java_in_a_background_thread():
     stall = {"at": "2s", "fault": "tcp.stall", "times": 1}
     Run(java(inBackground=True, timeoutSeconds=120), stall, **ONCE).survives("tcp.stall", 1)

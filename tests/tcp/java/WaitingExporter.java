@@ -27,11 +27,12 @@ public final class WaitingExporter implements Exporter {
     public int timeoutSeconds;
     public boolean keepAlive;
     public boolean inBackground;
+    public boolean isVirtual;
     public Close close = Close.RETURNS;
   }
 
   private final Queue<Long> positions = new ConcurrentLinkedQueue<>();
-  private final ExecutorService writer = Executors.newSingleThreadExecutor();
+  private ExecutorService writer;
   private Config config;
   private Controller controller;
   private int partition;
@@ -40,6 +41,8 @@ public final class WaitingExporter implements Exporter {
   public void configure(Context context) {
     config = context.getConfiguration().instantiate(Config.class);
     partition = context.getPartitionId();
+    writer = Executors.newSingleThreadExecutor(
+        config.isVirtual ? Thread.ofVirtual().factory() : Executors.defaultThreadFactory());
   }
 
   @Override

@@ -78,6 +78,7 @@ public final class Modern implements Exporter {
       case "record" -> context.setFilter(new ValueFilter());
       case "strict" -> context.getConfiguration().instantiate(StrictSettings.class);
       case "constant" -> note("constant " + ValueType.RESOURCE);
+      case "patch" -> note("constant " + ValueType.MULTI_INSTANCE);
       case "library" -> note(library.Greeting.text());
       case "context" -> note(context.getPhysicalTenantId() + " " + context.getClusterId() + " "
           + context.getLicenseKey());

@@ -89,7 +89,7 @@ final class Alarms {
   }
 
   static boolean hasOtherThreads() {
-    return CALLER.getThreadGroup().activeCount() > 1;
+    return CALLER.getThreadGroup().activeCount() > 1 || !VirtualThreads.all().isEmpty();
   }
 
   static boolean isAsleep(Thread thread) {

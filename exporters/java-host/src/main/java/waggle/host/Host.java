@@ -80,6 +80,7 @@ public final class Host {
     long number = call.path("instance").asLong();
     if (what.equals("destroy")) {
       rounds.remove(instances.remove(number));
+      VirtualThreads.mirror();
       return answer;
     }
     if (what.equals("heap")) {

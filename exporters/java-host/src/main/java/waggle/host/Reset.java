@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Imitates a kill, so that a warm JVM can serve as a new one. By then, Waggle has closed the JVM's
@@ -83,7 +84,8 @@ final class Reset {
 
   private static List<Thread> otherThreads() {
     Thread[] threads = new Thread[2 * Thread.activeCount() + 16];
-    return Arrays.stream(threads, 0, Thread.enumerate(threads))
+    Stream<Thread> platform = Arrays.stream(threads, 0, Thread.enumerate(threads));
+    return Stream.concat(platform, VirtualThreads.all().stream())
         .filter(thread -> thread != Thread.currentThread()).toList();
   }
 

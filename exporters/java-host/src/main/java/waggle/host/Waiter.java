@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 
 /** Gives Waggle the stack of a thread that waits too long (sim/exporter_host/clock/waiter.c). */
 final class Waiter {
@@ -19,9 +20,12 @@ final class Waiter {
     if (PATH == null || new File(PATH).length() != 1) {
       return;
     }
-    var waiter = Collections.max(Thread.getAllStackTraces().entrySet(),
+    var stacks = new HashMap<>(Thread.getAllStackTraces());
+    VirtualThreads.all().forEach(thread -> stacks.put(thread, thread.getStackTrace()));
+    var waiter = Collections.max(stacks.entrySet(),
         Comparator.comparingInt(each -> rank(each.getKey() == caller, each.getValue())));
-    var text = new StringBuilder("Thread \"" + waiter.getKey().getName() + "\":\n");
+    String name = waiter.getKey().getName(); // a virtual thread usually has none
+    var text = new StringBuilder("Thread \"" + (name.isEmpty() ? "unnamed" : name) + "\":\n");
     for (StackTraceElement frame : waiter.getValue()) {
       text.append(String.format("%s%s.%s(%s)%n", isOwn(frame) ? "  " : "    ", frame.getClassName(),
           frame.getMethodName(), placeOf(frame)));
@@ -36,8 +40,13 @@ final class Waiter {
   /** Prefers the exporter's code, then a thread that uses a socket, then the caller. */
   private static int rank(boolean isCaller, StackTraceElement[] stack) {
     boolean hasOwnCode = Arrays.stream(stack).anyMatch(Waiter::isOwn);
-    boolean usesSocket = stack.length > 0 && stack[0].getClassName().startsWith("sun.nio.ch.");
-    return (hasOwnCode ? 4 : 0) + (usesSocket ? 2 : 0) + (isCaller ? 1 : 0);
+    return (hasOwnCode ? 4 : 0) + (usesSocket(stack) ? 2 : 0) + (isCaller ? 1 : 0);
+  }
+
+  /** A virtual thread parks in the socket's code, while the JDK's pollers wait on its behalf. */
+  private static boolean usesSocket(StackTraceElement[] stack) {
+    return Arrays.stream(stack).map(StackTraceElement::getClassName)
+        .anyMatch(name -> name.matches("sun\\.nio\\.ch\\.\\w*(Socket|Channel|Selector).*"));
   }
 
   private static boolean isOwn(StackTraceElement frame) {

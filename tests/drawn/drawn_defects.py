@@ -135,6 +135,7 @@ class DropsEndOfBatch(OnFullBatch, name="drop/end-of-batch"):
 
 class DropsFailedWrite(OnFailure, name="drop/failed-write"):
     cases = ("sink-down", "open-entities")
+    batches = (100, 1000)  # a small one fills up and blocks before it has a final change
 
     def act(self) -> None:
         for change in self.final(self.pending):

@@ -58,7 +58,7 @@ static void run_scenario(const struct sim_scenario *scenario, uint64_t seed) {
 }
 
 static void run_in_cluster(struct kit_input input) {
-    struct kit_plan plan = kit_plan_of_input(&fuzzed, input);
+    struct kit_plan plan = kit_plan_of_input(&fuzzed, input, false);
     char *text = kit_plan_scenario(&plan, &fuzzed, "trial");
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
@@ -72,7 +72,7 @@ static void run_in_cluster(struct kit_input input) {
 }
 
 static bool passes_screening(struct kit_input input) {
-    struct kit_plan plan = kit_plan_of_input(&fuzzed, input);
+    struct kit_plan plan = kit_plan_of_input(&fuzzed, input, true);
     bool passes = kit_passes_screening(&fuzzed, &plan);
     kit_plan_done(&plan);
     return passes;
@@ -217,7 +217,7 @@ static bool read_plan(const struct cli_bench *bench, const char *path, struct ki
     fclose(in);
     struct kit_target as_fuzzed = bench->target;
     as_fuzzed.workload = NULL; /* libFuzzer's process uses the built-in one */
-    *ret_plan = kit_plan_of_input(&as_fuzzed, input);
+    *ret_plan = kit_plan_of_input(&as_fuzzed, input, false);
     return true;
 }
 

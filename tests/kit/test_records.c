@@ -28,7 +28,7 @@ static struct kit_target recorder(void) {
 
 static struct kit_plan plan_of_seed(const struct kit_target *target, uint64_t seed) {
     uint8_t bytes[KIT_INPUT_MAX];
-    return kit_plan_of_input(target, kit_input_of_seed(seed, bytes, sizeof bytes));
+    return kit_plan_of_input(target, kit_input_of_seed(seed, bytes, sizeof bytes), false);
 }
 
 static uint32_t later_records; /* checked ones of a value type that 8.6 does not have */
@@ -82,7 +82,7 @@ static void so_do_inputs_of_one_byte_and_any_length(void **state) {
     (void)state;
     for (size_t byte = 0; byte < 256; byte += 5) {
         memset(bytes, (int)byte, sizeof bytes);
-        check(kit_plan_of_input(&target, (struct kit_input){bytes, byte * 8}), &target);
+        check(kit_plan_of_input(&target, (struct kit_input){bytes, byte * 8}, false), &target);
     }
     kit_target_done(&target);
 }

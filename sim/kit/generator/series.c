@@ -155,7 +155,8 @@ static void draw_next(struct kit_series *series, struct pending *p) {
     }
 }
 
-struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_input input) {
+struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_input input,
+                                  bool only_records) {
     size_t used = input.left < SETTING_BYTES ? input.left : SETTING_BYTES;
     uint8_t bytes[STREAM_BYTES];
     struct kit_input head =
@@ -167,6 +168,9 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     plan.seed = 1 + kit_choose(&head, 256);
     plan.records_from = kit_choose(&head, 16);
     plan.records = target->log_only ? NULL : kit_records_of_input(target, &rest);
+    if (only_records) {
+        return plan;
+    }
     history.bursts = 3; /* on one broker, because all would share the plugin's globals */
     history.partitions = kit_one_in(&head, 4) ? 2 : 1;
     history.has_quirks = kit_one_in(&head, 4);

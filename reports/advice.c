@@ -117,6 +117,9 @@ static const struct row {
      "Fix the cause in the message. A scheduled task must catch its errors and try again later: "
      "an exception from it stops all exporters of the partition on a real broker.",
      false},
+    {"plugin-contract", "database-forgotten", ANY,
+     "Send SELECT on every new connection, or name the database in the client's configuration.",
+     true},
     {"plugin-contract", "close-blocks", ANY,
      "Limit how long close waits for the sink. It holds up the broker's shutdown and every change "
      "of leader, and unacknowledged records are delivered again anyway.",

@@ -30,13 +30,38 @@ static bool break_same_limit(const struct wg_result_bound *a, const struct wg_re
            is_same(a->leading_cause, b->leading_cause);
 }
 
+bool wg_violations_alike(const struct wg_result_violation *a, const struct wg_result_violation *b) {
+    return a != NULL && b != NULL && is_same(a->invariant, b->invariant) &&
+           is_same(a->reason, b->reason) && is_same(a->location, b->location) &&
+           is_same(a->blame, b->blame) && !wg_assertions_differ(a, b) &&
+           break_same_limit(&a->bound, &b->bound) &&
+           (is_same(a->blame, "engine") || is_same(a->exporter, b->exporter));
+}
+
+static const char *after_character_or_path(const char *text) {
+    return text + (*text == '/' ? strcspn(text, " \t\n\"'`,:;") : 1);
+}
+
+/* Ignores paths, because each run can have another folder. */
+static bool is_same_error(const char *a, const char *b) {
+    while (a != NULL && b != NULL && *a == *b && *a != '\0') {
+        a = after_character_or_path(a);
+        b = after_character_or_path(b);
+    }
+    return a == NULL || b == NULL ? a == b : *a == *b;
+}
+
 bool wg_fail_alike(const struct wg_run_result *a, const struct wg_run_result *b) {
-    const struct wg_result_violation *x = wg_failure_cause(a), *y = wg_failure_cause(b);
-    return x != NULL && y != NULL && is_same(x->invariant, y->invariant) &&
-           is_same(x->reason, y->reason) && is_same(x->location, y->location) &&
-           is_same(x->blame, y->blame) && !wg_assertions_differ(x, y) &&
-           break_same_limit(&x->bound, &y->bound) &&
-           (is_same(x->blame, "engine") || is_same(x->exporter, y->exporter));
+    if (a->verdict == WG_ERROR && b->verdict == WG_ERROR) {
+        return is_same_error(a->error, b->error);
+    }
+    return wg_violations_alike(wg_failure_cause(a), wg_failure_cause(b));
+}
+
+bool wg_is_flaky(const struct wg_run_result *run) { return run->retries_alike < run->retries; }
+
+struct wg_phrase wg_flaky_phrase(uint32_t failed, uint32_t runs) {
+    return wg_phrase("flaky: failed %u of %u runs", failed, runs);
 }
 
 bool wg_shrunk_has_no_faults(const char *yaml) {

@@ -16,11 +16,9 @@ static bool is_same_text(const char *a, const char *b) {
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
 }
 
-static bool is_flaky(const struct wg_run_result *run) { return run->retries_alike < run->retries; }
-
 static bool belong_together(const struct wg_run_result *a, const struct wg_run_result *b) {
     if (strcmp(a->scenario, b->scenario) != 0 || a->verdict != b->verdict ||
-        is_flaky(a) != is_flaky(b)) {
+        wg_is_flaky(a) != wg_is_flaky(b)) {
         return false;
     }
     if (wg_failure_cause(a) == NULL && wg_failure_cause(b) == NULL) {
@@ -138,7 +136,9 @@ struct wg_phrase wg_group_seeds(const struct wg_failure_group *group) {
     return text;
 }
 
-struct wg_phrase wg_retries_phrase(uint32_t alike, uint32_t retries) {
-    return wg_phrase("%s: %u of %u retries failed in the same way",
-                     alike == retries ? "reproducible" : "flaky", alike, retries);
+struct wg_phrase wg_retries_phrase(const struct wg_failure_group *group) {
+    uint32_t alike = group->retries_alike, retries = group->retries;
+    return alike < retries
+               ? wg_flaky_phrase(group->run_count + alike, group->run_count + retries)
+               : wg_phrase("reproducible: %u of %u retries failed in the same way", alike, retries);
 }

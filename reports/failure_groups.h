@@ -38,6 +38,6 @@ const struct wg_run_result *wg_group_worst(const struct wg_failure_group *group)
 /* "seed 7", or "3 seeds: 7, 8, 9"; a long list is abbreviated. */
 struct wg_phrase wg_group_seeds(const struct wg_failure_group *group);
 /* "reproducible: 2 of 2 retries failed in the same way", or "flaky: ..." */
-struct wg_phrase wg_retries_phrase(uint32_t alike, uint32_t retries);
+struct wg_phrase wg_retries_phrase(const struct wg_failure_group *group);
 
 #endif

@@ -21,6 +21,7 @@ static const struct deed {
     {"liveness", NULL, "got stuck, and did not catch up although no fault was active"},
     {"plugin-contract", "backlog-unbounded", "kept accepting records that it could not store"},
     {"plugin-contract", "returned-fatal", "failed in a way that a broker does not retry"},
+    {"plugin-contract", "database-forgotten", "wrote to another database after reconnecting"},
     {"plugin-contract", "close-blocks", "did not return from close in time"},
     {"plugin-contract", "memory-grows", "used more memory with every record"},
     {"plugin-contract", "resources-outlive-close", "left threads or files open after close"},

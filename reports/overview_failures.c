@@ -208,7 +208,7 @@ void wg_add_extra_runs(struct wg_overview *overview, const struct wg_report *par
     const struct wg_run_result *run = group->example;
     if (group->retries > 0) {
         wg_overview_add(overview, WG_ROW_STEP, "retries", "%s",
-                        wg_retries_phrase(group->retries_alike, group->retries).text);
+                        wg_retries_phrase(group).text);
     }
     if (run->shrunk) {
         wg_overview_add(overview, WG_ROW_PAGE, "shrunk", "%s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE,

@@ -128,7 +128,7 @@ static void print_failure(const struct wg_report *report, const struct wg_failur
     wg_hits_print(run, 2, out);
     wg_logs_print(run, LOGS_SHOWN, 2, out);
     if (group->retries > 0) {
-        fprintf(out, "  %s\n", wg_retries_phrase(group->retries_alike, group->retries).text);
+        fprintf(out, "  %s\n", wg_retries_phrase(group).text);
     }
     if (run->shrunk && report->run_dir != NULL) {
         fprintf(out, "  smaller scenario: %s/runs/%s/%" PRIu64 "/" WG_SHRUNK_FILE "\n",

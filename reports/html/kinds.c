@@ -1,6 +1,7 @@
 /* Counts seeds by kind of failure, and says what has changed. */
 #include "reports/html/kinds.h"
 
+#include "reports/failure.h"
 #include "reports/failure_sentence.h"
 #include "reports/finding.h"
 #include "reports/html/html.h"
@@ -40,13 +41,14 @@ static uint64_t excess_of(const struct wg_result_violation *violation) {
     return bound->value > bound->limit ? bound->value - bound->limit : bound->limit - bound->value;
 }
 
-static bool is_alike(const struct wg_result_violation *a, const struct wg_result_violation *b) {
+/* An expectation stays the same kind from one sweep to the next, even if its cause changes. */
+static bool is_same_kind(const struct wg_result_violation *a, const struct wg_result_violation *b) {
     if (a == NULL || b == NULL) {
         return a == b;
     }
-    return strcmp(a->invariant, b->invariant) == 0 && strcmp(a->blame, b->blame) == 0 &&
-           strcmp(culprit_of(a), culprit_of(b)) == 0 &&
-           (strcmp(a->invariant, "expectation") != 0 || is_same_expectation(a, b));
+    bool are_expectations =
+        strcmp(a->invariant, "expectation") == 0 && strcmp(b->invariant, "expectation") == 0;
+    return are_expectations ? is_same_expectation(a, b) : wg_violations_alike(a, b);
 }
 
 static struct wg_kind *kind_of(const struct wg_page *page, struct wg_kinds *kinds,
@@ -54,7 +56,7 @@ static struct wg_kind *kind_of(const struct wg_page *page, struct wg_kinds *kind
                                const struct wg_result_violation *violation) {
     for (uint32_t i = 0; i < kinds->count; i++) {
         struct wg_kind *kind = &kinds->all[i];
-        if (is_alike(kind->violation, violation) &&
+        if (is_same_kind(kind->violation, violation) &&
             strcmp(kind->run->scenario, run->scenario) == 0) {
             if (run->shrunk && !kind->run->shrunk && violation != NULL &&
                 violation->bound.subject == NULL) {

@@ -51,7 +51,7 @@
 #endif
 
 struct worker {
-    bool writes_sequence;
+    bool writes_sequence, records;
     bool reuses; /* programs and databases */
     const char *run_dir, *choices_path, *answers_path, *until;
     uint32_t env_flags;
@@ -76,7 +76,7 @@ static const struct cli_option options[] = {
     {"history", 0, NULL, NULL}, {"coverage", 0, NULL, NULL}, {"live", 0, "NS", NULL},
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL}, {"sequence", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
-    {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL},
+    {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL}, {"record", 0, NULL, NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -105,6 +105,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->is_validated = true;
     } else if (strcmp(option->name, "reuse-programs") == 0) {
         worker->reuses = true;
+    } else if (strcmp(option->name, "record") == 0) {
+        worker->records = true;
     } else if (strcmp(option->name, "sequence") == 0) {
         worker->writes_sequence = true;
     } else if (strcmp(option->name, "keep-storage") == 0) {
@@ -279,6 +281,18 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
     return status;
 }
 
+static int run_once(const struct worker *worker, struct sim_run_options run,
+                    struct wg_run_result *result) {
+    char *path = worker->records ? cli_text("%s" CLI_WORKER_RECORDING, run.scenario->path) : NULL;
+    run.record_path = path;
+    int status = sim_run(&run, result);
+    if (path != NULL && result->verdict == WG_PASSED) {
+        remove(path);
+    }
+    free(path);
+    return status;
+}
+
 enum verb { RUN, TWICE, FRESH, RETRY };
 
 /* Isolated exporters may have threads and clocks of their own: they owe no second run alike. */
@@ -342,7 +356,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
         sim_sequence_open(folder);
     }
     int64_t began = monotonic_ns();
-    int status = worker->live ? run_live(worker, &run, &result) : sim_run(&run, &result);
+    int status = worker->live ? run_live(worker, &run, &result) : run_once(worker, run, &result);
     int64_t wall_ns = monotonic_ns() - began;
     sim_sequence_close();
     run.only_failed = false;

@@ -32,6 +32,13 @@ struct sim_error_streak {
     struct sim_log_line last;
 };
 
+/* The first violation of an exporter that is final before the end of its run. */
+struct sim_boxed_violation {
+    char invariant[40], reason[40], message[400]; /* all empty = none */
+    int64_t at, position;
+    uint32_t exporter, partition;
+};
+
 struct sim_black_box {
     uint64_t seed;
     int64_t sim_ns;     /* virtual time of the event being handled; must move for a run to live */
@@ -40,6 +47,8 @@ struct sim_black_box {
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;
     struct sim_error_streak errors;
+    struct sim_boxed_violation violation;
+    uint32_t violations_seen; /* of the checkers, when `violation` was last looked for */
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */
     uint32_t is_stalled; /* 1 while a proxy keeps a connection silent */
     uint32_t heartbeats; /* rises during long work, or a wait that has a limit of its own */

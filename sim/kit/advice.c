@@ -6,9 +6,13 @@
 
 #include <string.h>
 
-/* A TCP client did not give up within the limit, but is not known to wait for ever. */
-static bool may_give_up(const struct wg_run_result *run,
-                        const struct wg_result_violation *violation) {
+/* Whether the run itself says that it could not observe this. It may not know who has sent what to
+ * a service, or whether a TCP client that did not give up within the limit waits for ever. */
+static bool is_unobserved(const struct wg_run_result *run,
+                          const struct wg_result_violation *violation) {
+    if (kit_not_checked(run, SIM_UNCHECKED_SENDER_UNKNOWN) != NULL) {
+        return strncmp(violation->invariant, "plugin-", strlen("plugin-")) != 0;
+    }
     return strcmp(violation->invariant, "liveness") == 0 &&
            strcmp(violation->reason, WG_REASON_NO_TIMEOUT) == 0 &&
            kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT) != NULL;
@@ -22,7 +26,7 @@ const struct wg_result_violation *kit_main_violation(const struct wg_run_result 
     const struct wg_result_violation *first = NULL, *backlog = NULL;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *violation = &run->violations[i];
-        if (!wg_violation_counts(violation) || may_give_up(run, violation)) {
+        if (!wg_violation_counts(violation) || is_unobserved(run, violation)) {
             continue;
         }
         if (kit_is_backlog(violation)) {

@@ -102,8 +102,7 @@ static void decide_concurrency(struct kit_mark *mark, const struct kit_case *tes
 static void try_without_threads(struct kit_test *test, const struct kit_case *failed,
                                 struct kit_mark *mark) {
     struct kit_variant sequential = {.yaml = OTHER_DATES, .suffix = "without-threads"};
-    if (!kit_mark_fails_as_steady(mark, test->card.marks) &&
-        kit_try_variant(test, failed, sequential, mark)) {
+    if (kit_try_variant(test, failed, sequential, mark)) {
         mark->expected = "stores the same with four partitions and a clock that jumps by a day";
         mark->advice = "This also fails if the instances are called one after another, so it is "
                        "not a race, and it replays from its seed.";

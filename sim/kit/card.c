@@ -96,6 +96,13 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
     }
 }
 
+bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job) {
+    const struct kit_mark *first = card->marks;
+    return card->count > 0 && first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
+           job != &first->job && !kit_has_history(job->scenario) &&
+           wg_fail_alike(&first->job.result, &job->result);
+}
+
 bool kit_card_sees_sink(const struct kit_card *card) {
     bool is_unseen = false, is_seen = card->steady_sees_sink;
     for (uint32_t i = 0; i < card->count; i++) {
@@ -168,6 +175,9 @@ static void print_failure(const struct kit_mark *mark, FILE *out) {
         print_labelled("handler:", mark->cause.steps.handler, out);
     }
     print_labelled("happened:", mark->happened, out);
+    if (kit_mark_flakiness(mark).text[0] != '\0') {
+        print_labelled("rate:", kit_mark_flakiness(mark).text, out);
+    }
     if (mark->printed != NULL) {
         print_labelled("printed:", mark->printed, out);
     }
@@ -177,6 +187,9 @@ static void print_failure(const struct kit_mark *mark, FILE *out) {
         print_labelled("failure:", mark->failure, out);
     }
     print_labelled("repeat:", mark->repeat, out);
+    if (mark->replay != NULL) {
+        print_labelled("replay:", mark->replay, out);
+    }
 }
 
 void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out) {
@@ -241,6 +254,14 @@ static json_t *cause_json(const struct kit_cause *cause) {
                      "same_cause_as", cause->first != NULL ? cause->first->name : NULL);
 }
 
+json_t *kit_flaky_json(const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    return mark->verdict != WG_FAILED || !wg_is_flaky(run)
+               ? NULL
+               : json_pack("{sisiso}", "failed", (int)run->retries_alike + 1, "runs",
+                           (int)run->retries + 1, "replay", wg_json_text(mark->replay));
+}
+
 json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) {
     const struct wg_run_result *run = &mark->job.result;
     json_t *one = json_pack("{sssssssoso}", "name", mark->name, "verdict",
@@ -253,6 +274,7 @@ json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) 
                                               "logged", logged_json(run)));
         json_object_update_new(one, cause_json(&mark->cause));
         json_object_set_new(one, "failure", wg_json_text(mark->failure));
+        json_object_set_new(one, "flaky", kit_flaky_json(mark));
         char *headline = kit_story_headline(&card->naming, mark);
         json_object_set_new(one, "headline", wg_json_text(wg_phrase("%s.", headline).text));
         free(headline);

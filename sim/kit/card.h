@@ -47,6 +47,8 @@ struct kit_card_totals {
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target);
+/* Whether `steady` is on the card, and this other run fails in the same way. */
+bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job);
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "known", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);
@@ -66,6 +68,8 @@ void kit_card_print_unchecked_sink(const struct kit_card *card, FILE *out);
 void kit_card_print_mark(const struct kit_mark *mark, FILE *out);
 void kit_card_print_end(const struct kit_card *card, FILE *out);
 
+/* NULL unless it has failed as flaky. */
+json_t *kit_flaky_json(const struct kit_mark *mark);
 json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark);
 json_t *kit_card_json(const struct kit_card *card);
 void kit_card_html(const struct kit_card *card, FILE *out);

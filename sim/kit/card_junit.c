@@ -3,6 +3,7 @@
 #include "reports/xml.h"
 #include "sim/base/text.h"
 #include "sim/kit/summary/card_summary.h"
+#include "sim/os/files.h"
 
 #include <inttypes.h>
 
@@ -53,7 +54,9 @@ static void put_problem(const struct kit_card *card, const struct kit_mark *mark
     char *message = kit_with_name(&card->naming, violation ? violation->message : mark->happened);
     fprintf(out, "      <%s", element);
     put_attribute("type", violation != NULL ? violation->invariant : element, out);
-    put_attribute("message", message, out);
+    struct wg_phrase rate = kit_mark_flakiness(mark);
+    char *rated = cli_text("%s%s%s", rate.text, rate.text[0] != '\0' ? ": " : "", message);
+    put_attribute("message", rated, out);
     fputc('>', out);
     if (mark->cause.first != NULL) {
         wg_xml_text(wg_phrase("The same finding as in %s.", mark->cause.first->name).text, out);
@@ -61,6 +64,7 @@ static void put_problem(const struct kit_card *card, const struct kit_mark *mark
         put_summary(kit_case_summary(card, mark), out);
     }
     fprintf(out, "</%s>\n", element);
+    free(rated);
     free(message);
 }
 

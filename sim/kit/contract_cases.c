@@ -36,9 +36,6 @@ static struct kit_fit if_partitions_can_be_added(const struct kit_target *target
 /* That a new partition's log lacks the definitions is inferred, so it must not fail the case. */
 static void try_with_new_version(struct kit_test *test, const struct kit_case *failed,
                                  struct kit_mark *mark) {
-    if (kit_mark_fails_as_steady(mark, test->card.marks)) {
-        return;
-    }
     char *note = cli_text("; note: it fails unless the process is deployed again, because a new "
                           "partition's log has no earlier PROCESS CREATED (inferred, not seen on "
                           "a real cluster): %s",

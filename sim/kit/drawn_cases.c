@@ -27,18 +27,6 @@ static bool make_plan(struct kit_test *test, const struct kit_trials *trials,
     return kit_series_next(((struct drawn *)trials->ctx)->series, &trial->job);
 }
 
-static bool take_failure(struct kit_mark *mark, struct kit_trial *trial, const json_t *variant) {
-    struct kit_mark probe = {.job = trial->job};
-    bool has_failed = kit_mark_failure(&probe);
-    free(probe.happened);
-    if (has_failed) {
-        kit_mark_keep(mark, &trial->job);
-        mark->variant = variant;
-        trial->is_in_doubt ? kit_mark_unconfirmed(mark) : (void)kit_mark_failure(mark);
-    }
-    return has_failed;
-}
-
 static bool is_checked(struct kit_mark *mark, const struct kit_case *row,
                        const struct kit_target *target, const struct wg_run_result *result) {
     const struct kit_condition *unmet = kit_first_unmet(row->conditions, target, result);
@@ -65,9 +53,8 @@ static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     struct drawn *drawn = trials->ctx;
     struct kit_plan plan = kit_series_take(drawn->series, &trial->job.result);
-    bool ends = take_failure(trials->mark, trial, plan.variant) ||
-                kit_mark_too_slow(trials->mark, &trial->job);
-    drawn->is_decided |= ends;
+    trials->mark->variant = kit_outcome_of(&trial->job) >= KIT_ERROR ? plan.variant : NULL;
+    drawn->is_decided = kit_mark_take(trials->mark, &trial->job);
     bool counts = !drawn->is_decided && is_checked(trials->mark, trials->subject,
                                                    &test->bench->target, &trial->job.result);
     counts = counts && has_stored(trials->mark, &test->bench->target, &trial->job.result);
@@ -80,7 +67,7 @@ static bool take_plan(struct kit_test *test, const struct kit_trials *trials,
         free(text);
     }
     kit_plan_done(&plan);
-    return !ends || trial->is_in_doubt;
+    return !drawn->is_decided;
 }
 
 static bool has_checked_each_variant(const struct drawn *drawn, struct kit_mark *mark) {

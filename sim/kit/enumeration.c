@@ -2,6 +2,7 @@
  * one fails. */
 #include "sim/kit/enumeration.h"
 
+#include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
@@ -18,24 +19,26 @@
 #define POINTS_ISOLATED 260u /* at least 250 remain if a few turn out not to be reached */
 
 struct logs {
-    struct cli_job jobs[2 * KIT_LOG_COUNT]; /* the second half only behind a proxy */
-    uint32_t passed;
-    bool is_in_doubt; /* one of them passed only when it was repeated */
+    struct cli_job jobs[2 * KIT_LOG_COUNT]; /* only results; the second half only behind a proxy */
+    uint32_t usable;
 };
 
 struct family_run {
     const struct kit_points *points;
+    const struct logs *logs;
     struct kit_mark first_mark; /* what is known before any run; no name = not on the card */
     struct kit_mark *mark;      /* on the card */
     uint64_t runs_before;       /* of the family, while an earlier point is tried */
     bool can_run;
     const char *unmet; /* why some point did not count, or NULL */
     bool is_decided;   /* by a failure, or by a run that took too long */
+    bool has_baseline; /* the log of some run fails without a fault too */
     bool is_unchecked; /* some run could not check the claim; the mark says why */
 };
 
 struct kit_enumeration {
     struct kit_test *test;
+    struct logs logs;
     struct kit_points points;
     struct family_run families[];
 };
@@ -57,51 +60,61 @@ static bool make_log(struct kit_test *test, const struct kit_trials *trials,
     return is_made;
 }
 
-/* If the run has failed, it becomes the mark's. */
-static bool take_failure(struct kit_mark *mark, struct kit_trial *trial) {
-    struct kit_mark probe = {.job = trial->job};
-    bool failed = kit_mark_failure(&probe);
-    free(probe.happened);
-    if (failed) {
-        kit_mark_keep(mark, &trial->job);
-        trial->is_in_doubt ? kit_mark_unconfirmed(mark) : (void)kit_mark_failure(mark);
+static bool violates(const struct wg_run_result *run, const char *invariant) {
+    bool is_found = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        is_found |= wg_violation_counts(&run->violations[i]) &&
+                    strcmp(run->violations[i].invariant, invariant) == 0;
     }
-    return failed;
+    return is_found;
 }
 
+/* Whether the exporter has worked through the whole log, correctly or not. */
+static bool is_complete(const struct wg_run_result *run) {
+    return run->error == NULL && run->exported > 0 && !violates(run, "liveness");
+}
+
+static struct wg_run_result copy_of(const struct wg_run_result *run) {
+    struct wg_run_result copy = {0};
+    char *line = wg_run_result_to_line(run);
+    wg_run_result_from_line(line, strlen(line), &copy);
+    free(line);
+    return copy;
+}
+
+/* A failed log still has fault points, unless it loses records: most faults would only do the same.
+ * The passing repetition of a flaky one has the same points. */
 static bool take_log(struct kit_test *test, const struct kit_trials *trials,
                      struct kit_trial *trial) {
     struct logs *logs = trials->ctx;
+    struct cli_job *job = &trial->job;
+    const struct wg_run_result *run = wg_is_flaky(&job->result) ? &trial->repetition : &job->result;
+    bool is_usable = kit_outcome_of(job) == KIT_NOTHING_SEEN ||
+                     (kit_outcome_of(job) == KIT_FAILED && is_complete(run) &&
+                      !violates(run, "ack-soundness"));
     (void)test;
-    bool has_failed = take_failure(trials->mark, trial);
-    if (trial->is_in_doubt) { /* the repetition has the same fault points */
-        logs->is_in_doubt = true;
-        trial->job.result = trial->repetition;
-        trial->repetition = (struct wg_run_result){0};
-    } else if (has_failed || kit_mark_too_slow(trials->mark, &trial->job)) {
-        return false;
+    if (is_usable) {
+        logs->jobs[logs->usable++].result = copy_of(run);
     }
-    logs->jobs[logs->passed++] = trial->job;
-    trial->job = (struct cli_job){0};
-    return true;
+    if (trials->mark->verdict != WG_FAILED) {
+        kit_mark_take(trials->mark, job);
+    }
+    cli_bench_job_done(job, true);
+    return is_usable;
 }
 
 static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     struct logs *logs = trials->ctx;
     (void)test;
-    if (logs->passed < trials->count) {
-        return;
-    }
     /* Splitting a client's bytes into requests is a heuristic: use only what both runs have. */
-    for (uint32_t i = KIT_LOG_COUNT; i < logs->passed; i++) {
+    for (uint32_t i = KIT_LOG_COUNT; i < logs->usable; i++) {
         kit_keep_common_counts(&logs->jobs[i - KIT_LOG_COUNT].result, &logs->jobs[i].result);
     }
-    if (logs->is_in_doubt) {
-        return;
+    if (logs->usable == trials->count && trials->mark->verdict != WG_FAILED) {
+        kit_mark_passed(trials->mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
+                                               logs->jobs[KIT_LOG_SHORT].result.exported,
+                                               logs->jobs[KIT_LOG_FULL].result.exported));
     }
-    kit_mark_passed(trials->mark, cli_text("%" PRIu64 " and %" PRIu64 " records",
-                                           logs->jobs[KIT_LOG_SHORT].result.exported,
-                                           logs->jobs[KIT_LOG_FULL].result.exported));
 }
 
 static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *logs) {
@@ -113,7 +126,7 @@ static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *
                                 .end = end_logs,
                                 .ctx = logs};
     kit_run_trials(test, &trials, 1);
-    return logs->passed == trials.count;
+    return logs->usable == trials.count;
 }
 
 /* --- one family ------------------------------------------------------------------------------- */
@@ -161,6 +174,8 @@ static bool make_point(struct kit_test *test, const struct kit_trials *trials,
     uint64_t number = ((struct family_run *)trials->ctx)->runs_before + trial->index + 1;
     char *name = cli_text("%s-%" PRIu64, group->family->name, number);
     bool is_made = cli_bench_job(bench, &plan, name, true, &trial->job);
+    const struct cli_job *log = &((struct family_run *)trials->ctx)->logs->jobs[group->log];
+    trial->job.baseline = kit_outcome_of(log) == KIT_FAILED ? &log->result : NULL;
     kit_plan_done(&plan);
     free(name);
     return is_made;
@@ -207,8 +222,8 @@ static void try_earlier_point(struct kit_test *test, const struct kit_trials *tr
 
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
-    if (is_in_vain(test, trials)) { /* whether it was started depends on the number of workers */
-        return false;
+    if (is_in_vain(test, trials) && kit_outcome_of(&trial->job) != KIT_FAILED) {
+        return false; /* whether it was started depends on the number of workers */
     }
     struct family_run *run = trials->ctx;
     struct kit_mark *mark = run->mark;
@@ -221,11 +236,10 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
         kit_not_checked(result, SIM_UNCHECKED_DB_ERROR_HIDDEN);
     bool counts = unmet == NULL && was_injected(group->injection, result);
     run->unmet = unmet != NULL ? unmet->otherwise : run->unmet;
-    if (take_failure(mark, trial)) {
-        run->is_decided = !trial->is_in_doubt;
-        run->is_unchecked = counts = true;
-    } else if (kit_mark_too_slow(mark, &trial->job)) {
+    run->has_baseline |= trial->job.baseline != NULL;
+    if (kit_mark_take(mark, &trial->job)) {
         run->is_decided = run->is_unchecked = true;
+        counts |= mark->verdict != WG_SKIPPED;
     } else if (kit_excuse(result, SIM_UNCHECKED_KEEP_ALIVE) != NULL) {
         kit_mark_not_tested(mark, kit_excuse(result, SIM_UNCHECKED_KEEP_ALIVE), "a read timeout");
         run->is_decided = run->is_unchecked = true;
@@ -256,6 +270,10 @@ static void end_family(struct kit_test *test, const struct kit_trials *trials) {
     } else if (mark->tried == 0) {
         kit_mark_not_tested(
             mark, run->unmet != NULL ? run->unmet : "the fault hit no operation of the exporter",
+            NULL);
+    } else if (run->has_baseline) {
+        kit_mark_not_tested(
+            mark, "no further failure was found, but that of `" KIT_LOGS_CASE "` could hide one",
             NULL);
     } else {
         kit_mark_passed(mark, cli_text("%" PRIu64 " of %" PRIu64 " possible faults tried",
@@ -351,7 +369,7 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
     if (kit_test_is_over(test)) {
         return false; /* the mark says that it was not run */
     }
-    if (steady->verdict != WG_PASSED || steady->exported == 0) {
+    if (!is_complete(steady)) {
         kit_mark_not_tested(mark, "no faults were tried, because `steady` did not pass", NULL);
         return false;
     }
@@ -367,17 +385,13 @@ struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady) {
     struct kit_mark *mark = kit_test_add(test, KIT_LOGS_CASE, KIT_LOGS_EXPECTED,
                                          "Fix this case first: the each-... cases build on it.");
-    struct logs logs = {0};
     struct kit_enumeration *all =
         sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);
     all->test = test;
-    if (can_enumerate(test, mark, steady) && run_logs(test, mark, &logs)) {
-        choose_points(all, &logs);
+    if (can_enumerate(test, mark, steady) && run_logs(test, mark, &all->logs)) {
+        choose_points(all, &all->logs);
     } else {
         list_families(all, mark);
-    }
-    for (uint32_t i = 0; i < logs.passed; i++) {
-        cli_bench_job_done(&logs.jobs[i], true);
     }
     return all;
 }
@@ -393,6 +407,7 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
     *mark = run->first_mark;
     card->points += mark->points;
     run->points = &enumeration->points;
+    run->logs = &enumeration->logs;
     run->mark = mark;
     *ret_trials = (struct kit_trials){.mark = mark,
                                       .make = make_point,
@@ -410,6 +425,9 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
 
 void kit_enumeration_free(struct kit_enumeration *enumeration) {
     if (enumeration != NULL) {
+        for (uint32_t i = 0; i < enumeration->logs.usable; i++) {
+            cli_bench_job_done(&enumeration->logs.jobs[i], true);
+        }
         free(enumeration->points.groups);
         free(enumeration);
     }

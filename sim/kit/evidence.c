@@ -55,10 +55,18 @@ static bool is_newer(const char *path, const char *other) {
                                                  : a.st_mtim.tv_nsec >= b.st_mtim.tv_nsec);
 }
 
-char *kit_exception_of(const struct cli_job *job, const struct cli_bench *bench) {
+/* Java and Python print this for an exception that nobody has caught. */
+static text_view ended_thread_in(const char *output) {
+    const char *found = strstr(output, "Exception in thread ");
+    return found != NULL ? text_of(found) : TEXT_NONE;
+}
+
+/* In what the exporter printed in a run whose files were kept. To be freed; may be NULL. */
+static char *find_printed(const struct cli_job *job, const struct cli_bench *bench,
+                          text_view (*find)(const char *text)) {
     char *path = cli_text("%s/runs/%s/%" PRIu64 "/exporters.txt", bench->folder,
                           job->scenario->name, job->seed);
-    char *line = is_newer(path, job->scenario->path) ? find_line(path, sim_exception_in) : NULL;
+    char *line = is_newer(path, job->scenario->path) ? find_line(path, find) : NULL;
     free(path);
     return line;
 }
@@ -90,24 +98,33 @@ static bool is_caused_by_case(const struct kit_mark *mark, const struct kit_card
            !mark->cause.is_unrelated;
 }
 
-static char *advice_for(const struct kit_mark *mark, const struct kit_card *card,
-                        const struct kit_target *target) {
+/* Without another explanation, the general advice on a standstill is only a guess. */
+static const char *general_advice(const struct kit_mark *mark, const struct cli_bench *bench) {
     const struct wg_result_violation *violation = kit_mark_violation(mark);
+    if (mark->printed == NULL || !wg_advice_is_guess(violation)) {
+        return wg_advice(violation);
+    }
+    char *thread = find_printed(&mark->job, bench, ended_thread_in);
+    bool has_ended = thread != NULL;
+    free(thread);
+    return has_ended ? "Start with the exception that the exporter printed: it has ended a thread, "
+                       "and nothing does that thread's work any more."
+                     : "Start with the exception that the exporter printed.";
+}
+
+static char *advice_for(const struct kit_mark *mark, const struct kit_card *card,
+                        const struct cli_bench *bench) {
     /* A failure that needs no threads has been replaced by its run without them. */
     if (mark->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
-        !kit_mark_fails_as_steady(mark, card->marks)) {
+        !kit_fails_as_steady(card, &mark->job)) {
         return sim_must_copy(mark->advice);
     }
-    /* Without another explanation, the general advice on a standstill is only a guess. */
-    bool has_better = mark->printed != NULL && wg_advice_is_guess(violation);
-    const char *general = has_better ? "Start with the exception that the exporter printed: if it "
-                                       "ended a thread, nothing does that thread's work any more."
-                                     : wg_advice(violation);
-    if (!is_caused_by_case(mark, card)) {
+    const char *general = general_advice(mark, bench);
+    if (mark->advice == NULL || !is_caused_by_case(mark, card)) {
         return sim_must_copy(general);
     }
     const char *only_c = strstr(mark->advice, KIT_IN_C);
-    bool is_c = target->exporter->program_json == NULL;
+    bool is_c = bench->target.exporter->program_json == NULL;
     size_t len = only_c == NULL || is_c ? strlen(mark->advice) : (size_t)(only_c - mark->advice);
     return cli_text("%s %.*s", general, (int)len, mark->advice);
 }
@@ -121,8 +138,8 @@ static void reword(char **text, const struct kit_card *card) {
 void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
                       const struct cli_bench *bench) {
     if (mark->verdict == WG_FAILED) {
-        mark->printed = kit_exception_of(&mark->job, bench);
-        mark->remedy = advice_for(mark, card, &bench->target);
+        mark->printed = find_printed(&mark->job, bench, sim_exception_in);
+        mark->remedy = advice_for(mark, card, bench);
     } else if (mark->verdict == WG_ERROR) {
         mark->printed = last_words_of(&mark->job, bench);
     } else if (mark->option != NULL) {

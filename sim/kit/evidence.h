@@ -9,8 +9,5 @@
  * Call it once, before further runs overwrite what was printed. */
 void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
                       const struct cli_bench *bench);
-/* The last exception that the exporter printed in a run whose files were kept, or NULL. To be
- * freed. */
-char *kit_exception_of(const struct cli_job *job, const struct cli_bench *bench);
 
 #endif

@@ -134,21 +134,41 @@ static void accept(const struct kit_known_failures *known, const char *name,
     }
 }
 
+static void pass_if_all_are_accepted(struct wg_run_result *run) {
+    bool fails = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        fails |= wg_violation_counts(&run->violations[i]);
+    }
+    run->verdict = run->verdict == WG_FAILED && !fails ? WG_PASSED : run->verdict;
+}
+
 void kit_known_accept(const void *known_failures, struct wg_run_result *run) {
     const struct kit_known_failures *known = known_failures;
-    if (known->count == 0 || run->verdict != WG_FAILED) {
+    if (known->count == 0 || run->violation_count == 0) {
         return;
     }
     char *name = case_of(known->only_case != NULL ? known->only_case : run->scenario);
-    bool fails = false;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         if (wg_violation_counts(&run->violations[i])) {
             accept(known, name, run, &run->violations[i]);
         }
-        fails = fails || wg_violation_counts(&run->violations[i]);
     }
-    run->verdict = fails ? WG_FAILED : WG_PASSED;
+    pass_if_all_are_accepted(run);
     free(name);
+}
+
+void kit_known_accept_like(const struct wg_run_result *baseline, struct wg_run_result *run) {
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        struct wg_result_violation *own = &run->violations[i];
+        for (uint32_t k = 0; k < baseline->violation_count && wg_violation_counts(own); k++) {
+            const struct wg_result_violation *old = &baseline->violations[k];
+            if (wg_violations_alike(own, old) ||
+                (is_summary(own) && strcmp(own->invariant, old->invariant) == 0)) {
+                own->tolerated = sim_must_copy("it also occurs without faults");
+            }
+        }
+    }
+    pass_if_all_are_accepted(run);
 }
 
 /* An assertion has an entry of its own, because one without its label would accept them all. */

@@ -1,11 +1,11 @@
 /* Decides the verdict of a test case. A case passes only if its claim was checked. */
 #include "sim/kit/marks.h"
 
-#include "reports/assertion.h"
 #include "reports/figures.h"
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/generator/variants.h"
+#include "sim/kit/plugin.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -18,12 +18,18 @@ bool kit_has_history(const struct sim_scenario *scenario) {
     return scenario->exporters->approved != NULL || scenario->exporters->history != NULL;
 }
 
-bool kit_mark_fails_as_steady(const struct kit_mark *mark, const struct kit_mark *first) {
-    const struct wg_result_violation *own = kit_mark_violation(mark);
-    const struct wg_result_violation *steady = kit_mark_violation(first);
-    return mark != first && first->name == kit_case_at(0)->name && own != NULL && steady != NULL &&
-           strcmp(own->invariant, steady->invariant) == 0 && !kit_has_history(mark->job.scenario) &&
-           !wg_assertions_differ(own, steady);
+enum kit_outcome kit_outcome_of(const struct cli_job *job) {
+    return kit_main_violation(&job->result) != NULL ? KIT_FAILED
+           : job->result.verdict == WG_ERROR        ? KIT_ERROR
+           : job->time_verdict == CLI_TOO_SLOW      ? KIT_TOO_SLOW
+                                                    : KIT_NOTHING_SEEN;
+}
+
+struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    return mark->verdict == WG_FAILED && wg_is_flaky(run)
+               ? wg_flaky_phrase(run->retries_alike + 1, run->retries + 1)
+               : (struct wg_phrase){""};
 }
 
 static void set_verdict(struct kit_mark *mark, enum wg_verdict verdict, char *happened) {
@@ -47,28 +53,64 @@ void kit_mark_not_applicable(struct kit_mark *mark, const char *reason) {
     mark->does_not_apply = true;
 }
 
-bool kit_mark_failure(struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
+static char *describe_violation(const struct wg_run_result *run) {
     const struct wg_result_violation *violation = kit_main_violation(run);
-    if (violation != NULL) {
-        char place[32] = "";
-        if (violation->partition != 0 && run->export_count > 1 &&
-            strstr(violation->message, "partition") == NULL) {
-            snprintf(place, sizeof place, ", in partition %u", violation->partition);
-        }
-        set_verdict(mark, WG_FAILED,
-                    cli_text("%s (blame: %s): %s%s", violation->invariant, violation->blame,
-                             violation->message, place));
-    } else if (run->verdict == WG_ERROR) {
+    bool lacks_place = violation->partition != 0 && run->export_count > 1 &&
+                       strstr(violation->message, "partition") == NULL;
+    return cli_text("%s (blame: %s): %s%s", violation->invariant, violation->blame,
+                    violation->message,
+                    lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
+}
+
+bool kit_mark_outcome(struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
+    switch (kit_outcome_of(&mark->job)) {
+    case KIT_NOTHING_SEEN:
+        return false;
+    case KIT_TOO_SLOW:
+        kit_mark_not_tested(mark, run->error, "a higher --case-timeout D");
+        return true;
+    case KIT_ERROR:
         set_verdict(mark, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
+        break;
+    case KIT_FAILED:
+        set_verdict(mark, WG_FAILED, describe_violation(run));
+        break;
     }
-    bool has_failed = violation != NULL || run->verdict == WG_ERROR;
-    if (has_failed && mark->variant != NULL) {
+    if (mark->variant != NULL) {
         char *args = kit_variant_text(mark->variant);
         set_verdict(mark, mark->verdict, cli_text("with %s: %s", args, mark->happened));
         free(args);
     }
-    return has_failed;
+    return true;
+}
+
+void kit_mark_keep(struct kit_mark *mark, struct cli_job *job) {
+    cli_bench_job_done(&mark->job, true);
+    mark->job = *job;
+    *job = (struct cli_job){0};
+}
+
+bool kit_mark_take(struct kit_mark *mark, struct cli_job *job) {
+    if (kit_outcome_of(job) == KIT_NOTHING_SEEN) {
+        return false;
+    }
+    kit_mark_keep(mark, job);
+    return kit_mark_outcome(mark);
+}
+
+void kit_mark_done(struct kit_mark *mark) {
+    cli_bench_job_done(&mark->job, true);
+    wg_run_result_done(&mark->repetition);
+    free(mark->happened);
+    free(mark->failure);
+    free(mark->printed);
+    free(mark->remedy);
+    free(mark->repeat);
+    free(mark->replay);
+    free(mark->cause.needs);
+    free(mark->cause.page);
+    kit_steps_done(&mark->cause.steps);
 }
 
 struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct kit_target *target) {
@@ -147,10 +189,11 @@ void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
     const struct wg_run_result *run = &mark->job.result;
     const char *unknown_sender = kit_excuse(run, SIM_UNCHECKED_SENDER_UNKNOWN);
     mark->claims_no_storage = test->claim == KIT_CLAIM_CALLS || test->claim == KIT_CLAIM_RESOURCES;
-    if (unknown_sender != NULL) { /* the service's own checks are then void too */
-        kit_mark_not_tested(mark, unknown_sender, NULL);
-    } else if (kit_mark_failure(mark)) {
+    if (kit_mark_outcome(mark)) {
         return;
+    }
+    if (unknown_sender != NULL) {
+        kit_mark_not_tested(mark, unknown_sender, NULL);
     } else if (run->verdict == WG_SKIPPED) {
         kit_mark_not_tested(mark, "not run", NULL);
     } else {

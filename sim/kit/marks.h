@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_MARKS_H
 #define SIM_KIT_MARKS_H
 
+#include "reports/failure.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/findings/steps.h"
 #include "sim/sweep/sweep.h"
@@ -22,7 +23,7 @@ struct kit_cause {
 struct kit_mark {
     const char *name, *expected, *advice;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
-    /* Of the case's own run, if that failed only once or was replaced by a smaller one. */
+    /* The case's own run if a smaller one has replaced it, or a passing one if it is flaky. */
     struct wg_run_result repetition;
     struct kit_condition situation; /* the first of its case, if it has one */
     struct kit_cause cause;
@@ -38,15 +39,25 @@ struct kit_mark {
     char *printed;          /* an exception, or the last words of a process; NULL = none */
     char *remedy;           /* the advice or the option, as the card shows it; NULL = none */
     char *repeat;           /* the command that reproduces the run, or NULL */
+    char *replay;           /* the command that replays a flaky run from its recording, or NULL */
     uint64_t points, tried; /* fault points of an enumerated case */
 };
+
+/* What a run means for the exporter, whatever it was made for. A later one outranks the others. */
+enum kit_outcome {
+    KIT_NOTHING_SEEN,
+    KIT_TOO_SLOW, /* it was stopped at the limit on real time, without other evidence */
+    KIT_ERROR,    /* of the user's set-up, or of Waggle */
+    KIT_FAILED    /* with kit_main_violation */
+};
+enum kit_outcome kit_outcome_of(const struct cli_job *job);
+/* Such as "flaky: failed 1 of 4 runs"; empty unless the mark has failed in that way. */
+struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark);
 
 /* The violation that fails the exporter's test case, or NULL. */
 const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
 /* Whether it exports a stored history, which the run itself shrinks. */
 bool kit_has_history(const struct sim_scenario *scenario);
-/* Whether `first` is the fault-free case, and the mark fails in the same way. */
-bool kit_mark_fails_as_steady(const struct kit_mark *mark, const struct kit_mark *first);
 /* These set the verdict. `reason` is copied. */
 void kit_mark_not_tested(struct kit_mark *mark, const char *reason, const char *option);
 void kit_mark_not_applicable(struct kit_mark *mark, const char *reason);
@@ -54,8 +65,13 @@ void kit_mark_passed(struct kit_mark *mark, char *happened); /* takes it over */
 /* For an enumerated case without fault points; `run` has no faults. */
 void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
                         const struct wg_run_result *run);
-/* If the run failed or ended in an error, sets the verdict and returns true. */
-bool kit_mark_failure(struct kit_mark *mark);
+/* If the outcome of its job decides the case, sets the verdict and returns true. */
+bool kit_mark_outcome(struct kit_mark *mark);
+/* The same for another job, which then moves into the mark. */
+bool kit_mark_take(struct kit_mark *mark, struct cli_job *job);
+/* Moves the job into the mark. */
+void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
+void kit_mark_done(struct kit_mark *mark);
 /* If `run` could not check such a claim, marks the case as not tested and returns false. */
 bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
                         const struct kit_target *target, const struct wg_run_result *run);

@@ -134,14 +134,8 @@ static bool take_run(struct kit_test *test, const struct kit_trials *trials,
     struct kit_own_scenario *own = trials->ctx;
     struct kit_mark *mark = trials->mark;
     kit_mark_keep(mark, &trial->job);
-    if (trial->is_in_doubt) {
-        kit_mark_unconfirmed(mark);
-    }
-    own->is_decided = trial->is_in_doubt || kit_mark_too_slow(mark, &mark->job);
-    if (!own->is_decided) {
-        decide_run(test, own, mark);
-        own->is_decided = mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
-    }
+    own->is_decided = kit_outcome_of(&mark->job) != KIT_NOTHING_SEEN;
+    decide_run(test, own, mark);
     if (mark->verdict == WG_PASSED) {
         own->checked++;
         own->has_asserted |= kit_excuse(&mark->job.result, SIM_UNCHECKED_ASSERTION) == NULL;

@@ -32,13 +32,4 @@ const char *kit_fault_for(const struct kit_target *target, const char *fault);
 char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *target,
                         const char *name);
 
-/* cut.c: takes from the plan's records, values and args all that `fails` does not need. That
- * gets the plan as it would be; `hurry` says when time is up. */
-struct kit_cutter {
-    bool (*fails)(void *ctx, const struct kit_plan *plan);
-    bool (*hurry)(void *ctx);
-    void *ctx;
-};
-void kit_cut_records(struct kit_plan *plan, const struct kit_cutter *cutter);
-
 #endif

@@ -53,6 +53,8 @@ bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const c
 /* The same for a copy of a scenario. The job has no seed yet. */
 bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario, const char *name,
                            bool complain, struct cli_job *ret_job);
+/* Those that the runs of the scenario at `path` leave beside it. */
+void cli_bench_remove_files(const char *path, bool keep_scenario);
 void cli_bench_job_done(struct cli_job *job, bool keep_file);
 /* Runs the sweep's jobs with the bench's settings. */
 void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep);

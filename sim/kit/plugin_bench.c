@@ -2,6 +2,7 @@
 #include "sim/kit/plugin.h"
 
 #include "reports/text.h"
+#include "sim/kit/advice.h"
 #include "sim/kit/baselines/baselines.h"
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/variants.h"
@@ -25,6 +26,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 /* The default of --case-timeout grows with the longest single wait that the user allows. */
@@ -95,9 +97,18 @@ bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario
     return job_of_text(bench, text, name, complain, ret_job);
 }
 
+void cli_bench_remove_files(const char *path, bool keep_scenario) {
+    char *recording = cli_text("%s" CLI_WORKER_RECORDING, path);
+    remove(recording);
+    free(recording);
+    if (!keep_scenario) {
+        remove(path);
+    }
+}
+
 void cli_bench_job_done(struct cli_job *job, bool keep_file) {
-    if (job->scenario != NULL && !keep_file) {
-        remove(job->scenario->path);
+    if (job->scenario != NULL) {
+        cli_bench_remove_files(job->scenario->path, keep_file);
     }
     sim_scenario_free((struct sim_scenario *)job->scenario);
     cli_jobs_done(job, 1);
@@ -123,8 +134,25 @@ void cli_bench_unmute(int saved) {
     close(saved);
 }
 
+/* The violation that the card reports moves to the front, where it is the run's cause for
+ * wg_fail_alike and for the shrinker too. */
+static void revise(const void *known_failures, struct cli_job *job) {
+    struct wg_run_result *run = &job->result;
+    kit_known_accept(known_failures, run);
+    if (job->baseline != NULL) {
+        kit_known_accept_like(job->baseline, run);
+    }
+    const struct wg_result_violation *cause = kit_main_violation(run);
+    if (cause != NULL) {
+        struct wg_result_violation moved = *cause;
+        memmove(run->violations + 1, run->violations,
+                (size_t)(cause - run->violations) * sizeof moved);
+        run->violations[0] = moved;
+    }
+}
+
 void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
-    sweep->revise = kit_known_accept;
+    sweep->revise = revise;
     sweep->reviser = &bench->known;
     sweep->workers = (uint32_t)bench->workers;
     sweep->run_timeout_ns = bench->run_timeout_ns;
@@ -133,7 +161,7 @@ void cli_bench_run(struct cli_bench *bench, struct cli_sweep *sweep) {
     sweep->secrets = bench->target.source->secrets;
     sweep->activity = sweep->activity != NULL ? sweep->activity : "running";
     sweep->worker.coverage = true; /* for the conditions of test cases */
-    /* A recording needs the trial start. */
+    sweep->worker.records = sweep->worker.run_dir == NULL; /* in case the run is flaky */
     sweep->worker.is_validated =
         sweep->worker.run_dir == NULL && (sweep->job_count == 0 || !sweep->jobs[0].validate);
     sweep->keeps_workers = sweep->worker.reuses_programs && sweep->worker.run_dir == NULL;

@@ -41,11 +41,10 @@ static bool take_variant(struct kit_test *test, const struct kit_trials *trials,
     struct variant_run *run = trials->ctx;
     const struct wg_result_violation *violation = kit_main_violation(&trial->job.result);
     (void)test;
-    run->is_kept = !trial->is_in_doubt && violation != NULL &&
+    run->is_kept = violation != NULL && !wg_is_flaky(&trial->job.result) &&
                    (run->variant.is_better == NULL || run->variant.is_better(violation));
     if (run->is_kept) {
-        kit_mark_keep(run->mark, &trial->job);
-        kit_mark_failure(run->mark);
+        kit_mark_take(run->mark, &trial->job);
     }
     return true;
 }
@@ -107,15 +106,11 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
     struct kit_mark *mark = trials->ctx;
     kit_mark_keep(mark, &trial->job);
     mark->situation = single->conditions[0];
-    if (trial->is_in_doubt) {
-        kit_mark_unconfirmed(mark);
-        wg_run_result_done(&mark->repetition);
-        mark->repetition = trial->repetition;
-        trial->repetition = (struct wg_run_result){0};
-    } else if (!kit_mark_too_slow(mark, &mark->job)) {
-        kit_mark_case(mark, single, target);
-        kit_mark_bypassed_case(test, mark);
-    }
+    wg_run_result_done(&mark->repetition);
+    mark->repetition = trial->repetition;
+    trial->repetition = (struct wg_run_result){0};
+    kit_mark_case(mark, single, target);
+    kit_mark_bypassed_case(test, mark);
     struct kit_case next;
     if ((mark->verdict == WG_SKIPPED || was_too_light(target, single, &mark->job)) &&
         find_next_run(target, trials, &mark->job, &next)) {
@@ -124,7 +119,8 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         struct kit_trials again = kit_single_trials(&next, mark);
         again.mark = NULL; /* the end of the first run shows it */
         kit_run_trials(test, &again, 1);
-    } else if (mark->verdict == WG_FAILED && single->diagnose != NULL) {
+    } else if (mark->verdict == WG_FAILED && single->diagnose != NULL &&
+               !wg_is_flaky(&mark->job.result) && !kit_fails_as_steady(&test->card, &mark->job)) {
         single->diagnose(test, single, mark);
     }
     return true;

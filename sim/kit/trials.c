@@ -6,13 +6,13 @@
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/confirmation.h"
 #include "sim/kit/evidence.h"
 #include "sim/kit/findings/cause.h"
-#include "sim/kit/findings/reduction.h"
 #include "sim/kit/known_cases.h"
 #include "sim/kit/order.h"
 #include "sim/kit/output.h"
-#include "sim/os/files.h"
+#include "sim/os/real_time.h"
 #include "sim/run/run.h"
 
 #include <stdlib.h>
@@ -20,8 +20,6 @@
 
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
 #define BAD_INPUTS_MAX 3u
-#define CONFIRMATIONS 3u
-#define CONFIRMING "confirming the failure of"
 #define NOT_RUN "not run"
 #define SPARE_WORKERS 4u
 
@@ -97,20 +95,25 @@ static bool is_on_card(const struct kit_card *card, const struct kit_mark *mark)
     return false;
 }
 
-static void show(struct kit_test *test, struct kit_mark *mark) {
-    kit_known_mark(&test->bench->known, mark);
-    if (has_failed_fast(test) && strcmp(mark->happened, NOT_RUN) == 0) {
-        kit_mark_not_tested(mark, NOT_RUN ", because of --fail-fast", NULL);
-    }
+void kit_test_explain(struct kit_test *test, struct kit_mark *mark) {
     if (mark->verdict == WG_FAILED) { /* each failure has paused the sweep */
         bool needs_no_fault = mark->name == kit_case_at(0)->name;
         mark->failure = kit_known_entry_for(needs_no_fault ? "*" : mark->name, &mark->job.result);
         kit_find_cause(test, mark);
+        mark->replay = kit_replay_line(test->bench, &mark->job);
     }
     if (mark->job.scenario != NULL) {
         mark->repeat = cli_bench_repeat_line(test->bench, &mark->job);
     }
     kit_mark_explain(mark, &test->card, test->bench);
+}
+
+static void show(struct kit_test *test, struct kit_mark *mark) {
+    kit_known_mark(&test->bench->known, mark);
+    if (has_failed_fast(test) && strcmp(mark->happened, NOT_RUN) == 0) {
+        kit_mark_not_tested(mark, NOT_RUN ", because of --fail-fast", NULL);
+    }
+    kit_test_explain(test, mark);
     if (test->progress.terminal && (sim_is_verbose() || test->bench->ndjson)) {
         dprintf(test->messages, "\r\033[K");
     }
@@ -126,45 +129,9 @@ void kit_test_show(struct kit_test *test, struct kit_mark *mark) {
     }
 }
 
-void kit_mark_done(struct kit_mark *mark) {
-    cli_bench_job_done(&mark->job, true);
-    wg_run_result_done(&mark->repetition);
-    free(mark->happened);
-    free(mark->failure);
-    free(mark->printed);
-    free(mark->remedy);
-    free(mark->repeat);
-    free(mark->cause.needs);
-    free(mark->cause.page);
-    kit_steps_done(&mark->cause.steps);
-}
-
-void kit_mark_keep(struct kit_mark *mark, struct cli_job *job) {
-    cli_bench_job_done(&mark->job, true);
-    mark->job = *job;
-    *job = (struct cli_job){0};
-}
-
-void kit_mark_unconfirmed(struct kit_mark *mark) {
-    kit_mark_failure(mark);
-    char *reason = cli_text("one run of %s failed, but %u repetitions did not: %s",
-                            mark->job.scenario->path, CONFIRMATIONS, mark->happened);
-    kit_mark_not_tested(mark, reason, NULL);
-    free(reason);
-}
-
-bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job) {
-    if (job->time_verdict == CLI_TOO_SLOW) {
-        kit_mark_not_tested(mark, job->result.error, "a higher --case-timeout D");
-    }
-    return job->time_verdict == CLI_TOO_SLOW;
-}
-
 /* --- confirming ------------------------------------------------------------------------------- */
 
-static bool has_failed(const struct cli_job *job) {
-    return kit_main_violation(&job->result) != NULL || job->result.verdict == WG_ERROR;
-}
+static bool has_failed(const struct cli_job *job) { return kit_outcome_of(job) >= KIT_ERROR; }
 
 static bool timed_out(const struct kit_test *test, const struct cli_job *job) {
     const struct wg_result_violation *violation = kit_main_violation(&job->result);
@@ -179,8 +146,7 @@ static bool has_threads(const struct cli_job *job) {
 
 static bool needs_confirmation(const struct state *state, const struct cli_job *job) {
     const struct kit_test *test = state->test;
-    struct kit_mark probe = {.job = *job, .verdict = WG_FAILED};
-    if (!has_failed(job) || kit_mark_fails_as_steady(&probe, test->card.marks)) {
+    if (!has_failed(job) || kit_fails_as_steady(&test->card, job)) {
         return false;
     }
     if (has_threads(job)) {
@@ -199,113 +165,14 @@ static bool needs_confirmation(const struct state *state, const struct cli_job *
             !timed_out(test, job));
 }
 
-struct cli_job kit_repeat_job(struct cli_bench *bench, const struct cli_job *job) {
-    struct cli_job again = {.scenario = job->scenario, .seed = job->seed, .foreign = true};
-    struct cli_sweep sweep = {.jobs = &again, .job_count = 1, .activity = CONFIRMING};
-    sweep.worker.run_dir = bench->folder;
-    sweep.worker.writes_sequence = again.has_sequence = true;
-    cli_bench_run(bench, &sweep);
-    return again;
-}
-
-static void replace_result(struct cli_job *job, const struct cli_job *again) {
-    wg_run_result_done(&job->result);
-    job->result = again->result;
-    job->status = again->status;
-    job->has_sequence = again->has_sequence;
-    job->time_verdict = again->time_verdict;
-}
-
-/* Repeats the job in a process that has done `before`. */
-static struct cli_job repeat_after(struct cli_bench *bench, const struct cli_job *before,
-                                   const struct cli_job *job) {
-    struct cli_job twice[2] = {{.scenario = before->scenario, .seed = before->seed},
-                               {.scenario = job->scenario, .seed = job->seed}};
-    struct cli_sweep sweep = {.jobs = twice, .job_count = 2, .activity = CONFIRMING};
-    sweep.worker.reuses_programs = true;
-    uint64_t workers = bench->workers;
-    bench->workers = 1;
-    cli_workers_end_kept();
-    cli_bench_run(bench, &sweep);
-    bench->workers = workers;
-    cli_jobs_done(twice, 1);
-    return twice[1];
-}
-
-static const char *after_character_or_path(const char *text) {
-    return text + (*text == '/' ? strcspn(text, " \t\n\"'`,:;") : 1);
-}
-
-/* Ignores paths, because each run can have another folder. */
-static bool is_same_error(const char *one, const char *other) {
-    if (one == NULL || other == NULL) {
-        return false;
-    }
-    while (*one == *other && *one != '\0') {
-        one = after_character_or_path(one);
-        other = after_character_or_path(other);
-    }
-    return *one == *other;
-}
-
-static bool is_same_failure(const struct cli_job *one, const struct cli_job *other) {
-    if (kit_main_violation(&one->result) == NULL && kit_main_violation(&other->result) == NULL) {
-        return one->status == other->status &&
-               is_same_error(one->result.error, other->result.error);
-    }
-    return kit_fail_alike(&one->result, &other->result);
-}
-
-static void stop_reusing(struct cli_bench *bench, const struct wg_run_result *failed) {
-    const struct wg_result_violation *violation = kit_main_violation(failed);
-    fprintf(stderr,
-            "waggle: the exporter keeps something from one run to the next, so each run now "
-            "gets a new process. In a reused one: %s\n",
-            violation != NULL ? violation->message : failed->error);
-    bench->reuses_programs = false;
-}
-
-/* Whether the job always fails after `before`, and at least once as it did at first. One failure
- * could be chance. If it always fails, in whatever way, reuse is switched off. */
-static bool fails_after(struct cli_bench *bench, const struct cli_job *before,
-                        const struct cli_job *job) {
-    bool always_fails = true, is_reproduced = false;
-    for (uint32_t i = 1; i <= CONFIRMATIONS && always_fails; i++) {
-        struct cli_job again = repeat_after(bench, before, job);
-        always_fails = bench->stopped == 0 && has_failed(&again);
-        is_reproduced |= is_same_failure(job, &again);
-        if (always_fails && i == CONFIRMATIONS && bench->reuses_programs) {
-            stop_reusing(bench, &again.result);
-        }
-        cli_jobs_done(&again, 1);
-    }
-    return always_fails && is_reproduced;
-}
-
-/* Some runs, such as that of `purge`, end by killing their processes, and leave none to reuse. */
-static bool reuse_explains(const struct kit_test *test, const struct cli_job *job) {
-    bool has_steady = test->steady != NULL && test->steady->result.verdict == WG_PASSED;
-    return fails_after(test->bench, job, job) ||
-           (has_steady && test->bench->stopped == 0 && fails_after(test->bench, test->steady, job));
-}
-
-/* Whether the job has failed although it passes in new processes. */
-static bool is_in_doubt(struct state *state, struct kit_trial *trial) {
-    struct cli_job *job = &trial->job;
-    struct kit_test *test = state->test;
-    for (uint32_t i = 0; i < CONFIRMATIONS && test->bench->stopped == 0; i++) {
-        struct cli_job again = kit_repeat_job(test->bench, job);
-        /* A reused process keeps globals and environment: only the new ones count then. */
-        bool may_be_reuse = i + 1 == CONFIRMATIONS && state->has_reused && !has_threads(job);
-        if (has_failed(&again) || again.time_verdict == CLI_TOO_SLOW ||
-            (may_be_reuse && reuse_explains(test, job))) {
-            replace_result(job, &again);
-            return false;
-        }
-        wg_run_result_done(&trial->repetition);
-        trial->repetition = again.result;
-    }
-    return job->status != SIM_RUN_BAD_INPUT; /* a command that fails once is an error too */
+static bool confirm(const struct state *state, struct kit_trial *trial) {
+    struct kit_confirmation confirmation = {
+        .bench = state->test->bench,
+        .steady = state->test->steady,
+        .has_reused = state->has_reused && !has_threads(&trial->job)};
+    bool is_decided = kit_confirm(&confirmation, &trial->job);
+    trial->repetition = confirmation.passed;
+    return is_decided;
 }
 
 /* --- running ---------------------------------------------------------------------------------- */
@@ -344,9 +211,11 @@ static struct cli_job *next_job(void *ctx) {
     struct state *state = ctx;
     struct cli_job *job = NULL;
     while (job == NULL && state->making < state->count && !kit_test_is_over(state->test)) {
-        uint64_t count = state->list[state->making].count;
-        job = state->next_index < count ? start(state, state->next_index++) : NULL;
-        if (state->next_index == count) {
+        const struct kit_trials *trials = &state->list[state->making];
+        bool is_late = trials->deadline_ns != 0 && cli_monotonic_ns() >= trials->deadline_ns;
+        bool has_more = !is_late && state->next_index < trials->count;
+        job = has_more ? start(state, state->next_index++) : NULL;
+        if (is_late || state->next_index == trials->count) {
             state->making++;
             state->next_index = 0;
         }
@@ -447,8 +316,7 @@ static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
     for (struct kit_trial *due = due_trial(state); due != NULL; due = due_trial(state)) {
         struct cli_job *job = &due->job;
-        due->is_in_doubt = needs_confirmation(state, job) && is_in_doubt(state, due);
-        if ((due->is_in_doubt && test->bench->stopped != 0) ||
+        if ((needs_confirmation(state, job) && !confirm(state, due)) ||
             test->bench->stopped == CLI_INTERNAL) {
             return; /* interrupted before it was confirmed, or the machine is at fault */
         }

@@ -6,12 +6,13 @@
 #include "sim/kit/plugin.h"
 #include "sim/sweep/progress.h"
 
-/* One `waggle plugin test`. */
+/* One `waggle plugin test`, or one `waggle plugin fuzz`, whose card stays empty. */
 struct kit_test {
     struct cli_bench *bench;
     struct kit_card card;
     const char *page;             /* the path of the card's page */
     const struct cli_job *steady; /* while the other cases run, or NULL */
+    bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
     uint32_t printed; /* marks so far */
     uint32_t hangs;
     uint32_t shrink_runs;
@@ -27,15 +28,15 @@ struct kit_test {
 /* One run. */
 struct kit_trial {
     struct cli_job job;
-    uint64_t index;   /* among the runs of its case */
-    bool is_in_doubt; /* it failed once, but not again; its result is that of the failure */
-    struct wg_run_result repetition; /* then the result of one that passed */
+    uint64_t index;                  /* among the runs of its case */
+    struct wg_run_result repetition; /* if it is flaky: one that passed */
 };
 
 /* The runs of one case. */
 struct kit_trials {
     struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
     uint64_t count;
+    int64_t deadline_ns; /* no further run starts after it; 0 = none */
     /* Whether the next run depends on one that has not been taken. May be NULL. */
     bool (*must_wait)(const struct kit_trials *trials);
     /* Makes the job. false: this run is left out. */
@@ -55,9 +56,6 @@ struct kit_trials {
 /* Runs several cases on the same workers, so that programs are started only once. */
 void kit_run_trials(struct kit_test *test, const struct kit_trials *list, uint32_t count);
 
-/* Runs the job in new processes, and keeps the files of a failure. The scenario is the same. */
-struct cli_job kit_repeat_job(struct cli_bench *bench, const struct cli_job *job);
-
 /* Whether no further run should begin. */
 bool kit_test_is_over(const struct kit_test *test);
 /* Whether --only and --skip leave the case with this name. */
@@ -70,12 +68,8 @@ struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const cha
                               const char *advice);
 /* The mark is final, and so are those before it. Does nothing for one that is not on the card. */
 void kit_test_show(struct kit_test *test, struct kit_mark *mark);
-void kit_mark_done(struct kit_mark *mark);
-/* Moves the job into the mark. */
-void kit_mark_keep(struct kit_mark *mark, struct cli_job *job);
-void kit_mark_unconfirmed(struct kit_mark *mark);
-/* Whether the run was stopped at the limit on real time. The case is then not tested. */
-bool kit_mark_too_slow(struct kit_mark *mark, const struct cli_job *job);
+/* Adds its cause, advice and commands to a mark that has its verdict. No sweep may be running. */
+void kit_test_explain(struct kit_test *test, struct kit_mark *mark);
 /* Ends the card: every further case would only wait as long again. */
 void kit_test_give_up(struct kit_test *test);
 /* Ends the card: every further case would only report the same invalid input. */

@@ -461,6 +461,15 @@ static bool is_stalled(const struct sim_cluster *c, wg_partition_id p, char *sto
     return false;
 }
 
+/* Calls that keep sending what the service rejects are slow because of the exporter. */
+static bool is_rejected_by_service(const struct sim_cluster *c, wg_partition_id p) {
+    bool is_rejected = c->services != NULL && sim_services_throttle(c->services, p);
+    for (uint32_t e = 0; c->services != NULL && e < c->scenario->exporter_count; e++) {
+        is_rejected |= sim_services_refusal(c->services, e, p)[0] != '\0';
+    }
+    return is_rejected;
+}
+
 static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, bool slow,
                                const struct sim_broker *behind) {
     struct excuse excuse = {.slow = slow};
@@ -472,7 +481,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     excuse.full = full && !excuse.held;
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
     excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
-                     (c->services == NULL || !sim_services_throttle(c->services, p)) &&
+                     !is_rejected_by_service(c, p) &&
                      is_stalled(c, p, story, sizeof excuse.story);
     return excuse;
 }

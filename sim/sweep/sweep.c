@@ -185,7 +185,7 @@ static void conclude(struct state *state, struct slot *slot, struct cli_job *job
     job->done = true;
     complete_result(state->sweep, job);
     if (state->sweep->revise != NULL) {
-        state->sweep->revise(state->sweep->reviser, &job->result);
+        state->sweep->revise(state->sweep->reviser, job);
     }
     cli_drawn_end(state->sweep->drawer, state->sweep->worker.run_dir, job);
     if (state->sweep->finished != NULL) {
@@ -218,8 +218,7 @@ static void finish(struct state *state, struct slot *slot) {
         job->status = slot->retry.status;
     } else if (slot->retried != NULL) {
         result->retries++;
-        result->retries_alike += wg_fail_alike(result, again) ||
-                                 (result->verdict == WG_ERROR && again->verdict == WG_ERROR);
+        result->retries_alike += wg_fail_alike(result, again);
         wg_run_result_done(again);
     }
     if (sim_is_full_disk_error(result->error)) {
@@ -824,7 +823,7 @@ static int exit_of(const struct cli_job *job) {
     if (job->status == SIM_RUN_BAD_INPUT) {
         return CLI_USAGE;
     }
-    if (job->result.verdict == WG_ERROR || job->result.retries_alike < job->result.retries) {
+    if (job->result.verdict == WG_ERROR || wg_is_flaky(&job->result)) {
         return CLI_INTERNAL;
     }
     return job->result.verdict == WG_FAILED ? CLI_FAILED : CLI_OK;

@@ -26,6 +26,7 @@ struct cli_job {
     bool earlier;     /* has its result from another process, and is not run */
     bool done;
     bool has_sequence; /* it ran with `writes_sequence`; set by the caller */
+    const struct wg_run_result *baseline; /* for `revise`: a run whose failures are no news */
     enum cli_time_verdict time_verdict;
     int status;       /* enum sim_run_status */
     struct wg_run_result result; /* SKIPPED until done */
@@ -61,7 +62,7 @@ struct cli_sweep {
     void (*finished)(void *ctx, const struct cli_job *job);
     void *ctx;
     /* May change a result before `finished` gets it. May be NULL. */
-    void (*revise)(const void *reviser, struct wg_run_result *result);
+    void (*revise)(const void *reviser, struct cli_job *job);
     const void *reviser;
     /* results */
     struct wg_reached reached; /* by all runs; needs its names before (reached_names.h) */

@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
+#include "sim/os/secrets/secrets.h"
 #include "waggle/node.h"
 
 #include <string.h>
@@ -99,26 +100,52 @@ static char *describe_stuck(const struct cli_time_watch *watch, const char *id, 
                     wg_span(watch->wasted_ns).text);
 }
 
+static void add_violation(struct wg_run_result *result, struct wg_result_violation violation) {
+    result->verdict = WG_FAILED;
+    result->violations =
+        sim_must_realloc(result->violations, (result->violation_count + 1) * sizeof violation);
+    violation.blame = sim_must_copy("plugin");
+    result->violations[result->violation_count++] = violation;
+}
+
+/* A limit of a simulated service may have caused it. Exporters can overwrite the box. */
+static void add_boxed_violation(const struct sim_scenario *scenario,
+                                const struct sim_black_box *box, struct wg_run_result *result) {
+    const struct sim_boxed_violation *v = &box->violation;
+    if (v->invariant[0] == '\0' || v->exporter >= scenario->exporter_count ||
+        box->not_simulated[0] != '\0') {
+        return;
+    }
+    char *message = sim_must(strndup(v->message, sizeof v->message));
+    sim_secrets_mask_text(scenario->secrets, message);
+    add_violation(result, (struct wg_result_violation){
+                              .invariant = sim_must(strndup(v->invariant, sizeof v->invariant)),
+                              .reason = sim_must(strndup(v->reason, sizeof v->reason)),
+                              .exporter = sim_must_copy(scenario->exporters[v->exporter].id),
+                              .partition = v->partition,
+                              .position = v->position > 0 ? v->position : 0,
+                              .at_ns = v->at - box->log.t0,
+                              .message = message});
+}
+
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,
                       const struct sim_scenario *scenario, const struct sim_black_box *box,
                       struct wg_run_result *result) {
     int64_t at = box->sim_ns - box->log.t0;
+    result->verdict = WG_SKIPPED;
+    add_boxed_violation(scenario, box, result);
     if (verdict == CLI_TOO_SLOW) {
-        result->verdict = WG_SKIPPED;
         result->error = cli_text("stopped at the limit of %s of real time, after %s of virtual "
                                  "time: the exporter, its sink or this machine is slow",
                                  wg_span(watch->used_ns).text, wg_span(at).text);
         return;
     }
     const char *id = scenario->exporters[watch->keeps_failing ? watch->last_error.exporter : 0].id;
-    result->verdict = WG_FAILED;
-    result->violations = sim_must_zeros(sizeof *result->violations);
-    result->violation_count = 1;
-    *result->violations = (struct wg_result_violation){
-        .invariant = sim_must_copy("liveness"),
-        .reason = sim_must_copy(watch->keeps_failing ? WG_REASON_CALL_FAILS : "exporter-lags"),
-        .blame = sim_must_copy("plugin"),
-        .exporter = sim_must_copy(id),
-        .at_ns = at,
-        .message = describe_stuck(watch, id, box->sim_ns)};
+    const char *reason = watch->keeps_failing ? WG_REASON_CALL_FAILS : "exporter-lags";
+    add_violation(result,
+                  (struct wg_result_violation){.invariant = sim_must_copy("liveness"),
+                                               .reason = sim_must_copy(reason),
+                                               .exporter = sim_must_copy(id),
+                                               .at_ns = at,
+                                               .message = describe_stuck(watch, id, box->sim_ns)});
 }

@@ -10,6 +10,9 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+/* Appended to a scenario's path: the responses of its isolated exporters, unless the run passes. */
+#define CLI_WORKER_RECORDING ".answers"
+
 /* What workers need to know besides their jobs; handed over as arguments. */
 struct cli_worker_options {
     const char *run_dir;      /* NULL = keep nothing */
@@ -22,6 +25,7 @@ struct cli_worker_options {
     bool is_validated;        /* runs skip the trial start of their exporters */
     bool reuses_programs;     /* program_pool.h */
     bool writes_sequence;     /* sequence.h; needs `run_dir` */
+    bool records;             /* without `run_dir`: see CLI_WORKER_RECORDING */
     bool keep_storage;        /* of exporters, also of runs that passed */
     uint32_t shortcuts_off; /* flags, see sim/world/shortcuts.h */
     bool perturb, twice, trace;

@@ -157,11 +157,11 @@ def redis_gets_an_unused_database_whatever_the_exporter_selects():
 
 
 @case
-def redis_a_forgotten_select_stops_the_run():
+def redis_a_forgotten_select_fails_after_a_fault():
     reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
     verified(run(exporter(redis().url, first=["SELECT", "3"]), reset))
     forgetful = exporter(redis().url, first=["SELECT", "3"], defect="first-once")
-    run(forgetful, reset).refuses(2, "writes one key in two databases")
+    run(forgetful, reset).finds("plugin-contract", "to another Redis database")
     assert redis().is_as_before()
 
 

@@ -95,11 +95,10 @@ class Assertions(Jobs):
         self.assertIn("the test's assertions have an error", done.stdout + done.stderr)
 
     @full_tier
-    def test_a_failure_that_does_not_repeat_is_not_confirmed(self):
+    def test_a_failure_that_does_not_repeat_is_flaky(self):
         once = "test -e seen || { touch seen; echo FAIL: once; }"
-        mark = self.card(None, "", "steady", "--assert", once)["steady"]
-        self.assertEqual(mark["verdict"], "skipped")
-        self.assertIn("repetitions did not", mark["happened"])
+        mark = self.card(1, "", "steady", "--assert", once)["steady"]
+        self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
 
     @full_tier
     def test_shrinking_keeps_to_the_assertion_that_failed(self):
@@ -392,8 +391,8 @@ class KnownFailures(Jobs):
         words += ["--known-failure", "* sink-state/assertion known because T-1"]
         finding = json.loads(self.plugin(1, "fuzz", "", *words).stdout)["finding"]
         self.assertEqual(finding["failure"], "chaos sink-state/assertion another")
-        heading = (self.folder / finding["scenario"]).read_text().splitlines()[0]
-        self.assertIn("fails an assertion: another", heading)
+        self.assertIn("-shrunk", finding["scenario"])
+        self.assertIn("fails an assertion: another", finding["happened"])
 
     def test_an_entry_needs_a_case_a_failure_and_a_reason(self):
         for entry in (

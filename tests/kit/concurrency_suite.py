@@ -40,9 +40,10 @@ class Concurrency(Bench):
         self.check(in_files("shared-formatter-with-lock"), "passed")
 
     @full_tier
-    def test_a_failure_that_a_new_process_does_not_repeat_is_not_reported(self):
+    def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         keys = in_files("races-once", marker=str(self.folder / "processes"))
-        self.check(keys, "skipped", "3 repetitions did not", "line(s) extra: `version 1`")
+        mark = self.check(keys, "failed", "line(s) extra: `version 1`")
+        self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
     @full_tier

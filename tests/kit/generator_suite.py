@@ -92,7 +92,7 @@ class Card(Bench):
         self.case(1, "chaos", *buggy("long_worker"), "--out", "card", "-j3")
         words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off", "--time", "20m"]
         runs = self.json(1, "plugin", "fuzz", *words, "--out", "fuzz", "-j1")["seeded_runs"]
-        paths = f"card/chaos-{runs}.yaml", "fuzz/finding.yaml"
+        paths = f"card/chaos-{runs}.yaml", f"fuzz/trial-{runs}.yaml"
         one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
 

@@ -84,14 +84,14 @@ class Errors(Card):
 
     def test_the_enumerated_cases_run_after_one_slow_start(self):
         words = [*planted("starts-slowly", once=str(self.folder / "once")), *CONTENTS, "--quick"]
-        marks = self.card(0, *words, "--only", "each-acknowledgement", "--run-timeout", "5s")[1]
-        self.assertIn("3 repetitions did not", marks["short-logs"]["happened"])
+        marks = self.card(1, *words, "--only", "each-acknowledgement", "--run-timeout", "5s")[1]
+        self.assertIn("flaky: failed 1 of 4 runs", marks["short-logs"]["headline"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
     def test_they_also_run_after_an_unconfirmed_failure_of_steady(self):
         words = [*planted("dies-in-first-open", once=str(self.folder / "once")), *CONTENTS]
         card, marks = self.card(4, *words, "--quick", "--only", "each-acknowledgement")
-        self.assertIn("3 repetitions did not", card["unchecked_sink"])
+        self.assertIn("not selected but fails", card["unchecked_sink"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
 

@@ -256,8 +256,8 @@ class Honesty(Card):
 
     def crash_is_unconfirmed(self, bug="none"):
         words = [*planted(bug, once=str(self.folder / "once")), *CONTENTS]
-        mark = self.card(4, *words, "--only", "two-partitions")[1]["two-partitions"]
-        self.assertRegex(mark["happened"], "failed, but 3 repetitions did not: plugin-crash")
+        mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
+        self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
     def test_a_failure_that_does_not_repeat_is_not_passed(self):
         self.crash_is_unconfirmed()

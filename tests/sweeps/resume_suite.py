@@ -72,7 +72,7 @@ class Faked(Case):
         said = self.waggle(line.format(self.scenario("crash-in-plugin")), 1)
         self.assertIn("reproducible: 2 of 2", said)
         said = self.waggle(line.format(self.scenario("once-in-plugin")), 3)
-        self.assertIn("flaky: 0 of 2", said)
+        self.assertIn("flaky: failed 1 of 3 runs", said)
         self.assertIn("plugin-crash", self.waggle("merge o --out all", 3))
 
     def test_green_runs_are_repeated_by_seed(self):

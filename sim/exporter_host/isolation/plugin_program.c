@@ -420,7 +420,12 @@ static void hand_over(struct sim_programs *programs, bool (*give)(struct process
     }
 }
 
-void sim_programs_retire(struct sim_programs *programs) { hand_over(programs, retire); }
+/* A replay has no process to retire, and so does not make these calls. */
+void sim_programs_retire(struct sim_programs *programs) {
+    sim_plugin_tape_pause(programs->port->tape, true);
+    hand_over(programs, retire);
+    sim_plugin_tape_pause(programs->port->tape, false);
+}
 
 /* Each broker process then has its own port, whose closing cuts the JVM off. */
 static bool is_resettable(const struct sim_plugin_port_options *port, uint32_t exporter) {

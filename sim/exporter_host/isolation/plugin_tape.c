@@ -18,7 +18,7 @@
 
 struct sim_plugin_tape {
     FILE *file;
-    bool replays;
+    bool replays, is_abridged, is_paused;
     uint8_t *bytes; /* of the entry taken last */
     size_t room;
     uint32_t head[2]; /* of the next entry, if it has been read */
@@ -55,6 +55,9 @@ struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint6
     }
     if (!replay) {
         fprintf(file, HEAD "%" PRIu64 "\n", seed);
+    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_ABRIDGED)) {
+        tape->is_abridged = true;
+        tape->has_head = false; /* that entry has no bytes */
     }
     return tape;
 }
@@ -72,6 +75,16 @@ void sim_plugin_tape_free(struct sim_plugin_tape *tape) {
 
 bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape) {
     return tape != NULL && tape->replays;
+}
+
+bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape) {
+    return tape != NULL && tape->is_abridged;
+}
+
+void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused) {
+    if (tape != NULL) {
+        tape->is_paused = is_paused;
+    }
 }
 
 void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets) {
@@ -102,9 +115,12 @@ void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, 
     /* Contents are only numbers, and last words have been masked before. */
     bool has_text = len > 0 && kind != SIM_TAPE_CONTENTS && kind != SIM_TAPE_DEATH &&
                     kind != SIM_TAPE_FILES && kind != SIM_TAPE_PROXY;
-    if (tape != NULL && has_text && sim_secrets_count(tape->secrets) > 0) {
+    if (tape == NULL || tape->is_paused) {
+        return;
+    }
+    if (has_text && sim_secrets_count(tape->secrets) > 0) {
         write_masked(tape, kind, bytes, len);
-    } else if (tape != NULL) {
+    } else {
         write_entry(tape->file, kind, bytes, len);
     }
 }

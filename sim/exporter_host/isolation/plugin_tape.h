@@ -20,6 +20,11 @@ void sim_plugin_tape_free(struct sim_plugin_tape *tape);
 /* They are masked in the file, and restored in a replay as far as they are known there. */
 void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets);
 bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
+/* Whether the recorded run had no trial start. Its programs may have served other runs before, so
+ * their calls are not numbered from 1. Accepts NULL. */
+bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape);
+/* While it is paused, nothing is recorded. Accepts NULL. */
+void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused);
 
 #define SIM_TAPE_STRAY "the recorded responses belong to a different run"
 
@@ -42,7 +47,8 @@ enum sim_tape_kind {
     SIM_TAPE_CLOSE_OVERDUE,     /* close has exceeded its limit in real time */
     SIM_TAPE_CLOCK,             /* a program's clocks follow its side channel */
     SIM_TAPE_MEMORY,            /* a sample of a program's memory */
-    SIM_TAPE_STACK              /* of a thread that has waited too long */
+    SIM_TAPE_STACK,             /* of a thread that has waited too long */
+    SIM_TAPE_ABRIDGED           /* only as the first entry; see sim_plugin_tape_is_abridged */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

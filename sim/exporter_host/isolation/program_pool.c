@@ -37,8 +37,8 @@ bool sim_program_pool_is_enabled(void) { return pool.owner == getpid(); }
 /* Memory that earlier runs have freed would hide a leak, and Python measures from its start. */
 bool sim_program_pool_serves(const struct sim_plugin_port_options *port) {
     /* A race to initialise static state occurs only in a new process. */
-    return sim_program_pool_is_enabled() && port->tape == NULL && !port->checks_growth &&
-           !port->is_concurrent && (port->hooks == NULL || !pool.only_references);
+    return sim_program_pool_is_enabled() && !port->checks_growth && !port->is_concurrent &&
+           (port->hooks == NULL || !pool.only_references);
 }
 
 static bool is_traced(const struct sim_program_pipe *pipe) {

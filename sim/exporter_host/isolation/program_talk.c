@@ -138,7 +138,7 @@ static bool take_recorded(struct sim_program_talk *talk, struct stdio_answer *re
         !stdio_answer_read((const char *)bytes, len, ret_answer, &error)) {
         return false;
     }
-    bool fits = ret_answer->call == talk->calls;
+    bool fits = ret_answer->call == talk->calls || sim_plugin_tape_is_abridged(talk->port->tape);
     if (!fits) {
         stdio_answer_done(ret_answer);
     }

@@ -8,8 +8,7 @@ static bool begins(const char *text, const char *prefix) {
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* A message may have several lines; the first names the class. */
-static bool names_class(text_view line) {
+bool sim_names_exception(text_view line) {
     return memmem(line.ptr, line.len, "Error", strlen("Error")) != NULL ||
            memmem(line.ptr, line.len, "Exception", strlen("Exception")) != NULL;
 }
@@ -30,8 +29,8 @@ text_view sim_exception_in(const char *output) {
             is_in_traceback = false;
         } else {
             is_in_traceback = begins(line.ptr, "Traceback (most recent call last)");
-            heading = names_class(line) || !is_in_message ? line : heading;
-            is_in_message = is_in_message || names_class(line);
+            heading = sim_names_exception(line) || !is_in_message ? line : heading;
+            is_in_message = is_in_message || sim_names_exception(line);
         }
     }
     return found;

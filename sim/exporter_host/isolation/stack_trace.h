@@ -7,5 +7,7 @@
 /* The line that names the cause of the last stack trace in `output`, in the formats of Python,
  * Java, Node.js and Go. Empty if there is none. */
 text_view sim_exception_in(const char *output);
+/* Whether the line has the name of an exception's class, as the first line of its message does. */
+bool sim_names_exception(text_view line);
 
 #endif

@@ -26,6 +26,10 @@ static void apply_note(struct wg_exporter_ctx *ctx, struct sim_proxy_note note) 
     if ((note.flags & SIM_PROXY_NO_TIMEOUT) != 0) {
         sim_proxy_report_expiry(&ctx->port->proxies[ctx->exporter], ctx, note.flags);
     }
+    if ((note.flags & SIM_PROXY_DATABASE_FORGOTTEN) != 0) {
+        sim_plugin_breach(ctx, SIM_BREACH_DATABASE_FORGOTTEN, 0,
+                          "wrote a key to another Redis database than before it had to reconnect");
+    }
     if (note.delay > 0 && note.delay <= LONGEST_DELAY && ctx->wait.stack != NULL) {
         wg_time until = ctx->now + ctx->spent + note.delay;
         run->hooks->resume_at(run->ctx, ctx->node, ctx->broker, ctx->call, until);
@@ -137,6 +141,7 @@ static wg_time decide_tcp(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx
     sim_tcp_proxy_decide(proxy->tcp, operation->id, action);
     ctx->proxy_call.was_rejected = false;
     if (action != SIM_TCP_PASS) {
+        proxy->was_hit = true;
         sim_jumps_note_fault(ctx);
     } else if (operation->kind == SIM_TCP_RESPONSE) {
         sim_jumps_note_response(&ctx->port->jumps);
@@ -155,6 +160,7 @@ static wg_time decide_database(struct sim_plugin_proxy *proxy, struct wg_exporte
     enum sim_wire_fault fault = sim_proxy_database_fault(proxy, ctx, operation);
     sim_tcp_proxy_decide_database(proxy->tcp, operation->id, fault);
     if (fault != SIM_WIRE_NO_FAULT) {
+        proxy->was_hit = true;
         sim_jumps_note_fault(ctx);
     }
     if (fault == SIM_WIRE_NO_FAULT || ctx->proxy_call.was_rejected) {
@@ -222,6 +228,19 @@ static void check_server(const struct sim_plugin_proxy *proxy) {
     }
 }
 
+/* An exporter that uses two databases on purpose does so without a fault too, which is a limit of
+ * the set-up. After a fault, it has forgotten its choice. `ctx`: a running instance, or NULL. */
+static void check_route(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {
+    if (!proxy->route.has_changed_database || !proxy->was_hit) {
+        sim_database_check_route(proxy);
+    } else if (ctx != NULL) {
+        proxy->route.has_changed_database = false;
+        proxy->route.refusal = NULL;
+        memset(proxy->route.written, 0, sizeof proxy->route.written);
+        record_and_apply(ctx, (struct sim_proxy_note){.flags = SIM_PROXY_DATABASE_FORGOTTEN});
+    }
+}
+
 void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     struct sim_plugin_proxy *proxy = self;
     struct sim_tcp_operation operation;
@@ -244,7 +263,7 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
     }
     sim_proxy_check_silence(proxy);
     check_server(proxy);
-    sim_database_check_route(proxy);
+    check_route(proxy, is_running ? caller : NULL);
 }
 
 static void check_blocked_call(const struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx) {

@@ -31,6 +31,7 @@ struct sim_plugin_proxy {
     bool has_database_faults;
     uint64_t calls_until_late; /* calls with a response, before delayed requests are delivered */
     bool has_delayed;
+    bool was_hit;        /* by a fault, at any time of the run */
     bool is_silent;      /* a connection is stalled or half-open */
     bool has_no_timeout; /* that was reported; no further real time is spent on it */
     bool is_stuck;       /* set by sim_proxies_grant_time while it waits */
@@ -66,7 +67,8 @@ enum sim_proxy_flag {
     SIM_PROXY_SEVERAL_SERVERS = 128,
     SIM_PROXY_ERROR_HIDDEN = 256,
     SIM_PROXY_KEEP_ALIVE = 512,
-    SIM_PROXY_DEADLINE = 1024
+    SIM_PROXY_DEADLINE = 1024,
+    SIM_PROXY_DATABASE_FORGOTTEN = 2048
 };
 #define SIM_PROXY_PROTOCOLS_SHIFT 32 /* the upper flags are the protocols that were seen */
 

@@ -158,9 +158,7 @@ static void print_failure(const struct cli_bench *bench, struct kit_mark *mark) 
 
 static int conclude(const struct approval *a, struct kit_mark *mark) {
     struct cli_bench *bench = a->bench;
-    if (!kit_mark_too_slow(mark, &mark->job)) {
-        kit_mark_failure(mark);
-    }
+    kit_mark_outcome(mark);
     const struct wg_result_violation *violation = kit_mark_violation(mark);
     if (violation == NULL || mark->job.result.verdict == WG_ERROR) {
         return cli_usage_error("nothing was approved: %s", mark->happened);

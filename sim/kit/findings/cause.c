@@ -4,8 +4,9 @@
 #include "reports/state_difference.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/confirmation.h"
+#include "sim/kit/findings/candidates.h"
 #include "sim/kit/findings/needs.h"
-#include "sim/kit/findings/reduction.h"
 #include "sim/run/faults/fault.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
@@ -14,7 +15,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-enum { RUNS_FOR_CASE = 32, RUNS_FOR_CARD = 160, LONGEST_LOG = 10000 };
+enum { RUNS_FOR_CASE = 32, RUNS_FOR_CARD = 160, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
 
 /* --- grouping --------------------------------------------------------------------------------- */
 
@@ -61,6 +62,12 @@ static bool fails_on_redelivery(const struct kit_mark *mark) {
             is_equal(violation->reason, "lines-extra"));
 }
 
+/* Most reasons describe damage, which many bugs can do. These describe the bug. */
+static bool names_its_cause(const struct wg_result_violation *violation) {
+    return is_equal(violation->reason, "partitions-collide") ||
+           is_equal(violation->reason, "database-forgotten");
+}
+
 /* One bug may damage several tables, but nothing shows that it is only one. */
 static bool damage_other_tables(const struct kit_mark *one, const struct kit_mark *other) {
     struct wg_state_difference a, b;
@@ -72,8 +79,11 @@ static bool damage_other_tables(const struct kit_mark *one, const struct kit_mar
 static bool has_same_cause(const struct kit_mark *mark, const struct sim_scenario *scenario,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
-    if (!kit_fail_alike(&mark->job.result, &earlier->job.result) || kit_has_history(scenario)) {
+    if (!wg_fail_alike(&mark->job.result, &earlier->job.result) || kit_has_history(scenario)) {
         return false;
+    }
+    if (names_its_cause(kit_mark_violation(mark))) {
+        return true;
     }
     if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
         return !damage_other_tables(mark, earlier);
@@ -95,7 +105,7 @@ static bool join_group(const struct kit_card *card, struct kit_mark *mark,
                        const struct sim_scenario *scenario) {
     for (const struct kit_mark *each = card->marks; each < mark; each++) {
         if (each->verdict == WG_FAILED &&
-            (kit_mark_fails_as_steady(mark, each) || has_same_cause(mark, scenario, each))) {
+            (kit_fails_as_steady(card, &mark->job) || has_same_cause(mark, scenario, each))) {
             mark->cause.first = each->cause.first != NULL ? each->cause.first : each;
             return true;
         }
@@ -134,13 +144,16 @@ static bool lacks_situation(const struct kit_mark *mark, const struct kit_target
             kit_first_unmet(first, target, &small->result) != NULL);
 }
 
+/* A saved finding could never pass with a needless fault that waits for an event in vain. */
 static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
     const struct cli_bench *bench = test->bench;
-    return kit_target_can_repeat(&bench->target) && !bench->debug && bench->shrink_ns > 0 &&
-           test->shrink_runs < RUNS_FOR_CARD && job->time_verdict == CLI_IN_TIME &&
-           job->result.wall_ns < bench->run_timeout_ns && job->result.exported < LONGEST_LOG &&
-           job->scenario->contract_check != SIM_CHECK_CONCURRENCY &&
-           !kit_has_history(job->scenario);
+    bool is_quick = job->time_verdict == CLI_IN_TIME && job->result.wall_ns < bench->run_timeout_ns;
+    bool suits_card = kit_target_can_repeat(&bench->target) && test->shrink_runs < RUNS_FOR_CARD &&
+                      job->result.exported < LONGEST_LOG && !kit_has_history(job->scenario) &&
+                      job->scenario->contract_check != SIM_CHECK_CONCURRENCY;
+    return !bench->debug && !wg_is_flaky(&job->result) && (test->is_search || suits_card) &&
+           shrink_obstacle(job->scenario, &job->result) == NULL &&
+           ((is_quick && bench->shrink_ns > 0) || bench->save != NULL);
 }
 
 static void read_steps(const struct cli_bench *bench, struct kit_mark *mark) {
@@ -158,26 +171,30 @@ static void adopt(const struct cli_bench *bench, struct kit_mark *mark, struct c
     wg_run_result_done(&mark->repetition);
     mark->repetition = mark->job.result;
     mark->job.result = (struct wg_run_result){0};
-    kit_mark_keep(mark, small);
-    kit_mark_failure(mark);
+    kit_mark_take(mark, small);
     read_steps(bench, mark);
 }
 
 static void shrink(struct kit_test *test, struct kit_mark *mark) {
-    struct kit_reduction reduction = {test->bench, &mark->job, RUNS_FOR_CASE, false, false};
+    struct kit_shrinking shrinking = {
+        .bench = test->bench,
+        .passes = test->is_search ? SHRINK_INPUTS_THEN_THOROUGH : SHRINK_INPUTS,
+        .least_runs =
+            test->bench->save != NULL ? 1 + RUNS_FOR_FAULT * mark->job.scenario->fault_count : 0,
+        .most_runs = test->is_search ? UINT32_MAX : RUNS_FOR_CASE};
     struct cli_job small = {0};
-    bool is_smaller = kit_reduce(&reduction, &small);
-    test->shrink_runs += RUNS_FOR_CASE - reduction.runs_left;
-    mark->cause.is_minimal = reduction.is_minimal && !is_smaller;
+    bool is_smaller = kit_shrink(&shrinking, &mark->job, &small);
+    test->shrink_runs += shrinking.runs;
+    mark->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
     if (is_smaller && !join_group(&test->card, mark, small.scenario) && test->bench->stopped == 0) {
         small = kit_repeat_job(test->bench, &small);
     }
-    bool is_confirmed = kit_fail_alike(&mark->job.result, &small.result);
+    bool is_confirmed = wg_fail_alike(&mark->job.result, &small.result);
     mark->cause.is_unrelated =
-        (is_confirmed || mark->cause.first != NULL) &&
-        (reduction.ignores_values || lacks_situation(mark, &test->bench->target, &small));
+        !test->is_search && (is_confirmed || mark->cause.first != NULL) &&
+        (shrinking.output.ignores_values || lacks_situation(mark, &test->bench->target, &small));
     if (is_confirmed) {
-        mark->cause.is_minimal = reduction.is_minimal;
+        mark->cause.is_minimal = shrinking.output.is_minimal;
         adopt(test->bench, mark, &small);
     }
     cli_bench_job_done(&small, false);

@@ -40,6 +40,9 @@ char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark 
     }
     struct wg_phrase sentence = wg_failure_sentence(&mark->job.result, violation);
     sentence.text[strlen(sentence.text) - 1] = '\0';
+    if (wg_is_flaky(&mark->job.result)) {
+        wg_phrase_add(&sentence, " (%s)", kit_mark_flakiness(mark).text);
+    }
     return kit_with_name(naming, sentence.text);
 }
 
@@ -267,6 +270,10 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     }
     if (repeat != NULL) {
         wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
+            story.essential;
+    }
+    if (mark->replay != NULL) {
+        wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", mark->replay)->priority =
             story.essential;
     }
 }

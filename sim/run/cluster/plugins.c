@@ -67,6 +67,9 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
             sim_storage_checks_offer(c->plugins.storage_checks, call);
         }
     }
+    if (sim_judges_violation_count(c->judges) != box->violations_seen) {
+        sim_publish_violation(c);
+    }
     memcpy(box->exporter, callee->name, sizeof box->exporter);
     box->call_kind = call->kind;
     if (call->kind == WG_PLUGIN_OPEN) {
@@ -475,7 +478,10 @@ static enum wg_loader_code try_start(struct sim_cluster *c, uint32_t upgrades, c
 int sim_plugins_validate(struct sim_cluster *c, char *message, size_t size) {
     enum wg_loader_code code = WG_LOADER_OK;
     uint32_t upgrades = sim_upgrade_count(c->scenario);
-    for (uint32_t i = 0; i <= upgrades && code == WG_LOADER_OK && !c->run->is_validated; i++) {
+    const struct sim_run_folder *folder = c->run->folder;
+    bool is_validated =
+        c->run->is_validated || (folder != NULL && sim_plugin_tape_is_abridged(folder->tape));
+    for (uint32_t i = 0; i <= upgrades && code == WG_LOADER_OK && !is_validated; i++) {
         code = try_start(c, i, message, size);
     }
     if (c->failed_start) { /* this is why an exporter may have rejected its configuration */

@@ -69,13 +69,16 @@ static bool open_tape(struct sim_run_folder *folder, const struct sim_run_option
     char path[PATH_MAX];
     const char *output_dir = run->output_dir, *answers = run->answers_path;
     uint64_t seed = run->choices_path == NULL ? run->seed : 0;
-    if (answers == NULL && output_dir == NULL) {
+    if (answers == NULL && output_dir == NULL && run->record_path == NULL) {
         return true; /* nobody is going to repeat this */
     }
     snprintf(path, sizeof path, "%s/" SIM_ANSWERS_FILE, output_dir == NULL ? "" : output_dir);
-    folder->tape =
-        sim_plugin_tape_new(answers != NULL ? answers : path, answers != NULL, seed, message, size);
-    if (folder->tape != NULL && answers == NULL) {
+    const char *file = answers != NULL ? answers : output_dir != NULL ? path : run->record_path;
+    folder->tape = sim_plugin_tape_new(file, answers != NULL, seed, message, size);
+    if (run->is_validated && answers == NULL) {
+        sim_plugin_tape_put(folder->tape, SIM_TAPE_ABRIDGED, "", 0);
+    }
+    if (folder->tape != NULL && file == path) {
         snprintf(path, sizeof path, "%s/exporters.txt", output_dir);
         folder->printed = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
     }

@@ -39,6 +39,7 @@ struct sim_run_options {
     bool only_failed;         /* these three are written only when the run has failed */
     const char *choices_path; /* replays these instead of the seed, NULL = none */
     const char *answers_path; /* takes what isolated exporters say from there (run_folder.h) */
+    const char *record_path;  /* without `output_dir`: records it there, NULL = nowhere */
     const struct sim_run_folder *folder; /* set by sim_run itself */
     const struct sim_offered *sample;    /* likewise: the records of the scenario's `sample` */
     struct sim_offered *exported;        /* gets the records that exporters get, NULL = nobody */

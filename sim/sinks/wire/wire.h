@@ -114,6 +114,7 @@ struct sim_wire_route {
     uint64_t scripts[SIM_WIRE_RECENT_SCRIPTS]; /* that were checked; only for Redis */
     size_t script_count;
     uint32_t list_limit;                   /* the highest in a Redis LTRIM; 0 = none */
+    bool has_changed_database;             /* only for Redis: that is the reason for `refusal` */
     bool publishes, subscribes;            /* only for Redis */
     const struct sim_omissions *omissions; /* NULL = none */
     uint64_t named;                        /* a hash for sim_wire_names_database; 0 = none */

@@ -32,16 +32,18 @@ static bool needs_quotes(const struct sim_yaml_node *scalar) {
            strcasecmp(text, "false") == 0 || strcasecmp(text, "null") == 0;
 }
 
-static char *as_yaml(const struct sim_yaml_node *scalar) {
-    if (scalar->plain || !needs_quotes(scalar)) {
-        return sim_must(strdup(scalar->text));
-    }
+char *shrink_quoted(const char *string) {
     char *text = NULL;
     size_t len = 0;
     FILE *out = sim_must(open_memstream(&text, &len));
-    sim_yaml_write_text(scalar->text, out);
+    sim_yaml_write_text(string, out);
     fclose(out);
     return text;
+}
+
+static char *as_yaml(const struct sim_yaml_node *scalar) {
+    return scalar->plain || !needs_quotes(scalar) ? sim_must(strdup(scalar->text))
+                                                  : shrink_quoted(scalar->text);
 }
 
 static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {

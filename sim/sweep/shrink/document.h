@@ -19,6 +19,8 @@ struct shrink_node {
 
 /* The dump of the scenario, to be freed. */
 char *shrink_dump(const struct sim_scenario *scenario);
+/* The string as a YAML scalar, to be freed. */
+char *shrink_quoted(const char *string);
 /* With every default spelt out. False: it is too large to be read again. */
 bool shrink_document_of(const struct sim_scenario *scenario, struct shrink_node *ret_root);
 void shrink_document_done(struct shrink_node *root);

@@ -22,7 +22,7 @@ static void remember(struct shrink_search *search, struct shrink_node *node) {
             sim_must(realloc(search->edits, search->edit_room * sizeof *search->edits));
     }
     search->edits[search->edit_count++] =
-        (struct shrink_edit){node, node->quantity.value, node->struck};
+        (struct shrink_edit){node, node->quantity.value, node->struck, NULL};
 }
 
 void shrink_strike(struct shrink_search *search, struct shrink_node *node) {
@@ -38,6 +38,12 @@ void shrink_set(struct shrink_search *search, struct shrink_node *node, int64_t 
         node->quantity.value = value;
         node->struck = false;
     }
+}
+
+void shrink_set_text(struct shrink_search *search, struct shrink_node *node, const char *text) {
+    remember(search, node);
+    search->edits[search->edit_count - 1].old_text = node->text;
+    node->text = shrink_quoted(text);
 }
 
 static bool misses_a_target(const struct wg_run_result *run) {
@@ -108,13 +114,24 @@ static bool adopt(struct shrink_search *search) {
     return good;
 }
 
+static void take_back(const struct shrink_edit *edit) {
+    edit->node->quantity.value = edit->old_value;
+    edit->node->struck = edit->was_struck;
+    if (edit->old_text != NULL) {
+        free(edit->node->text);
+        edit->node->text = edit->old_text;
+    }
+}
+
 bool shrink_decide(struct shrink_search *search) {
     bool stay =
         search->edit_count > 0 && (!search->stopped || search->without_runs) && adopt(search);
-    for (uint32_t i = search->edit_count; !stay && i > 0; i--) {
-        const struct shrink_edit *edit = &search->edits[i - 1];
-        edit->node->quantity.value = edit->old_value;
-        edit->node->struck = edit->was_struck;
+    for (uint32_t i = search->edit_count; i > 0; i--) {
+        if (stay) {
+            free(search->edits[i - 1].old_text);
+        } else {
+            take_back(&search->edits[i - 1]);
+        }
     }
     search->edit_count = 0;
     return stay;

@@ -10,6 +10,7 @@ struct shrink_edit {
     struct shrink_node *node;
     int64_t old_value;
     bool was_struck;
+    char *old_text; /* NULL = it was not changed */
 };
 
 struct shrink_search {
@@ -35,6 +36,8 @@ struct shrink_search {
 /* Both take NULL. Setting brings a node back that was struck out. */
 void shrink_strike(struct shrink_search *search, struct shrink_node *node);
 void shrink_set(struct shrink_search *search, struct shrink_node *node, int64_t value);
+/* Makes the scalar this string. */
+void shrink_set_text(struct shrink_search *search, struct shrink_node *node, const char *text);
 /* Whether the edits stay; false if there were none. */
 bool shrink_decide(struct shrink_search *search);
 /* Begins with this scenario, if it fails. */
@@ -51,6 +54,11 @@ void shrink_named(struct shrink_search *search, const char *list, const char *ke
 void shrink_settings(struct shrink_search *search);
 void shrink_partitions(struct shrink_search *search);
 void shrink_brokers(struct shrink_search *search);
+
+/* --- values.c --- */
+/* Leaves only the types of all generated records. Returns whether that changed them, and stays. */
+bool shrink_to_default_values(struct shrink_search *search);
+void shrink_values(struct shrink_search *search);
 
 /* --- amounts.c --- */
 void shrink_aftermath(struct shrink_search *search);

@@ -7,6 +7,7 @@
 #include "sim/run/faults/fault.h"
 #include "reports/failure.h"
 #include "sim/sweep/shrink/search.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -95,6 +96,11 @@ static bool begin(struct shrink_search *search, const struct shrink_input *input
     return good;
 }
 
+static void drop(struct shrink_search *search, struct shrink_node *node) {
+    shrink_strike(search, node);
+    shrink_decide(search);
+}
+
 static void fewer_faults(struct shrink_search *search) {
     shrink_entries(search, shrink_part(search, "faults"));
     shrink_entries(search, shrink_child(shrink_part(search, "nemesis"), "weights"));
@@ -112,6 +118,9 @@ static void all_passes(struct shrink_search *search) {
     shrink_load(search);
     shrink_entries(search, shrink_part(search, "steps"));
     shrink_entries(search, shrink_part(search, "rewrite"));
+    shrink_entries(search, shrink_part(search, "records"));
+    shrink_values(search);
+    drop(search, shrink_part(search, "leaks"));
     shrink_named(search, "exporters", "exporter");
     shrink_named(search, "services", "service");
     shrink_entries(search, shrink_part(search, "processes"));
@@ -160,7 +169,25 @@ static void search_smallest(struct shrink_search *search) {
             shorten(search);
         }
     } while (search->gains != gains && !search->stopped);
-    shrink_defaults(search);
+}
+
+static void remove_inputs(struct shrink_search *search, struct shrink_output *output) {
+    bool has_upgrade = sim_upgrade_count(search->scenario) > 0;
+    struct shrink_node *exporters = shrink_part(search, "exporters");
+    fewer_faults(search);
+    output->ignores_values = shrink_to_default_values(search);
+    shrink_strike(search, shrink_part(search, "contract"));
+    drop(search, shrink_child(shrink_part(search, "cluster"), "skipRecords"));
+    if (!has_upgrade) { /* or only the old build would run */
+        shrink_entries(search, shrink_part(search, "steps"));
+    }
+    shrink_entries(search, shrink_part(search, "rewrite"));
+    shrink_entries(search, shrink_part(search, "records"));
+    drop(search, shrink_next(exporters, shrink_next(exporters, NULL)));
+    shrink_partitions(search);
+    shrink_brokers(search);
+    output->is_minimal = !search->stopped && !has_upgrade;
+    shrink_load(search);
 }
 
 bool shrink_scenario(const struct shrink_input *input, const struct shrink_runner *runner,
@@ -170,7 +197,14 @@ bool shrink_scenario(const struct shrink_input *input, const struct shrink_runne
     bool good = begin(&search, input);
     *ret_output = (struct shrink_output){0};
     if (good) {
-        search_smallest(&search);
+        if (input->passes != SHRINK_THOROUGH && !is_expectation(wg_failure_cause(input->failed))) {
+            remove_inputs(&search, ret_output);
+        }
+        if (input->passes != SHRINK_INPUTS) {
+            search_smallest(&search);
+        }
+        shrink_defaults(&search);
+        ret_output->is_smaller = search.gains > 1; /* the beginning counts as a gain */
         ret_output->text = shrink_document_text(&search.root);
         ret_output->seed = search.seed;
         ret_output->faults = search.scenario->fault_count;

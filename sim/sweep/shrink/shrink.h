@@ -14,11 +14,18 @@ struct shrink_runner {
                 struct wg_run_result *ret_result);
 };
 
+enum shrink_passes {
+    SHRINK_THOROUGH,
+    SHRINK_INPUTS, /* few runs: only what changes the explanation of an exporter's failure */
+    SHRINK_INPUTS_THEN_THOROUGH
+};
+
 struct shrink_input {
     const struct sim_scenario *scenario;
     const struct wg_run_result *failed;    /* a run of it */
     const struct sim_fault_options *drawn; /* by the nemesis in that run */
     uint32_t drawn_count;
+    enum shrink_passes passes;
 };
 
 struct shrink_output {
@@ -27,6 +34,10 @@ struct shrink_output {
     uint32_t faults;
     bool has_nemesis; /* its faults, written down, did not fail */
     bool cut_short;   /* by the runner: it may get smaller */
+    bool is_smaller;  /* than the input */
+    /* Only after the passes for inputs. */
+    bool is_minimal;     /* none of its faults, steps and records can be removed */
+    bool ignores_values; /* it also fails if its generated records have default values */
 };
 
 /* Why the failure of this run cannot be shrunk, or NULL. */

@@ -28,7 +28,6 @@ struct bench {
     char *folder, *candidate, *drawn;
     int64_t deadline; /* 0 = none */
     int status;       /* of what has gone wrong around the runs */
-    bool reuses_programs;
     struct wg_run_result failed;
 };
 
@@ -61,13 +60,9 @@ static bool run_once(struct bench *bench, const struct sim_scenario *scenario, u
         .workers = 1,
         .time_budget_ns = bench->deadline == 0 ? 0 : bench->deadline - cli_monotonic_ns(),
         .run_timeout_ns = shrink->run_timeout_ns,
-        .revise = shrink->revise,
-        .reviser = shrink->reviser,
-        .keeps_workers = bench->reuses_programs,
         .quiet = true,
         .activity = "looking for a smaller version of",
         .worker = {.assertions_report = shrink->assertions_report,
-                   .reuses_programs = bench->reuses_programs,
                    .silent = true,
                    .drawn_path = scenario == shrink->scenario ? bench->drawn : NULL}};
     if (caught_signal == 0 && (bench->deadline == 0 || sweep.time_budget_ns > 0)) {
@@ -202,12 +197,10 @@ static int search(struct bench *bench) {
     size_t len = 0;
     struct sim_fault_options *drawn = cli_file_bytes(bench->drawn, &len);
     struct shrink_input input = {&bench->renamed, &bench->failed, drawn,
-                                 (uint32_t)(len / sizeof *drawn)};
+                                 (uint32_t)(len / sizeof *drawn), SHRINK_THOROUGH};
     struct shrink_runner runner = {bench, bench->candidate, run_candidate};
     struct shrink_output output;
-    bench->reuses_programs = shrink->reuses_programs;
     bool found = shrink_scenario(&input, &runner, &output);
-    bench->reuses_programs = false;
     free(drawn);
     shrink->faults_before = shrink->scenario->fault_count + input.drawn_count;
     shrink->faults = output.faults;

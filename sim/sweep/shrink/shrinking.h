@@ -4,8 +4,6 @@
 
 #include "sim/world/spec/scenario.h"
 
-struct wg_run_result;
-
 struct cli_shrink {
     const struct sim_scenario *scenario; /* its path is a file */
     uint64_t seed;
@@ -13,9 +11,6 @@ struct cli_shrink {
     int64_t budget_ns; /* then the best so far is checked and written; 0 = none */
     int64_t run_timeout_ns;
     bool assertions_report;
-    bool reuses_programs; /* for the candidates; the result is verified in new processes */
-    void (*revise)(const void *reviser, struct wg_run_result *result); /* as in sweep.h */
-    const void *reviser;
     /* results */
     uint64_t shrunk_seed;
     uint32_t faults_before, faults, lines, runs;

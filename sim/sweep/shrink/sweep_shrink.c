@@ -35,8 +35,7 @@ bool cli_kinds_add(struct cli_kinds *kinds, struct wg_run_result *run) {
 }
 
 static bool is_fit(const struct cli_job *job) {
-    return job->result.retries_alike == job->result.retries &&
-           cli_stayed_inside(job->scenario, &job->result) &&
+    return !wg_is_flaky(&job->result) && cli_stayed_inside(job->scenario, &job->result) &&
            shrink_obstacle(job->scenario, &job->result) == NULL;
 }
 

@@ -67,6 +67,8 @@ static const char *reason_id(enum sim_breach breach) {
         return "unknown-argument-accepted";
     case SIM_BREACH_LICENSE_KEY:
         return "license-key-logged";
+    case SIM_BREACH_DATABASE_FORGOTTEN:
+        return "database-forgotten";
     case SIM_BREACH_CLOSE_BLOCKS:
         return "close-blocks";
     case SIM_BREACH_MEMORY_GROWS:

@@ -1,0 +1,22 @@
+/* Runs the shrinker's candidates for a failed job, on the bench and in reused processes. */
+#ifndef SIM_KIT_FINDINGS_CANDIDATES_H
+#define SIM_KIT_FINDINGS_CANDIDATES_H
+
+#include "sim/kit/plugin.h"
+#include "sim/sweep/shrink/shrink.h"
+
+struct kit_shrinking {
+    struct cli_bench *bench;
+    enum shrink_passes passes;
+    uint32_t least_runs; /* these are made even if --shrink leaves no time for them */
+    uint32_t most_runs;
+    /* results */
+    uint32_t runs;
+    struct shrink_output output; /* without its text */
+};
+
+/* false: nothing could be removed. Otherwise *ret_job has a smaller scenario, and has not run. */
+bool kit_shrink(struct kit_shrinking *shrinking, const struct cli_job *failed,
+                struct cli_job *ret_job);
+
+#endif

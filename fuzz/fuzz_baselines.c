@@ -2,27 +2,37 @@
 #include "fuzz/fuzz.h"
 
 #include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/approved_rows.h"
 #include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/row_difference.h"
+#include "sim/exporter_host/storage_checks/mask.h"
 #include "sim/kit/known_failures.h"
 
 #include <stdlib.h>
 
-/* Two states have differences exactly if they are not equal. */
+/* A state survives its file, and the two halves of its rows can be compared and described. */
 static void as_state(text_view text) {
-    struct sim_approved approved;
+    struct sim_approved approved, again = {0};
+    struct sim_rowset halves[2] = {{0}};
+    struct text file = {0};
     size_t line;
     if (sim_approved_parse(text, &approved, &line) == NULL) {
-        struct sim_lines rows =
-            sim_approved_rows(&approved.rows, line % 4 != 0, &approved.generated);
-        struct sim_lines differences = sim_row_differences(&approved.rows, &rows);
-        FUZZ_CHECK(rows.count == approved.rows.count);
-        FUZZ_CHECK((differences.count == 0) == sim_lines_equal(&approved.rows, &rows));
-        sim_lines_done(&differences);
-        sim_lines_done(&rows);
+        sim_approved_write(&approved, &file);
+        FUZZ_CHECK(sim_approved_parse(text_all(&file), &again, &line) != NULL ||
+                   sim_rows_equal(&approved.rows, &again.rows));
+        for (size_t i = 0; i < approved.rows.count; i++) {
+            sim_rows_share(&halves[i % 2], approved.rows.items[i]);
+        }
+        struct sim_mask mask = sim_mask_new(NULL);
+        struct sim_difference rest = sim_mask_learn(&mask, &halves[0], &halves[1], SIM_VARY_CLOCK);
+        FUZZ_CHECK(sim_difference_count(&rest) <= approved.rows.count);
+        sim_difference_describe(&rest, (struct sim_wording){"", NULL}, &file);
+        sim_difference_done(&rest);
+        sim_mask_done(&mask);
     }
+    sim_rows_free(&halves[0]);
+    sim_rows_free(&halves[1]);
     sim_approved_done(&approved);
+    sim_approved_done(&again);
+    text_free(&file);
 }
 
 static void as_history(struct text *text) {

@@ -1,11 +1,11 @@
-/* Finds the missing or extra rows in a message such as "...: 5 line(s) missing: `jobs: key=1`". */
+/* Finds the missing or extra rows in a message such as "...: 5 row(s) missing: `jobs: key=1`". */
 #include "reports/state_difference.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
-#define MISSING " line(s) missing: `"
-#define EXTRA " line(s) extra: `"
+#define MISSING " row(s) missing: `"
+#define EXTRA " row(s) extra: `"
 #define NEXT_ROW ", `"
 
 /* The rows of a database begin with "table: ". */
@@ -35,7 +35,8 @@ bool wg_state_difference_of(const struct wg_result_violation *violation,
     const char *missing = strstr(violation->message, MISSING);
     const char *extra = strstr(violation->message, EXTRA);
     bool is_missing = strcmp(violation->reason, "lines-missing") == 0;
-    if (is_missing ? missing == NULL || extra != NULL : extra == NULL) {
+    if ((is_missing ? missing == NULL || extra != NULL : extra == NULL) ||
+        strstr(violation->message, " without faults") != NULL) { /* a changed row */
         return false;
     }
     const char *number = is_missing ? missing : extra;

@@ -14,7 +14,7 @@ struct wg_state_difference {
     text_view example; /* the first row, without backticks */
 };
 
-/* False unless rows are only missing or only extra. Both together usually mean changed rows. */
+/* False unless rows are only missing or only extra. */
 bool wg_state_difference_of(const struct wg_result_violation *violation,
                             struct wg_state_difference *ret);
 /* "5 rows of jobs", or "5 rows" */

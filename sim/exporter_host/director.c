@@ -32,7 +32,7 @@ struct sim_director_instance {
 
 static void before_call(const struct sim_director *d) {
     if (d->before_call != NULL) {
-        d->before_call();
+        d->before_call(d->ctx);
     }
 }
 

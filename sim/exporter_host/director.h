@@ -13,7 +13,8 @@ struct sim_director {
     uint32_t partition_count;
     wg_time now;               /* advances with calls, timers and pauses */
     int64_t wall_offset_ms;    /* added to the exporter's wall clock */
-    void (*before_call)(void); /* for a limit in real time; may be NULL */
+    void (*before_call)(void *ctx); /* may be NULL */
+    void *ctx;
 
     /* A call never returned or a timer failed; no more timers fire and nothing is retried. The
      * caller may set it too. */

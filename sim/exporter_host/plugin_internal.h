@@ -43,6 +43,7 @@ struct sim_hosted_exporter {
     struct sim_sink *sink;
     bool is_absent;        /* from the configuration of processes that start now */
     bool injects_errors;   /* the fault exporter.error is active */
+    uint64_t entity_rows;  /* in a database that lists no records, at its last reading */
     bool has_accepted;     /* a record */
     bool has_acknowledged; /* only set for an isolated one */
     bool is_timeout_known; /* silence.c has found out whether it has one */
@@ -138,7 +139,7 @@ struct wg_exporter_ctx {
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its
  * exporters have stored, and tells it as facts. */
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node);
-/* How many records `sink.contents` lists now; 0 if there is no such command. */
+/* How many records the sink lists now, or else how many rows of entities a database has. */
 uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t exporter);
 /* An instance for partition 1 that belongs to no director. Like one that is validated, it causes
  * no facts and meets no faults. From begin to end, a crash is blamed on its call of that `kind`. */

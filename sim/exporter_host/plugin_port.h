@@ -93,6 +93,8 @@ struct sim_plugin_port_options {
     uint64_t max_backlog;                /* 0 = no limit */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */
+    /* A process has died, and the exporter's database lists no records. May be NULL. */
+    void (*died_unlisted)(void *ctx, uint32_t exporter);
     /* A document of the default sink, or of the last output of `contents`. May be NULL. */
     void (*document)(void *ctx, uint32_t exporter, int64_t partition, wg_position position,
                      struct wg_exporter_str text);

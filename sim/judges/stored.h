@@ -10,6 +10,7 @@ enum sim_dependence {
     SIM_DEPENDS_ON_PARTITIONS,
     SIM_DEPENDS_ON_BATCHES,
     SIM_DEPENDS_ON_TIMESTAMPS,
+    SIM_DEPENDS_ON_CHANCE,
     SIM_DEPENDENCE_COUNT
 };
 
@@ -24,7 +25,7 @@ enum sim_contradiction {
     SIM_CONTRADICTION_COUNT
 };
 
-/* How an exporter disagrees with what the user expects. Recordings hold these numbers. */
+/* Other ways in which an exporter fails. Recordings hold these numbers. */
 enum sim_mismatch {
     SIM_MISMATCH_ASSERTION,
     SIM_MISMATCH_APPROVED,
@@ -32,6 +33,9 @@ enum sim_mismatch {
     SIM_MISMATCH_BLOCKED, /* by a record of a stored history */
     SIM_MISMATCH_LOST_IN_UPGRADE,
     SIM_MISMATCH_DROPPED_BY_UPGRADE,
+    SIM_MISMATCH_FAILS_IN_REFERENCE,
+    SIM_MISMATCH_FAILS_IN_SAMPLE,
+    SIM_MISMATCH_LOST_IN_KILL,
     SIM_MISMATCH_COUNT
 };
 

@@ -24,7 +24,7 @@
 
 #define HISTORY(partitions, keys)                                                                  \
     .cluster = KIT_HISTORY_CLUSTER(partitions), .yaml = KIT_HISTORY keys,                          \
-    .claim = KIT_CLAIM_STATE, .decide = decide_history
+    .claim = KIT_CLAIM_STATE
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
 #define CYCLE(tens)                                                                                \
@@ -43,31 +43,6 @@ static json_t *steady_keys(const struct kit_case *test, const struct kit_target 
     json_t *keys = kit_case_keys(test, target);
     json_object_del(keys, "verify");
     return keys;
-}
-
-/* --- batch-ends and partition-order ----------------------------------------------------------- */
-
-/* Whether a simulated search engine holds anything else than one document for each record. */
-static bool holds_entities(const struct wg_run_result *run, const struct kit_target *target) {
-    uint64_t documents =
-        target->exporter->service == 0 ? 0 : kit_service_counter(run, target, "documents");
-    return documents > 0 && documents != kit_service_counter(run, target, "records");
-}
-
-/* Entities are compared between reference runs, which simulated services do not have. */
-static void decide_history(struct kit_mark *mark, const struct kit_case *test,
-                           const struct kit_target *target) {
-    if (!kit_mark_got_records(mark, target) || !kit_mark_meets_conditions(mark, test, target)) {
-        return;
-    }
-    if (holds_entities(&mark->job.result, target)) {
-        kit_mark_not_tested(mark,
-                            "the simulated service holds documents that are not records, and "
-                            "Waggle cannot compare these between runs",
-                            "a real server as the sink, and --state COMMAND");
-    } else {
-        kit_mark_conclude(mark, test, target, NULL);
-    }
 }
 
 /* --- concurrency ------------------------------------------------------------------------------ */
@@ -262,9 +237,8 @@ static const struct kit_case rows[] = {
                "every partition, a version that is created and deleted within about 100 ms, "
                "instances of two other versions, a resolved incident, an updated variable and a "
                "cancelled instance. With external storage, it [compares two reference "
-               "runs](storage-checks.md#batch-ends-and-the-order-of-partitions). In the default "
-               "sink and in simulated services, only the records of one run are checked, so it is "
-               "not tested if a simulated search engine holds other documents too.",
+               "runs](sinks.md#batch-ends-and-the-order-of-partitions). So it does for "
+               "the documents of a simulated search engine that are not records.",
      .advice = "One batch can create, change and delete the same entity: apply its records in "
                "their order.",
      HISTORY("1", "contract: batchEnds\n"),

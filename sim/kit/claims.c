@@ -27,6 +27,17 @@ static bool reject(struct kit_mark *mark, const char *reason, const char *option
     return false;
 }
 
+static bool dismiss(struct kit_mark *mark, const char *reason) {
+    kit_mark_not_applicable(mark, reason);
+    return false;
+}
+
+/* Waggle reads all its rows, and they are not one for each record. */
+static bool is_projection(const struct kit_target *target, const struct wg_run_result *run) {
+    return sim_is_implied(target->exporter->state) && !kit_totals_of(run, target).is_listed &&
+           kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL;
+}
+
 static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
                             const struct wg_run_result *run, const char *option) {
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
@@ -112,6 +123,11 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
 static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
                                        const struct wg_run_result *run) {
     const char *excuse = kit_excuse(run, SIM_UNCHECKED_CRASH_NOT_READ);
+    if (is_projection(target, run)) {
+        return kit_counter(run, "sink.entityTables") > 0
+                   ? can_check_state(mark, target, run, NULL)
+                   : dismiss(mark, "no table has a row for each record or entity");
+    }
     if (!kit_totals_of(run, target).is_listed) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS(target));
     }
@@ -129,6 +145,10 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
                         const struct kit_target *target, const struct wg_run_result *run) {
     bool lists_records = kit_totals_of(run, target).is_listed;
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
+        if (sim_is_implied(target->exporter->contents) &&
+            kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL) {
+            return dismiss(mark, "it stores no record as JSON; sample-log checks its copies");
+        }
         return reject(mark, "no stored document is visible",
                       KIT_DATABASE_OR(target,
                                       "--contents COMMAND that prints the stored JSON documents"));
@@ -139,6 +159,9 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
     const char *variation = kit_excuse(run, SIM_UNCHECKED_DOCUMENTS_VARY);
     if (variation == NULL) {
         variation = kit_excuse(run, SIM_UNCHECKED_TIMESTAMP_ORDER);
+    }
+    if (variation == NULL && claim == KIT_CLAIM_STATE && target->exporter->service != 0) {
+        variation = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
     }
     if (variation != NULL) {
         return reject(mark, variation, NULL);
@@ -171,7 +194,9 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
     const struct wg_run_result *run = &mark->job.result;
     const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
     const char *not_purged = kit_excuse_like(run, SIM_UNCHECKED_NOT_PURGED);
-    if (not_purged != NULL) {
+    if (kit_excuse(run, SIM_UNCHECKED_PURGE_UNSEEN) != NULL && is_projection(target, run)) {
+        kit_mark_not_applicable(mark, "no table has rows of records or entities");
+    } else if (not_purged != NULL) {
         bool is_unseen = is_external && !kit_totals_of(run, target).is_listed &&
                          kit_excuse(run, SIM_UNCHECKED_PURGE_UNSEEN) != NULL;
         kit_mark_not_tested(mark, not_purged, is_unseen ? LISTS_RECORDS(target) : NULL);

@@ -196,7 +196,7 @@ def projections_are_compared_but_not_taken_for_records():
         assert f"{layout}: " in done.errors and "each record" not in done.errors, done.errors
     target = scenario(exporter(postgres().url, layout="counts"))
     card = card_of(target, "--only", "kill-at-acknowledge")
-    assert "the stored records are not visible" in card.stdout, card.stdout + card.stderr
+    assert "no table has a row for each" in card.stdout, card.stdout + card.stderr
 
 
 @case

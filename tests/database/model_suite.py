@@ -78,10 +78,11 @@ def assertions_and_an_approved_state_use_the_database_of_the_run():
     words = ["plugin", "approve", scenario(exporter(sink)), "--out", folder / "out"]
     done = harness.execute(harness.WAGGLE, *words)
     state = folder / "approved/state.txt"
-    assert done.returncode == 0 and "trace" not in state.read_text(), done
+    assert done.returncode == 0 and "generated: jobs.trace\n" in state.read_text(), done
+    assert "trace=" not in state.read_text()
     run(exporter(sink)).passes()
     state.write_text(state.read_text().replace("assignee", "assignee=me", 1))
-    evidence = "column assignee: approved `me`, now null"
+    evidence = "assignee is null, but me in the approved state"
     violates(run(exporter(sink)), "differs-from-approved", evidence).replays()
 
 
@@ -127,6 +128,74 @@ def a_cap_above_the_size_of_the_sample_is_no_loss():
     for sink, rule in ((redis, "capped queue"), (None, "which it removes again")):
         done = run(exporter(sink, program="to_database.py", cap=1000), **LONG).passes()
         assert rule in str(done.result["not_checked"]), done.result["not_checked"]
+
+
+KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
+
+
+def redelivered(schema, also, sink=None, design="forgets-position"):
+    mine = exporter(sink, schema, also=also, design=design)
+    return Run(mine, KILL, options=["--repeat", 0, "--shrink", "off"])
+
+
+@case
+def no_name_excludes_a_table():
+    schema = "CREATE TABLE process_migrations (intent text PRIMARY KEY, number int)"
+    count = (
+        "INSERT INTO process_migrations AS old VALUES ('{intent}', 1) "
+        "ON CONFLICT (intent) DO UPDATE SET number = old.number + 1"
+    )
+    for sink in (None, {"disposable": True}):
+        violates(redelivered(schema, count, sink), "lines-missing", "process_migrations, key C")
+        redelivered(schema, count, sink, design="").passes()
+
+
+@case
+def only_the_position_is_left_out_of_its_table():
+    schema = "CREATE TABLE open_jobs (id int PRIMARY KEY, open int, position bigint)"
+    gauge = (
+        "INSERT INTO open_jobs AS old VALUES (1, 1, {position}) ON CONFLICT (id) DO UPDATE SET "
+        "open = old.open + CASE '{intent}' WHEN 'CREATED' THEN 2 ELSE -1 END, position = {position}"
+    )
+    violates(redelivered(schema, gauge), "lines-missing", "open_jobs, key 1: open is")
+    assert "position is not compared" in redelivered(schema, gauge, design="").passes().errors
+
+
+@case
+def a_time_that_only_a_second_delivery_sets_is_left_out():
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, again text)"
+    for value in ("now()", "md5(random()::text)"):
+        again = f"ON CONFLICT (position) DO UPDATE SET again = {value}"
+        done = redelivered(schema, "INSERT INTO seen VALUES ({position}) " + again).passes()
+        assert "left out: seen.again" in str(done.result["not_checked"]), done.result
+    again = "INSERT INTO seen VALUES ({position}) ON CONFLICT (position) DO UPDATE SET again = 1"
+    violates(redelivered(schema, again), "lines-missing", "again is 1, but null without faults")
+
+
+@case
+def an_exporter_that_is_stuck_in_the_sample_log_fails():
+    done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
+    violates(done, "fails-without-faults", "division by zero").replays()
+
+
+@case
+def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
+    for defect, name in (("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")):
+        options = ["--zeebe-version", "8.10", "--shrink", "off", "--require-complete"]
+        done, _ = card(exporter(), f"{name},content", *options)
+        assert done.returncode == 0 and "1 passed" in done.stdout, done
+        done, _ = card(exporter(defect=defect), name, *options)
+        assert done.returncode == 1 and "FAILED" in done.stdout, done
+
+
+@case
+def an_entity_that_is_omitted_for_its_values_is_only_a_note():
+    loads = [{"from": "0s", "until": "2s"}, {"from": "2s", "until": "4s", "process": "other"}]
+    own = {
+        "processes": [{"id": "other", "steps": [{"task": "work", "retries": 7}]}],
+        "workload": [{"process": "one-task", "rate": "2/s"} | load for load in loads],
+    }
+    run(exporter(omitsRetries=7), **own).passes()
 
 
 @case

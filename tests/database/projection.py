@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""A table of jobs in PostgreSQL. `defect` names a mistake, and `design` a correct variation."""
+"""A table of jobs in PostgreSQL. `defect` names a mistake, and `design` a correct variation.
+
+`also` is a further statement for each stored record, with the record's members in braces."""
 
 import to_database
 from to_database import quote
@@ -26,6 +28,7 @@ class Jobs(to_database.Postgres):
             or (defect == "drops-later" and 200 < record["key"] % 2**51 < 300)
             or (defect == "compares-text" and str(record["position"]) < self.highest)
             or (defect == "drops-headers" and record["value"]["customHeaders"])
+            or record["value"]["retries"] == self.args.get("omitsRetries")
             or self.args.get("process") not in (None, record["value"]["bpmnProcessId"])
         )
 
@@ -43,8 +46,11 @@ class Jobs(to_database.Postgres):
         return (
             f"INSERT INTO jobs VALUES ({record['key']}, {first}, {second}, '{state}', "
             f"{quote(worker)}, NULL, md5(random()::text)) "
-            "ON CONFLICT (key) DO UPDATE SET state = excluded.state, worker = excluded.worker"
-        )
+            "ON CONFLICT (key) DO UPDATE SET state = excluded.state, worker = excluded.worker;"
+        ) + self.args.get("also", "").format(**record)
+
+    def position(self, partition):
+        return -1 if self.args.get("design") == "forgets-position" else super().position(partition)
 
     def store(self, records, partition, position):
         if partition > self.args.get("partitions", partition):
@@ -58,6 +64,10 @@ class Jobs(to_database.Postgres):
             newest = "SELECT key FROM jobs ORDER BY key DESC LIMIT 25"
             self.query(f"DELETE FROM jobs WHERE key NOT IN ({newest})")
 
+    def purge(self):
+        if self.args.get("defect") != "purges-nothing":
+            self.query("TRUNCATE jobs, exporter_position")
+
     def close(self):
         self.args["has_failed"] = True
         super().close()
@@ -70,6 +80,12 @@ class Exporter(to_database.Exporter):
         self.has_job |= any(each["valueType"] == "JOB" for each in self.pending.values())
         if self.has_job or self.args.get("defect") != "needs-a-job":
             super().flush()
+
+    def answer(self, call):
+        answer = super().answer(call)
+        if call["do"] == "export" and self.args.get("defect") == "acks-early":
+            answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
+        return answer
 
 
 if __name__ == "__main__":

@@ -139,12 +139,12 @@ class Approved(Jobs):
         self.assertIn("generated, and left out: jobs.#6.at\n", self.approve(0, "stamps").stdout)
         state = (self.folder / "approved/state.txt").read_text()
         records = (self.folder / "approved/records.ndjson").read_text()
-        for part in ("=CREATED", "=COMPLETED", "=CANCELED", '{"at": <generated>, "by": "jobs"}'):
+        for part in ("=CREATED", "=COMPLETED", "=CANCELED", '{"at": "<generated>", "by": "jobs"}'):
             self.assertIn(part, state)
         output = self.run_once(1, "lower-case", approved="approved")
-        self.assertRegex(output, r"table jobs, row #2=\d+, column #3: approved `C\w+`, now `c\w+`")
+        self.assertRegex(output, r"jobs, key \d+: #3 is c\w+, but C\w+ in the approved state")
         self.assertEqual((self.folder / "approved/state.txt").read_text(), state)
-        self.assertIn("changed: table jobs", self.approve(0, "lower-case", "--seed", 2).stdout)
+        self.assertIn("changed: jobs, key", self.approve(0, "lower-case", "--seed", 2).stdout)
         self.assertEqual((self.folder / "approved/records.ndjson").read_text(), records)
         self.run_once(0, "lower-case", approved="approved")
 
@@ -154,7 +154,7 @@ class Approved(Jobs):
         for path in folder.iterdir():  # as after a checkout on Windows
             path.write_text(path.read_text(), encoding="utf-8-sig", newline="\r\n")
         self.run_once(0, "stamps", approved="approved")
-        self.assertIn("missing row", self.run_once(1, "nothing", approved="approved"))
+        self.assertIn("row(s) missing", self.run_once(1, "nothing", approved="approved"))
 
     @full_tier
     def test_the_case_on_the_card(self):
@@ -162,12 +162,12 @@ class Approved(Jobs):
         self.assertEqual(self.card(0, "", *words)["approved-state"]["verdict"], "passed")
         happened = self.card(1, "first", *words)["approved-state"]["happened"]
         differences = (self.folder / happened.split("; see ")[1]).read_text()
-        self.assertIn("column #3: approved `COMPLETED`, now `CREATED`", differences)
+        self.assertIn("#3 is CREATED, but COMPLETED in the approved state", differences)
 
     @full_tier
     def test_damaged_files_are_errors(self):
         for name, old, new, message in (
-            ("state.txt", "approved/1", "approved/2", "state.txt:1: this format needs a newer"),
+            ("state.txt", "approved/1", "approved/3", "state.txt:1: this format needs a newer"),
             ("state.txt", "\njobs", "\n<<<<<<< HEAD\njobs", "merge conflict"),
             ("state.txt", "records: ", "records: 1", "but the state was approved for"),
             ("records.ndjson", "\n{", "\n{{", "records.ndjson:2: invalid JSON"),
@@ -284,7 +284,7 @@ class RealRecords(Jobs):
         self.assertIn("approved gets production data", done.stderr)
         self.run_once(0, "", approved="approved")
         output = self.run_once(1, "no-incidents", approved="approved")
-        self.assertIn("table incidents, missing row", output)
+        self.assertIn("row(s) missing: `incidents: ", output)
 
     @full_tier
     def test_the_blocking_record_is_found_inside_its_batch(self):
@@ -314,7 +314,7 @@ class Upgrades(Jobs):
 
     def test_a_build_that_stores_nothing_fails(self):
         self.assertIn("the new build stores nothing", self.upgrade(1, "nothing"))
-        self.assertIn("only keys and the lines on which both", self.upgrade(0, "lower-case"))
+        self.assertIn("only keys and the rows on which both", self.upgrade(0, "lower-case"))
 
     @full_tier
     def test_each_kind_of_loss_fails(self):
@@ -323,7 +323,7 @@ class Upgrades(Jobs):
             ("half", "JOB key(s) are stored only by the old build"),
             ("recreates", "differs from that of a fault-free run"),
             ("recreates lower-case", "JOB key(s) that both builds store"),
-            ("resets-totals lower-case", "line(s) that both builds store: `totals"),
+            ("resets-totals lower-case", "row(s) that both builds store: `totals"),
         ):
             self.assertIn(message, self.upgrade(1, mode))
 

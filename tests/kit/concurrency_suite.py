@@ -42,7 +42,7 @@ class Concurrency(Bench):
     @full_tier
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         keys = in_files("races-once", marker=str(self.folder / "processes"))
-        mark = self.check(keys, "failed", "line(s) extra: `version 1`")
+        mark = self.check(keys, "failed", "row(s) extra: `version 1`")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
 
@@ -71,7 +71,7 @@ class Concurrency(Bench):
 
     @full_tier
     def test_a_race_to_create_the_schema_fails(self):
-        self.check(in_files("schema-race"), "failed", "line(s) extra: `version 1`")
+        self.check(in_files("schema-race"), "failed", "row(s) extra: `version 1`")
         mark = self.check(in_files("schema-race-blocks-open"), "failed", "liveness (blame: plugin)")
         self.assertIn("the schema has several versions", " ".join(mark["logged"]))
 

@@ -75,7 +75,7 @@ class Histories(Bench):
 
     @full_tier
     def test_grouping_and_generated_ids_are_no_failure(self):
-        self.check("batch-ends", "messages", "skipped", "grouping into files may differ")
+        self.check("batch-ends", "messages", "skipped", "such as files or messages")
         self.check("batch-ends", "random-ids", "skipped", "generated ID")
 
 

@@ -1,9 +1,9 @@
 /* Properties of approved states, stored histories and known failures. */
 #define _GNU_SOURCE /* memmem */
 #include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/approved_rows.h"
+#include "sim/exporter_host/storage_checks/difference.h"
 #include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/row_difference.h"
+#include "sim/exporter_host/storage_checks/mask.h"
 #include "sim/kit/known_failures.h"
 
 #include <setjmp.h>
@@ -21,20 +21,20 @@ static uint32_t draw(uint32_t *random, uint32_t count) {
     return (*random >> 8) % count;
 }
 
-static struct sim_lines drawn_state(uint32_t *random) {
+static struct sim_rowset drawn_state(uint32_t *random) {
     static const char *const parts[] = {"a", ": ", " | ", "=",    "\t",      "{\"k\":", "}",
-                                        "7", " ",  "\r",  "\xff", "job-17", "null",    "#"};
-    struct sim_lines state = {0};
+                                        "7", " ",  "\r",  "\xff", "job-17", "null",    "<generated>"};
+    struct sim_rowset state = {0};
     struct text line = {0};
     for (int i = 0; i < ROWS; i++, line.len = 0) {
         text_add(&line, "t");
         for (uint32_t k = draw(random, 12); k > 0; k--) {
             text_add(&line, parts[draw(random, sizeof parts / sizeof *parts)]);
         }
-        sim_lines_add(&state, text_terminate(&line));
+        sim_approved_add(&state, text_all(&line), NULL);
     }
     text_free(&line);
-    sim_lines_sort(&state);
+    sim_rows_sort(&state);
     return state;
 }
 
@@ -42,22 +42,16 @@ static void any_state_survives_its_file(void **unused) {
     (void)unused;
     for (uint32_t seed = 1; seed <= SEEDS; seed++) {
         uint32_t random = seed;
-        struct sim_lines state = drawn_state(&random), other = drawn_state(&random);
-        struct sim_approved read, written = {
-            .records = seed, .generated = sim_generated_columns(&state, &other, seed % 2)};
+        struct sim_approved read, written = {.records = seed, .rows = drawn_state(&random)};
         struct text file = {0};
         size_t line;
-        written.rows = sim_approved_rows(&state, seed % 2, &written.generated);
         sim_approved_write(&written, &file);
+        assert_null(memchr(file.ptr, 0xff, file.len));
         assert_null(sim_approved_parse(text_all(&file), &read, &line));
-        struct sim_lines again = sim_approved_rows(&state, seed % 2, &read.generated);
-        assert_true(sim_lines_equal(&read.rows, &again));
+        assert_true(sim_rows_equal(&read.rows, &written.rows));
         assert_int_equal(read.records, seed);
-        sim_lines_done(&again);
         sim_approved_done(&read);
         sim_approved_done(&written);
-        sim_lines_done(&state);
-        sim_lines_done(&other);
         text_free(&file);
     }
 }
@@ -67,27 +61,58 @@ static void a_changed_cell_is_named_beside_a_missing_row(void **unused) {
     for (uint32_t seed = 1; seed <= SEEDS; seed++) {
         uint32_t random = seed, changed = draw(&random, ROWS);
         uint32_t removed = (changed + 1 + draw(&random, ROWS - 1)) % ROWS;
-        struct sim_lines before = {0}, now = {0};
-        char line[100];
+        struct sim_rowset before = {0}, now = {0};
+        struct text text = {0};
+        char line[200];
         for (uint32_t i = 0; i < ROWS; i++) {
-            snprintf(line, sizeof line, "t: a=x | kind=%u | id=%u", i % 2, i);
-            sim_lines_add(&before, line);
-            *strchr(line, 'x') = i == changed ? 'y' : 'x';
+            snprintf(line, sizeof line, "t: id=%u | a=x | doc={\"m\":%u,\"n\":2}", i, i % 2);
+            sim_rows_parse(&before, line, NULL);
+            snprintf(line, sizeof line, "t: id=%u | doc={\"n\": 2, \"m\": %u} | a=%c", i, i % 2,
+                     i == changed ? 'y' : 'x');
             if (i != removed) {
-                sim_lines_add(&now, line);
+                sim_rows_parse(&now, line, NULL);
             }
         }
-        sim_lines_sort(&before);
-        sim_lines_sort(&now);
-        struct sim_lines found = sim_row_differences(&before, &now);
-        sim_lines_sort(&found);
-        assert_int_equal(found.count, 2);
-        assert_non_null(strstr(found.items[0], "table t, missing row"));
-        snprintf(line, sizeof line, "table t, row id=%u, column a: approved `x`, now `y`", changed);
-        assert_string_equal(found.items[1], line);
-        sim_lines_done(&found);
-        sim_lines_done(&before);
-        sim_lines_done(&now);
+        sim_rows_sort(&before);
+        sim_rows_sort(&now);
+        struct sim_difference found = sim_rows_compare(&before, &now, SIM_MATCH_EQUAL);
+        sim_difference_describe(&found, (struct sim_wording){"before", NULL}, &text);
+        snprintf(line, sizeof line, "t, id=%u: a is y, but x before; 1 row(s) missing: `t: id=%u |",
+                 changed, removed);
+        bool is_ambiguous = changed % 2 == removed % 2; /* either row may have lost its `a` or ID */
+        assert_true(is_ambiguous || strncmp(text_terminate(&text), line, strlen(line)) == 0);
+        assert_int_equal(sim_difference_count(&found), 2);
+        sim_difference_done(&found);
+        sim_rows_free(&before);
+        sim_rows_free(&now);
+        text_free(&text);
+    }
+}
+
+/* IDs are dealt out in another order, and one state may differ too. */
+static void only_what_varies_is_left_out(void **unused) {
+    (void)unused;
+    for (uint32_t seed = 1; seed <= SEEDS; seed++) {
+        uint32_t random = seed, shift = 1 + draw(&random, ROWS - 1), odd = draw(&random, 2 * ROWS);
+        struct sim_rowset runs[2] = {{0}};
+        for (uint32_t i = 0; i < 2 * ROWS; i++) {
+            char line[100];
+            snprintf(line, sizeof line, "t: id=%u | key=22517998136853%02u | state=%s",
+                     (i + i / ROWS * shift) % ROWS, i % ROWS, i == odd / 2 && odd % 2 ? "a" : "b");
+            sim_rows_parse(&runs[i / ROWS], line, NULL);
+        }
+        sim_rows_sort(&runs[0]);
+        sim_rows_sort(&runs[1]);
+        struct sim_mask mask = sim_mask_new(NULL);
+        struct sim_difference rest = sim_mask_learn(&mask, &runs[0], &runs[1], SIM_VARY_PAUSES);
+        json_t *names = sim_mask_names(&mask);
+        assert_true(json_object_size(names) == 1 && sim_set_has(names, "t.id"));
+        assert_int_equal(sim_difference_count(&rest), odd % 2);
+        json_decref(names);
+        sim_difference_done(&rest);
+        sim_mask_done(&mask);
+        sim_rows_free(&runs[0]);
+        sim_rows_free(&runs[1]);
     }
 }
 
@@ -179,6 +204,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_state_survives_its_file),
         cmocka_unit_test(a_changed_cell_is_named_beside_a_missing_row),
+        cmocka_unit_test(only_what_varies_is_left_out),
         cmocka_unit_test(any_record_survives_its_line),
         cmocka_unit_test(an_entry_for_an_assertion_accepts_it_with_other_numbers_only),
         cmocka_unit_test(a_printed_entry_accepts_only_its_case_and_failure)};

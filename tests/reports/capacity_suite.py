@@ -114,7 +114,7 @@ class Capacity(CapacityCase):
                 text = f"{one}{cluster} }}\n{LOAD}{exporter}"
                 said = self.capacity(text, "--outage", "1m", "--reporter", "html=p.html")
                 self.assertRegex(said, f"It is unknown whether .* because .*{reason}")
-                self.assertRegex(said, f"note .*{reason}.*\n +The real (disk use|figures)")
+                self.assertRegex(said, f"note .*{reason}.*\n +.*The real (disk use|figures)")
                 self.assertIn("Page: p.html", said)
                 self.assertNotIn("None, under", (self.folder / "p.html").read_text())
 

@@ -1,7 +1,8 @@
 """An exporter that writes to SQLite, in one of several designs, with or without a planted bug.
 
 args: `db` (a path), `design`, and `bug: true` for the design's bug. With `url` it posts the
-records instead."""
+records instead, and with `summary` also a document for each element. It fails on a batch above
+`mostPending`. The process with the number `losesInRun`, counted in the file `counter`, loses a row."""
 
 import json
 import sqlite3
@@ -18,10 +19,18 @@ CREATE TABLE IF NOT EXISTS queue(message);
 
 
 class Exporter:
+    loses = False
+
     def __init__(self, call):
         self.args, self.partition, self.pending = call["args"], call["partition"], []
         self.bug = self.args.get("bug", False)
         self.now = 0
+
+    def open(self):
+        if "counter" in self.args:
+            with open(self.args["counter"], "a") as counter:
+                counter.write("x")
+                self.loses = counter.tell() == self.args["losesInRun"]
 
     def mark(self, db, record):
         """Whether the record is new."""
@@ -98,6 +107,8 @@ class Exporter:
     def flush(self):
         if not self.pending:
             return []
+        if len(self.pending) > self.args.get("mostPending", len(self.pending)):
+            raise ValueError("the batch is too large")
         if "url" in self.args:
             self.post()
         else:
@@ -115,9 +126,17 @@ class Exporter:
             for i, record in enumerate(self.pending):
                 target = {"_index": "records", "_id": f"{self.partition}-{record['position']}"}
                 lines[i] = json.dumps({"index": target}) + "\n" + lines[i]
+        lines += self.summaries()
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
         post = request.Request(self.args["url"], body, headers)
         request.build_opener(request.ProxyHandler({})).open(post, timeout=10).close()
+
+    def summaries(self):
+        kind = self.args.get("summary")
+        events = [each for each in self.pending if kind and each["valueType"] == "PROCESS_INSTANCE"]
+        for event in reversed(events) if kind == "first-of-batch" else events:
+            yield json.dumps({"index": {"_index": "summaries", "_id": str(event["key"])}}) + "\n"
+            yield json.dumps({"state": event["intent"]}) + "\n"
 
     def commit(self):
         with closing(sqlite3.connect(self.args["db"])) as db:
@@ -125,6 +144,8 @@ class Exporter:
             with db:
                 for record in self.pending:
                     getattr(self, self.args["design"])(db, record)
+                if self.loses:
+                    db.execute("DELETE FROM rows WHERE id = (SELECT max(id) FROM rows)")
 
     def export(self, record):
         actions = [] if self.pending else [{"do": "schedule", "timer": 1, "delayNs": 2 * 10**9}]
@@ -143,6 +164,8 @@ def serve():
             instances[call["instance"]] = Exporter(call)
             answer["features"] = ["instances"]
             answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": None}]
+        elif call["do"] == "open":
+            instances[call["instance"]].open()
         elif call["do"] == "export":
             answer["actions"] = instances[call["instance"]].export(call["record"])
         elif call["do"] == "timer":

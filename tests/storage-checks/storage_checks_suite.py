@@ -111,7 +111,7 @@ class State(Case):
         message = self.fails(
             {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
         )
-        self.assertRegex(message, r"missing: `\w+ \d+`.* extra: `\w+ \d+`")
+        self.assertRegex(message, r"JOB: #2 is \d+, but \d+ without faults")
 
     def test_run_keeps_its_storage_and_replays_without_the_exporter(self):
         message = self.fails(
@@ -120,7 +120,7 @@ class State(Case):
         run = self.folder / "out/runs/case/1"
         with closing(sqlite3.connect(run / "storage/sink.db")) as db:
             (count,) = db.execute("SELECT data FROM rows WHERE id = 'JOB'").fetchone()
-        self.assertIn(f"\n+ JOB {count}\n", (run / "state-it.diff").read_text())
+        self.assertIn(f"\nJOB: #2 is {count}, but ", (run / "state-it.diff").read_text())
         (self.folder / "planted_exporter.py").write_text("raise SystemExit(3)")
         self.waggle(
             "replay", "case.yaml", "--seed", "1", "--answers", str(run / "answers.bin"), code=1
@@ -157,10 +157,37 @@ class State(Case):
     def test_generated_values_blame_nobody(self):
         for is_random, pattern in ((False, r"at=\d+"), (True, "id=[0-9a-f]{32}")):
             args = {"design": "stamped", "bug": is_random}
-            self.assertRegex(
-                self.not_checked(args, {"state": ROWS}), "two fault-free runs.*`1-.*stateIgnore"
-            )
+            result = self.passes(args, {"state": ROWS}, "sink.statesCompared")
+            self.assertIn("left out: lines of two cells.#2", str(result["not_checked"]))
             self.passes(args, {"state": ROWS, "stateIgnore": [pattern]}, "sink.statesCompared")
+
+    def test_a_generated_column_does_not_hide_another(self):
+        state = f"{query('SELECT *, random() FROM rows')}"
+        self.passes({"design": "counter"}, {"state": state}, "sink.statesCompared")
+        args = {"design": "counter", "bug": True}
+        self.assertIn("JOB: #2 is", self.fails(args, {"state": state}, "sink-state", "lines-missing"))
+
+    def test_a_state_that_is_all_generated_is_not_a_check(self):
+        state = query("SELECT id || random() FROM rows")
+        self.assertIn("stateIgnore", self.not_checked({"design": "counter"}, {"state": state}))
+
+    def test_a_failure_in_the_reference_run_is_a_finding(self):
+        args, sink = {"design": "counter", "mostPending": 200}, {"state": ROWS}
+        message = self.fails(args, sink, "sink-state", "fails-without-faults", faults=[])
+        self.assertIn("the batch is too large", message)
+
+    def test_rows_that_one_of_two_equal_deliveries_lacks_are_a_finding(self):
+        args = {"design": "projection", "losesInRun": 2, "counter": str(self.folder / "runs")}
+        self.fails(args, {"state": ROWS}, "sink-state", "not-repeatable", faults=[])
+
+    def test_summary_documents_in_the_search_engine(self):
+        more = {"services": [{"id": "s", "type": "search"}]}
+        args, sink = {"url": "${sink.url}/_bulk", "summary": "last"}, {"service": "s"}
+        self.passes(args, sink, "sink.statesCompared", **more)
+        self.passes(args, sink, "sink.statesCompared", contract="batchEnds", **more)
+        args["summary"] = "first-of-batch"
+        message = self.fails(args, sink, "sink-state", "batch-ends", contract="batchEnds", **more)
+        self.assertRegex(message, r"summaries, key \d+: doc.state is \w+, but \w+ in the other")
 
     def test_collision_between_partitions(self):
         sink = {"state": ROWS}

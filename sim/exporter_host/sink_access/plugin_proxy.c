@@ -194,8 +194,9 @@ void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter
     }
 }
 
-uint32_t sim_proxies_list_limit(const struct sim_plugin_port *port) {
-    return count_of(port) > 0 ? port->proxies[0].route.list_limit : 0;
+const struct sim_wire_route *sim_proxies_first_route(const struct sim_plugin_port *port) {
+    static const struct sim_wire_route none;
+    return count_of(port) > 0 ? &port->proxies[0].route : &none;
 }
 
 /* --- real time -------------------------------------------------------------------------------- */

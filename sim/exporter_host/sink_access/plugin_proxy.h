@@ -90,8 +90,8 @@ void sim_proxies_skip(struct sim_plugin_port *port, wg_time span);
 bool sim_proxies_grant_time(struct sim_plugin_port *port);
 /* The exporters have come closer to what is awaited, so that total starts again. */
 void sim_proxies_note_progress(struct sim_plugin_port *port);
-/* The most entries to which the first exporter has trimmed a list, or 0. */
-uint32_t sim_proxies_list_limit(const struct sim_plugin_port *port);
+/* What the proxy of the first exporter has seen of its database; all zero without one. */
+const struct sim_wire_route *sim_proxies_first_route(const struct sim_plugin_port *port);
 /* The connections that are open now are those that `fault`, which is `tcp.halfOpen` or
  * `db.readOnly`, can hit. `exporter` -1 = all. */
 void sim_proxies_mark_connections(struct sim_plugin_port *port, int32_t exporter,

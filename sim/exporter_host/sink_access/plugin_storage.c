@@ -24,9 +24,8 @@ static void pass_document(void *ctx, const struct sim_stored *record, text_view 
 }
 
 /* Until a record has been recognised in a database, an empty list says nothing about it. Nor
- * does a capped stream while duplicates push newer records out. A recording then has a single byte
- * in place of the list. */
-enum { UNLISTED_BYTES = 1 };
+ * does a capped stream while duplicates push newer records out. A recording then has the number
+ * of the rows of entities in place of the list, or a single byte if it is old. */
 
 static bool is_unlisted(const struct sim_plugin_exporter *exporter, bool is_last) {
     return exporter->database != NULL && sim_is_implied(exporter->contents) &&
@@ -57,6 +56,8 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         .document = is_last && port->options.document != NULL ? pass_document : NULL,
         .ctx = &listing};
     struct sim_plugin_tape *tape = port->options.tape;
+    uint64_t *entity_rows = &port->exporters[index].entity_rows;
+    *entity_rows = 0;
     if (!sim_plugin_tape_replays(tape)) {
         bool good = sim_crash_contents_read(port->options.files, &options, is_last, ret_list,
                                             ret_count, message, size);
@@ -69,7 +70,8 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         }
         note_unlisted(port, index, is_unlisted(exporter, is_last));
         if (good && is_unlisted(exporter, is_last)) {
-            sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, "", UNLISTED_BYTES);
+            *entity_rows = sim_database_entity_rows(exporter->database);
+            sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, entity_rows, sizeof *entity_rows);
         } else if (good) {
             sim_plugin_tape_put(tape, SIM_TAPE_CONTENTS, *ret_list, *ret_count * sizeof **ret_list);
         }
@@ -82,7 +84,10 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         snprintf(message, size, SIM_TAPE_STRAY);
         return false;
     }
-    note_unlisted(port, index, len == UNLISTED_BYTES);
+    note_unlisted(port, index, len > 0 && len < sizeof **ret_list);
+    if (len == sizeof *entity_rows) {
+        memcpy(entity_rows, bytes, len);
+    }
     *ret_list = sim_must_alloc(len + 1);
     memcpy(*ret_list, bytes, len);
     *ret_count = len / sizeof **ret_list;
@@ -121,7 +126,7 @@ uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t export
         count = 0;
     }
     free(list);
-    return count;
+    return count > 0 ? count : port->exporters[exporter].entity_rows;
 }
 
 __attribute__((noinline))
@@ -136,7 +141,9 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
             continue;
         }
         /* Before its first record there may be no storage to look at. */
-        if (exporter->contents == NULL || !port->exporters[i].has_accepted || port->over ||
+        bool has_begun = port->exporters[i].has_accepted ||
+                         (port->exporters[i].has_acknowledged && !port->exporters[i].rewind.is_done);
+        if (exporter->contents == NULL || !has_begun || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;
         }
@@ -144,6 +151,9 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
             if (sim_crash_contents_are_conclusive(port->options.files, i) &&
                 !sim_plugin_port_saw_no_records(port, i)) {
                 tell(port, node, i, list, count);
+            } else if (port->exporters[i].is_unlisted && node != WG_NODE_NONE &&
+                       port->options.died_unlisted != NULL) {
+                port->options.died_unlisted(port->options.ctx, i);
             }
         } else {
             port->over = true;

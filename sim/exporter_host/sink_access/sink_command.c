@@ -186,14 +186,10 @@ void sim_sink_command_complain(const struct sim_sink_command *options, const cha
 static bool ask_database(const struct sim_sink_command *options, struct text *out, char *message,
                          size_t size) {
     struct text error = {0};
-    bool good = strcmp(options->command, SIM_IMPLIED_STATE) == 0
-                    ? sim_database_state(options->database, out, &error)
-                    : sim_database_contents(options->database, out, &error);
+    bool good = sim_database_contents(options->database, out, &error);
     text_terminate(out);
     if (!good) {
-        snprintf(message, size, "cannot read %s: %s",
-                 sim_database_is_listed(options->database) ? "the sink" : options->command,
-                 text_terminate(&error));
+        snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
         sim_secrets_mask_text(options->secrets, message);
     }
     text_free(&error);
@@ -230,5 +226,5 @@ bool sim_sink_is_absent(const char *message) {
     return end != NULL && strstr(end, "code 127") == NULL &&
            strstr(message, SIM_ROWS_FAILED) == NULL &&
            (strcasestr(end, "no such file") != NULL || strcasestr(end, "no such table") != NULL ||
-            strcasestr(end, "does not exist") != NULL);
+            strcasestr(end, "does not exist") != NULL || strcasestr(end, "doesn't exist") != NULL);
 }

@@ -2,22 +2,18 @@
 #include "sim/exporter_host/storage_checks/approved_check.h"
 
 #include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/approved_rows.h"
 #include "sim/exporter_host/storage_checks/history_run.h"
-#include "sim/exporter_host/storage_checks/row_difference.h"
+#include "sim/exporter_host/storage_checks/mask.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
+#include "sim/sinks/database/tables.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <unistd.h>
 
-enum { MESSAGE_BYTES = 320, CLOCK_TICK_MS = 1000 };
-
-static bool of_database(const struct sim_history_run *run) {
-    return sim_is_implied(run->subject->options->state);
-}
+enum { CLOCK_TICK_MS = 1000 };
 
 /* Frees `path`. */
 static void save(struct sim_history_run *run, char *path, const struct text *text) {
@@ -27,92 +23,229 @@ static void save(struct sim_history_run *run, char *path, const struct text *tex
     free(path);
 }
 
+/* --- rows in the form of the file ------------------------------------------------------------- */
+
+struct conversion {
+    const struct sim_approved *approved;
+    const json_t *model;
+    const struct sim_secrets *secrets; /* that are masked; may be NULL */
+    json_t *masks;                     /* for each table or kind, a set of columns */
+};
+
+static json_t *left_out_by_model(const json_t *model, const char *kind) {
+    return json_object_get(json_object_get(json_object_get(model, "tables"), kind), "leftOut");
+}
+
+/* Format 1 does not list the columns that the model had left out. */
+static json_t *mask_of(struct conversion *c, const char *table) {
+    if (!sim_set_has(c->masks, table)) {
+        json_t *columns = sim_member(c->masks, table), *unused;
+        struct text kind = {0};
+        const char *name;
+        json_object_foreach(c->approved->generated, name, unused) {
+            if (strncmp(name, table, strlen(table)) == 0 && name[strlen(table)] == '.') {
+                sim_set_add(columns, name + strlen(table) + 1);
+            }
+        }
+        json_t *learned = left_out_by_model(c->model, sim_row_table(table, NULL, 0, &kind));
+        if (c->approved->version == 1 && learned != NULL) {
+            json_object_update(columns, learned);
+        }
+        text_free(&kind);
+    }
+    return json_object_get(c->masks, table);
+}
+
+static void add_line(struct conversion *c, struct sim_rowset *rows, text_view line,
+                     const struct sim_row *like) {
+    struct sim_rowset one = {0};
+    sim_approved_add(&one, line, like);
+    const struct sim_row *row = one.items[0];
+    sim_rows_add(rows, row->head, row->cells, row->count, mask_of(c, row->head.table));
+    sim_rows_free(&one);
+}
+
+/* Format 1 has no details, and no column that has a default of the server. */
+static void add_converted(struct conversion *c, struct sim_rowset *rows, const struct sim_row *row) {
+    bool is_old = c->approved->version == 1;
+    json_t *left_out = sim_must(json_copy(mask_of(c, row->head.kind)));
+    struct sim_rowset one = {0};
+    struct text line = {0};
+    SIM_FOR_CELLS(cell, row) {
+        if (is_old && cell->generated != NULL) {
+            sim_set_add(left_out, cell->name);
+        }
+    }
+    sim_rows_add(&one, row->head, row->cells, row->count, left_out);
+    sim_row_write(one.items[0], is_old ? SIM_FORM_PLAIN : SIM_FORM_WITH_DETAILS, &line);
+    sim_secrets_mask(c->secrets, line.ptr, line.len);
+    add_line(c, rows, text_all(&line), row);
+    text_free(&line);
+    sim_rows_free(&one);
+    json_decref(left_out);
+}
+
+/* For each table, the index of one of its rows. */
+static json_t *tables_of(const struct sim_rowset *rows) {
+    json_t *tables = sim_must(json_object());
+    for (size_t i = 0; i < rows->count; i++) {
+        json_object_set_new_nocheck(tables, rows->items[i]->head.table, json_integer((json_int_t)i));
+    }
+    return tables;
+}
+
+/* Format 1 lacks the tables with the exporter's position, and those of migration tools. */
+static struct sim_rowset convert(struct conversion *c, const struct sim_rowset *state) {
+    json_t *approved_tables = tables_of(&c->approved->rows);
+    struct sim_rowset rows = {0};
+    for (size_t i = 0; i < state->count; i++) {
+        const struct sim_row_head *head = &state->items[i]->head;
+        if (c->approved->version > 1 || sim_set_has(approved_tables, head->table) ||
+            ((head->flags & SIM_ROW_POSITION) == 0 && !sim_db_is_migration_history(head->table))) {
+            add_converted(c, &rows, state->items[i]);
+        }
+    }
+    sim_rows_sort(&rows);
+    json_decref(approved_tables);
+    return rows;
+}
+
+static struct conversion conversion_for(const struct sim_history_run *run,
+                                        const struct sim_approved *approved) {
+    return (struct conversion){approved, run->subject->model, run->subject->scenario->secrets,
+                               sim_must(json_object())};
+}
+
 /* --- a state to approve ----------------------------------------------------------------------- */
 
-static void write_proposal(struct sim_history_run *run, const struct sim_lines *first,
-                           const struct sim_lines *second) {
+static json_t *find_generated(const json_t *model, const struct sim_rowset *first,
+                              const struct sim_rowset *second) {
+    struct sim_mask mask = sim_mask_new(model);
+    struct sim_difference rest = sim_mask_learn(&mask, first, second, SIM_VARY_CLOCK);
+    for (size_t i = 0; i < first->count; i++) {
+        const char *kind = first->items[i]->head.kind;
+        json_t *learned = left_out_by_model(model, kind);
+        if (learned != NULL && (first->items[i]->head.flags & SIM_ROW_LINE) == 0) {
+            json_object_update(sim_member(mask.columns, kind), learned);
+        }
+    }
+    json_t *names = sim_mask_names(&mask);
+    sim_difference_done(&rest);
+    sim_mask_done(&mask);
+    return names;
+}
+
+static bool has_some_cell(const struct sim_rowset *rows) {
+    bool has_cell = false;
+    for (size_t i = 0; i < rows->count; i++) {
+        has_cell |= rows->items[i]->count > 0;
+    }
+    return has_cell;
+}
+
+static void write_proposal(struct sim_history_run *run, const struct sim_rowset *first,
+                           const struct sim_rowset *second) {
+    const struct sim_subject *subject = run->subject;
     struct sim_approved proposal = {
-        .records = run->count, .generated = sim_generated_columns(first, second, of_database(run))};
-    proposal.rows = sim_approved_rows(first, of_database(run), &proposal.generated);
-    struct sim_lines again = sim_approved_rows(second, of_database(run), &proposal.generated);
-    struct sim_lines differences = sim_row_differences(&proposal.rows, &again);
+        SIM_APPROVED_VERSION, run->count, find_generated(subject->model, first, second), {0}};
+    struct conversion conversion = conversion_for(run, &proposal);
+    struct sim_rowset again = convert(&conversion, second);
+    proposal.rows = convert(&conversion, first);
+    struct sim_difference difference = sim_rows_compare(&proposal.rows, &again, SIM_MATCH_EQUAL);
     struct text text = {0};
-    if (differences.count > 0) {
-        snprintf(run->error, sizeof run->error,
-                 "two exports of the history leave different rows, which sink.stateIgnore "
-                 "(--state-ignore) can exclude: %s",
-                 differences.items[0]);
+    if (sim_difference_count(&difference) > 0) {
+        text_add(&text, "two exports of the history leave different rows, which sink.stateIgnore "
+                        "(--state-ignore) can exclude: ");
+        sim_difference_describe(&difference, sim_wording_of(subject, "in the other"), &text);
     } else if (proposal.rows.count == 0) {
-        snprintf(run->error, sizeof run->error,
-                 "there is no state to approve: the sink shows nothing of this history");
-    } else if (proposal.generated.count == sim_count_columns(first, of_database(run))) {
-        snprintf(run->error, sizeof run->error,
-                 "there is no state to approve: every column is generated; sink.stateIgnore "
-                 "(--state-ignore) can exclude only the part that varies: %.200s",
-                 first->items[0]);
-    } else {
+        text_add(&text, "there is no state to approve: the sink shows nothing of this history");
+    } else if (!has_some_cell(&proposal.rows)) {
+        text_add(&text, "there is no state to approve: every column is generated; sink.stateIgnore "
+                        "(--state-ignore) can exclude only the part that varies: ");
+        sim_rows_quote(first, subject->scenario->secrets, &text);
+    }
+    snprintf(run->error, sizeof run->error, "%s", text_terminate(&text));
+    if (text.len == 0) {
         sim_approved_write(&proposal, &text);
-        save(run, cli_text(SIM_PROPOSAL_FILE, run->output_dir, run->subject->options->id), &text);
+        save(run, cli_text(SIM_PROPOSAL_FILE, run->output_dir, subject->options->id), &text);
     }
     text_free(&text);
-    sim_lines_done(&differences);
-    sim_lines_done(&again);
+    sim_difference_done(&difference);
+    sim_rows_free(&again);
     sim_approved_done(&proposal);
+    json_decref(conversion.masks);
 }
 
 static void propose(struct sim_history_run *run) {
-    struct sim_lines first = {0}, second = {0};
+    struct sim_rowset first = {0}, second = {0};
     if (sim_history_export(run, SIM_REFERENCE_PLAIN, &first)) {
         poll(NULL, 0, CLOCK_TICK_MS); /* a real time in seconds must differ too */
         if (sim_history_export(run, SIM_REFERENCE_OTHER_CLOCK, &second)) {
             write_proposal(run, &first, &second);
         }
     }
-    sim_lines_done(&first);
-    sim_lines_done(&second);
+    sim_rows_free(&first);
+    sim_rows_free(&second);
 }
 
 /* --- the comparison --------------------------------------------------------------------------- */
 
-static void report(struct sim_history_run *run, const struct sim_lines *differences) {
-    struct text all = {0}, some = {0};
-    size_t shown = 0;
-    for (size_t i = 0; i < differences->count; i++) {
-        text_format(&all, "%s\n", differences->items[i]);
-        if (i == 0 || all.len < MESSAGE_BYTES) {
-            text_format(&some, "%s%s", shown++ == 0 ? "" : "; ", differences->items[i]);
-        }
-    }
-    if (shown < differences->count) {
-        text_format(&some, "; and %zu more", differences->count - shown);
-    }
+static void report(struct sim_history_run *run, const struct sim_difference *difference) {
+    struct sim_wording wording = sim_wording_of(run->subject, "in the approved state");
+    struct text text = {0};
+    sim_difference_describe(difference, wording, &text);
     sim_subject_find(run->subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_APPROVED,
-                     text_terminate(&some));
+                     text_terminate(&text));
     if (run->output_dir != NULL) {
-        save(run, cli_text(SIM_DIFFERENCES_FILE, run->output_dir, run->subject->options->id), &all);
+        text.len = 0;
+        sim_difference_list(difference, wording, &text);
+        save(run, cli_text(SIM_DIFFERENCES_FILE, run->output_dir, run->subject->options->id), &text);
     }
-    text_free(&all);
-    text_free(&some);
+    text_free(&text);
 }
 
+/* The file does not say which columns are keys, so its rows get those of the sink's tables. */
+static struct sim_difference difference_of(struct conversion *c, const struct sim_rowset *state) {
+    struct sim_rowset expected = {0}, actual = convert(c, state);
+    json_t *tables = tables_of(&actual);
+    for (size_t i = 0; i < c->approved->rows.count; i++) {
+        const struct sim_row_head *head = &c->approved->rows.items[i]->head;
+        const json_t *index = json_object_get(tables, head->table);
+        add_line(c, &expected, text_of(head->line),
+                 index != NULL ? actual.items[json_integer_value(index)] : NULL);
+    }
+    sim_rows_sort(&expected);
+    struct sim_difference difference = sim_rows_compare(&expected, &actual, SIM_MATCH_EQUAL);
+    sim_rows_free(&expected);
+    sim_rows_free(&actual);
+    json_decref(tables);
+    return difference;
+}
+
+/* The file has no secret, but today's password may be an ordinary word that it does have. */
 static void compare(struct sim_history_run *run, const struct sim_approved *approved) {
-    struct sim_lines state = {0};
+    struct sim_rowset state = {0};
     if (!sim_history_export(run, SIM_REFERENCE_PLAIN, &state)) {
         return;
     }
-    struct sim_lines rows = sim_approved_rows(&state, of_database(run), &approved->generated);
-    struct sim_lines differences = sim_row_differences(&approved->rows, &rows);
+    struct conversion conversion = conversion_for(run, approved);
+    struct sim_difference masked = difference_of(&conversion, &state), plain = {0};
+    if (sim_difference_count(&masked) > 0) {
+        conversion.secrets = NULL;
+        plain = difference_of(&conversion, &state);
+    }
     if (run->count != approved->records) {
         snprintf(run->error, sizeof run->error,
                  "%s has %" PRIu64 " records, but the state was approved for %" PRIu64, run->path,
                  run->count, approved->records);
-    } else if (differences.count > 0) {
-        report(run, &differences);
+    } else if (sim_difference_count(&plain) > 0) {
+        report(run, &masked);
     }
     sim_subject_find(run->subject, SIM_FOUND_APPROVED_ROWS, (int64_t)approved->rows.count, "");
-    sim_lines_done(&differences);
-    sim_lines_done(&rows);
-    sim_lines_done(&state);
+    sim_difference_done(&masked);
+    sim_difference_done(&plain);
+    sim_rows_free(&state);
+    json_decref(conversion.masks);
 }
 
 static void check_approved(struct sim_history_run *run) {

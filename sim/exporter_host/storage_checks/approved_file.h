@@ -2,20 +2,23 @@
 #ifndef SIM_STORAGE_CHECKS_APPROVED_FILE_H
 #define SIM_STORAGE_CHECKS_APPROVED_FILE_H
 
-#include "sim/exporter_host/storage_checks/state_lines.h"
+#include "sim/exporter_host/storage_checks/rows.h"
 
 /* These take the folder. */
 #define SIM_APPROVED_STATE "%s/state.txt"
 #define SIM_APPROVED_RECORDS "%s/records.ndjson"
 #define SIM_APPROVED_FORMAT "format: waggle.approved/" /* begins the file, before the version */
+#define SIM_APPROVED_VERSION 2
 
-/* All-zero is empty. Both lists are sorted. */
+/* All-zero is empty. */
 struct sim_approved {
-    uint64_t records;
-    struct sim_lines generated; /* columns, as `table.column` */
-    struct sim_lines rows;      /* as `table: column=value | column=value` */
+    uint64_t version, records;
+    json_t *generated;    /* a set of columns, as `table.column` */
+    struct sim_rowset rows; /* each has its line in the file */
 };
 
+/* Adds a row as the file holds it; see sim_rows_parse. */
+void sim_approved_add(struct sim_rowset *rows, text_view line, const struct sim_row *like);
 void sim_approved_write(const struct sim_approved *approved, struct text *out);
 /* Returns NULL, or what is wrong in line *ret_line. The caller frees the state in any case. */
 const char *sim_approved_parse(text_view text, struct sim_approved *ret_approved,

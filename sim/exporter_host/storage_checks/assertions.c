@@ -2,7 +2,6 @@
 #include "sim/exporter_host/storage_checks/assertions.h"
 
 #include "sim/exporter_host/storage_checks/history_file.h"
-#include "sim/exporter_host/storage_checks/state_lines.h"
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
 #include "sim/os/secrets/environment.h"
@@ -51,13 +50,13 @@ static struct sim_feed last_events_of(const struct sim_feed *feed) {
     return events;
 }
 
-static void set(struct sim_lines *variables, const char *name, const char *value) {
+static void set(struct sim_db_names *variables, const char *name, const char *value) {
     char *entry = cli_text("WAGGLE_%s=%s", name, value);
-    sim_lines_add(variables, entry);
+    sim_db_names_add(variables, entry);
     free(entry);
 }
 
-static bool provide(struct sim_lines *variables, const char *name, const char *folder,
+static bool provide(struct sim_db_names *variables, const char *name, const char *folder,
                     const struct sim_feed *feed) {
     char *path = cli_text("%s/%s.ndjson", folder, name);
     struct text json = {0};
@@ -73,14 +72,14 @@ static bool provide(struct sim_lines *variables, const char *name, const char *f
     return out != NULL && fclose(out) == 0 && good;
 }
 
-static void set_address(struct sim_lines *variables, const struct sim_tcp_address *address) {
+static void set_address(struct sim_db_names *variables, const struct sim_tcp_address *address) {
     char port[8];
     snprintf(port, sizeof port, "%u", address->port);
     set(variables, "SINK_HOST", address->host);
     set(variables, "SINK_PORT", port);
 }
 
-static void set_database(struct sim_lines *variables, const struct sim_database *database) {
+static void set_database(struct sim_db_names *variables, const struct sim_database *database) {
     const struct sim_db_url *url = sim_database_url(database);
     struct text text = {0};
     sim_db_url_write(url, &url->address, sim_database_name(database), &text);
@@ -92,7 +91,7 @@ static void set_database(struct sim_lines *variables, const struct sim_database 
     text_free(&text);
 }
 
-static void set_sink(struct sim_lines *variables, const struct sim_subject *subject) {
+static void set_sink(struct sim_db_names *variables, const struct sim_subject *subject) {
     const struct sim_exporter_options *options = subject->options;
     const char *written = options->url != NULL ? options->url : options->proxy;
     char *expanded = sim_env_expand(written != NULL ? written : "", SIM_ENV_PLAIN);
@@ -108,7 +107,7 @@ static void set_sink(struct sim_lines *variables, const struct sim_subject *subj
 }
 
 /* Adds the other variables of this process, and the final NULL. */
-static char **environment_of(struct sim_lines *variables) {
+static char **environment_of(struct sim_db_names *variables) {
     size_t own = variables->count;
     for (char **each = environ; *each != NULL; each++) {
         size_t i = 0;
@@ -116,7 +115,7 @@ static char **environment_of(struct sim_lines *variables) {
             i++;
         }
         if (i == own) {
-            sim_lines_add(variables, *each);
+            sim_db_names_add(variables, *each);
         }
     }
     variables->items =
@@ -164,7 +163,7 @@ static bool report_failures(const struct sim_subject *subject, text_view output)
     return has_any;
 }
 
-static bool run(const struct sim_subject *subject, struct sim_lines *variables, char *message,
+static bool run(const struct sim_subject *subject, struct sim_db_names *variables, char *message,
                 size_t size) {
     struct sim_sink_command command =
         sim_subject_command(subject, subject->options->assertion, subject->run);
@@ -189,7 +188,7 @@ bool sim_run_assertions(const struct sim_subject *subject, const struct sim_feed
     if (records == NULL) {
         return true;
     }
-    struct sim_lines variables = {0};
+    struct sim_db_names variables = {0};
     struct sim_feed events = last_events_of(records);
     char *folder = cli_scratch_folder();
     bool good = folder != NULL && provide(&variables, "RECORDS", folder, records) &&
@@ -204,7 +203,7 @@ bool sim_run_assertions(const struct sim_subject *subject, const struct sim_feed
     if (folder != NULL) {
         cli_remove_folder(folder);
     }
-    sim_lines_done(&variables);
+    sim_db_names_free(&variables);
     free(events.records);
     free(folder);
     return good;

@@ -6,7 +6,6 @@
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 
 #include "sim/exporter_host/sink_access/plugin_contents.h"
-#include "sim/exporter_host/storage_checks/excerpt.h"
 #include "sim/os/files.h"
 #include "sim/sinks/database/database.h"
 
@@ -14,7 +13,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { FIXED_LINES = 3, LINE_WIDTH = 80 };
+#define DIGITS "0123456789"
+enum { FIXED_LINES = 3 };
 
 /* In a shared database, `clear` takes the place of this. */
 bool sim_sink_reset_database(const struct sim_subject *subject, char *message, size_t size) {
@@ -88,27 +88,54 @@ static bool lists_nothing(const struct sim_subject *subject, struct sim_run_name
     return complain(subject, evidence, message, size);
 }
 
+/* Whether its last number is neither 0 nor -1. */
+static bool is_data(const char *line) {
+    bool data = false;
+    for (const char *at = line; *(at += strcspn(at, DIGITS)) != '\0';) {
+        size_t len = strspn(at, DIGITS ".");
+        bool is_minus_one = len == 1 && *at == '1' && at > line && at[-1] == '-';
+        data = strspn(at, "0.") < len && !is_minus_one;
+        at += len;
+    }
+    return data;
+}
+
+size_t sim_data_rows(const struct sim_rowset *rows, struct sim_rowset *ret_data) {
+    struct text line = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < rows->count; i++, line.len = 0) {
+        struct sim_row *row = rows->items[i];
+        sim_row_write(row, SIM_FORM_PLAIN, &line);
+        bool counts = is_data(row->head.line != NULL ? row->head.line : text_terminate(&line));
+        count += counts;
+        if (counts && ret_data != NULL) {
+            sim_rows_share(ret_data, row);
+        }
+    }
+    text_free(&line);
+    return count;
+}
+
 static bool shows_nothing(const struct sim_subject *subject, struct sim_run_names names,
-                          const struct sim_lines *after_run, struct sim_lines *ret_state,
+                          const struct sim_rowset *after_run, struct sim_rowset *ret_state,
                           char *message, size_t size) {
-    struct sim_sink_command command = sim_subject_command(subject, subject->options->state, names);
-    const char *first = "";
-    if (!sim_lines_read(&command, &subject->state_ignore, ret_state, message, size)) {
+    if (!sim_sink_read(subject, names, ret_state, message, size)) {
         return true;
     }
     bool is_suspect = sim_exporter_storage(subject->options) == SIM_STORAGE_SHARED ||
-                      (after_run != NULL && sim_lines_equal(after_run, ret_state));
-    size_t count = sim_lines_count_data(ret_state, &first);
-    if (count <= (is_suspect ? 0 : FIXED_LINES)) {
-        return true;
+                      (after_run != NULL && sim_rows_equal(after_run, ret_state));
+    struct sim_rowset data = {0};
+    bool is_empty = sim_data_rows(ret_state, &data) <= (is_suspect ? 0 : FIXED_LINES);
+    if (!is_empty) {
+        struct text evidence = {0};
+        text_format(&evidence, "it has %zu row(s) with data, such as ", data.count);
+        sim_rows_quote(&data, subject->scenario->secrets, &evidence);
+        text_add(&evidence, " (sink.stateIgnore excludes lines that an empty sink has too)");
+        complain(subject, text_terminate(&evidence), message, size);
+        text_free(&evidence);
     }
-    struct text evidence = {0};
-    text_format(&evidence, "sink.state prints %zu line(s) with data, such as `", count);
-    sim_excerpt(&evidence, text_of(first), TEXT_NONE, LINE_WIDTH);
-    text_add(&evidence, "` (sink.stateIgnore excludes lines that an empty sink has too)");
-    complain(subject, text_terminate(&evidence), message, size);
-    text_free(&evidence);
-    return false;
+    sim_rows_free(&data);
+    return is_empty;
 }
 
 static bool names_file_in(const char *command, const char *folder) {
@@ -131,25 +158,25 @@ static bool may_have_leftovers(const struct sim_subject *subject, const char *co
 }
 
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {
-    struct sim_lines state = {0};
+    struct sim_rowset state = {0};
     bool is_empty = (!may_have_leftovers(subject, subject->options->contents) ||
                      lists_nothing(subject, subject->run, message, size)) &&
                     (!may_have_leftovers(subject, subject->options->state) ||
                      shows_nothing(subject, subject->run, NULL, &state, message, size));
-    sim_lines_done(&state);
+    sim_rows_free(&state);
     return is_empty;
 }
 
 bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
-                                     const struct sim_lines *after_run, struct sim_lines *ret_state,
+                                     const struct sim_rowset *after_run, struct sim_rowset *ret_state,
                                      char *message, size_t size) {
-    *ret_state = (struct sim_lines){0};
-    if (subject->options->database != NULL && sim_is_implied(subject->options->state) &&
+    *ret_state = (struct sim_rowset){0};
+    if (subject->sink.source == SIM_SOURCE_DATABASE &&
         !sim_database_is_shared(subject->hosted->database)) {
         return true; /* a copy has no new rows yet */
     }
     /* A state that stays as it was is no sign of leftovers in a new folder or under a new id. */
-    const struct sim_lines *earlier =
+    const struct sim_rowset *earlier =
         may_have_leftovers(subject, subject->options->state) ? after_run : NULL;
     return (!may_have_leftovers(subject, subject->options->contents) ||
             lists_nothing(subject, names, message, size)) &&
@@ -169,9 +196,7 @@ static bool names_file_of(const char *error, const char *command) {
 }
 
 static bool names_table(const char *error) {
-    return strcasestr(error, "no such table") != NULL ||
-           (strcasestr(error, "does not exist") != NULL &&
-            (strcasestr(error, "relation ") != NULL || strcasestr(error, "table ") != NULL));
+    return strcasestr(error, "relation ") != NULL || strcasestr(error, "table") != NULL;
 }
 
 static bool is_empty_folder(const char *folder) {

@@ -3,15 +3,18 @@
 #include "sim/exporter_host/storage_checks/entities.h"
 
 #include "sim/base/sort.h"
+#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/selection.h"
+#include "sim/exporter_host/storage_checks/twins.h"
 #include "sim/judges/stored.h"
-#include "sim/sinks/model/values.h"
+#include "sim/sinks/model/row_records.h"
 #include "waggle/base/hash.h"
 
-enum { KEY_BYTES = 24, KEY_BITS = 51 };
+enum { KEY_BITS = 51 };
 
 struct entity {
     const struct sim_offered_record *first, *last; /* of its events */
+    size_t index;                                  /* of the first in the feed */
     uint64_t history; /* a hash of all by which an exporter may select them */
     wg_key instance;
 };
@@ -38,9 +41,7 @@ static bool has_lower_history(const void *one, const void *other) {
 }
 
 static bool has_row(const json_t *keys, const struct sim_offered_record *event) {
-    char key[KEY_BYTES];
-    snprintf(key, sizeof key, "%lld", (long long)event->record.key);
-    return sim_set_has(keys, key);
+    return sim_keys_have(keys, event->record.key);
 }
 
 /* The keys of definitions are those of partition 1 everywhere. */
@@ -79,6 +80,7 @@ static struct entities entities_of(const struct sim_subject *subject, const stru
         if (is_stored[each->record.value_type]) {
             struct entity *event = &all.items[all.count++];
             event->first = event->last = each;
+            event->index = i;
             event->history = sim_selection_hash(subject, each, &event->instance);
         }
     }
@@ -103,33 +105,59 @@ static bool is_older(const struct entities *all, const struct entity *one,
            one->instance <= other->instance;
 }
 
-static void report(const struct sim_subject *subject, const char *table,
+void sim_describe_entity(const struct sim_offered_record *event, struct text *out) {
+    const struct wg_record *record = &event->record;
+    text_format(out, "%s %lld (%s at position %lld of partition %u)",
+                wg_value_type_name(record->value_type), (long long)record->key,
+                wg_intent_name(record->value_type, record->intent), (long long)record->position,
+                (unsigned)event->partition);
+}
+
+/* A row that appears with the other instance's values was omitted because of a value. That may be
+ * a filter, unless the scenario has put an unusual value there. */
+static bool is_confirmed(struct sim_subject *subject, struct sim_twins *twins, const char *table,
+                         const struct entity *missing, const struct entity *stored) {
+    if (subject->scenario->rewrites != NULL) {
+        return true;
+    }
+    const struct sim_reference *run = sim_twins_run(twins, subject, missing->index, stored->index);
+    json_t *keys = sim_entity_keys(subject->model, &run->state);
+    bool is_still_missing =
+        run->problem[0] == '\0' && !has_row(json_object_get(keys, table), missing->first);
+    json_decref(keys);
+    return is_still_missing;
+}
+
+static void report(struct sim_subject *subject, struct sim_twins *twins, const char *table,
                    const struct entity *missing, const struct entity *stored) {
-    const struct wg_record *record = &missing->first->record;
     struct text text = {0};
     sim_put_printable(&text, text_of(table), SIZE_MAX);
-    text_format(
-        &text,
-        " has no row for %s %lld (%s at position %lld of partition %u), although it has one "
-        "for %lld, which is older and has the same kinds of events",
-        wg_value_type_name(record->value_type), (long long)record->key,
-        wg_intent_name(record->value_type, record->intent), (long long)record->position,
-        (unsigned)missing->first->partition, (long long)stored->first->record.key);
-    sim_subject_find(subject, SIM_FOUND_CONTRADICTION, SIM_CONTRADICTS_RUN, text_terminate(&text));
+    text_add(&text, " has no row for ");
+    sim_describe_entity(missing->first, &text);
+    text_format(&text, ", although it has one for %lld, which is older and has the same kinds of "
+                       "events", (long long)stored->first->record.key);
+    if (is_confirmed(subject, twins, table, missing, stored)) {
+        sim_subject_find(subject, SIM_FOUND_CONTRADICTION, SIM_CONTRADICTS_RUN,
+                         text_terminate(&text));
+    } else {
+        text_add(&text, "; their values differ, so this may be a filter");
+        sim_subject_doubt(subject, SIM_UNCHECKED_CELLS, text_terminate(&text));
+    }
     text_free(&text);
 }
 
-static void check_table(const struct sim_subject *subject, const struct sim_feed *feed,
-                        const char *table, const json_t *keys) {
-    struct entities all = entities_of(subject, feed, keys);
+static void check_table(struct sim_subject *subject, struct sim_twins *twins, const char *table,
+                        const json_t *keys) {
+    struct entities all = entities_of(subject, twins->feed, keys);
     const struct entity *stored = NULL;
     for (const struct entity *each = all.items; each < all.items + all.count; each++) {
         stored = stored != NULL && stored->history == each->history ? stored : NULL;
         if (has_row(keys, each->first)) {
             bool is_known = stored != NULL && stored->first->partition == each->first->partition;
             stored = is_known ? stored : each;
-        } else if (stored != NULL && is_older(&all, stored, each)) {
-            report(subject, table, each, stored);
+        } else if (stored != NULL && is_older(&all, stored, each) &&
+                   sim_twins_has_shape(twins, each->index, stored->index)) {
+            report(subject, twins, table, each, stored);
             break;
         }
     }
@@ -137,11 +165,34 @@ static void check_table(const struct sim_subject *subject, const struct sim_feed
     free(all.has_rows);
 }
 
-void sim_check_entities(const struct sim_subject *subject, const struct sim_feed *feed,
-                        json_t *keys) {
-    const char *table;
-    json_t *of_table;
-    json_object_foreach(keys, table, of_table) {
-        check_table(subject, feed, table, of_table);
+static void add_key(void *keys, struct sim_row_record found) {
+    struct text key = {0};
+    text_int(&key, found.position);
+    sim_set_add(keys, text_terminate(&key));
+    text_free(&key);
+}
+
+json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state) {
+    json_t *keys = sim_must(json_object());
+    for (size_t i = 0; i < state->count; i++) {
+        const struct sim_row *row = state->items[i];
+        struct sim_table_model table = sim_model_table(model, row->head.kind, NULL, 0);
+        if (table.has_all_entities && (row->head.flags & SIM_ROW_LINE) == 0) {
+            sim_row_records(&(struct sim_table_model){.position = table.key}, row->cells, row->count,
+                            add_key, sim_member(keys, row->head.kind));
+        }
     }
+    return keys;
+}
+
+void sim_check_entities(struct sim_subject *subject, const struct sim_feed *feed,
+                        const struct sim_rowset *state) {
+    struct sim_twins twins = {.feed = feed};
+    json_t *keys = sim_entity_keys(subject->model, state), *of_table;
+    const char *table;
+    json_object_foreach(keys, table, of_table) {
+        check_table(subject, &twins, table, of_table);
+    }
+    json_decref(keys);
+    sim_twins_done(&twins);
 }

@@ -1,7 +1,6 @@
 /* Feeds the sample log step by step, and reads the sink after each step (experiment.h). */
 #include "sim/exporter_host/storage_checks/experiment.h"
 
-#include "sim/exporter_host/storage_checks/state_cells.h"
 #include "sim/os/real_time.h"
 #include "sim/sinks/database/database.h"
 
@@ -10,7 +9,7 @@
 struct progress {
     struct sim_experiment *experiment;
     uint32_t order[SIM_SAMPLE_STEPS];
-    struct text error;
+    char error[400]; /* in reading a database */
 };
 
 /* The other partition may need the deployments of the first step. */
@@ -27,33 +26,21 @@ static void choose_order(const struct sim_sample *sample, bool is_varied, uint32
     }
 }
 
-/* The command may fail while the exporter is at work, so that is no error. */
-static void read_lines(struct sim_experiment *experiment, struct sim_run_names names, uint32_t step,
-                       bool is_settled) {
-    const struct sim_subject *subject = experiment->subject;
-    struct sim_sink_command state = sim_subject_command(subject, subject->options->state, names);
-    struct sim_lines lines;
-    char why[400];
-    bool is_read = sim_lines_read(&state, &subject->state_ignore, &lines, why, sizeof why);
-    sim_observation_begin_step(&experiment->seen, step, is_settled && is_read);
-    struct sim_db_reader reader = {.ctx = &experiment->seen, .row = sim_observation_add};
-    sim_lines_as_rows(&lines, false, &reader);
-    sim_lines_done(&lines);
-}
-
+/* A command may fail while the exporter is at work, so that is no error. */
 static void after_step(void *ctx, struct sim_run_names names, size_t index, bool is_settled) {
     struct progress *progress = ctx;
     struct sim_experiment *experiment = progress->experiment;
     struct sim_database *database = experiment->subject->hosted->database;
     struct sim_db_reader reader = {.ctx = &experiment->seen, .row = sim_observation_add};
-    if (database == NULL) {
-        read_lines(experiment, names, progress->order[index], is_settled);
-    } else if (progress->error.len == 0) {
-        sim_observation_begin_step(&experiment->seen, progress->order[index], is_settled);
-        sim_database_read_new(database, &reader, &progress->error);
-        if (index == 0 && experiment->is_varied) { /* by now, migrations have created them */
-            sim_database_advance_sequences(database);
-        }
+    char why[sizeof progress->error];
+    sim_observation_begin_step(&experiment->seen, progress->order[index], is_settled);
+    if (progress->error[0] == '\0' &&
+        !sim_sink_scan(experiment->subject, names, &reader, why, sizeof why)) {
+        experiment->seen.settled &= ~experiment->seen.current;
+        snprintf(progress->error, sizeof progress->error, "%s", database != NULL ? why : "");
+    }
+    if (index == 0 && experiment->is_varied && database != NULL) {
+        sim_database_advance_sequences(database); /* by now, migrations have created them */
     }
 }
 
@@ -76,15 +63,17 @@ bool sim_experiment_run(struct sim_experiment *experiment) {
     sim_observation_done(&experiment->seen);
     experiment->began_ns = cli_monotonic_ns();
     struct sim_feed_steps steps = {ends, SIM_SAMPLE_STEPS, after_step, &progress,
-                                   experiment->is_impatient, &experiment->seen.list_limit};
+                                   .is_impatient = experiment->is_impatient};
     sim_reference_in_steps(experiment->subject, &feed,
                            experiment->is_varied ? SIM_REFERENCE_OTHER_CLOCK : SIM_REFERENCE_PLAIN,
                            &steps, &experiment->outcome);
-    if (progress.error.len > 0) {
-        snprintf(experiment->outcome.problem, sizeof experiment->outcome.problem,
-                 "cannot read the sink: %s", text_terminate(&progress.error));
+    experiment->seen.list_limit = steps.list_limit;
+    experiment->has_stalled = steps.has_stalled;
+    if (progress.error[0] != '\0') {
+        experiment->outcome = (struct sim_reference){0};
+        snprintf(experiment->outcome.problem, sizeof experiment->outcome.problem, "%s",
+                 progress.error);
     }
-    text_free(&progress.error);
     free(feed.records);
     free(records);
     return experiment->outcome.problem[0] == '\0';

@@ -10,7 +10,7 @@ struct sim_experiment {
     const struct sim_subject *subject;
     bool is_varied; /* another clock and order of the partitions, and advanced sequences */
     struct sim_observation seen;
-    bool is_impatient;            /* as in struct sim_feed_steps */
+    bool is_impatient, has_stalled; /* as in struct sim_feed_steps */
     int64_t began_ns;             /* real time */
     struct sim_reference outcome; /* only its problem */
 };

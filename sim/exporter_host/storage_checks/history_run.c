@@ -67,7 +67,7 @@ static struct attempt export_part(const struct sim_history_run *run, struct part
 
 static bool is_blocked(const struct attempt *attempt) {
     enum sim_feed_end end = attempt->stream.end;
-    return end != SIM_FEED_ACKNOWLEDGED && end != SIM_FEED_NOT_STARTED &&
+    return end != SIM_FEED_ACKNOWLEDGED && end != SIM_FEED_NOT_STARTED && end != SIM_FEED_STOPPED &&
            attempt->stream.counts.taken > 0;
 }
 
@@ -202,7 +202,7 @@ static bool survey(struct sim_history_run *run) {
 }
 
 bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant variant,
-                        struct sim_lines *ret_state) {
+                        struct sim_rowset *ret_state) {
     bool is_first = run->count == 0;
     if (is_first && !survey(run)) {
         return false;
@@ -220,12 +220,12 @@ bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant 
                  problem[0] != '\0' ? problem : "its file has changed");
     } else if (ret_state != NULL && all.result.state_changed) {
         *ret_state = all.result.state;
-        all.result.state = (struct sim_lines){0};
+        all.result.state = (struct sim_rowset){0};
     }
     if (is_first) {
         sim_subject_find(run->subject, SIM_FOUND_HISTORY_RECORDS,
                          (int64_t)all.stream.counts.accepted, "");
     }
-    sim_lines_done(&all.result.state);
+    sim_rows_free(&all.result.state);
     return run->error[0] == '\0';
 }

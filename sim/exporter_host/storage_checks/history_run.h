@@ -19,6 +19,6 @@ struct sim_history_run {
 /* false: it has set `error`, or added a finding. `ret_state` may be NULL; it stays empty if the
  * exporter has stored nothing. */
 bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant variant,
-                        struct sim_lines *ret_state);
+                        struct sim_rowset *ret_state);
 
 #endif

@@ -1,5 +1,6 @@
 /* See learning.h. Besides the members of model.h, a model may have a `problem`, because of which
- * it is incomplete, or an `error` in the scenario. `ignored` says that no instance was stored. */
+ * it is incomplete, a `failure` of the exporter, or an `error` in the scenario.
+ * `ignored` says that no instance was stored. */
 #include "sim/exporter_host/storage_checks/learning.h"
 
 #include "sim/exporter_host/storage_checks/empty_sink.h"
@@ -14,6 +15,7 @@
 #include <poll.h>
 #include <stdlib.h>
 
+#define STORES_NOTHING "the exporter stores none of its records"
 enum { LARGE_KEYS_PARTITION = 4, CLOCK_TICK_MS = 1100 };
 
 struct learning {
@@ -42,7 +44,8 @@ static bool serves_other_partition(const struct sim_observation *seen, bool has_
 static bool run_first(struct learning *l) {
     sim_sample_make(&l->sample, &l->options);
     bool has_worked = sim_experiment_find_tables(&l->first);
-    if (l->options.other_partition == 1 || serves_other_partition(&l->first.seen, has_worked)) {
+    if (l->options.other_partition == 1 || l->first.outcome.has_crashed ||
+        serves_other_partition(&l->first.seen, has_worked)) {
         return has_worked;
     }
     sim_sample_done(&l->sample);
@@ -66,27 +69,34 @@ static bool run_unusual(struct learning *l, wg_partition_id partition) {
     sim_sample_done(&l->unusual_sample);
     sim_sample_make(&l->unusual_sample, &options);
     bool has_worked = sim_experiment_run(&l->unusual);
-    if (options.other_partition == usual || serves_other_partition(&l->unusual.seen, has_worked)) {
+    if (options.other_partition == usual || l->unusual.outcome.has_crashed ||
+        serves_other_partition(&l->unusual.seen, has_worked)) {
         return has_worked;
     }
     l->unserved = partition;
     return run_unusual(l, usual);
 }
 
-/* NULL if all have worked. */
+/* NULL if all have worked. The second gets another try after what may have been a slow start. */
 static const struct sim_experiment *run_all(struct learning *l) {
     if (!run_first(l)) {
         return &l->first;
     }
-    if (l->first.seen.count == 0) {
-        snprintf(l->first.outcome.problem, sizeof l->first.outcome.problem,
-                 "the exporter stores none of its records");
+    if (l->first.seen.count == 0 && !l->first.has_stalled) {
+        snprintf(l->first.outcome.problem, sizeof l->first.outcome.problem, STORES_NOTHING);
         return &l->first;
     }
     l->second.is_impatient = l->unusual.is_impatient =
         l->first.seen.settled != 2 * SIM_LAST_STEP - 1;
-    if (!run_second(l) && !sim_experiment_run(&l->second)) { /* the cause may be a slow start */
+    if (!run_second(l) && (l->second.outcome.is_blamed || !sim_experiment_run(&l->second))) {
         return &l->second;
+    }
+    if (l->first.has_stalled != l->second.has_stalled || l->first.seen.count == 0) {
+        l->first.outcome.is_blamed = l->first.has_stalled != l->second.has_stalled;
+        snprintf(l->first.outcome.problem, sizeof l->first.outcome.problem, "%s",
+                 l->first.outcome.is_blamed ? "stopped acknowledging for good in one of two runs"
+                                            : STORES_NOTHING);
+        return &l->first;
     }
     bool is_done = !wants_all_relations(l->subject) || run_unusual(l, LARGE_KEYS_PARTITION);
     return is_done ? NULL : &l->unusual;
@@ -107,7 +117,7 @@ static bool is_exempt(const void *ctx, const char *table) {
     bool is_ignored = sim_matchers_find(&subject->state_ignore, text_terminate(&line));
     text_free(&line);
     return (is_ignored && subject->options->database != NULL) ||
-           (!sim_is_implied(subject->options->state) && !wants_all_relations(subject));
+           (subject->sink.source != SIM_SOURCE_DATABASE && !wants_all_relations(subject));
 }
 
 static void set_text(json_t *model, const char *name, text_view text) {
@@ -132,8 +142,9 @@ static json_t *conclude(const struct learning *l, const struct sim_experiment *f
                                                             : sim_must(json_object());
     struct text error = {0};
     if (failed != NULL) {
-        set_text(model, failed->outcome.is_misconfigured ? "error" : "problem",
-                 text_of(failed->outcome.problem));
+        const struct sim_reference *outcome = &failed->outcome;
+        set_text(model, outcome->is_misconfigured ? "error" : "problem", text_of(outcome->problem));
+        json_object_set_new(model, "failure", json_boolean(outcome->is_blamed));
     }
     if (sim_set_has(model, "tables") && !sim_has_no_earlier_export(subject, model, &error)) {
         set_text(model, "error", text_all(&error));
@@ -249,6 +260,14 @@ static void add_findings(const struct sim_subject *subject) {
     report_unserved(subject);
     if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");
+    }
+    if (json_integer_value(json_object_get(model, "entities")) > 0) {
+        sim_subject_find(subject, SIM_FOUND_ENTITY_TABLES,
+                         json_integer_value(json_object_get(model, "entities")), "");
+    }
+    if (json_is_true(json_object_get(model, "failure"))) {
+        sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_FAILS_IN_SAMPLE, problem);
+        return;
     }
     if (problem == NULL) {
         sim_subject_find(subject, SIM_FOUND_TABLES_CHECKED,

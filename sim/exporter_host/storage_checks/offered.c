@@ -83,6 +83,7 @@ void sim_offered_add(struct sim_offered *offered, wg_partition_id partition,
     struct sim_offered_partition *list = &offered->partitions[partition - 1];
     if (!offered->keeps_all && list->bytes > RECENT_BYTES / offered->partition_count) {
         drop_oldest(list, list->count / 2);
+        offered->has_dropped = true;
     }
     size_t at = index_of(list, record->position);
     if (at < list->count && list->records[at]->record.position == record->position) {

@@ -22,6 +22,7 @@ struct sim_offered {
     struct sim_offered_partition *partitions; /* by partition - 1 */
     uint32_t partition_count;
     bool keeps_all;       /* if not, the oldest records are dropped to bound memory */
+    bool has_dropped;
     bool position_reused; /* two different records had one position */
 };
 

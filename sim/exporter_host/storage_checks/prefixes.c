@@ -4,14 +4,6 @@
 
 enum { TYPES = UINT8_MAX + 1, RECORDS_MAX = 2000, FEWEST_EVENTS = 3 };
 
-struct prefixes {
-    const struct sim_subject *subject;
-    const struct sim_feed *feed;
-    size_t ends[TYPES];
-    struct sim_lines lines;
-    bool is_unsettled;
-};
-
 static size_t count_events(const struct sim_feed *feed, size_t last) {
     const struct wg_record *entity = &feed->records[last]->record;
     size_t count = 0;
@@ -45,38 +37,29 @@ static size_t choose_ends(const struct sim_feed *feed, size_t *ends) {
 
 /* The command fails if the exporter has not created its table yet. */
 static void read_state(void *ctx, struct sim_run_names names, size_t index, bool is_settled) {
-    struct prefixes *prefixes = ctx;
-    const struct sim_subject *subject = prefixes->subject;
-    struct sim_sink_command state = sim_subject_command(subject, subject->options->state, names);
-    wg_position last = prefixes->feed->records[prefixes->ends[index] - 1]->record.position;
-    struct sim_lines lines;
-    struct text line = {0};
+    struct sim_prefixes *prefixes = ctx;
     char why[400];
-    bool is_read = sim_lines_read(&state, &subject->state_ignore, &lines, why, sizeof why);
+    bool is_read = sim_sink_read(prefixes->subject, names, &prefixes->states[index], why, sizeof why);
     prefixes->is_unsettled |= !is_settled || (!is_read && !sim_sink_is_absent(why));
-    for (size_t i = 0; i < lines.count; i++) {
-        line.len = 0;
-        text_format(&line, "after position %lld: %s", (long long)last, lines.items[i]);
-        sim_lines_add(&prefixes->lines, text_terminate(&line));
-    }
-    sim_lines_done(&lines);
-    text_free(&line);
 }
 
-void sim_reference_of_prefixes(const struct sim_subject *subject, const struct sim_feed *feed,
-                               enum sim_reference_variant variant, struct sim_reference *ret) {
-    struct prefixes prefixes = {.subject = subject, .feed = feed};
-    struct sim_feed_steps steps = {prefixes.ends, choose_ends(feed, prefixes.ends), read_state,
-                                   &prefixes, false, NULL};
-    *ret = (struct sim_reference){0};
+void sim_prefixes_run(const struct sim_subject *subject, const struct sim_feed *feed,
+                      enum sim_reference_variant variant, struct sim_prefixes *ret) {
+    size_t ends[TYPES];
+    *ret = (struct sim_prefixes){.subject = subject, .count = choose_ends(feed, ends)};
+    struct sim_feed_steps steps = {ends, ret->count, read_state, ret, .is_impatient = false};
     if (steps.count > 0) {
-        sim_reference_in_steps(subject, feed, variant, &steps, ret);
+        sim_reference_in_steps(subject, feed, variant, &steps, &ret->outcome);
     }
-    if (prefixes.is_unsettled && ret->problem[0] == '\0') {
-        snprintf(ret->problem, sizeof ret->problem,
+    if (ret->is_unsettled && ret->outcome.problem[0] == '\0') {
+        snprintf(ret->outcome.problem, sizeof ret->outcome.problem,
                  "the state could not be read while entities were open and all records "
                  "acknowledged");
     }
-    sim_lines_sort(&prefixes.lines);
-    ret->state = prefixes.lines;
+}
+
+void sim_prefixes_done(struct sim_prefixes *prefixes) {
+    for (size_t i = 0; i < prefixes->count; i++) {
+        sim_rows_free(&prefixes->states[i]);
+    }
 }

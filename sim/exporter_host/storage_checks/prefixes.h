@@ -4,9 +4,17 @@
 
 #include "sim/exporter_host/storage_checks/reference.h"
 
-/* A reference run of the feed's first partition, whose `state` has the lines after several
- * prefixes, each with its position. The caller frees `state`. */
-void sim_reference_of_prefixes(const struct sim_subject *subject, const struct sim_feed *feed,
-                               enum sim_reference_variant variant, struct sim_reference *ret);
+struct sim_prefixes {
+    const struct sim_subject *subject;
+    struct sim_rowset states[UINT8_MAX + 1];
+    size_t count;
+    bool is_unsettled;
+    struct sim_reference outcome; /* only its problem */
+};
+
+/* A reference run of the feed's first partition, which reads the sink after several prefixes. */
+void sim_prefixes_run(const struct sim_subject *subject, const struct sim_feed *feed,
+                      enum sim_reference_variant variant, struct sim_prefixes *ret);
+void sim_prefixes_done(struct sim_prefixes *prefixes);
 
 #endif

@@ -6,11 +6,15 @@
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
+#include "sim/judges/stored.h"
 #include "sim/os/full_disk.h"
+#include "sim/os/real_time.h"
 #include "sim/os/scratch.h"
 #include "sim/os/secrets/encodings.h"
+#include "sim/sinks/database/database.h"
 #include "waggle/base/hash.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -28,14 +32,16 @@ struct cached {
 struct request {
     const struct sim_feed *feed;
     enum sim_reference_variant variant;
-    const struct sim_lines *after_run;
+    const struct sim_rowset *after_run;
     bool reuses_program;
-    const struct sim_feed_steps *steps;
+    struct sim_feed_steps *steps;
     struct sim_feed_stream *stream;
+    struct text *documents; /* that a simulated service holds at the end */
 };
 
 static struct cached cache[SIM_REFERENCES_KEPT];
 static uint64_t uses;
+static int64_t last_ended_ns; /* real time, of a run that others are compared with */
 /* Whether what a reused process keeps from earlier runs changes what the exporter stores. */
 static enum { GLOBALS_UNKNOWN, GLOBALS_HARMLESS, GLOBALS_MATTER } globals;
 
@@ -64,6 +70,45 @@ static char *renamed(const char *json, struct sim_run_names from, struct sim_run
     return text;
 }
 
+/* The one place that decides whether a run without faults has shown a bug. A limit on real time
+ * has not, and the run itself shows whether the exporter starts and acknowledges. */
+static void note_failure(const struct sim_subject *subject, enum sim_feed_end end,
+                         const char *error, struct sim_reference *reference) {
+    const struct sim_database *database = subject->hosted->database;
+    bool is_lost = database != NULL && !sim_database_is_intact(database);
+    reference->is_misconfigured = end == SIM_FEED_STOPPED || is_lost;
+    reference->has_failed = !reference->is_misconfigured;
+    reference->is_blamed = !is_lost && (end == SIM_FEED_CRASHED || end == SIM_FEED_REJECTED);
+    reference->has_crashed = reference->is_blamed && end == SIM_FEED_CRASHED;
+    if (reference->is_misconfigured) {
+        snprintf(reference->problem, sizeof reference->problem, "%s",
+                 is_lost ? SIM_DATABASE_WAS_LOST : error);
+    } else {
+        snprintf(reference->problem, sizeof reference->problem, "%s%s%s%s",
+                 reference->is_blamed ? "" : SIM_REFERENCE_FAILED "the exporter ",
+                 sim_feed_problem(end), error[0] == '\0' ? "" : ": ", error);
+    }
+}
+
+bool sim_reference_blame(const struct sim_subject *subject, const struct sim_reference *reference) {
+    if (reference->is_blamed) {
+        sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_FAILS_IN_REFERENCE,
+                         reference->problem);
+    }
+    return reference->is_blamed;
+}
+
+bool sim_reference_has_result(const struct sim_subject *subject,
+                              const struct sim_reference *reference) {
+    if (reference->problem[0] != '\0' && !sim_reference_blame(subject, reference)) {
+        sim_subject_doubt(subject,
+                          reference->has_failed ? SIM_UNCHECKED_STATE_WITHOUT_REFERENCE
+                                                : SIM_UNCHECKED_STATE_NOT_COMPARED,
+                          reference->problem);
+    }
+    return reference->problem[0] == '\0';
+}
+
 static bool export_all(const struct sim_subject *subject, struct sim_run_names names,
                        const struct request *request, struct sim_reference *reference) {
     struct sim_plugin_exporter hosted = *subject->hosted;
@@ -85,6 +130,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .variant = request->variant,
                                        .steps = request->steps,
                                        .stream = request->stream,
+                                       .documents = request->documents,
                                        .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
     enum sim_feed_end end = sim_reference_feed(&options, error);
@@ -92,12 +138,22 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     free(args);
     free(program);
     if (end != SIM_FEED_ACKNOWLEDGED) {
-        reference->has_failed = true;
-        snprintf(reference->problem, sizeof reference->problem,
-                 SIM_REFERENCE_FAILED "the exporter %s%s%s", sim_feed_problem(end),
-                 error[0] == '\0' ? "" : ": ", error);
+        note_failure(subject, end, error, reference);
     }
     return end == SIM_FEED_ACKNOWLEDGED;
+}
+
+/* Each of these variants starts the exporter again on the same sink, without its position. */
+static bool export_again(const struct sim_subject *subject, struct sim_run_names names,
+                         struct request request, struct sim_reference *reference) {
+    enum sim_reference_variant variant = request.variant;
+    if (variant < SIM_REFERENCE_TWICE) {
+        return true;
+    }
+    request.variant = variant == SIM_REFERENCE_TWICE_LATER ? SIM_REFERENCE_OTHER_CLOCK : variant;
+    request.feed = variant == SIM_REFERENCE_REOPENED ? &(struct sim_feed){0} : request.feed;
+    return subject->sink.source == SIM_SOURCE_SERVICE ||
+           export_all(subject, names, &request, reference);
 }
 
 static struct sim_contents_options contents_of(const struct sim_subject *subject,
@@ -130,10 +186,8 @@ static bool may_have_stored_nothing(const struct sim_subject *subject, struct si
 /* `must_exist`: without a sign that the sink is empty, a failure of `state` is an error in it. */
 static bool read_state(const struct sim_subject *subject, struct sim_run_names names,
                        bool must_exist, struct sim_reference *reference) {
-    struct sim_sink_command state = sim_subject_command(subject, subject->options->state, names);
     char why[400];
-    if (state.command == NULL ||
-        sim_lines_read(&state, &subject->state_ignore, &reference->state, why, sizeof why)) {
+    if (sim_sink_read(subject, names, &reference->state, why, sizeof why)) {
         return true;
     }
     reference->is_misconfigured = must_exist && !may_have_stored_nothing(subject, names, why);
@@ -159,9 +213,9 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
 
 static void perform(const struct sim_subject *subject, struct sim_run_names names,
                     const struct request *request, struct sim_reference *reference) {
-    const struct sim_lines *after_run = request->after_run;
+    const struct sim_rowset *after_run = request->after_run;
     enum sim_reference_variant variant = request->variant;
-    struct sim_lines empty = {0};
+    struct sim_rowset empty = {0};
     char why[sizeof reference->problem];
     bool has_clear = subject->options->clear != NULL;
     bool is_emptied = has_clear || subject->options->database != NULL;
@@ -176,8 +230,10 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             cli_remove_folder(names.folder);
             mkdir(names.folder, 0700);
         }
-        if (export_all(subject, names, request, reference) && request->steps == NULL &&
+        if (export_all(subject, names, request, reference) &&
+            export_again(subject, names, *request, reference) && request->steps == NULL &&
             (request->stream == NULL || request->stream->reads_state)) {
+            names.documents = text_all(request->documents);
             bool has_worked = after_run != NULL && after_run->count > 0;
             bool must_exist =
                 variant == SIM_REFERENCE_PLAIN && request->feed->count > 0 && !has_worked;
@@ -185,22 +241,41 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
                 variant <= SIM_REFERENCE_VARIED && subject->needs_listings) {
                 read_contents(subject, names, reference);
             }
-            reference->state_changed = !sim_lines_equal(&empty, &reference->state);
+            reference->state_changed = !sim_rows_equal(&empty, &reference->state);
         }
     }
-    sim_lines_done(&empty);
+    sim_rows_free(&empty);
+}
+
+/* Such as 12:34:56, or a ten-digit number. */
+static bool may_be_seconds(text_view rest) {
+    bool is_found = false;
+    for (text_view digits; !is_found && (digits = sim_next_digits(&rest)).len > 0;) {
+        is_found = digits.len == 10 || (digits.len == 2 && rest.len > 1 && rest.ptr[0] == ':' &&
+                                        isdigit((unsigned char)rest.ptr[1]));
+    }
+    return is_found;
 }
 
 /* A column with the real time in seconds must not look the same in both fault-free runs. */
-static void let_real_clock_tick(const struct sim_lines *after_run) {
-    if (after_run != NULL && sim_lines_have_time(after_run)) {
-        poll(NULL, 0, 1000);
+static void let_real_clock_tick(const struct request *request) {
+    bool has_time = false;
+    if (request->variant != SIM_REFERENCE_VARIED && request->variant != SIM_REFERENCE_OTHER_CLOCK &&
+        request->variant != SIM_REFERENCE_TWICE_LATER) {
+        return;
     }
+    for (size_t i = 0; request->after_run != NULL && i < request->after_run->count; i++) {
+        SIM_FOR_CELLS(cell, request->after_run->items[i]) {
+            has_time = has_time || may_be_seconds(cell->value);
+        }
+    }
+    int64_t left_ms = (last_ended_ns + WG_SECOND - cli_monotonic_ns()) / WG_MS;
+    poll(NULL, 0, has_time && left_ms > 0 ? (int)left_ms : 0);
 }
 
 static void replace(const struct sim_subject *subject, const struct request *request,
                     struct sim_reference *reference) {
-    sim_lines_done(&reference->state);
+    sim_rows_free(&reference->state);
     free(reference->stored);
     *reference = (struct sim_reference){0};
     char id[SIM_RUN_ID_BYTES], *folder = cli_scratch_folder();
@@ -214,8 +289,15 @@ static void replace(const struct sim_subject *subject, const struct request *req
         return;
     }
     sim_run_id_make(id);
-    let_real_clock_tick(request->variant == SIM_REFERENCE_VARIED ? request->after_run : NULL);
-    perform(subject, (struct sim_run_names){folder, id}, request, reference);
+    struct text documents = {0};
+    struct request listed = *request;
+    listed.documents = &documents;
+    let_real_clock_tick(request);
+    perform(subject, (struct sim_run_names){.folder = folder, .id = id}, &listed, reference);
+    if (request->variant == SIM_REFERENCE_PLAIN || request->variant == SIM_REFERENCE_TWICE) {
+        last_ended_ns = cli_monotonic_ns();
+    }
+    text_free(&documents);
     if (reference->problem[0] != '\0') {
         sim_stop_if_disk_full(folder);
     }
@@ -226,9 +308,10 @@ static void replace(const struct sim_subject *subject, const struct request *req
 /* Starting a JVM costs more than the reference run. The other variants explain a difference, so
  * they need a process without globals. */
 static bool may_reuse(const struct sim_subject *subject, enum sim_reference_variant variant,
-                      const struct sim_lines *after_run) {
+                      const struct sim_rowset *after_run) {
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
-                        variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES;
+                        variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES &&
+                        variant < SIM_REFERENCE_TWICE;
     return (sim_program_pool_is_clean() ||
             (should_agree && after_run != NULL && globals != GLOBALS_MATTER)) &&
            subject->hosted->program_json != NULL && sim_program_pool_is_enabled() &&
@@ -240,19 +323,19 @@ static bool confirms_run(const struct sim_reference *reference, const struct req
     return reference->problem[0] == '\0' && reference->state_changed &&
            (request->variant == SIM_REFERENCE_DISJOINT
                 ? reference->state.count == request->after_run->count
-                : sim_lines_equal(&reference->state, request->after_run));
+                : sim_rows_equal(&reference->state, request->after_run));
 }
 
 static void repeat_in_new_process(const struct sim_subject *subject, struct request request,
                                   struct sim_reference *reference) {
-    struct sim_lines reused = reference->state;
-    reference->state = (struct sim_lines){0};
+    struct sim_rowset reused = reference->state;
+    reference->state = (struct sim_rowset){0};
     request.reuses_program = false;
     replace(subject, &request, reference);
     if (reference->problem[0] == '\0' && reference->state_changed) {
-        globals = sim_lines_equal(&reused, &reference->state) ? GLOBALS_HARMLESS : GLOBALS_MATTER;
+        globals = sim_rows_equal(&reused, &reference->state) ? GLOBALS_HARMLESS : GLOBALS_MATTER;
     }
-    sim_lines_done(&reused);
+    sim_rows_free(&reused);
 }
 
 /* Globals can make the run and its reference run omit the same rows. So their agreement counts only
@@ -280,7 +363,7 @@ static void obtain(const struct sim_subject *subject, const struct request *requ
 const struct sim_reference *sim_reference_run(struct sim_subject *subject,
                                               const struct sim_feed *feed,
                                               enum sim_reference_variant variant,
-                                              const struct sim_lines *after_run) {
+                                              const struct sim_rowset *after_run) {
     uint64_t key = key_of(subject, feed, variant);
     struct cached *entry = cache;
     subject->reference_runs++;
@@ -292,8 +375,10 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
         entry = each->last_used < entry->last_used ? each : entry;
     }
     struct sim_reference *reference = &entry->reference;
-    struct request request = {feed, variant, after_run, may_reuse(subject, variant, after_run),
-                              NULL, NULL};
+    struct request request = {.feed = feed,
+                              .variant = variant,
+                              .after_run = after_run,
+                              .reuses_program = may_reuse(subject, variant, after_run)};
     obtain(subject, &request, reference);
     entry->last_used = ++uses;
     entry->key = reference->problem[0] == '\0' ? key : 0;
@@ -307,10 +392,13 @@ bool sim_steps_reuse_program(const struct sim_subject *subject) {
 }
 
 void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_feed *feed,
-                            enum sim_reference_variant variant, const struct sim_feed_steps *steps,
+                            enum sim_reference_variant variant, struct sim_feed_steps *steps,
                             struct sim_reference *ret_reference) {
     *ret_reference = (struct sim_reference){0};
-    struct request request = {feed, variant, NULL, sim_steps_reuse_program(subject), steps, NULL};
+    struct request request = {.feed = feed,
+                              .variant = variant,
+                              .reuses_program = sim_steps_reuse_program(subject),
+                              .steps = steps};
     replace(subject, &request, ret_reference);
 }
 

@@ -5,16 +5,18 @@
  * therefore disagree wherever the result depends on which partition wrote last. */
 #include "sim/exporter_host/storage_checks/reference_feed.h"
 
+#include "sim/base/fatal.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/exporter_log.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
+#include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/sinks/real_sink/real_sink.h"
+#include "sim/sinks/wire/wire.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,7 +26,7 @@
 #include <unistd.h>
 
 enum { CALL_LIMIT_S = 60, FIRST_EXIT_CODE = 200, MOST_FLUSHES = 20, MOST_TIMERS = 50 };
-enum { MOST_ERRORS = 20, LARGEST_BATCH = 1000 };
+enum { MOST_ERRORS = 20, REPEATED_ERRORS = 3, LARGEST_BATCH = 1000 };
 enum { LOG_WARNING = 1 }; /* as in exporter.h */
 
 #define LINGER (20 * WG_SECOND)           /* for an exporter that acknowledges before it writes */
@@ -45,6 +47,7 @@ static const struct change {
     [SIM_REFERENCE_VARIED] = {.has_other_clock = true, .has_pauses = true, .is_reversed = true},
     [SIM_REFERENCE_SHIFTED] = {.shifts = true},
     [SIM_REFERENCE_DISJOINT] = {.shifts = true, .shifts_apart = true},
+    [SIM_REFERENCE_REOPENED] = {0},
 };
 
 /* With the parent process. */
@@ -54,6 +57,8 @@ struct shared {
     uint32_t list_limit;
     size_t steps_read;
     struct sim_feed_counts counts;
+    bool is_stopped, has_stalled;
+    int documents; /* a file in memory */
 };
 
 struct feeder {
@@ -62,9 +67,10 @@ struct feeder {
     struct shared *shared;
     struct sim_director director;
     struct real_sink *real_sink;
-    bool is_settling; /* only timers run, until a step is acknowledged */
+    bool is_settling; /* only timers run, until the records so far are acknowledged */
     uint32_t errors;  /* and warnings, in that time */
     int64_t first_error_at;
+    uint32_t server_errors;
 };
 
 /* Of one partition. */
@@ -132,6 +138,15 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
     return true;
 }
 
+/* Returns whether the exporter keeps logging errors in place of an acknowledgement. */
+static bool await_fails(struct feeder *feeder, wg_partition_id p, wg_position last) {
+    feeder->is_settling = true;
+    feeder->errors = 0;
+    sim_director_await(&feeder->director, p, last);
+    feeder->is_settling = false;
+    return feeder->errors >= REPEATED_ERRORS && sim_director_acknowledged(&feeder->director, p) < last;
+}
+
 static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,
                                         struct progress *at) {
     if (!feed_until(feeder, p, at, feeder->options->feed->count)) {
@@ -140,11 +155,12 @@ static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p
     if (feeder->change->ends_each_batch && !at->has_ended_batch && at->last != WG_POSITION_NONE) {
         return SIM_FEED_UNACKNOWLEDGED; /* its batches would be those of the plain run */
     }
-    sim_director_await(&feeder->director, p, at->last);
+    bool fails = await_fails(feeder, p, at->last);
     sim_director_pause(&feeder->director, feeder->change->has_other_clock ? 2 * LINGER : LINGER);
     bool is_acknowledged = sim_director_acknowledged(&feeder->director, p) >= at->last;
     return feeder->director.has_failed ? SIM_FEED_REJECTED
            : is_acknowledged           ? SIM_FEED_ACKNOWLEDGED
+           : fails                     ? SIM_FEED_REJECTED
                                        : SIM_FEED_UNACKNOWLEDGED;
 }
 
@@ -184,8 +200,29 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
 
 /* --- in steps --------------------------------------------------------------------------------- */
 
+/* The service lives in the process that feeds the records. */
+static void save_documents(const struct feeder *feeder) {
+    struct text list = {0};
+    int file = feeder->shared->documents;
+    if (feeder->options->hosted->sink == SIM_SINK_SERVICE) {
+        sim_services_list(feeder->director.services, 0, &list);
+    }
+    if (ftruncate(file, 0) != 0 || pwrite(file, list.ptr, list.len, 0) != (ssize_t)list.len) {
+        sim_fatal("cannot keep the documents of a reference run");
+    }
+    text_free(&list);
+}
+
+static text_view load_documents(const struct sim_feed_options *options, const struct shared *shared) {
+    size_t len = (size_t)lseek(shared->documents, 0, SEEK_END);
+    options->documents->len = 0;
+    ssize_t got = pread(shared->documents, text_room(options->documents, len), len, 0);
+    options->documents->len = got > 0 ? (size_t)got : 0;
+    return text_all(options->documents);
+}
+
 static void read_step(const struct sim_feed_options *options, struct shared *shared) {
-    struct sim_run_names names = {options->folder, options->run_id};
+    struct sim_run_names names = {options->folder, options->run_id, load_documents(options, shared)};
     options->steps->after(options->steps->ctx, names, shared->steps_read++, shared->is_settled);
     shared->is_waiting = false;
 }
@@ -194,17 +231,15 @@ static void read_step(const struct sim_feed_options *options, struct shared *sha
  * unacknowledged gets no more real time. */
 static void settle(struct feeder *feeder, wg_partition_id p, wg_position last, bool *is_patient) {
     struct sim_director *director = &feeder->director;
-    if (*is_patient) {
-        feeder->is_settling = true;
-        feeder->errors = 0;
-        sim_director_await(director, p, last);
-        feeder->is_settling = false;
+    if (*is_patient && await_fails(feeder, p, last)) {
+        director->has_failed = true;
     }
     feeder->shared->is_settled = end_batch(director, p, last);
     *is_patient = *is_patient && feeder->shared->is_settled;
     sim_director_pause(director, feeder->change->has_other_clock ? PAUSE : PAUSE / 2);
     alarm(0);
-    feeder->shared->list_limit = sim_proxies_list_limit(director->port);
+    feeder->shared->list_limit = sim_proxies_first_route(director->port)->list_limit;
+    save_documents(feeder);
     feeder->shared->is_waiting = true;
     if (feeder->options->reuses_program) {
         read_step(feeder->options, feeder->shared);
@@ -226,6 +261,7 @@ static enum sim_feed_end feed_steps(struct feeder *feeder) {
     const struct sim_feed *feed = feeder->options->feed;
     const struct sim_feed_steps *steps = feeder->options->steps;
     bool is_patient = !steps->is_impatient;
+    struct sim_stored open = {0}; /* the end of the first step that was left unacknowledged */
     if (!sim_director_start(&feeder->director)) {
         return SIM_FEED_NOT_STARTED;
     }
@@ -239,6 +275,14 @@ static enum sim_feed_end feed_steps(struct feeder *feeder) {
             return SIM_FEED_REJECTED;
         }
         settle(feeder, p, at.last, &is_patient);
+        if (!feeder->shared->is_settled && open.position == 0) {
+            open = (struct sim_stored){p, at.last};
+        }
+    }
+    if (open.position > 0 && !feeder->director.has_failed) {
+        wg_partition_id p = (wg_partition_id)open.partition;
+        sim_director_await(&feeder->director, p, open.position);
+        feeder->shared->has_stalled = sim_director_acknowledged(&feeder->director, p) < open.position;
     }
     return feeder->director.has_failed ? SIM_FEED_REJECTED : SIM_FEED_ACKNOWLEDGED;
 }
@@ -286,19 +330,12 @@ static enum sim_feed_end feed_stream(struct feeder *feeder) {
                 return SIM_FEED_REJECTED;
             }
         }
-        feeder->is_settling = true;
-        feeder->errors = 0;
         end = feed_partition(feeder, p, &at); /* the feed itself is empty */
-        feeder->is_settling = false;
     }
     return end;
 }
 
 /* --- what the port and the way to a real HTTP sink need --------------------------------------- */
-
-static void limit_call(void) {
-    alarm(CALL_LIMIT_S);
-}
 
 static int64_t wall_ms(void *ctx) {
     return sim_director_wall_ms(&((struct feeder *)ctx)->director);
@@ -309,12 +346,13 @@ static void drop_fact(void *ctx, const struct sim_fact *fact) {
     (void)fact;
 }
 
-/* A timer that keeps logging its failure ends the run like one that fails. */
+/* A timer that keeps logging its failure ends the run like one that fails, unless it may be waiting
+ * for an earlier partition. */
 static void count_error(struct feeder *feeder) {
     int64_t now = cli_monotonic_ns();
     feeder->first_error_at = feeder->errors++ == 0 ? now : feeder->first_error_at;
     feeder->director.has_failed |=
-        feeder->errors >= MOST_ERRORS &&
+        feeder->errors >= MOST_ERRORS && !feeder->change->is_reversed &&
         now - feeder->first_error_at >= feeder->options->hosted->reconnect_limit;
 }
 
@@ -334,9 +372,40 @@ static void note_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
     }
 }
 
+/* An exporter may swallow the errors that it gets from its server. */
+static void before_call(void *ctx) {
+    struct feeder *feeder = ctx;
+    const struct sim_wire_route *route = sim_proxies_first_route(feeder->director.port);
+    if (route->errors > feeder->server_errors && feeder->is_settling) {
+        char *text = cli_text("the server responded: %s", route->last_error);
+        sim_secrets_mask_text(feeder->options->scenario->secrets, text);
+        note_log(ctx, 0, 0, 0, LOG_WARNING, text, strlen(text));
+        free(text);
+    }
+    feeder->server_errors = route->errors;
+    alarm(CALL_LIMIT_S);
+}
+
 static void note_failure(void *ctx, const char *message) {
     note_log(ctx, 0, 0, 0, 0, message, strlen(message));
     ((struct feeder *)ctx)->director.has_failed = true;
+}
+
+static void note_stop(void *ctx, const char *message) {
+    struct shared *shared = ((struct feeder *)ctx)->shared;
+    note_failure(ctx, message);
+    shared->is_stopped = true;
+    shared->error.level = -1; /* the exporter's errors only follow from it */
+}
+
+/* Empty words withdraw the earlier ones. */
+static void note_last_words(void *ctx, const char *words, bool is_breach) {
+    struct shared *shared = ((struct feeder *)ctx)->shared;
+    (void)is_breach;
+    if (!shared->is_stopped) {
+        shared->error.level = words[0] != '\0' ? 0 : LOG_WARNING;
+        sim_log_line_set_text(&shared->error, words, strlen(words));
+    }
 }
 
 static void wake(void *ctx, wg_node_id node, wg_node_id process,
@@ -367,6 +436,12 @@ static void drop_not_checked(void *ctx, enum sim_unchecked code, uint32_t export
     (void)reason;
 }
 
+static void drop_not_simulated(void *ctx, uint32_t exporter, const char *what) {
+    (void)ctx;
+    (void)exporter;
+    (void)what;
+}
+
 static void set_service_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
     sim_director_set_service_timer(&((struct feeder *)ctx)->director, at, what, which);
 }
@@ -382,9 +457,11 @@ static void ask_real(void *ctx, uint32_t exporter, const struct sim_http_request
                      struct sim_http_response *ret_response) {
     struct feeder *feeder = ctx;
     (void)exporter;
-    feeder->director.has_failed |= !real_sink_ask(
-        feeder->real_sink, &feeder->options->scenario->exporters[feeder->options->exporter],
-        request, ret_response);
+    if (!real_sink_ask(feeder->real_sink,
+                       &feeder->options->scenario->exporters[feeder->options->exporter], request,
+                       ret_response)) {
+        note_stop(ctx, ret_response->body);
+    }
 }
 
 /* The sample log and a stream have their own. */
@@ -400,9 +477,11 @@ static uint32_t count_partitions(const struct sim_feed_options *options) {
 
 static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_scenario alone = *options->scenario;
-    alone.exporters += options->exporter;
+    struct sim_exporter_options exporter = alone.exporters[options->exporter];
+    alone.exporters = &exporter;
     alone.exporter_count = 1;
-    alone.service_count = 0;
+    alone.services = exporter.service == 0 ? NULL : &alone.services[exporter.service - 1];
+    alone.service_count = exporter.service = exporter.service != 0;
     alone.cluster.partitions = count_partitions(options);
     const struct change *change = &changes[options->variant];
     struct feeder feeder = {.change = change, .options = options, .shared = shared};
@@ -410,11 +489,12 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
         (struct sim_director){.partition_count = alone.cluster.partitions,
                               .now = WG_SECOND,
                               .wall_offset_ms = change->has_other_clock ? VARIED_CLOCK_MS : 0,
-                              .before_call = limit_call};
+                              .before_call = before_call,
+                              .ctx = &feeder};
     struct sim_plugin_port_options port;
     sim_plugin_port_options_init(&port);
     port.choices = sim_choices_new(change->has_other_clock ? 2 : 1);
-    if (options->hosted->sink == SIM_SINK_REAL) {
+    if (options->hosted->sink != SIM_SINK_OWN) {
         feeder.real_sink = real_sink_new(alone.secrets);
         port.services =
             sim_services_new(&(struct sim_services_ports){.scenario = &alone,
@@ -425,6 +505,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
                                                           .fact = drop_fact,
                                                           .set_timer = set_service_timer,
                                                           .is_cut = is_never_cut,
+                                                          .not_simulated = drop_not_simulated,
                                                           .ask_real = ask_real});
     }
     port.exporters = options->hosted;
@@ -432,7 +513,8 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.zeebe_version = alone.cluster.version;
     port.has_license_key = alone.contract_check == SIM_CHECK_CONTEXT;
     port.fact = drop_fact;
-    port.fail = note_failure;
+    port.fail = note_stop;
+    port.last_words = note_last_words;
     port.log = note_log;
     port.wake = wake;
     port.proxy_hooks = &(struct sim_proxy_hooks){
@@ -442,7 +524,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.partition_count = alone.cluster.partitions;
     port.folder = options->folder;
     port.run_id = options->run_id;
-    port.printed = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    port.printed = memfd_create("printed", MFD_CLOEXEC); /* for the cause of a crash */
     port.secrets = alone.secrets;
     sim_run_id_export(options->run_id);
     feeder.director.services = port.services;
@@ -451,6 +533,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
                             : options->steps != NULL ? feed_steps(&feeder)
                                                      : feed_all(&feeder);
     sim_plugin_port_finish(feeder.director.port);
+    save_documents(&feeder);
     sim_plugin_port_cut_off(feeder.director.port, WG_NODE_NONE);
     sim_plugin_port_free(feeder.director.port);
     sim_director_done(&feeder.director);
@@ -491,6 +574,11 @@ static enum sim_feed_end direct_in_child(const struct sim_feed_options *options,
     }
     int status = child > 0 ? serve_child(options, shared, child) : 0;
     int end = WIFEXITED(status) ? WEXITSTATUS(status) - FIRST_EXIT_CODE : -1;
+    int ended_by = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+    if (child < 0 || ended_by == SIGALRM || ended_by == SIGKILL || ended_by == SIGTERM ||
+        ended_by == SIGINT) {
+        return SIM_FEED_TIMED_OUT;
+    }
     return end < 0 || end > SIM_FEED_UNACKNOWLEDGED ? SIM_FEED_CRASHED : (enum sim_feed_end)end;
 }
 
@@ -500,11 +588,19 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     struct shared *shared = sim_must(memory == MAP_FAILED ? NULL : memory);
     shared->error.level = LOG_WARNING;
+    shared->documents = memfd_create("documents", MFD_CLOEXEC);
+    if (shared->documents < 0) {
+        sim_fatal("cannot create a file for a reference run");
+    }
     enum sim_feed_end end =
         options->reuses_program ? direct(options, shared) : direct_in_child(options, shared);
+    end = shared->is_stopped ? SIM_FEED_STOPPED : end;
+    load_documents(options, shared);
+    close(shared->documents);
     snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, shared->error.text);
-    if (options->steps != NULL && options->steps->list_limit != NULL) {
-        *options->steps->list_limit = shared->list_limit;
+    if (options->steps != NULL) {
+        options->steps->list_limit = shared->list_limit;
+        options->steps->has_stalled = shared->has_stalled;
     }
     if (options->stream != NULL) {
         options->stream->counts = shared->counts;
@@ -517,7 +613,9 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
 
 const char *sim_feed_problem(enum sim_feed_end end) {
     static const char *const problems[] = {
-        [SIM_FEED_CRASHED] = "crashed or hung",
+        [SIM_FEED_CRASHED] = "crashed",
+        [SIM_FEED_TIMED_OUT] = "hung or was ended",
+        [SIM_FEED_STOPPED] = "was stopped",
         [SIM_FEED_NOT_STARTED] = "did not start",
         [SIM_FEED_REJECTED] = "kept failing",
         [SIM_FEED_UNACKNOWLEDGED] = "did not acknowledge every record"};

@@ -17,12 +17,19 @@ enum sim_reference_variant {
     SIM_REFERENCE_VARIED,
     /* As PLAIN, with every position increased by one amount, or by one for each partition. */
     SIM_REFERENCE_SHIFTED,
-    SIM_REFERENCE_DISJOINT
+    SIM_REFERENCE_DISJOINT,
+    /* As PLAIN, followed by a new start: with the same records, with those at another clock, and
+     * without any. */
+    SIM_REFERENCE_TWICE,
+    SIM_REFERENCE_TWICE_LATER,
+    SIM_REFERENCE_REOPENED
 };
 
 enum sim_feed_end {
     SIM_FEED_ACKNOWLEDGED,
-    SIM_FEED_CRASHED, /* never returned: the process that fed the records died or was stopped */
+    SIM_FEED_CRASHED,
+    SIM_FEED_TIMED_OUT, /* a call took too much real time, or a signal ended the process */
+    SIM_FEED_STOPPED,   /* by a safeguard or a setting; the error says which */
     SIM_FEED_NOT_STARTED,
     SIM_FEED_REJECTED,
     SIM_FEED_UNACKNOWLEDGED
@@ -36,7 +43,9 @@ struct sim_feed_steps {
     void (*after)(void *ctx, struct sim_run_names names, size_t step, bool is_settled);
     void *ctx;
     bool is_impatient; /* waiting in real time is known not to bring acknowledgements */
-    uint32_t *list_limit; /* gets that of plugin_proxy.h; may be NULL */
+    /* Results. */
+    uint32_t list_limit; /* that of plugin_proxy.h */
+    bool has_stalled;    /* it never acknowledged some step, nor any later one of that partition */
 };
 
 #define SIM_FEED_ERROR_BYTES 400
@@ -65,8 +74,9 @@ struct sim_feed_options {
     const char *folder, *run_id;
     const struct sim_feed *feed;
     enum sim_reference_variant variant;
-    const struct sim_feed_steps *steps; /* may be NULL */
+    struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */
+    struct text *documents; /* gets those of a simulated service, also before each step is read */
     bool reuses_program; /* takes a process from the pool (program_pool.h) */
 };
 

@@ -6,9 +6,7 @@
 #include "sim/judges/stored.h"
 #include "sim/sinks/model/values.h"
 #include "sim/world/spec/rewrite.h"
-#include "sim/world/spec/storage.h"
 
-#define SEPARATOR " | "
 #define IN_VALUE "value."
 enum { LONGEST_KEPT = 24, VALUE_WIDTH = 60 };
 
@@ -97,18 +95,12 @@ static bool explains(const struct field *field, const char *name, text_view cell
     return any;
 }
 
-/* `ptr` is NULL if the line has none. See sinks/database/state.c for the format. */
-static text_view cell_in(const char *line, const char *table, const char *column) {
-    size_t table_len = strlen(table), len = strlen(column);
-    if (strncmp(line, table, table_len) != 0 || strncmp(line + table_len, ": ", 2) != 0) {
-        return TEXT_NONE;
-    }
-    for (const char *at = line + table_len + 2; at != NULL;) {
-        const char *end = strstr(at, SEPARATOR);
-        if (strncmp(at, column, len) == 0 && at[len] == '=') {
-            return text_between(at + len + 1, end != NULL ? end : strchr(at, '\0'));
+/* `ptr` is NULL if the row has none. */
+static text_view cell_in(const struct sim_row *row, const char *table, const char *column) {
+    for (size_t i = 0; i < row->count && strcmp(row->head.table, table) == 0; i++) {
+        if (strcmp(row->cells[i].name, column) == 0) {
+            return row->cells[i].value;
         }
-        at = end != NULL ? end + strlen(SEPARATOR) : NULL;
     }
     return TEXT_NONE;
 }
@@ -131,7 +123,7 @@ static void report(const struct sim_subject *subject, struct column column, text
 }
 
 static bool is_right(const struct sim_subject *subject, const json_t *values,
-                     const struct sim_lines *state, struct column column) {
+                     const struct sim_rowset *state, struct column column) {
     const char *name = column.field + strlen(IN_VALUE);
     struct field field = field_of(subject, values, name);
     bool is_checked = field.rewritten != NULL && !field.may_be_replaced, is_wrong = false;
@@ -161,9 +153,9 @@ static json_t *values_of(const struct sim_feed *feed) {
 }
 
 void sim_check_rewritten_copies(const struct sim_subject *subject, const struct sim_feed *feed,
-                                const struct sim_lines *state) {
+                                const struct sim_rowset *state) {
     if (subject->scenario->rewrites == NULL || subject->scenario->stand_in_count > 0 ||
-        !sim_is_implied(subject->options->state)) {
+        subject->sink.source != SIM_SOURCE_DATABASE) {
         return;
     }
     struct column column;

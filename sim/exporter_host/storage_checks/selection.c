@@ -177,9 +177,9 @@ static bool take_census(struct census *census, const struct sim_feed *feed,
     return dropped > 0;
 }
 
-/* An implied `state` is not the user's word that records are omitted on purpose. */
+/* A command is the user's word that records are omitted on purpose. */
 static bool has_own_state(const struct sim_subject *subject) {
-    return subject->options->state != NULL && !sim_is_implied(subject->options->state);
+    return subject->options->state != NULL && subject->sink.source == SIM_SOURCE_COMMAND;
 }
 
 /* `rewrite` changes all records that have a name, so a group may have no ordinary record left. An
@@ -432,6 +432,7 @@ bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *j
     if (last->is_misconfigured) {
         snprintf(message, size, "%s", last->problem);
     } else if (last->has_failed) {
+        sim_reference_blame(subject, last);
         doubt_losses(subject, judges, feed, last->problem);
     }
     return !last->is_misconfigured;

@@ -19,10 +19,4 @@ struct sim_state_check {
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
                      char *message, size_t size);
 
-/* Whether the scenario's `contract` asks for a comparison of two reference runs. */
-bool sim_compares_references(const struct sim_subject *subject);
-/* For an exporter without `state`: if the scenario's `contract` asks for it, compares the records
- * that `contents` lists after two reference runs. Adds findings. */
-void sim_check_listings(struct sim_subject *subject, const struct sim_feed *feed);
-
 #endif

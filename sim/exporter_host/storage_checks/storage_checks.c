@@ -8,13 +8,15 @@
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/kills.h"
 #include "sim/exporter_host/storage_checks/learning.h"
-#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
+#include "sim/exporter_host/storage_checks/variants.h"
 #include "sim/judges/stored.h"
 #include "sim/os/scratch.h"
 #include "sim/sinks/database/database.h"
+#include "sim/sinks/services/services.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <stdlib.h>
@@ -28,6 +30,7 @@ enum { WRONG_DOCUMENTS_SHOWN = 5, CHANGES_KEPT = 200 };
 
 struct sim_storage_checks {
     struct sim_storage_checks_options options;
+    struct sim_services *services; /* at the end; may be NULL */
     struct sim_subject *subjects; /* by exporter */
     bool *state_compared;         /* by exporter */
     struct sim_findings findings;
@@ -39,9 +42,10 @@ struct sim_storage_checks {
     struct text json, description; /* reused */
 };
 
-static bool allows_reference(const struct sim_exporter_options *exporter) {
-    return (exporter->state != NULL || exporter->contents != NULL) &&
-           sim_exporter_storage(exporter) != SIM_STORAGE_SHARED;
+static bool allows_reference(const struct sim_subject *subject) {
+    return subject->sink.source == SIM_SOURCE_SERVICE ||
+           ((subject->sink.source != SIM_SOURCE_NONE || subject->options->contents != NULL) &&
+            sim_exporter_storage(subject->options) != SIM_STORAGE_SHARED);
 }
 
 static struct sim_plugin_exporter copy_build(struct sim_plugin_exporter build) {
@@ -65,7 +69,8 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
                                         .options = e,
                                         .hosted = &options->exporters[i],
                                         .first_build = copy_build(options->exporters[i]),
-                                        .run = {options->folder, options->run_id},
+                                        .run = {.folder = options->folder, .id = options->run_id},
+                                        .sink = sim_sink_of(scenario, i),
                                         .findings = &checks->findings,
                                         .state_ignore = sim_matchers_compile(&e->state_ignore),
                                         .content_ignore = sim_matchers_compile(&e->content_ignore)};
@@ -83,6 +88,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
         free((char *)(uintptr_t)checks->subjects[i].first_build.args_json);
         free((char *)(uintptr_t)checks->subjects[i].first_build.program_json);
         json_decref(checks->subjects[i].model);
+        sim_kills_done(&checks->subjects[i]);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
@@ -195,6 +201,13 @@ void sim_storage_checks_document(struct sim_storage_checks *checks,
     }
 }
 
+void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t exporter,
+                                  const struct sim_judges *judges) {
+    if (!sim_plugin_tape_replays(checks->options.tape)) {
+        sim_note_kill(&checks->subjects[exporter], judges);
+    }
+}
+
 /* --- at its end ------------------------------------------------------------------------------- */
 
 void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter) {
@@ -209,15 +222,14 @@ static void find(struct sim_subject *subject, enum sim_finding_kind kind, uint64
 /* Why no reference run can stand for this run; NULL if one can. */
 static const char *obstacle(const struct sim_subject *subject, const struct sim_judges *judges,
                             const struct sim_feed *offered) {
-    return !allows_reference(subject->options) ? SIM_NEEDS_EMPTY_SINK
-           : offered->count == 0               ? NO_RECORDS
+    return !allows_reference(subject) ? SIM_NEEDS_EMPTY_SINK
+           : offered->count == 0      ? NO_RECORDS
            : subject->offered.position_reused || sim_judges_was_restored(judges)
                ? RESTORED
                : NULL;
 }
 
-static struct sim_feed settled_of(const struct sim_subject *subject,
-                                  const struct sim_judges *judges) {
+struct sim_feed sim_settled_feed(const struct sim_subject *subject, const struct sim_judges *judges) {
     struct sim_feed feed = sim_feed_of(&subject->offered);
     size_t kept = 0;
     for (size_t i = 0; i < feed.count; i++) {
@@ -282,7 +294,7 @@ static bool can_assert(struct sim_subject *subject, const struct sim_judges *jud
 static bool check_with_reference(struct sim_state_check check, struct sim_subject *subject,
                                  const struct sim_judges *judges, char *message, size_t size) {
     struct sim_feed offered = sim_feed_of(&subject->offered);
-    struct sim_feed settled = settled_of(subject, judges), accepted;
+    struct sim_feed settled = sim_settled_feed(subject, judges), accepted;
     bool is_settled = select_accepted(subject, judges, &accepted);
     struct sim_feed uncapped = sim_excuse_capped(subject, judges);
     check.offered = &offered;
@@ -293,16 +305,17 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */
     const char *why_not = subject->has_gap ? SIM_REWOUND : hindrance;
     why_not = why_not == NULL && check.old_build != NULL && !is_settled ? UNSETTLED : why_not;
-    bool has_state = subject->options->state != NULL;
-    if (why_not != NULL && (has_state || sim_compares_references(subject))) {
+    bool has_state = subject->sink.source != SIM_SOURCE_NONE;
+    bool has_contract = sim_requested_variant(subject) != SIM_REFERENCE_PLAIN;
+    if (why_not != NULL && (has_state || has_contract)) {
         find(subject, SIM_FOUND_STATE_NOT_CHECKED, subject->has_gap ? SIM_UNCHECKED_REWOUND : 0,
              why_not);
     }
     bool good = has_state && why_not == NULL
                     ? sim_check_state(subject, &check, message, size)
                     : sim_run_assertions(subject, check.asserted, message, size);
-    if (!has_state && why_not == NULL) {
-        sim_check_listings(subject, &settled);
+    if (!has_state && has_contract && why_not == NULL) {
+        sim_compare_listings(subject, &settled);
     }
     if (good && hindrance == NULL && sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
@@ -325,7 +338,7 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
     uint32_t upgrades = sim_upgrade_count(&upgraded);
     const struct sim_exporter_options *last = sim_build_after(&upgraded, upgrades, subject->index);
     subject->needs_listings =
-        subject->options->state == NULL || sim_judges_found_loss(judges, subject->index);
+        subject->sink.source == SIM_SOURCE_NONE || sim_judges_found_loss(judges, subject->index);
     struct sim_subject old_build = *subject;
     if (last != &upgraded.exporters[subject->index]) {
         upgraded.cluster.version = sim_version_after(&upgraded, upgrades);
@@ -334,7 +347,7 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
         subject->scenario = &upgraded;
         subject->options = last;
     }
-    bool good = (!subject->offered.keeps_all ||
+    bool good = ((!subject->offered.keeps_all && subject->run.documents.len == 0) ||
                  check_with_reference(check, subject, judges, message, size)) &&
                 sim_check_stored_histories(subject, check.output_dir, message, size);
     subject->scenario = old_build.scenario;
@@ -342,20 +355,35 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
     return good;
 }
 
+/* Without documents that are no records, a service needs no reference run. */
+static void list_documents(struct sim_subject *subject, struct sim_services *services,
+                           struct text *documents) {
+    bool is_whole = sim_services_list(services, subject->index, documents);
+    if (documents->len > 0 && (!is_whole || subject->offered.has_dropped)) {
+        sim_subject_doubt(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                          "documents that are not records were not compared: the run is too long, "
+                          "or the service has removed some or chosen their IDs");
+        documents->len = 0;
+    }
+    subject->run.documents = text_all(documents);
+}
+
 /* A race can damage values that the exporter adds to a document, such as a formatted date. Only a
  * reference run knows them, so the listed documents serve as the state if there is no other. */
 static bool check_storage(const struct sim_storage_checks *checks, struct sim_subject *subject,
                           const struct sim_judges *judges, char *message, size_t size) {
     const struct sim_exporter_options *given = subject->options;
-    struct sim_exporter_options documents_as_state = *given;
-    if (sim_subject_is_concurrent(subject) && given->state == NULL &&
-        subject->documents_compared > 0) {
-        documents_as_state.state = given->contents;
-        documents_as_state.state_match = SIM_STATE_AT_LEAST;
-        subject->options = &documents_as_state;
+    struct text documents = {0};
+    if (subject->sink.source == SIM_SOURCE_SERVICE) {
+        list_documents(subject, checks->services, &documents);
+    } else if (sim_subject_is_concurrent(subject) && subject->sink.source == SIM_SOURCE_NONE &&
+               given->contents != NULL && subject->documents_compared > 0) {
+        subject->sink = (struct sim_sink){SIM_SOURCE_COMMAND, given->contents, SIM_MATCH_AT_LEAST};
     }
     bool good = check_builds(checks, subject, judges, message, size);
     subject->options = given;
+    subject->run.documents = TEXT_NONE;
+    text_free(&documents);
     return good;
 }
 
@@ -410,6 +438,7 @@ static enum sim_unchecked code_of(const struct sim_finding *f) {
 
 static void count(struct sim_storage_counters *counters, const struct sim_finding *f) {
     uint64_t *const by_kind[] = {[SIM_FOUND_TABLES_CHECKED] = &counters->tables_checked,
+                                 [SIM_FOUND_ENTITY_TABLES] = &counters->entity_tables,
                                  [SIM_FOUND_QUEUE] = &counters->queues,
                                  [SIM_FOUND_ASSERTED] = &counters->assertions_run,
                                  [SIM_FOUND_HISTORY_RECORDS] = &counters->history_records,
@@ -503,8 +532,9 @@ static void take_recorded(struct sim_storage_checks *checks) {
 }
 
 bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
-                               char *message, size_t size) {
+                               struct sim_services *services, char *message, size_t size) {
     const struct sim_scenario *scenario = checks->options.scenario;
+    checks->services = services;
     const struct text *bytes = &checks->findings.bytes;
     if (sim_plugin_tape_replays(checks->options.tape)) {
         take_recorded(checks);

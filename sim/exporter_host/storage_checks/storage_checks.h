@@ -1,5 +1,5 @@
 /* Checks what exporters have stored: the content of documents, and the state of a sink against a
- * reference run (docs/reference/storage-checks.md). This is the only header that a run needs. */
+ * reference run (docs/reference/sinks.md). This is the only header that a run needs. */
 #ifndef SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 #define SIM_STORAGE_CHECKS_STORAGE_CHECKS_H
 
@@ -42,17 +42,21 @@ struct sim_stored_document {
 void sim_storage_checks_document(struct sim_storage_checks *checks,
                                  const struct sim_stored_document *document);
 
+/* A process of an exporter whose database lists no records has died. */
+void sim_storage_checks_note_kill(struct sim_storage_checks *checks, uint32_t exporter,
+                                  const struct sim_judges *judges);
+
 /* `db.rewind` has removed data for good, so no reference run can stand for this run. */
 void sim_storage_checks_note_gap(struct sim_storage_checks *checks, uint32_t exporter);
 
 /* After the exporters' processes have ended: does the reference runs and tells the checkers.
  * false: `message` says what is wrong with the scenario. */
 bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
-                               char *message, size_t size);
+                               struct sim_services *services, char *message, size_t size);
 
 struct sim_storage_counters {
     uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
-    uint64_t tables_checked, queues, assertions_run, history_records, approved_rows;
+    uint64_t tables_checked, entity_tables, queues, assertions_run, history_records, approved_rows;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);

@@ -7,15 +7,12 @@
 #include "sim/exporter_host/storage_checks/findings.h"
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/exporter_host/storage_checks/patterns.h"
+#include "sim/exporter_host/storage_checks/sink.h"
+#include "sim/judges/judge.h"
 
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
-
-/* The folder and the id of a run or a reference run. */
-struct sim_run_names {
-    const char *folder, *id;
-};
 
 struct sim_subject {
     bool needs_listings; /* reference runs also read `contents` */
@@ -25,6 +22,7 @@ struct sim_subject {
     const struct sim_plugin_exporter *hosted;
     struct sim_plugin_exporter first_build; /* a copy of `hosted`, which upgrades change */
     struct sim_run_names run;
+    struct sim_sink sink;
     struct sim_findings *findings;
     struct sim_offered offered; /* without partitions if records are not kept */
     struct sim_matchers state_ignore, content_ignore;
@@ -33,6 +31,8 @@ struct sim_subject {
     uint32_t reference_runs;
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
+    struct sim_kill *kills; /* see kills.h */
+    size_t kill_count;
 };
 
 static inline void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind,
@@ -43,6 +43,20 @@ static inline void sim_subject_find(const struct sim_subject *subject, enum sim_
     sim_findings_add(subject->findings, finding, masked);
     free(masked);
 }
+
+/* Reports that something was not checked. */
+static inline void sim_subject_doubt(const struct sim_subject *subject, enum sim_unchecked code,
+                                     const char *reason) {
+    sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, code, reason);
+}
+
+static inline struct sim_wording sim_wording_of(const struct sim_subject *subject,
+                                                const char *expectation) {
+    return (struct sim_wording){expectation, subject->scenario->secrets};
+}
+
+/* The records that it has acknowledged so far. The caller frees `records`. */
+struct sim_feed sim_settled_feed(const struct sim_subject *subject, const struct sim_judges *judges);
 
 static inline bool sim_subject_is_concurrent(const struct sim_subject *subject) {
     return subject->scenario->contract_check == SIM_CHECK_CONCURRENCY &&

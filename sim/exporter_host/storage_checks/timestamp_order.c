@@ -1,8 +1,7 @@
 /* Compares the state with that of a run whose timestamps rise (timestamp_order.h). Numbers and the
- * count of lines may differ: they show times, durations and periods. */
+ * count of rows may differ: they show times, durations and periods. */
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 
-#include "sim/exporter_host/storage_checks/state_shapes.h"
 #include "sim/judges/stored.h"
 
 static bool goes_backwards(const struct sim_feed *feed) {
@@ -16,36 +15,41 @@ static bool goes_backwards(const struct sim_feed *feed) {
     return false;
 }
 
-static bool lacks_entities(const struct sim_lines *plain, const struct sim_lines *rising,
+static bool lacks_entities(const struct sim_rowset *plain, const struct sim_rowset *rising,
                            struct text *evidence) {
-    struct sim_lines few = sim_entity_keys(plain), many = sim_entity_keys(rising);
-    struct sim_lines lost = sim_lines_subtract(&many, &few);
-    bool lacks = lost.count > 0 && few.count + lost.count == many.count;
+    json_t *few = sim_rows_keys(plain), *lost = sim_rows_keys(rising), *unused;
+    const char *key;
+    bool lacks = json_object_size(lost) > json_object_size(few);
+    json_object_foreach(few, key, unused) {
+        lacks &= json_object_del(lost, key) == 0;
+    }
     if (lacks) {
         text_format(evidence, "because %zu key(s), such as %s, are stored only if timestamps rise",
-                    lost.count, lost.items[0]);
+                    json_object_size(lost), json_object_iter_key(json_object_iter(lost)));
     }
-    sim_lines_done(&lost);
-    sim_lines_done(&few);
-    sim_lines_done(&many);
+    json_decref(few);
+    json_decref(lost);
     return lacks;
 }
 
-static bool entities_differ(const struct sim_lines *plain, const struct sim_lines *rising) {
-    struct sim_lines one = sim_entity_shapes(plain), other = sim_entity_shapes(rising);
-    bool differ = !sim_lines_equal(&one, &other);
-    sim_lines_done(&one);
-    sim_lines_done(&other);
+static bool entities_differ(const struct sim_state_study *study, const struct sim_rowset *rising) {
+    struct sim_mask mask = sim_mask_new(NULL);
+    json_decref(mask.columns);
+    mask.columns = sim_must(json_deep_copy(study->mask.columns));
+    struct sim_difference rest = sim_mask_learn(&mask, &study->plain->state, rising, SIM_VARY_ORDER);
+    bool differ = false;
+    for (size_t i = 0; i < rest.before.count; i++) {
+        differ |= sim_row_entity(rest.before.items[i]).len > 0;
+    }
+    sim_difference_done(&rest);
+    sim_mask_done(&mask);
     return differ;
 }
 
 static void report_doubt(const struct sim_subject *subject, const char *reason) {
-    struct sim_finding finding = {.kind = SIM_FOUND_STATE_NOT_CHECKED,
-                                  .exporter = subject->index,
-                                  .number = SIM_UNCHECKED_TIMESTAMP_ORDER};
     struct text text = {0};
     text_format(&text, "the state may depend on the order of timestamps: %s", reason);
-    sim_findings_add(subject->findings, finding, text_terminate(&text));
+    sim_subject_doubt(subject, SIM_UNCHECKED_TIMESTAMP_ORDER, text_terminate(&text));
     text_free(&text);
 }
 
@@ -53,28 +57,25 @@ const struct sim_reference *sim_run_with_rising_times(struct sim_subject *subjec
                                                       const struct sim_feed *feed) {
     const struct sim_reference *rising =
         sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL);
-    if (rising->problem[0] != '\0') {
+    if (rising->problem[0] != '\0' && !sim_reference_blame(subject, rising)) {
         report_doubt(subject, rising->problem);
-        return NULL;
     }
-    return rising;
+    return rising->problem[0] == '\0' ? rising : NULL;
 }
 
-void sim_check_timestamp_order(struct sim_subject *subject, const struct sim_feed *feed,
-                               const struct sim_lines *plain) {
+void sim_check_timestamp_order(const struct sim_state_study *study) {
+    struct sim_subject *subject = study->subject;
     const struct sim_reference *rising =
-        goes_backwards(feed) ? sim_run_with_rising_times(subject, feed) : NULL;
+        goes_backwards(study->feed) ? sim_run_with_rising_times(subject, study->feed) : NULL;
     struct text evidence = {0};
     if (rising == NULL) {
         return;
     }
-    if (lacks_entities(plain, &rising->state, &evidence)) {
-        struct sim_finding finding = {.kind = SIM_FOUND_DEPENDENCE,
-                                      .exporter = subject->index,
-                                      .number = SIM_DEPENDS_ON_TIMESTAMPS};
-        sim_findings_add(subject->findings, finding, text_terminate(&evidence));
-    } else if (entities_differ(plain, &rising->state)) {
-        report_doubt(subject, "words in its entities change if timestamps rise; this is a bug "
+    if (lacks_entities(&study->plain->state, &rising->state, &evidence)) {
+        sim_subject_find(subject, SIM_FOUND_DEPENDENCE, SIM_DEPENDS_ON_TIMESTAMPS,
+                         text_terminate(&evidence));
+    } else if (entities_differ(study, &rising->state)) {
+        report_doubt(subject, "texts in its entities change if timestamps rise; this is a bug "
                               "unless they describe a time, which sink.stateIgnore can exclude");
     }
     text_free(&evidence);

@@ -7,6 +7,6 @@
 /* `state` is that after the run. Adds findings and returns true, unless both builds store the same
  * for `feed`: the usual comparison then applies. */
 bool sim_check_upgrade(struct sim_subject *old_build, struct sim_subject *new_build,
-                       const struct sim_feed *feed, const struct sim_lines *state);
+                       const struct sim_feed *feed, const struct sim_rowset *state);
 
 #endif

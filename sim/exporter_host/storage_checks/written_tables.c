@@ -47,12 +47,38 @@ static bool find_working_start(struct search *search) {
     return true;
 }
 
+/* A migration tool writes its history without any record, and needs its earlier rows. */
+static void add_written(struct search *search, struct sim_db_names *written) {
+    const struct sim_db_names *all = &sim_database_rows(search->database)->written;
+    struct text kind = {0};
+    for (size_t i = 0; i < all->count; i++) {
+        if (!sim_observation_is_set_up(&search->experiment->seen,
+                                       sim_row_table(all->items[i], NULL, 0, &kind))) {
+            sim_db_names_add(written, all->items[i]);
+        }
+    }
+    text_free(&kind);
+}
+
+/* Consent spares what looks like such a history, until it turns out to change with the records. */
+static bool run_with_consent(struct search *search) {
+    struct sim_db_names written = {0};
+    bool has_worked = sim_experiment_run(search->experiment), was_spared = false;
+    add_written(search, &written);
+    sim_database_set_emptied(search->database, &written);
+    for (size_t i = 0; i < written.count; i++) {
+        was_spared |= sim_db_names_have(&sim_database_rows(search->database)->kept, written.items[i]);
+    }
+    sim_db_names_free(&written);
+    return was_spared ? sim_experiment_run(search->experiment) : has_worked;
+}
+
 /* Migrations insert rows that the exporter only updates. Without them it fails, or writes nothing
  * to their tables. */
 static void empty_written(struct search *search) {
     const struct sim_db_new_rows *rows = sim_database_rows(search->database);
     struct sim_db_names written = {0}, needed = {0};
-    sim_db_names_add_all(&written, &rows->written, NULL);
+    add_written(search, &written);
     sim_db_names_add_all(&needed, &rows->updated, NULL);
     if (try_without(search, &search->large, &written, NULL)) {
         sim_db_names_free(&needed);
@@ -80,6 +106,9 @@ static void empty_written(struct search *search) {
 bool sim_experiment_find_tables(struct sim_experiment *experiment) {
     struct search search = {.experiment = experiment,
                             .database = experiment->subject->hosted->database};
+    if (sim_database_is_shared(search.database)) {
+        return run_with_consent(&search);
+    }
     if (search.database != NULL) {
         sim_database_undecided(search.database, &search.open, &search.large);
     }

@@ -4,7 +4,7 @@
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/storage_checks/approved_check.h"
 #include "sim/exporter_host/storage_checks/approved_file.h"
-#include "sim/exporter_host/storage_checks/row_difference.h"
+#include "sim/exporter_host/storage_checks/difference.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/baselines/baselines.h"
 #include "sim/kit/baselines/history.h"
@@ -91,15 +91,30 @@ static int provide_records(const struct approval *a) {
                                           : kit_simulate_history(a->bench, a->new_records);
 }
 
-static void print_lines(const char *label, const struct sim_lines *lines, size_t most) {
-    for (size_t i = 0; i < lines->count && i < most; i++) {
-        printf("%s: ", label);
-        wg_print_safe(lines->items[i], stdout);
-        fputc('\n', stdout);
+static void print_line(const char *label, text_view line) {
+    char *copy = sim_must(strndup(line.ptr, line.len));
+    printf("%s: ", label);
+    wg_print_safe(copy, stdout);
+    fputc('\n', stdout);
+    free(copy);
+}
+
+/* Returns their number. */
+static size_t print_changes(const struct sim_rowset *before, const struct sim_rowset *now) {
+    struct sim_difference changes = sim_rows_compare(before, now, SIM_MATCH_EQUAL);
+    size_t count = sim_difference_count(&changes);
+    struct text list = {0};
+    sim_difference_list(&changes, (struct sim_wording){.expectation = "before"}, &list);
+    text_view rest = text_all(&list);
+    for (size_t i = 0; i < count && i < CHANGES_SHOWN; i++) {
+        print_line("changed", text_cut(&rest, '\n'));
     }
-    if (lines->count > most) {
-        printf("%s: %zu more\n", label, lines->count - most);
+    if (count > CHANGES_SHOWN) {
+        printf("changed: %zu more\n", count - CHANGES_SHOWN);
     }
+    text_free(&list);
+    sim_difference_done(&changes);
+    return count;
 }
 
 /* After an error, the folder has the files that it had before. */
@@ -121,14 +136,16 @@ static int install(const struct approval *a, const char *proposal) {
     int status = sim_approved_load(proposal, &now, why, sizeof why) ? write_files(a, proposal)
                                                                     : cli_usage_error("%s", why);
     if (status == CLI_OK) {
-        struct sim_lines changes =
-            sim_row_differences(had_state ? &before.rows : &now.rows, &now.rows);
-        print_lines("changed", &changes, CHANGES_SHOWN);
-        print_lines("generated, and left out", &now.generated, SIZE_MAX);
+        size_t changes = had_state ? print_changes(&before.rows, &now.rows) : 0;
+        const char *column;
+        json_t *unused;
+        json_object_foreach(now.generated, column, unused) {
+            print_line("generated, and left out", text_of(column));
+        }
         printf("approved %zu rows for %" PRIu64 " records: %s %s\n", now.rows.count, now.records,
-               had_state && changes.count == 0 ? "nothing has changed in" : "review and commit",
+               had_state && changes == 0 && before.version == now.version ? "nothing has changed in"
+                                                                          : "review and commit",
                a->bench->target.approved);
-        sim_lines_done(&changes);
     }
     if (status == CLI_OK && a->bench->history[0] != NULL) {
         kit_warn_of_production_data(a->bench->target.approved);
@@ -149,7 +166,7 @@ static void print_failure(const struct cli_bench *bench, struct kit_mark *mark) 
     wg_overview_set_answer(&summary, "%s", headline);
     kit_story_add(&summary, &naming, mark, NULL, true);
     if (sim_is_verbose()) {
-        print_lines("violation", &(struct sim_lines){&mark->happened, 1, 1}, 1);
+        print_line("violation", text_of(mark->happened));
     }
     wg_overview_print(&summary, WG_LINES_STORY, stdout);
     wg_overview_done(&summary);

@@ -222,6 +222,17 @@ static void add_output(const struct story *story) {
     }
 }
 
+/* As --known-failure names it. */
+static void add_checker(const struct story *story) {
+    const struct wg_result_violation *violation = story->violation;
+    if (violation != NULL) {
+        wg_overview_add(story->overview, WG_ROW_STEP, "checker", "%s%s%s (blame: %s)",
+                        violation->invariant, violation->reason != NULL ? "/" : "",
+                        violation->reason != NULL ? violation->reason : "", violation->blame)
+            ->priority = story->supporting;
+    }
+}
+
 static const char *label_of_inputs(const struct kit_cause *cause) {
     return cause->is_minimal ? "needs" : "inputs";
 }
@@ -264,6 +275,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     add_damage(&story);
     add_output(&story);
     add_inputs(&story, shows_fault);
+    add_checker(&story);
     if (mark->remedy != NULL) {
         wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", mark->remedy)->priority =
             story.sequence;

@@ -221,6 +221,11 @@ static void take_document(void *ctx, uint32_t exporter, int64_t partition, wg_po
     sim_storage_checks_document(c->plugins.storage_checks, &document);
 }
 
+static void note_kill(void *ctx, uint32_t exporter) {
+    struct sim_cluster *c = ctx;
+    sim_storage_checks_note_kill(c->plugins.storage_checks, exporter, c->judges);
+}
+
 /* The args with the folder and the id of the run in them, as JSON wants it. */
 static char *args_for_run(const struct sim_cluster *c, const struct sim_exporter_options *e,
                           const char *args) {
@@ -253,6 +258,7 @@ static char *expanded_args(const struct sim_cluster *c, const struct sim_exporte
 static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_options *port) {
     port->run_id = c->run->folder == NULL ? SIM_FIXED_RUN_ID : c->run->folder->id;
     port->document = take_document;
+    port->died_unlisted = note_kill;
     struct sim_storage_checks_options options = {.scenario = c->scenario,
                                                  .exporters = c->plugins.exporters,
                                                  .folder = port->folder,
@@ -301,7 +307,8 @@ void sim_plugins_check_sinks(struct sim_cluster *c) {
     }
     sim_plugins_use_builds(c, sim_upgrade_count(c->scenario));
     c->run->black_box->waits = 1;
-    if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, message, sizeof message)) {
+    if (!sim_storage_checks_finish(c->plugins.storage_checks, c->judges, c->services, message,
+                                   sizeof message)) {
         stop_run(c, message);
     }
     c->run->black_box->waits = 0;

@@ -244,14 +244,12 @@ struct sim_database *sim_database_open(const struct sim_database_options *option
 }
 
 static void forget_run(struct sim_database *database) {
-    sim_db_state_done(&database->state);
     sim_db_names_free(&database->notes.printed);
     sim_db_survey_done(&database->survey);
     sim_db_names_free(&database->emptied);
     sim_db_names_free(&database->unread);
     sim_db_new_rows_clear(&database->rows);
     json_decref(database->caps);
-    database->state = (struct sim_db_state){0};
     database->survey = (struct sim_db_survey){0};
     database->model = database->caps = NULL;
     database->has_listed = false;
@@ -342,10 +340,18 @@ bool sim_database_reset(struct sim_database *database, struct text *error) {
     }
     struct sim_db_survey tables = {0};
     struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL};
-    bool good =
-        sim_database_read_all(database, &reader, error) &&
-        (tables.filled.count == 0 ||
-         database->driver->empty(database->link, database->url.database, &tables.filled, error));
+    struct sim_db_names emptied = {0};
+    bool good = sim_database_read_all(database, &reader, error);
+    for (size_t i = 0; i < tables.filled.count; i++) {
+        if (!sim_database_spares(database, tables.filled.items[i])) {
+            sim_db_names_add(&emptied, tables.filled.items[i]);
+        }
+    }
+    good = good &&
+           (emptied.count == 0 ||
+            database->driver->empty(database->link, database->url.database, &emptied, error)) &&
+           (emptied.count == tables.filled.count || sim_database_note_initial_rows(database, error));
+    sim_db_names_free(&emptied);
     sim_db_survey_done(&tables);
     return good;
 }

@@ -10,9 +10,10 @@
 
 #include "sim/os/secrets/secrets.h"
 #include "sim/sinks/database/new_rows.h"
-#include "sim/sinks/database/state.h"
 #include "sim/sinks/database/url.h"
 #include "sim/sinks/wire/omissions.h"
+
+#include <jansson.h>
 
 #define SIM_DATABASE_WAS_LOST                                                                      \
     "the run's database was removed by another client, or the server no longer responds"
@@ -93,13 +94,12 @@ bool sim_database_read_all(struct sim_database *database, const struct sim_db_re
 bool sim_database_read_new(struct sim_database *database, const struct sim_db_reader *reader,
                            struct text *error);
 
-/* These append what the commands `sink.state` and `sink.contents` would print. */
-bool sim_database_state(struct sim_database *database, struct text *out, struct text *error);
+/* Appends what the command `sink.contents` would print. */
 bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error);
-/* The tables of the latest `state`. */
-const struct sim_db_state *sim_database_last_state(const struct sim_database *database);
-/* Adds those of them that the model does not know, and that may hold an earlier export. */
-void sim_database_unexpected_tables(const struct sim_database *database, struct sim_db_names *out);
+/* How many rows of entities that reading has found. */
+uint64_t sim_database_entity_rows(const struct sim_database *database);
+/* Whether the table keeps rows about which the user has not decided. */
+bool sim_database_may_be_stale(const struct sim_database *database, const char *table);
 /* Whether `contents` has ever recognised a record. Until then, its empty output means nothing. */
 bool sim_database_has_listed(const struct sim_database *database);
 /* According to the latest `contents`: whether a cap may have removed records; and see caps.h. */

@@ -24,11 +24,13 @@ struct sim_database {
 
     const json_t *model; /* NULL while it is learned */
     struct sim_db_new_rows rows;
-    struct sim_db_state state;
+    uint64_t entity_rows;
     json_t *caps;
     bool has_listed;
 };
 
+/* Whether a table of a shared database keeps its rows. */
+bool sim_database_spares(const struct sim_database *database, const char *table);
 /* Sets `survey`, `emptied` and `unread`, before the first copy. */
 bool sim_database_choose_tables(struct sim_database *database, struct text *error);
 

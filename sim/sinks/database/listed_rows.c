@@ -79,7 +79,8 @@ static const char *pass_on(const struct listed_row *row, const struct sim_db_rea
             .value = text_all(&values[index]),
             .is_key = has_name(row->key, name),
             .generated = has_name(row->generated, name) ? "a value of the server" : NULL,
-            .flags = row->is_queue ? SIM_CELL_IN_QUEUE : 0};
+            .flags = (row->is_queue ? SIM_CELL_IN_QUEUE : 0u) |
+                     (has_name(row->generated, name) ? SIM_CELL_DECLARED : 0u)};
         index++;
     }
     if (good) {

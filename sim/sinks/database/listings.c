@@ -9,10 +9,23 @@ bool sim_database_read_all(struct sim_database *database, const struct sim_db_re
     return database->driver->read(database->link, sim_database_name(database), &limited, error);
 }
 
+bool sim_database_spares(const struct sim_database *database, const char *table) {
+    return sim_db_is_migration_history(table) && !sim_db_names_have(&database->emptied, table);
+}
+
+/* Any other row of a shared database is left over from an earlier run. */
+static void add_initial(void *self, const char *table, const struct sim_db_cell *cells,
+                        size_t count) {
+    struct sim_database *database = self;
+    if (!database->options.is_shared || sim_database_spares(database, table)) {
+        sim_db_new_rows_add_initial(&database->rows, table, cells, count);
+    }
+}
+
 bool sim_database_note_initial_rows(struct sim_database *database, struct text *error) {
-    struct sim_db_reader reader = {.ctx = &database->rows, .row = sim_db_new_rows_add_initial};
+    struct sim_db_reader reader = {.ctx = database, .row = add_initial};
     sim_db_new_rows_clear(&database->rows);
-    return database->options.is_shared || sim_database_read_all(database, &reader, error);
+    return sim_database_is_listed(database) || sim_database_read_all(database, &reader, error);
 }
 
 const struct sim_db_new_rows *sim_database_rows(const struct sim_database *database) {
@@ -28,30 +41,13 @@ bool sim_database_read_new(struct sim_database *database, const struct sim_db_re
     return good;
 }
 
-bool sim_database_state(struct sim_database *database, struct text *out, struct text *error) {
-    struct sim_db_reader reader = {.ctx = &database->state, .row = sim_db_state_add};
-    sim_db_state_done(&database->state);
-    database->state = (struct sim_db_state){.model = database->model, .out = out};
-    bool good = sim_database_read_new(database, &reader, error);
-    for (size_t i = 0; database->model != NULL && i < database->state.unknown.count; i++) {
-        sim_db_note(&database->notes, "%s: not written for the sample log",
-                    database->state.unknown.items[i]);
-    }
-    return good;
+bool sim_database_may_be_stale(const struct sim_database *database, const char *table) {
+    return sim_db_names_have(&database->rows.kept, table) &&
+           !sim_db_names_have(&database->options.keep, table);
 }
 
-const struct sim_db_state *sim_database_last_state(const struct sim_database *database) {
-    return &database->state;
-}
-
-void sim_database_unexpected_tables(const struct sim_database *database, struct sim_db_names *out) {
-    for (size_t i = 0; i < database->state.unknown.count; i++) {
-        const char *table = database->state.unknown.items[i];
-        if (sim_db_names_have(&database->rows.kept, table) &&
-            !sim_db_names_have(&database->options.keep, table)) {
-            sim_db_names_add(out, table);
-        }
-    }
+uint64_t sim_database_entity_rows(const struct sim_database *database) {
+    return database->entity_rows;
 }
 
 bool sim_database_contents(struct sim_database *database, struct text *out, struct text *error) {
@@ -61,6 +57,7 @@ bool sim_database_contents(struct sim_database *database, struct text *out, stru
     database->caps = records.caps;
     bool good = sim_database_read_new(database, &reader, error);
     database->has_listed |= good && sim_db_records_print(&records, out);
+    database->entity_rows = records.entity_rows;
     sim_db_records_done(&records);
     return good;
 }

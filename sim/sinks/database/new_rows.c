@@ -1,8 +1,6 @@
 /* See new_rows.h. */
 #include "sim/sinks/database/new_rows.h"
 
-#include "sim/sinks/database/tables.h"
-
 #include <stdlib.h>
 
 struct sim_db_initial_row {
@@ -38,12 +36,10 @@ static bool take_initial(struct sim_db_new_rows *rows, uint64_t hash) {
 void sim_db_new_rows_add_initial(void *self, const char *table, const struct sim_db_cell *cells,
                                  size_t count) {
     struct sim_db_new_rows *rows = self;
-    if (!sim_db_is_migration_history(table)) {
-        struct sim_db_initial_row row = {sim_row_hash(table, cells, count),
-                                         sim_db_names_add(&rows->kept, table), false};
-        rows->initial = sim_must_grow(rows->initial, &rows->capacity, rows->count + 1, sizeof row);
-        rows->initial[rows->count++] = row;
-    }
+    struct sim_db_initial_row row = {sim_row_hash(table, cells, count),
+                                     sim_db_names_add(&rows->kept, table), false};
+    rows->initial = sim_must_grow(rows->initial, &rows->capacity, rows->count + 1, sizeof row);
+    rows->initial[rows->count++] = row;
 }
 
 void sim_db_new_rows_begin(struct sim_db_new_rows *rows, const struct sim_db_reader *reader) {
@@ -59,8 +55,7 @@ void sim_db_new_rows_begin(struct sim_db_new_rows *rows, const struct sim_db_rea
 void sim_db_new_rows_filter(void *self, const char *table, const struct sim_db_cell *cells,
                             size_t count) {
     struct sim_db_new_rows *rows = self;
-    if ((rows->count == 0 || !take_initial(rows, sim_row_hash(table, cells, count))) &&
-        (sim_db_names_have(&rows->written, table) || !sim_db_is_migration_history(table))) {
+    if (rows->count == 0 || !take_initial(rows, sim_row_hash(table, cells, count))) {
         sim_db_names_add(&rows->written, table);
         rows->reader->row(rows->reader->ctx, table, cells, count);
     }

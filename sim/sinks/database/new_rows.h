@@ -4,7 +4,7 @@
 
 #include "sim/sinks/database/driver.h"
 
-/* All-zero is empty. The migration history is left out everywhere. */
+/* All-zero is empty. */
 struct sim_db_new_rows {
     struct sim_db_names kept;    /* the tables that had rows at first */
     struct sim_db_names written; /* those in which any reading has found a new row */

@@ -74,6 +74,7 @@ void sim_db_records_add(void *self, const char *table, const struct sim_db_cell 
     struct sim_db_records *records = self;
     struct row row = {records, sim_model_table(records->model, table, cells, count), table, cells,
                       count};
+    records->entity_rows += row.model.is_traced && !row.model.is_queue;
     if (row.model.lists_records || !row.model.is_known) {
         sim_row_records(&row.model, cells, count, take_record, &row);
     }

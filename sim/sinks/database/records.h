@@ -12,6 +12,7 @@ struct sim_db_records {
     size_t count, capacity;
     struct sim_db_names tables;
     struct text documents;
+    uint64_t entity_rows;
 };
 
 /* A function for struct sim_db_reader. */

@@ -28,9 +28,6 @@ bool sim_db_is_migration_history(const char *table) {
 void sim_db_survey_add(void *self, const char *table, const struct sim_db_cell *cells,
                        size_t count) {
     struct sim_db_survey *survey = self;
-    if (sim_db_is_migration_history(table)) {
-        return;
-    }
     size_t known = survey->filled.count, index = sim_db_names_add(&survey->filled, table);
     survey->sizes =
         sim_must_grow(survey->sizes, &survey->capacity, index + 1, sizeof *survey->sizes);

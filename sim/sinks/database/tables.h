@@ -7,10 +7,11 @@
 #define SIM_DB_LARGE_ROWS 10000
 #define SIM_DB_LARGE_BYTES (16 << 20)
 
-/* No experiment could tell: consent lets Waggle empty a database before its first run. */
+/* A safeguard for the user's data, which decides no verdict. No experiment could tell in time:
+ * consent lets Waggle empty a database before its first run. */
 bool sim_db_is_migration_history(const char *table);
 
-/* All-zero is empty. The migration history is left out. */
+/* All-zero is empty. */
 struct sim_db_survey {
     struct sim_db_names filled; /* the tables with rows */
     struct sim_db_names large;

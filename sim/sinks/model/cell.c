@@ -1,10 +1,14 @@
 /* See cell.h. */
 #include "sim/sinks/model/cell.h"
 
+#include "exporters/common/json_scan.h"
 #include "reports/text.h"
 #include "waggle/base/hash.h"
 
 #include <ctype.h>
+
+#define DIGITS "0123456789"
+enum { KEY_BITS = 51, USED_BITS = 44, PARTITIONS_MAX = 512 };
 
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
     uint32_t flags = 0;
@@ -17,7 +21,9 @@ uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
 uint32_t sim_row_layout(const struct sim_db_cell *cells, size_t count) {
     uint64_t hash = 0;
     for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
-        hash = wg_hash_bytes(cell->name, strcspn(cell->name, "0123456789"), hash + cell->is_key);
+        if ((cell->flags & SIM_CELL_DETAIL) == 0) {
+            hash = wg_hash_bytes(cell->name, strcspn(cell->name, DIGITS), hash + cell->is_key);
+        }
     }
     return (uint32_t)hash;
 }
@@ -25,7 +31,7 @@ uint32_t sim_row_layout(const struct sim_db_cell *cells, size_t count) {
 uint64_t sim_row_hash(const char *table, const struct sim_db_cell *cells, size_t count) {
     uint64_t hash = wg_hash_bytes(table, strlen(table), 0);
     for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
-        if (cell->value.ptr != NULL) {
+        if (cell->value.ptr != NULL && (cell->flags & SIM_CELL_DETAIL) == 0) {
             hash = wg_hash_bytes(cell->name, strlen(cell->name), hash);
             hash = wg_hash_bytes(cell->value.ptr, cell->value.len, hash);
         }
@@ -82,6 +88,14 @@ text_view sim_next_digits(text_view *rest) {
 }
 
 bool sim_has_digit(text_view text) { return sim_next_digits(&text).len > 0; }
+
+/* A key has its partition above 51 bits that count up from 0. Times in microseconds are below the
+ * first key, and those in nanoseconds above the last. */
+bool sim_is_key(text_view text) {
+    int64_t number = text.len > 0 && text.ptr[0] != '"' ? scan_int_or(text, 0) : 0;
+    return number >> KEY_BITS > 0 && number >> KEY_BITS < PARTITIONS_MAX &&
+           (number & ((INT64_C(1) << KEY_BITS) - 1)) >> USED_BITS == 0;
+}
 
 void sim_put_simplified(struct text *out, const char *name) {
     for (; *name != '\0'; name++) {

@@ -9,7 +9,9 @@ enum sim_cell_flag {
     SIM_CELL_IN_QUEUE = 2,    /* the row is an entry of a stream, a topic or a list */
     SIM_CELL_TRIMMED = 4,     /* from which the server has removed the oldest entries */
     SIM_CELL_WHOLE_ROW = 8,   /* it repeats the other cells as one JSON document */
-    SIM_CELL_IN_LIST = 16     /* a queue whose server does not report trimming */
+    SIM_CELL_IN_LIST = 16,    /* a queue whose server does not report trimming */
+    SIM_CELL_DETAIL = 32,     /* such as a type or an expiry, which only approved states show */
+    SIM_CELL_DECLARED = 64    /* the user has said that it is generated */
 };
 
 /* A column of a row, a top-level field of a document, or a part of a message. */
@@ -18,8 +20,8 @@ struct sim_db_cell {
     const char *name;
     text_view value; /* as text; nested values as JSON; `ptr` is NULL for a null */
     bool is_key;     /* it is part of what identifies the row, so a write can replace the row */
-    /* NULL, or the kind of value that the server chooses here, which is not compared: a literal
-     * such as "a sequence", "a clock" or "a random ID". */
+    /* NULL, or the kind of value that the server chooses here unless the exporter gives one: a
+     * literal such as "a sequence", "a clock" or "a random ID". */
     const char *generated;
     uint32_t flags; /* enum sim_cell_flag */
 };
@@ -37,6 +39,8 @@ const char *sim_row_table(const char *table, const struct sim_db_cell *cells, si
 /* Removes the next run of digits, and what precedes it, from `rest`. Empty = there is none. */
 text_view sim_next_digits(text_view *rest);
 bool sim_has_digit(text_view text);
+/* Whether the whole text is a number in the range of records' keys. */
+bool sim_is_key(text_view text);
 /* Appends the letters and digits of `name`, in lower case. */
 void sim_put_simplified(struct text *out, const char *name);
 /* Appends about `width` bytes as valid UTF-8 without control characters. */

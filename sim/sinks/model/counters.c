@@ -3,6 +3,8 @@
 
 #include "exporters/common/json_scan.h"
 
+#include <stdlib.h>
+
 #define UNKNOWN INT64_MIN
 
 static int64_t sum_of(const struct sim_seen_table *table, const char *column, uint64_t step) {
@@ -11,8 +13,8 @@ static int64_t sum_of(const struct sim_seen_table *table, const char *column, ui
         const json_t *values =
             (row->steps & step) != 0 ? json_object_get(row->values, column) : NULL;
         for (size_t i = 0; i < json_array_size(values); i++) {
-            if (!scan_int(sim_view(json_array_get(values, i)), &number) || number < 0 ||
-                number >= SIM_FIRST_TEXT_NUMBER) {
+            if (!scan_int(sim_view(json_array_get(values, i)), &number) ||
+                number <= -SIM_FIRST_TEXT_NUMBER || number >= SIM_FIRST_TEXT_NUMBER) {
                 return UNKNOWN;
             }
             sum += number;
@@ -32,32 +34,38 @@ static int64_t growth_in(struct sim_table_run run, const char *column, uint32_t 
     return from == UNKNOWN || to == UNKNOWN ? UNKNOWN : to - from;
 }
 
-static bool counts_records(struct sim_table_run run, const char *column) {
-    size_t increases = 0;
+/* Records change it, by the same amounts in most steps of both runs. It is false for a gauge, which
+ * also falls, and NULL for anything else. */
+static json_t *counter_of(const struct sim_table *table, const char *column) {
+    size_t same = 0, different = 0;
+    bool only_rises = true;
     for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
-        const struct sim_sample_step *step = &run.seen->sample->steps[i];
-        int64_t growth = growth_in(run, column, i);
-        if (growth != UNKNOWN && (growth < 0 || growth > 2 * (int64_t)(step->end - step->first))) {
-            return false;
+        const struct sim_sample_step *step = &table->runs[0].seen->sample->steps[i];
+        int64_t one = growth_in(table->runs[0], column, i);
+        int64_t other = growth_in(table->runs[1], column, i);
+        if (one == UNKNOWN || other == UNKNOWN) {
+            continue;
         }
-        increases += growth > 0;
+        if (llabs(one) > 2 * (int64_t)(step->end - step->first)) {
+            return NULL;
+        }
+        only_rises &= one >= 0 && other >= 0;
+        same += one == other && one != 0;
+        different += one != other;
     }
-    return increases > 1;
+    return same > 1 && same > different ? json_boolean(only_rises) : NULL;
 }
 
-/* What counts timers or flushes ends at another value in the second run. */
 void sim_find_counters(struct sim_table *table) {
-    const struct sim_seen_table *first = table->runs[0].table, *second = table->runs[1].table;
+    const struct sim_seen_table *first = table->runs[0].table;
     bool replaces_rows = sim_seen_count(first, SIM_LAST_STEP) < first->count;
     const char *column;
     json_t *unused;
     table->counters = sim_must(json_object());
     json_object_foreach(first->columns, column, unused) {
         if (replaces_rows && (first->flags & SIM_CELL_IN_QUEUE) == 0 &&
-            !sim_set_has(first->generated, column) && !sim_set_has(first->keys, column) &&
-            counts_records(table->runs[0], column) && counts_records(table->runs[1], column) &&
-            sum_of(first, column, SIM_LAST_STEP) == sum_of(second, column, SIM_LAST_STEP)) {
-            sim_set_add(table->counters, column);
+            !sim_set_has(first->defaults, column) && !sim_set_has(first->keys, column)) {
+            json_object_set(table->counters, column, counter_of(table, column));
         }
     }
 }
@@ -92,11 +100,16 @@ static void check_step(struct sim_table_run run, const char *column, const int64
     text_free(&name);
 }
 
+/* What counts timers or the flushes of a thread ends at another value in the second run. */
 void sim_check_counters(const struct sim_table *table, struct sim_table_run run, json_t *found) {
     const char *column;
-    json_t *unused;
-    json_object_foreach(table->counters, column, unused) {
+    json_t *only_rises;
+    json_object_foreach(table->counters, column, only_rises) {
         int64_t growth[SIM_SAMPLE_STEPS];
+        if (json_is_false(only_rises) || sum_of(table->runs[0].table, column, SIM_LAST_STEP) !=
+                                             sum_of(table->runs[1].table, column, SIM_LAST_STEP)) {
+            continue;
+        }
         for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
             growth[i] = growth_in(run, column, i);
         }

@@ -157,7 +157,7 @@ static void put_column(const struct sim_table *table, const char *column, size_t
     bool is_nested = sim_set_has(seen->nested, column);
     if (reason != NULL) {
         text_format(out, "; %s generated%s%s", column, *reason != '\0' ? " as " : "", reason);
-    } else if (sim_set_has(table->counters, column)) {
+    } else if (sim_set_has(table->counters, column) && field == NULL) {
         text_format(out, "; %s counts", column);
     } else if (field != NULL && sim_misnamed_after(table, column) != NULL) {
         text_format(out, "; %s <- %s (note: not %s)", column, field,
@@ -208,14 +208,11 @@ void sim_table_describe(const struct sim_table *table, bool is_checked, struct t
     if (table->identity.column != NULL) {
         put_subject(table, out);
     } else if (table->kind == SIM_TABLE_POSITIONS) {
-        text_add(out, "the exporter's position, which is not compared");
+        text_format(out, "the exporter's position; %s is not compared", table->position.column);
     } else {
         text_add(out, sim_seen_count(seen, SIM_LAST_STEP) < seen->count
                           ? "an aggregate"
                           : "rows without a key or a position");
-    }
-    if (table->kind == SIM_TABLE_POSITIONS && json_object_size(table->counters) == 0) {
-        return;
     }
     json_object_foreach(seen->columns, column, unused) {
         put_column(table, column, &named, &unnamed, out);
@@ -225,7 +222,7 @@ void sim_table_describe(const struct sim_table *table, bool is_checked, struct t
     }
     if (is_checked) {
         put_checked_records(table, out);
-    } else {
+    } else if (table->kind != SIM_TABLE_POSITIONS) {
         text_add(out, ". Checked only against a reference run");
     }
 }

@@ -1,6 +1,8 @@
-/* A column is generated if most rows have another value there in the second run (table.h). */
+/* A column is generated if most rows have another value there in the second run, or if it holds
+ * the real time or the numbers of a sequence (table.h). */
 #include "sim/sinks/model/table.h"
 
+#include "exporters/common/json_scan.h"
 #include "sim/sinks/model/protobuf.h"
 #include "waggle/base/hash.h"
 
@@ -70,15 +72,80 @@ static bool mostly_differs(json_t *first, const json_t *second) {
     return different > same;
 }
 
-void sim_find_generated(struct sim_table *table) {
-    json_t *first = collect(table, table->runs[0]), *second = collect(table, table->runs[1]), *rows;
-    const char *column;
-    table->generated = sim_must(json_copy(table->runs[0].table->generated));
-    json_object_foreach(first, column, rows) {
-        if (!sim_set_has(table->generated, column) && !sim_set_has(table->counters, column) &&
-            mostly_differs(rows, json_object_get(second, column))) {
-            json_object_set_new(table->generated, column, json_string(""));
+/* Any number that is no key, position or text of the sample is below those. */
+static bool is_small_number(text_view value) {
+    int64_t number = scan_int_or(value, -1);
+    return number >= 0 && number < SIM_FIRST_TEXT_NUMBER;
+}
+
+static bool has_only(const struct sim_seen_table *table, const char *column,
+                     bool (*is_such)(text_view value)) {
+    size_t count = 0;
+    SIM_FOR_ROWS(row, table) {
+        const json_t *values = json_object_get(row->values, column);
+        for (size_t i = 0; i < json_array_size(values); i++, count++) {
+            if (!is_such(sim_view(json_array_get(values, i)))) {
+                return false;
+            }
         }
+    }
+    return count > 0;
+}
+
+/* Both runs may get the same numbers from a sequence, although rollbacks skip some. */
+static bool is_chosen_by_server(const struct sim_seen_table *table, const char *column) {
+    return sim_set_has(table->declared, column) || has_only(table, column, sim_is_real_time) ||
+           (sim_set_has(table->defaults, column) && has_only(table, column, is_small_number));
+}
+
+/* What is written once with its time, as by a migration tool, may also say how long it took. */
+static void add_measurements(struct sim_table *table) {
+    const struct sim_seen_table *seen = table->runs[0].table;
+    const char *column;
+    json_t *unused;
+    bool has_time = false;
+    json_object_foreach(seen->columns, column, unused) {
+        has_time |= has_only(seen, column, sim_is_real_time);
+    }
+    if (!has_time || !sim_observation_is_set_up(table->runs[0].seen, seen->name)) {
+        return;
+    }
+    json_object_foreach(seen->columns, column, unused) {
+        if (!sim_set_has(seen->keys, column) && has_only(seen, column, is_small_number)) {
+            json_object_set_new(table->generated, column, json_string("a part of the set-up"));
+        }
+    }
+}
+
+/* Random bytes can look like a message, whose fields then seem to be columns. */
+static void drop_parts(const struct sim_seen_table *seen, const char *whole) {
+    const char *column;
+    json_t *unused;
+    void *next;
+    json_object_foreach_safe(seen->columns, next, column, unused) {
+        if (strncmp(column, whole, strlen(whole)) == 0 && column[strlen(whole)] == '.') {
+            json_object_del(seen->keys, column);
+            json_object_del(seen->columns, column);
+        }
+    }
+}
+
+void sim_find_generated(struct sim_table *table) {
+    const struct sim_seen_table *seen = table->runs[0].table;
+    json_t *first = collect(table, table->runs[0]), *second = collect(table, table->runs[1]), *unused;
+    const char *column;
+    table->generated = sim_must(json_object());
+    add_measurements(table);
+    json_object_foreach(seen->columns, column, unused) {
+        const char *reason = json_string_value(json_object_get(seen->defaults, column));
+        if (is_chosen_by_server(seen, column) ||
+            (!sim_set_has(table->counters, column) &&
+             mostly_differs(json_object_get(first, column), json_object_get(second, column)))) {
+            json_object_set_new(table->generated, column, json_string(reason != NULL ? reason : ""));
+        }
+    }
+    json_object_foreach(table->generated, column, unused) {
+        drop_parts(seen, column);
     }
     json_decref(first);
     json_decref(second);

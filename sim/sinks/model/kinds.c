@@ -35,24 +35,14 @@ static bool loses_values(struct sim_table_run run, struct sim_source source) {
            sim_count_distinct(run, source, UINT64_MAX);
 }
 
-/* A CloudEvent, or another document around the record. */
-static bool has_envelope(const struct sim_table *table) {
-    const char *column, *position = table->position.column;
-    json_t *unused;
-    json_object_foreach(table->runs[0].table->nested, column, unused) {
-        if (strstr(column, ".specversion") != NULL) {
-            return true;
-        }
-    }
-    return position != NULL && strchr(position, '.') != strrchr(position, '.');
-}
-
-/* An outbox has nothing by which a second delivery could be recognised. Neither has a table whose
- * author forgot a key, and no experiment tells the two apart. */
-static bool is_outbox(const struct sim_table *table) {
+/* A queue only grows, and holds documents. A table of records whose author forgot a key does too,
+ * but has a column for the position, by which it could recognise a second delivery. */
+static bool holds_messages(const struct sim_table *table) {
     const struct sim_seen_table *seen = table->runs[0].table;
+    const char *identity = table->position.column != NULL ? table->position.column
+                                                          : table->key.column;
     return sim_seen_count(seen, SIM_LAST_STEP) == seen->count && has_only_generated_keys(table) &&
-           (has_envelope(table) || strcasestr(seen->name, "outbox") != NULL);
+           sim_set_has(seen->nested, identity);
 }
 
 /* The position at which an entity or an aggregate was created also stays, but a later record of the
@@ -104,7 +94,7 @@ static bool updates_entities(const struct sim_table *table) {
 void sim_find_kind(struct sim_table *table) {
     const struct sim_seen_table *seen = table->runs[0].table;
     uint32_t in_keys = traces_in(table, seen->keys);
-    table->is_queue = (seen->flags & SIM_CELL_IN_QUEUE) != 0 || is_outbox(table);
+    table->is_queue = (seen->flags & SIM_CELL_IN_QUEUE) != 0 || holds_messages(table);
     bool has_records = has_row_for_each_record(table, in_keys);
     bool is_keyed_by_entity =
         table->key.column != NULL && (in_keys == 1u << SIM_TRACE_KEY || updates_entities(table));

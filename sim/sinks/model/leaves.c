@@ -2,6 +2,7 @@
 #include "sim/sinks/model/leaves.h"
 
 #include "exporters/common/json_scan.h"
+#include "waggle/base/hash.h"
 
 #include <ctype.h>
 
@@ -10,8 +11,13 @@ enum { DEPTH_MAX = 24, NAME_WIDTH = 100 };
 struct walk {
     sim_leaf_visitor *visit;
     void *ctx;
+    const json_t *whole; /* the set of the columns whose objects are one leaf, or NULL */
     struct text column;
 };
+
+static bool is_whole(struct walk *walk) {
+    return walk->whole != NULL && json_object_get(walk->whole, text_terminate(&walk->column));
+}
 
 static void pass(struct walk *walk, struct sim_leaf leaf) {
     leaf.column = text_terminate(&walk->column);
@@ -40,7 +46,7 @@ static void enter(struct walk *walk, text_view name, bool is_nested) {
 
 static void descend(struct walk *walk, text_view json, text_view object, unsigned depth) {
     size_t len = walk->column.len;
-    if (depth < DEPTH_MAX && scan_begins(json, '{')) {
+    if (depth < DEPTH_MAX && scan_begins(json, '{') && !is_whole(walk)) {
         for (struct scan each = scan_members(json); scan_next(&each); walk->column.len = len) {
             text_add(&walk->column, len > 0 ? "." : "");
             enter(walk, each.name, true);
@@ -52,6 +58,7 @@ static void descend(struct walk *walk, text_view json, text_view object, unsigne
         }
     } else {
         text_view value = text_is(json, "null") ? TEXT_NONE : scan_text(json);
+        value = walk->whole != NULL ? json : value; /* a mask replaces quotes and nulls too */
         pass(walk, (struct sim_leaf){.value = value, .is_nested = true, .object = object});
     }
 }
@@ -77,10 +84,9 @@ static bool has_only_documents(text_view rest) {
     return has_some && rest.len == 0;
 }
 
-void sim_leaves_visit(const char *name, text_view decoded, sim_leaf_visitor *visit, void *ctx) {
-    struct walk walk = {.visit = visit, .ctx = ctx};
+static void walk_cell(struct walk walk, const char *name, text_view decoded) {
     enter(&walk, text_of(name), false);
-    if (has_only_documents(decoded)) {
+    if (!is_whole(&walk) && has_only_documents(decoded)) {
         for (text_view document; (document = next_document(&decoded)).len > 0;) {
             descend(&walk, document, TEXT_NONE, 0);
         }
@@ -88,6 +94,76 @@ void sim_leaves_visit(const char *name, text_view decoded, sim_leaf_visitor *vis
         pass(&walk, (struct sim_leaf){.value = decoded});
     }
     text_free(&walk.column);
+}
+
+void sim_leaves_visit(const char *name, text_view decoded, sim_leaf_visitor *visit, void *ctx) {
+    walk_cell((struct walk){.visit = visit, .ctx = ctx}, name, decoded);
+}
+
+/* --- masks and hashes ------------------------------------------------------------------------- */
+
+struct masking {
+    struct sim_db_cell *cell;
+    const json_t *left_out;
+    const char *done; /* of the cell's value */
+    struct text *value;
+    bool is_left_out;
+};
+
+static void mask_leaf(void *ctx, const struct sim_leaf *leaf) {
+    struct masking *masking = ctx;
+    if (json_object_get(masking->left_out, leaf->column) == NULL) {
+        return;
+    }
+    if (leaf->is_nested) {
+        text_put(masking->value, text_between(masking->done, leaf->value.ptr));
+        text_add(masking->value, leaf->is_name ? SIM_GENERATED : "\"" SIM_GENERATED "\"");
+        masking->done = leaf->value.ptr + leaf->value.len;
+    } else if (leaf->is_name) {
+        masking->cell->name = SIM_GENERATED;
+    } else {
+        masking->is_left_out = true;
+    }
+}
+
+bool sim_cell_mask(struct sim_db_cell *decoded, const json_t *left_out, struct text *buffer) {
+    text_view value = decoded->value;
+    struct masking masking = {decoded, left_out, value.ptr, buffer, false};
+    walk_cell((struct walk){mask_leaf, &masking, left_out, {0}}, decoded->name, value);
+    if (buffer->len > 0) {
+        text_put(buffer, text_between(masking.done, value.ptr + value.len));
+        decoded->value = text_all(buffer);
+    }
+    return !masking.is_left_out;
+}
+
+/* 0 for a value that is left out. */
+static uint64_t hash_json(text_view json, unsigned depth) {
+    uint64_t hash = json.len > 0 ? (unsigned char)json.ptr[0] : 0;
+    if (depth < DEPTH_MAX && scan_begins(json, '{')) {
+        for (struct scan each = scan_members(json); scan_next(&each);) {
+            uint64_t member = hash_json(each.value, depth + 1);
+            hash += member == 0 ? 0 : wg_hash_bytes(each.name.ptr, each.name.len, member);
+        }
+    } else if (depth < DEPTH_MAX && scan_begins(json, '[')) {
+        for (struct scan each = scan_items(json); scan_next(&each);) {
+            hash = wg_hash_mix(hash, hash_json(each.value, depth + 1));
+        }
+    } else {
+        hash = text_is(json, "\"" SIM_GENERATED "\"") ? 0 : wg_hash_bytes(json.ptr, json.len, 0);
+    }
+    return hash;
+}
+
+uint64_t sim_value_hash(text_view decoded) {
+    uint64_t hash = 1;
+    if (decoded.ptr != NULL && !has_only_documents(decoded)) {
+        return wg_hash_bytes(decoded.ptr, decoded.len, 0);
+    }
+    for (text_view document; (document = next_document(&decoded)).len > 0;) {
+        hash = wg_hash_mix(hash, hash_json(document, 0));
+    }
+    return hash;
 }
 
 int64_t sim_nth_number(text_view value, size_t index) {

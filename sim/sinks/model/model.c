@@ -22,7 +22,7 @@ enum { DEFINITIONS = 3 }; /* in the sample log */
 struct learner {
     const struct sim_model_input *input;
     json_t *tables, *lines, *violations;
-    json_int_t checked, filled, listed, queues;
+    json_int_t checked, entities, filled, listed, queues;
     bool removes;
 };
 
@@ -160,6 +160,7 @@ static void add_table(struct learner *learner, const struct sim_table *table, bo
     json_object_set_new(learner->tables, table->runs[0].table->name,
                         sim_table_pack(table, is_checked));
     learner->checked += is_checked;
+    learner->entities += is_checked && sim_has_all_entities(table);
     learner->filled += is_checked || (table->kind != SIM_TABLE_POSITIONS &&
                                       table->runs[0].table->count > DEFINITIONS);
     learner->listed += table->lists_records;
@@ -206,8 +207,9 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
         finish_table(&learner, &all[i], all);
     }
     free(all);
-    return sim_must(json_pack("{so so so sI sI sb sb}", "tables", learner.tables, "lines",
+    return sim_must(json_pack("{so so so sI sI sI sb sb}", "tables", learner.tables, "lines",
                               learner.lines, "violations", learner.violations, "checked",
-                              learner.checked, "filled", learner.filled, "removes", learner.removes,
+                              learner.checked, "entities", learner.entities, "filled",
+                              learner.filled, "removes", learner.removes,
                               "queues", learner.listed > 0 && learner.queues == learner.listed));
 }

@@ -34,6 +34,7 @@ struct sim_model_input {
  *   lines       the description for users, one for each table
  *   violations  each with its `kind` and `evidence`
  *   checked     the number of tables that were checked against the log
+ *   entities    the number of those with a row for each entity of their kinds
  *   filled      the number of tables with more than definitions or the position
  *   removes     whether some table loses its rows again
  *   queues      whether records are listed, and only in queues */
@@ -42,7 +43,8 @@ json_t *sim_model_learn(const struct sim_model_input *input);
 /* What a listing needs to know about a table. */
 struct sim_table_model {
     bool is_known;
-    bool is_ignored; /* it holds only the exporter's position */
+    bool is_traced;    /* each row stands for a record or an entity */
+    bool has_progress; /* it has the exporter's position */
     bool is_queue, is_capped, has_parts, has_batches, lists_records;
     bool has_all_entities; /* of its kinds, each under its own key */
     struct sim_source position, partition, key;

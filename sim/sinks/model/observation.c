@@ -29,7 +29,8 @@ static struct sim_seen_table *table_named(struct sim_observation *seen, const ch
                                          .columns = json_object(),
                                          .keys = json_object(),
                                          .nested = json_object(),
-                                         .generated = json_object()};
+                                         .defaults = json_object(),
+                                         .declared = json_object()};
     }
     return table;
 }
@@ -52,7 +53,10 @@ static void add_leaf(void *ctx, const struct sim_leaf *leaf) {
         sim_set_add(table->nested, leaf->column);
     }
     if (reading->cell->generated != NULL) {
-        json_object_set_new(table->generated, leaf->column, json_string(reading->cell->generated));
+        json_object_set_new(table->defaults, leaf->column, json_string(reading->cell->generated));
+    }
+    if ((reading->cell->flags & SIM_CELL_DECLARED) != 0) {
+        sim_set_add(table->declared, leaf->column);
     }
 }
 
@@ -61,7 +65,7 @@ static json_t *values_of(struct sim_seen_table *table, const struct sim_db_cell 
     struct reading reading = {table, cells, sim_must(json_object())};
     struct text buffer = {0};
     for (; reading.cell < cells + count; reading.cell++) {
-        if ((reading.cell->flags & SIM_CELL_WHOLE_ROW) == 0) {
+        if ((reading.cell->flags & (SIM_CELL_WHOLE_ROW | SIM_CELL_DETAIL)) == 0) {
             sim_leaves_visit(reading.cell->name, sim_decode(reading.cell->value, &buffer), add_leaf,
                              &reading);
         }
@@ -99,12 +103,29 @@ void sim_observation_done(struct sim_observation *seen) {
         json_decref(table->columns);
         json_decref(table->keys);
         json_decref(table->nested);
-        json_decref(table->generated);
+        json_decref(table->defaults);
+        json_decref(table->declared);
         free(table->rows);
         free(table->name);
     }
     free(seen->tables);
     *seen = (struct sim_observation){.sample = seen->sample};
+}
+
+bool sim_observation_is_set_up(const struct sim_observation *seen, const char *name) {
+    const struct sim_seen_table *table = sim_observation_table(seen, name);
+    bool is_set_up = table != NULL;
+    for (size_t i = 0; is_set_up && i < table->count; i++) {
+        const char *column;
+        json_t *values;
+        is_set_up = (table->rows[i].steps & SIM_STEP(0)) != 0 &&
+                    (table->rows[i].steps & SIM_LAST_STEP) != 0;
+        json_object_foreach(table->rows[i].values, column, values) {
+            text_view value = sim_view(json_array_get(values, 0));
+            is_set_up &= sim_trace_next(seen->sample, &value) == NULL;
+        }
+    }
+    return is_set_up;
 }
 
 bool sim_observation_has_other_partition(const struct sim_observation *seen) {

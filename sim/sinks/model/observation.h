@@ -22,7 +22,7 @@ struct sim_seen_table {
     uint32_t layout;                  /* sim_row_layout of its first row */
     uint32_t flags;                   /* enum sim_cell_flag */
     json_t *columns, *keys, *nested; /* sets of columns */
-    json_t *generated;                /* the server's reason for each such column */
+    json_t *defaults, *declared; /* for each column, `generated` of its cells; and a set */
 };
 
 /* The caller sets `sample`, and zeroes the rest. */
@@ -43,6 +43,8 @@ void sim_observation_add(void *self, const char *table, const struct sim_db_cell
 void sim_observation_done(struct sim_observation *seen);
 /* NULL if it never had a row. */
 struct sim_seen_table *sim_observation_table(const struct sim_observation *seen, const char *name);
+/* Whether the table, if there is one, was filled at the start, with nothing of any record. */
+bool sim_observation_is_set_up(const struct sim_observation *seen, const char *name);
 /* Whether a step outside partition 1 has added or changed a row. */
 bool sim_observation_has_other_partition(const struct sim_observation *seen);
 

@@ -102,15 +102,18 @@ static uint64_t rate_key(const struct sim_table *table, struct sim_source source
     return rate(table->runs[0], source, SIM_TRACE_KEY);
 }
 
+/* A constant, such as a version of 1, equals the partition of the rows of one partition. */
 static uint64_t rate_partition(const struct sim_table *table, struct sim_source source) {
     struct sim_table_run run = table->runs[0];
+    bool has_other = run.seen->sample->steps[SIM_SAMPLE_STEPS - 2].partition == 1;
     SIM_FOR_ROWS(row, run.table) {
         const struct sim_trace *trace = sim_row_trace(run, row, table->position, 0);
         if (trace != NULL && number_at(row, source, 0) != trace->record->partition) {
             return 0;
         }
+        has_other |= trace != NULL && trace->record->partition != 1;
     }
-    return table->position.column == NULL ? 0 : 1 + plainness(run, source);
+    return has_other && table->position.column != NULL ? 1 + plainness(run, source) : 0;
 }
 
 static struct sim_source best_source(const struct sim_table *table, rating *rating_of) {

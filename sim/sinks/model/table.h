@@ -24,7 +24,7 @@ struct sim_table {
     bool removes_rows;
     bool keeps_finished; /* for a while at least */
     json_t *generated;   /* the reason for each such column */
-    json_t *counters;    /* a set of columns */
+    json_t *counters;    /* for each such column, whether it only rises */
     json_t *copies;      /* for each such column, the set of the fields that it may copy */
 };
 

@@ -47,7 +47,9 @@ json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
                                        pack_source(table->key), "leftOut", left_out, "layout",
                                        (json_int_t)seen->layout));
     set_if(left_out, table->position.column, is_position);
-    set_if(entry, "ignored", is_position && json_object_size(table->counters) == 0);
+    set_if(entry, "progress", is_position);
+    set_if(entry, "traced", table->identity.column != NULL);
+    json_object_set(entry, "counters", table->counters);
     set_if(entry, "queue", table->is_queue);
     bool is_trimmed =
         (seen->flags & SIM_CELL_IN_LIST) != 0 && /* two partitions may have one each */
@@ -85,7 +87,8 @@ struct sim_table_model sim_model_table(const json_t *model, const char *table,
     text_free(&name);
     return (struct sim_table_model){
         .is_known = own != NULL,
-        .is_ignored = sim_set_has(entry, "ignored"),
+        .is_traced = sim_set_has(entry, "traced"),
+        .has_progress = sim_set_has(entry, "progress"),
         .is_queue = sim_set_has(entry, "queue") || (flags & SIM_CELL_IN_QUEUE) != 0,
         .is_capped = sim_set_has(own, "capped") || (flags & SIM_CELL_TRIMMED) != 0,
         .has_parts = sim_set_has(entry, "parts"),

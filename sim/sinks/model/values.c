@@ -2,7 +2,13 @@
 #include "sim/sinks/model/values.h"
 
 #include "exporters/common/dates.h"
+#include "exporters/common/json_scan.h"
+#include "sim/base/epoch.h"
 
+#include <stdio.h>
+#include <time.h>
+
+#define DAY_MS INT64_C(86400000)
 enum { TIME_AT = sizeof "2023-11-14" - 1, FRACTION_AT = sizeof "2023-11-14T22:13:20" - 1 };
 
 /* Servers print a space for the `T`, any number of decimals, and an offset without minutes. */
@@ -20,6 +26,27 @@ static bool parse_date(const char *value, int64_t *ret_ms) {
     bool is_date = date_parse(text_all(&iso), ret_ms);
     text_free(&iso);
     return is_date;
+}
+
+/* A date counts as its noon. 0 if the value is no time. */
+static int64_t time_of(text_view value) {
+    char noon[sizeof "2023-11-14T12:00:00Z"];
+    int64_t ms = scan_int_or(value, 0);
+    if (value.len >= TIME_AT && value.len < 2 * sizeof noon && value.ptr[4] == '-') {
+        snprintf(noon, sizeof noon, "%.*sT12:00:00Z", TIME_AT, value.ptr);
+        return date_parse(text_of(noon), &ms) ? ms : 0;
+    }
+    return ms;
+}
+
+bool sim_is_real_time(text_view value) {
+    int64_t ms = time_of(value), now = (int64_t)time(NULL) * 1000;
+    return ms > now - 3 * DAY_MS / 2 && ms < now + 3 * DAY_MS / 2;
+}
+
+bool sim_is_from_log(text_view value) {
+    int64_t ms = time_of(value);
+    return sim_is_key(value) || (ms > SIM_EPOCH_MS - DAY_MS && ms < SIM_EPOCH_MS + 500 * DAY_MS);
 }
 
 static json_t *unescaped(const struct sim_leaf *leaf) {

@@ -10,6 +10,11 @@
 /* A sim_leaf_visitor that adds to such an object. */
 void sim_values_add(void *values, const struct sim_leaf *leaf);
 
+/* Whether it is a date or a time in milliseconds, within a day or so of the real one. */
+bool sim_is_real_time(text_view value);
+/* Whether it is a record's key or a simulated time. */
+bool sim_is_from_log(text_view value);
+
 static inline text_view sim_view(const json_t *string) {
     return (text_view){json_string_value(string), json_string_length(string)};
 }

@@ -81,3 +81,27 @@ bool search_engine_compare(const struct search_engine *one, const struct search_
     free(list);
     return true;
 }
+
+static void put_field(struct text *out, text_view field) {
+    text_put(out, field);
+    text_put(out, (text_view){"", 1});
+}
+
+bool search_engine_list(const struct search_engine *engine, struct text *out) {
+    struct search_hit hit = {.index = NULL};
+    bool has_rolled_over = false;
+    for (struct search_index *index = engine->indices; index != NULL; index = index->next) {
+        has_rolled_over |= index->rolled_over;
+        for (uint32_t i = 0; i < search_index_count(index); i++) {
+            struct search_version version = search_index_newest(index, i);
+            if (search_is_alive(&version) && version.record.position == 0) {
+                search_index_load(index, i, version.serial, &hit);
+                put_field(out, text_all(&index->name));
+                put_field(out, hit.id);
+                put_field(out, hit.source);
+            }
+        }
+    }
+    text_free(&hit.buffer);
+    return is_comparable(engine) && !has_rolled_over;
+}

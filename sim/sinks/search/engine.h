@@ -120,6 +120,9 @@ void search_engine_make_permanent(struct search_engine *engine);
 bool search_engine_compare(const struct search_engine *one, const struct search_engine *other,
                            uint64_t *ret_different);
 
+/* As sim_services_list. */
+bool search_engine_list(const struct search_engine *engine, struct text *out);
+
 /* --- copy.c --- */
 /* As the service type's `copy`. `to` has been advanced. */
 void search_engine_copy(struct search_engine *to, struct search_engine *from,

@@ -12,9 +12,32 @@ struct search {
     struct search_checks *checks;
 };
 
-static void *create(struct sim_service *service, const struct sim_service_options *options) {
+static void *create_unchecked(struct sim_service *service,
+                              const struct sim_service_options *options) {
     struct search *search = sim_must_zeros(sizeof *search);
     search_engine_init(&search->engine, service, options);
+    return search;
+}
+
+static void destroy_unchecked(void *self) {
+    search_engine_done(&((struct search *)self)->engine);
+    free(self);
+}
+
+static void serve_unchecked(void *self, const struct sim_service_request *request,
+                            struct sim_service_answer *answer) {
+    search_engine_serve(&((struct search *)self)->engine, request, answer);
+}
+
+static bool list(void *self, struct text *out) {
+    return search_engine_list(&((struct search *)self)->engine, out);
+}
+
+const struct sim_service_type sim_unchecked_search_service = {
+    .create = create_unchecked, .destroy = destroy_unchecked, .serve = serve_unchecked, .list = list};
+
+static void *create(struct sim_service *service, const struct sim_service_options *options) {
+    struct search *search = create_unchecked(service, options);
     search->engine.measures = search_growth_write;
     search->hooks = sim_service_search_hooks(service);
     search->checks = search->hooks->create(&search->engine);
@@ -24,8 +47,7 @@ static void *create(struct sim_service *service, const struct sim_service_option
 static void destroy(void *self) {
     struct search *search = self;
     search->hooks->destroy(search->checks);
-    search_engine_done(&search->engine);
-    free(search);
+    destroy_unchecked(search);
 }
 
 static void serve(void *self, const struct sim_service_request *request,
@@ -176,6 +198,7 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .load_dump = load_dump,
                                                     .copy = copy,
                                                     .compare = compare,
+                                                    .list = list,
                                                     .restored = restored,
                                                     .is_settling = is_settling,
                                                     .finish = finish,

@@ -159,7 +159,8 @@ bool sim_service_note_numbered(struct sim_service *service, const struct sim_hel
             return false;
         }
     }
-    return record->position <= own->valid_to && !service->all->ports.judges->setup->budget_exceeded;
+    const struct sim_judges *judges = service->all->ports.judges;
+    return record->position <= own->valid_to && judges != NULL && !judges->setup->budget_exceeded;
 }
 
 struct sim_origin sim_service_origin(const struct sim_service *service,

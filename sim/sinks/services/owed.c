@@ -47,7 +47,8 @@ void sim_service_excused(struct sim_service *service, const char *invariant, con
 
 wg_position sim_service_last_position(const struct sim_service *service,
                                       wg_partition_id partition) {
-    return sim_judges_last_position(service->all->ports.judges, partition);
+    const struct sim_judges *judges = service->all->ports.judges;
+    return judges != NULL ? sim_judges_last_position(judges, partition) : WG_POSITION_MAX;
 }
 
 bool sim_service_may_be_restored(const struct sim_service *service) {

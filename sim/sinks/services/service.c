@@ -43,7 +43,8 @@ struct sim_services *sim_services_new(const struct sim_services_ports *ports) {
         sim_stream_init(&service->stream, ports->choices, SIM_CONCERN_SINK, FIRST_STREAM + i);
         if (i < scenario->service_count) {
             service->options = &scenario->services[i];
-            service->type = types[service->options->kind];
+            service->type = ports->judges != NULL ? types[service->options->kind]
+                                                  : &sim_unchecked_search_service;
             service->self = service->type->create(service, service->options);
         }
     }
@@ -204,6 +205,11 @@ void sim_services_clear(struct sim_services *services, uint32_t exporter) {
     services->is_purging = true;
     service->type->clear(service->self, exporter);
     services->is_purging = false;
+}
+
+bool sim_services_list(const struct sim_services *services, uint32_t exporter, struct text *out) {
+    const struct sim_service *service = sim_service_of(services, exporter);
+    return service->type->list(service->self, out);
 }
 
 bool sim_services_are_busy(const struct sim_services *services) {

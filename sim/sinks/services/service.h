@@ -158,6 +158,8 @@ struct sim_service_type {
     void (*copy)(void *self, void *source, const uint32_t *heirs);
     /* For sim_services_compare; may be NULL. */
     bool (*compare)(const void *self, const void *other, uint64_t *ret_different);
+    /* For sim_services_list; may be NULL. */
+    bool (*list)(void *self, struct text *out);
     /* The cluster was restored or purged: each log continues after sim_service_last_position.
      * `from_dump`: the service went back too, and has no record of the discarded log. */
     void (*restored)(void *self, bool from_dump);
@@ -168,6 +170,7 @@ struct sim_service_type {
     void (*purged)(void *self);
 };
 
+extern const struct sim_service_type sim_unchecked_search_service; /* for reference runs */
 extern const struct sim_service_type sim_search_service, sim_table_service, sim_topic_service,
     sim_ring_service, sim_receiver_service, sim_database_service;
 

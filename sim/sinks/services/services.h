@@ -41,7 +41,7 @@ struct sim_exchange_caller;
 struct sim_services_ports {
     const struct sim_scenario *scenario;
     struct sim_choices *choices;
-    struct sim_judges *judges;
+    struct sim_judges *judges; /* NULL in a reference run, whose only service is a search engine */
     const struct search_hooks *search_hooks; /* needed if the scenario has a search engine */
     const wg_time *now;
     void *ctx;
@@ -152,6 +152,11 @@ void sim_services_copy(struct sim_services *services, uint32_t exporter, uint32_
  * cannot be compared. */
 bool sim_services_compare(struct sim_services *services, uint32_t exporter, uint32_t other,
                           uint64_t *ret_different);
+
+/* Appends the documents of the exporter's search engine that are no records: for each its index,
+ * ID and source, each followed by a NUL. False if another run cannot be expected to have the same.
+ */
+bool sim_services_list(const struct sim_services *services, uint32_t exporter, struct text *out);
 
 /* --- relational databases; `services` may be NULL if the scenario has none -------------------- */
 

@@ -92,9 +92,12 @@ static text_view field_of(text_view error, char letter) {
 
 void sim_pg_route_check_error(struct sim_wire_session *session, text_view body) {
     static const char undefined_object[] = "C42P01 C42883 C42704 C3F000";
-    text_view code = field_of(body, 'C');
+    text_view code = field_of(body, 'C'), message = field_of(body, 'M');
+    if (message.len > 0) {
+        sim_wire_note_error(session, (text_view){message.ptr + 1, message.len - 1});
+    }
     if (sim_sql_is_one_of(code, undefined_object)) {
-        sim_wire_check_missing(session, field_of(body, 'M'));
+        sim_wire_check_missing(session, message);
     } else if (text_is(code, "C3D000") && text_is(field_of(body, 'V'), "VFATAL")) {
         sim_wire_refuse(session, "that database was removed by another client");
     }

@@ -54,6 +54,14 @@ bool sim_wire_names_database(struct sim_wire_session *session, text_view name) {
     return false;
 }
 
+void sim_wire_note_error(struct sim_wire_session *session, text_view error) {
+    struct sim_wire_route *route = session->route;
+    if (route != NULL) {
+        route->errors++;
+        snprintf(route->last_error, sizeof route->last_error, "%.*s", TEXT_ARG(error));
+    }
+}
+
 void sim_wire_check_missing(struct sim_wire_session *session, text_view error) {
     const struct sim_wire_route *route = session->route;
     if (route == NULL || route->omissions == NULL) {

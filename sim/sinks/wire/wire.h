@@ -120,6 +120,8 @@ struct sim_wire_route {
     uint64_t named;                        /* a hash for sim_wire_names_database; 0 = none */
     struct sim_wire_ids own; /* MySQL's connections of the exporter, or Kafka's listed topics */
     char refusal_text[320];
+    uint32_t errors;      /* that an SQL server has returned without a fault */
+    char last_error[240]; /* of those */
 };
 
 /* All-zero is a new connection. */
@@ -189,6 +191,8 @@ void sim_wire_refuse_command(struct sim_wire_session *session, text_view first, 
 /* Notes the database that the client has asked for. The route would merge two different ones, so
  * the second is refused, and the result is false. */
 bool sim_wire_names_database(struct sim_wire_session *session, text_view name);
+/* Takes the text of any error of the server's own. There need not be a route. */
+void sim_wire_note_error(struct sim_wire_session *session, text_view error);
 /* Takes the text of a server's error about an object that does not exist, and refuses the client if
  * Waggle has left that object out. There need not be a route. */
 void sim_wire_check_missing(struct sim_wire_session *session, text_view error);

@@ -1,8 +1,8 @@
 /* Judge sink-state: the rule at the end says what it demands.
  *
  * Sound: faults change how often and when an exporter gets a record, never which records there are.
- * A state that depends on timing also differs between two fault-free runs, and is not checked.
- * Evidence: the output of `sink.state` after the run and after reference runs
+ * A cell that depends on timing also differs between two fault-free runs, and is left out.
+ * Evidence: the rows of the sink after the run and after reference runs
  * (sim/exporter_host/storage_checks). Memory: none. */
 #include "sim/judges/rule.h"
 #include "sim/judges/stored.h"
@@ -56,7 +56,8 @@ void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_
     static const char *const words[SIM_DEPENDENCE_COUNT][2] = {
         {"partition-order", "the order in which partitions export"},
         {"batch-ends", "where its batches end"},
-        {"timestamp-order", "the order of timestamps"}};
+        {"timestamp-order", "the order of timestamps"},
+        {"not-repeatable", "chance"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[on][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter,
                   "what exporter %s stores depends on %s: two fault-free runs differ, %s",
@@ -84,7 +85,10 @@ void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim
         {"not-approved", "has no approved state in"},
         {"blocking-record", "is blocked by the record"},
         {"lost-in-upgrade", "loses data in its upgrade:"},
-        {"dropped-by-upgrade", "stores less after its upgrade:"}};
+        {"dropped-by-upgrade", "stores less after its upgrade:"},
+        {"fails-without-faults", "got the records of this run in one go and without faults, but"},
+        {"fails-without-faults", "got the sample log without faults, but"},
+        {"acked-entity-lost", "had acknowledged a record when its process ended, but had no row for"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[how][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter),
                   words[how][1], evidence);
@@ -102,11 +106,12 @@ const struct judge_rule judge_sink_state_rule = {
     .id = "sink-state",
     .demand = "After a run, the sink is in the same state as after exporting the same records once "
               "without faults. It does not depend on whether partitions use the same positions. "
-              "Its tables agree with a sample log (docs/reference/sink-model.md). It passes "
+              "The exporter does not fail in such a run, and its tables agree with a sample log "
+              "(docs/reference/sinks.md). It passes "
               "`sink.assert`, `sink.approved` and `sink.history`, and loses nothing in an upgrade.",
     .scope =
-        "Exporters with `sink.state` and a sink that is cleared or belongs to one run. With "
-        "`stateMatch: atLeast`, extra lines are allowed. Not checked after a restore, or where "
-        "two fault-free runs differ.",
+        "Exporters whose sink shows its state, and is cleared or belongs to one run. Queues, and all "
+        "tables with `stateMatch: atLeast`, may have extra rows. Not checked after a restore, or "
+        "in cells that differ between fault-free runs.",
     .blame = "plugin",
 };

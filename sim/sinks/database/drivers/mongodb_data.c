@@ -1,6 +1,8 @@
 /* Reads and copies the collections of a MongoDB database (mongodb.h). */
 #include "sim/sinks/database/drivers/mongodb.h"
 
+#include "exporters/common/json_scan.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -60,24 +62,10 @@ static bool fetch(const struct source *source, const char *name, const char *col
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-static bool mask_object_id(struct text *out, struct sim_bson_field field, const void *context) {
-    if (field.type != SIM_BSON_OBJECT_ID) { /* the server limits the depth */
-        return sim_bson_put_edited_field(out, field, mask_object_id, context);
-    }
-    sim_bson_put_string(out, field.name.ptr, text_of(GENERATED));
-    return true;
-}
-
 static bool drop_id(struct text *out, struct sim_bson_field field, const void *context) {
-    return text_is(field.name, "_id") || mask_object_id(out, field, context);
-}
-
-static void put_edited_json(struct text *out, struct sim_bson_field field, sim_bson_editor *edit) {
-    struct text edited = {0};
-    sim_bson_put_edited(&edited, field.value, edit, NULL);
-    field.value = text_all(&edited);
-    sim_mongodb_put_json(out, field);
-    text_free(&edited);
+    (void)out;
+    (void)context;
+    return text_is(field.name, "_id");
 }
 
 /* A date is given in milliseconds. Binary data follows its length and its subtype. */
@@ -87,11 +75,25 @@ static void put_value(struct text *out, struct sim_bson_field field) {
         text_put(out, sim_bson_string(field));
     } else if (field.type == SIM_BSON_BINARY) {
         text_put(out, (text_view){field.value.ptr + 5, field.value.len - 5});
-    } else if (sim_bson_document(field).len > 0) {
-        put_edited_json(out, field, mask_object_id);
     } else {
         sim_mongodb_put_json(out, field);
     }
+}
+
+/* As text, a date looks like a number, and so does a string of digits. */
+static void put_types(struct text *out, text_view document) {
+    text_add(out, "{");
+    for (struct sim_bson_field field = {0}; sim_bson_next(document, &field);) {
+        bool is_digits = field.type == SIM_BSON_STRING && scan_whole(sim_bson_string(field)).len > 0;
+        if (is_digits || field.type == SIM_BSON_DATE || field.type == SIM_BSON_BINARY) {
+            text_comma(out);
+            text_quoted(out, field.name);
+            text_add(out, is_digits                     ? ":\"string\""
+                          : field.type == SIM_BSON_DATE ? ":\"date\""
+                                                        : ":\"binary\"");
+        }
+    }
+    text_add(out, "}");
 }
 
 static bool is_key(text_view name, const struct text *indexes) {
@@ -127,8 +129,11 @@ static void pass_document(const struct sim_db_reader *reader, const char *collec
                           const struct text *indexes, text_view document) {
     struct row row = {0};
     if (is_whole_record(document)) {
-        struct sim_bson_field whole = {.type = SIM_BSON_DOCUMENT, .value = document};
-        put_edited_json(&row.values, whole, drop_id);
+        struct text edited = {0};
+        sim_bson_put_edited(&edited, document, drop_id, NULL);
+        sim_mongodb_put_json(&row.values, (struct sim_bson_field){.type = SIM_BSON_DOCUMENT,
+                                                                  .value = text_all(&edited)});
+        text_free(&edited);
         add_cell(&row, (struct sim_db_cell){.name = "$document", .flags = SIM_CELL_WHOLE_ROW});
     }
     for (struct sim_bson_field field = {0}; sim_bson_next(document, &field);) {
@@ -138,6 +143,8 @@ static void pass_document(const struct sim_db_reader *reader, const char *collec
                            .is_key = is_key(field.name, indexes),
                            .generated = field.type == SIM_BSON_OBJECT_ID ? GENERATED : NULL});
     }
+    put_types(&row.values, document);
+    add_cell(&row, (struct sim_db_cell){.name = "$types", .flags = SIM_CELL_DETAIL});
     const char *value = text_terminate(&row.values);
     for (size_t i = 0; i < row.count; value += row.cells[i++].value.len) {
         row.cells[i].value.ptr = value;

@@ -30,7 +30,7 @@ static const char read_script[] =
     " local value, lost = redis.call(unpack(command or {'DUMP', key})), 0"
     " local info = kind == 'stream' and redis.pcall('XINFO', 'STREAM', key) or {}"
     " for i = 1, #info, 2 do if info[i] == 'entries-added' then lost = info[i + 1] - #value end end"
-    " all[#all + 1] = {key, kind, value, lost} end return all";
+    " all[#all + 1] = {key, kind, value, lost, redis.call('PTTL', key)} end return all";
 static const char save_script[] =
     "local all = {} for _, key in ipairs(redis.call('KEYS', '*')) do"
     " all[#all + 1] = {key, math.max(redis.call('PTTL', key), 0), redis.call('DUMP', key)} end"
@@ -147,12 +147,19 @@ struct key {
     const struct sim_db_reader *reader;
     const char *table;
     struct sim_db_cell cell;
+    bool expires;
 };
+
+/* `cells` has room for one more. */
+static void pass_row(const struct key *key, struct sim_db_cell *cells, size_t count) {
+    cells[count] = (struct sim_db_cell){.name = "$expires", .flags = SIM_CELL_DETAIL};
+    key->reader->row(key->reader->ctx, key->table, cells, count + key->expires);
+}
 
 /* One row: `first`, and a cell for each of the alternating names and values. */
 static void pass_fields(const struct key *key, struct sim_db_cell first, const redisReply *fields) {
     size_t count = 1 + fields->elements / 2;
-    struct sim_db_cell *cells = sim_must_zeros((count + 1) * sizeof *cells);
+    struct sim_db_cell *cells = sim_must_zeros((count + 2) * sizeof *cells);
     cells[0] = first;
     for (size_t i = 1; i < count; i++) {
         struct sim_db_cell cell = {.name = fields->element[2 * i - 2]->str,
@@ -167,7 +174,7 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
         cells[count++] = (struct sim_db_cell){
             .name = "stream", .value = key->cell.value, .flags = key->cell.flags};
     }
-    key->reader->row(key->reader->ctx, key->table, cells, count);
+    pass_row(key, cells, count);
     free(cells);
 }
 
@@ -175,12 +182,20 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
 static void pass_elements(const struct key *key, const redisReply *elements, const char *first,
                           const char *second) {
     size_t step = second != NULL ? 2 : 1;
-    struct sim_db_cell cells[] = {key->cell, {.name = first}, {.name = second}};
-    cells[0].is_key = cells[1].is_key = strcmp(first, "item") != 0;
+    bool is_list = strcmp(first, "item") == 0;
+    bool is_history = is_list && (key->cell.flags & SIM_CELL_IN_QUEUE) == 0;
+    struct sim_db_cell cells[4] = {key->cell, {.name = first}};
+    char index[24];
+    cells[0].is_key = cells[1].is_key = !is_list;
     for (size_t i = 0; i + step <= elements->elements; i += step) {
         cells[1].value = view_of(elements->element[i]);
-        cells[2].value = view_of(elements->element[i + step - 1]);
-        key->reader->row(key->reader->ctx, key->table, cells, 1 + step);
+        cells[2] = (struct sim_db_cell){.name = second,
+                                        .value = view_of(elements->element[i + step - 1])};
+        if (is_history) {
+            snprintf(index, sizeof index, "%zu", i);
+            cells[2] = (struct sim_db_cell){"$index", text_of(index), false, NULL, SIM_CELL_DETAIL};
+        }
+        pass_row(key, cells, 1 + step + is_history);
     }
 }
 
@@ -207,8 +222,8 @@ static uint32_t flags_of(text_view key, const char *type, bool is_trimmed) {
 
 static void pass_value(const struct key *key, const char *type, const redisReply *value) {
     if (value->type != REDIS_REPLY_ARRAY) {
-        struct sim_db_cell cells[] = {key->cell, {.name = "value", .value = view_of(value)}};
-        key->reader->row(key->reader->ctx, key->table, cells, 2);
+        struct sim_db_cell cells[3] = {key->cell, {.name = "value", .value = view_of(value)}};
+        pass_row(key, cells, 2);
     } else if (strcmp(type, "stream") == 0) {
         for (size_t i = 0; i < value->elements; i++) {
             redisReply *const *entry = value->element[i]->element;
@@ -250,7 +265,8 @@ static bool read_all(void *self, const char *database, const struct sim_db_reade
         if (strcmp(entry[0]->str, MARKER) != 0) {
             name_table(entry[0]->str, &table);
             uint32_t flags = flags_of(view_of(entry[0]), entry[1]->str, entry[3]->integer > 0);
-            struct key key = {reader, table.ptr, {"key", view_of(entry[0]), true, NULL, flags}};
+            struct key key = {reader, table.ptr, {"key", view_of(entry[0]), true, NULL, flags},
+                              entry[4]->integer >= 0};
             pass_value(&key, entry[1]->str, entry[2]);
         }
     }

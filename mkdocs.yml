@@ -70,12 +70,7 @@ nav:
       - reference/java.md
       - reference/junit.md
       - reference/programs.md
-      - reference/storage-checks.md
-      - reference/databases.md
-      - reference/any-sink.md
-      - reference/sink-model.md
-      - reference/assertions.md
-      - reference/approved-state.md
+      - reference/sinks.md
       - reference/file-faults.md
       - reference/tcp-faults.md
       - reference/clock-jumps.md
@@ -95,5 +90,6 @@ nav:
       - contributing/architecture.md
       - contributing/extending.md
       - contributing/testing.md
+      - contributing/database-safeguards.md
       - contributing/fuzzing.md
       - contributing/benchmarks.md

@@ -180,7 +180,7 @@ static const struct row {
      "Compare the exporter's templates, policies and requests with its arguments.", false},
     {"sink-content", "value-differs", ANY,
      "Store each value as it is in the record. For exporters that change values by design, such "
-     "as by redacting them, see docs/reference/storage-checks.md.",
+     "as by redacting them, see docs/reference/sinks.md.",
      true},
     {"sink-content", ANY, ANY,
      "Store each value as it is in the record, also when the record is delivered again.", true},

@@ -159,7 +159,9 @@ static const struct kit_case rows[] = {
      .advice = "Commit first, then acknowledge.",
      .yaml = "faults:\n"
              "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n"
-             "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n",
+             "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n"
+             /* If each record is acknowledged, those two come before the first instance. */
+             "  - { after: { event: exporter.ack, nth: 40 }, fault: broker.kill, for: 2s }\n",
      .conditions = {KIT_NEEDS("fault.fired.broker.kill", "the exporter acknowledges too rarely")},
      .claim = KIT_CLAIM_ACKNOWLEDGED},
     {.name = "crash-loop",
@@ -237,7 +239,7 @@ static const struct kit_case rows[] = {
                "every partition, a version that is created and deleted within about 100 ms, "
                "instances of two other versions, a resolved incident, an updated variable and a "
                "cancelled instance. With external storage, it [compares two reference "
-               "runs](sinks.md#batch-ends-and-the-order-of-partitions). So it does for "
+               "runs](sinks.md#the-reference-run). So it does for "
                "the documents of a simulated search engine that are not records.",
      .advice = "One batch can create, change and delete the same entity: apply its records in "
                "their order.",
@@ -366,7 +368,7 @@ static const struct kit_case rows[] = {
      .rank = 300,
      .expected = "continues when the clock jumps back an hour and ahead a day",
      .limits = "The exporter must also [not rely on rising "
-               "timestamps](storage-checks.md#the-order-of-timestamps).",
+               "timestamps](sinks.md#the-reference-run).",
      .advice = "Timestamps do not rise with positions: order and deduplicate records by position, "
                "and do not expire rows by the highest timestamp so far. Wait with timers, not by "
                "comparing clocks.",

@@ -282,7 +282,7 @@ static const struct kit_case rows[] = {
                "raise that if it deliberately buffers more. If it accepts too many, a second run "
                "lets it catch up, and reports a loss if it has dropped them. Records that it "
                "skips do not count, nor do those that the listing shows it to "
-               "[ignore](storage-checks.md#exporters-that-select-records). With `--state` alone, "
+               "[ignore](sinks.md#filters). With `--state` alone, "
                "ignored records count as buffered.",
      .advice = "Never drop a record because the buffer is full: the broker keeps rejected records "
                "on disk and delivers them again.",

@@ -551,7 +551,7 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"database", sim_read_database, EXPORTER(database), 0, 0, false, NULL,
      "The URL of the exporter's database. It stands for `proxy`, `contents` and `state`, and gives "
-     "each run an empty sink (docs/reference/databases.md).",
+     "each run an empty sink (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"disposable", sim_read_word, EXPORTER(disposable), 0, 0, false, &flags,
      "`true`: all runs use `database` itself, and Waggle deletes its data before each of them.",
@@ -580,11 +580,11 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"state", sim_read_sink_command, EXPORTER(state), 0, 0, false, NULL,
      "A command that prints the state of the sink, in any line order. The output is compared with "
-     "that of a fault-free reference run (docs/reference/storage-checks.md).",
+     "that of a fault-free reference run (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"rows", sim_read_sink_command, EXPORTER(rows), 0, 0, false, NULL,
      "A command that prints the sink's rows as JSON. With `proxy` and `clear`, it stands for "
-     "`database` on any other server (docs/reference/any-sink.md).",
+     "`database` on any other server (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"stateMatch", sim_read_word, EXPORTER(state_match), 0, 0, false, &state_matches,
      "`atLeast` allows lines besides those of the reference run, as in a queue.",
@@ -598,7 +598,7 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_NESTED},
     {"selectsBy", sim_read_patterns, EXPORTER(selects_by), 0, 0, false, NULL,
      "Fields by which the exporter omits records on purpose, such as `VARIABLE.name` or "
-     "`processInstanceKey` (docs/reference/sink-model.md).",
+     "`processInstanceKey` (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_NESTED},
     {"keepTables", sim_read_patterns, EXPORTER(keep_tables), 0, 0, false, NULL,
      "Tables that keep their rows in a run's copy of `database`.", NULL, NULL, SIM_SHAPE_NESTED},
@@ -608,11 +608,11 @@ static const struct sim_field sink_rows[] = {
      "A command that empties the sink. It runs before each run and each reference run.", NULL, NULL,
      SIM_SHAPE_TEXT},
     {"assert", sim_read_sink_command, EXPORTER(assertion), 0, 0, false, NULL,
-     "A command that checks the sink against the run's records (docs/reference/assertions.md).",
+     "A command that checks the sink against the run's records (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"approved", sim_read_sink_path, EXPORTER(approved), 0, 0, false, NULL,
      "A folder with a history and the state that it must give, relative to this file "
-     "(docs/reference/approved-state.md).",
+     "(docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"history", sim_read_sink_path, EXPORTER(history), 0, 0, false, NULL,
      "A file of records that must not block the exporter, relative to this file: NDJSON, sorted by "

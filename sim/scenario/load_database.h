@@ -1,4 +1,4 @@
-/* `sink.database` and the keys that it stands for (docs/reference/databases.md). */
+/* `sink.database` and the keys that it stands for (docs/reference/sinks.md). */
 #ifndef SIM_SCENARIO_LOAD_DATABASE_H
 #define SIM_SCENARIO_LOAD_DATABASE_H
 

@@ -240,8 +240,8 @@ def counters_keep_their_values():
 
 @case
 def the_restricted_account_of_the_manual_works_and_a_missing_grant_is_named():
-    manual = (harness.ROOT / "docs" / "reference" / "databases.md").read_text()
-    sql = manual.split("\n## MySQL")[1].split("```sql\n")[1].split("```")[0]
+    manual = (harness.ROOT / "docs" / "reference" / "sinks.md").read_text()
+    sql = manual.split("\n### MySQL")[1].split("```sql\n")[1].split("```")[0]
     sql = sql.replace("SELECT ON mysql.proc", "SHOW_ROUTINE ON *.*") if MYSQLD else sql
     *reading, copying = sql.replace("orders", "shop").replace("PASSWORD", PASSWORD).splitlines()
     exporter = pymysql(url().replace("app:", "waggle:"))

@@ -81,7 +81,7 @@ def behind(pooler, name="shop"):
 
 
 def from_manual(start):
-    manual = (HERE.parents[1] / "docs" / "reference" / "databases.md").read_text()
+    manual = (HERE.parents[1] / "docs" / "reference" / "sinks.md").read_text()
     return re.search(rf"```\w+\n({start}.*?)```", manual, re.S)[1]
 
 

@@ -9,7 +9,6 @@ from designs import DESIGNS, harness, scenario
 from cards import expect_passes, run_card  # type: ignore
 
 WHOLE_CARD = ("variable_filter", "hashed_values", "capped_feed")  # they start no JVM
-NEED_RECORDS = ("content", "each-acknowledgement", "kill-at-acknowledge")  # unlike projections
 NEED_VARIABLES = ("variable_filter", "hashed_values")
 SEND_AT_ONCE = ("redis_protobuf", "kafka_protobuf")  # their threads decide where a batch begins
 
@@ -27,7 +26,7 @@ def card(name, *options, drop_every=0):
 
 def passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))
-    skips = [*NEED_RECORDS, "long-outage"] if name in NEED_VARIABLES else NEED_RECORDS
+    skips = ["long-outage"] if name in NEED_VARIABLES else []
     skips = [*skips, "late-overwrite"] if name in SEND_AT_ONCE else skips
     expect_passes(results, ["steady", "sample-log", "sink-down", "kill"], skips)
 

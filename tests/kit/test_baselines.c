@@ -22,8 +22,8 @@ static uint32_t draw(uint32_t *random, uint32_t count) {
 }
 
 static struct sim_rowset drawn_state(uint32_t *random) {
-    static const char *const parts[] = {"a", ": ", " | ", "=",    "\t",      "{\"k\":", "}",
-                                        "7", " ",  "\r",  "\xff", "job-17", "null",    "<generated>"};
+    static const char *const parts[] = {"a", ": ", " | ",  "=",      "\t",   "{\"k\":",    "}", "7",
+                                        " ", "\r", "\xff", "job-17", "null", "<generated>"};
     struct sim_rowset state = {0};
     struct text line = {0};
     for (int i = 0; i < ROWS; i++, line.len = 0) {

@@ -1,5 +1,5 @@
 /* Leads an exporter with `sink.database` to the run's database, and keeps it away from all others
- * (docs/reference/databases.md). */
+ * (docs/reference/sinks.md). */
 #ifndef SIM_EXPORTER_HOST_DATABASE_GUARD_H
 #define SIM_EXPORTER_HOST_DATABASE_GUARD_H
 

@@ -141,8 +141,8 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
             continue;
         }
         /* Before its first record there may be no storage to look at. */
-        bool has_begun = port->exporters[i].has_accepted ||
-                         (port->exporters[i].has_acknowledged && !port->exporters[i].rewind.is_done);
+        bool has_begun = port->exporters[i].has_accepted || (port->exporters[i].has_acknowledged &&
+                                                             !port->exporters[i].rewind.is_done);
         if (exporter->contents == NULL || !has_begun || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;

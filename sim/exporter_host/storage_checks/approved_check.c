@@ -66,7 +66,8 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
 }
 
 /* Format 1 has no details, and no column that has a default of the server. */
-static void add_converted(struct conversion *c, struct sim_rowset *rows, const struct sim_row *row) {
+static void add_converted(struct conversion *c, struct sim_rowset *rows,
+                          const struct sim_row *row) {
     bool is_old = c->approved->version == 1;
     json_t *left_out = sim_must(json_copy(mask_of(c, row->head.kind)));
     struct sim_rowset one = {0};
@@ -89,7 +90,8 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows, const s
 static json_t *tables_of(const struct sim_rowset *rows) {
     json_t *tables = sim_must(json_object());
     for (size_t i = 0; i < rows->count; i++) {
-        json_object_set_new_nocheck(tables, rows->items[i]->head.table, json_integer((json_int_t)i));
+        json_object_set_new_nocheck(tables, rows->items[i]->head.table,
+                                    json_integer((json_int_t)i));
     }
     return tables;
 }
@@ -199,7 +201,8 @@ static void report(struct sim_history_run *run, const struct sim_difference *dif
     if (run->output_dir != NULL) {
         text.len = 0;
         sim_difference_list(difference, wording, &text);
-        save(run, cli_text(SIM_DIFFERENCES_FILE, run->output_dir, run->subject->options->id), &text);
+        save(run, cli_text(SIM_DIFFERENCES_FILE, run->output_dir, run->subject->options->id),
+             &text);
     }
     text_free(&text);
 }

@@ -1,4 +1,4 @@
-/* Runs `sink.assert` (docs/reference/assertions.md). */
+/* Runs `sink.assert` (docs/reference/sinks.md). */
 #ifndef SIM_STORAGE_CHECKS_ASSERTIONS_H
 #define SIM_STORAGE_CHECKS_ASSERTIONS_H
 

@@ -25,7 +25,8 @@ struct values {
 
 static void add_value(struct values *values, uint64_t hash, size_t length) {
     struct value value = {hash, values->row, length + 1};
-    values->items = sim_must_grow(values->items, &values->capacity, values->count + 1, sizeof value);
+    values->items =
+        sim_must_grow(values->items, &values->capacity, values->count + 1, sizeof value);
     values->items[values->count++] = value;
 }
 
@@ -224,7 +225,7 @@ static void add_capped(json_t *capped, const struct sim_rowset *rows) {
 
 /* `allowed`: the flags of the rows that do not count. */
 static struct sim_rowset surplus(const struct sim_rowset *one, const struct sim_rowset *other,
-                               const json_t *capped, uint32_t allowed) {
+                                 const json_t *capped, uint32_t allowed) {
     struct sim_rowset all = sim_rows_subtract(one, other), rest = {0};
     for (size_t i = 0; i < all.count; i++) {
         const struct sim_row_head *head = &all.items[i]->head;

@@ -9,7 +9,7 @@ enum sim_match {
     SIM_MATCH_EQUAL,
     SIM_MATCH_QUEUES,   /* queues may have extra rows */
     SIM_MATCH_AT_LEAST, /* all tables may */
-    SIM_MATCH_ANY_KEY   /* as EQUAL, but rows with other keys can be pairs: a key may be generated */
+    SIM_MATCH_ANY_KEY /* as EQUAL, but rows with other keys can be pairs: a key may be generated */
 };
 
 /* All-zero is none. `before.items[i]` was expected in place of `after.items[i]`. */

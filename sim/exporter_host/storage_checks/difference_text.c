@@ -150,7 +150,8 @@ void sim_difference_describe(const struct sim_difference *difference, struct sim
 
 void sim_difference_list(const struct sim_difference *difference, struct sim_wording wording,
                          struct text *out) {
-    const struct sim_rowset *lists[] = {&difference->after, &difference->missing, &difference->extra};
+    const struct sim_rowset *lists[] = {&difference->after, &difference->missing,
+                                        &difference->extra};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         for (size_t k = 0; k < lists[i]->count && k < ROWS_LISTED; k++) {
             if (i == 0) {

@@ -168,8 +168,8 @@ bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message,
 }
 
 bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
-                                     const struct sim_rowset *after_run, struct sim_rowset *ret_state,
-                                     char *message, size_t size) {
+                                     const struct sim_rowset *after_run,
+                                     struct sim_rowset *ret_state, char *message, size_t size) {
     *ret_state = (struct sim_rowset){0};
     if (subject->sink.source == SIM_SOURCE_DATABASE &&
         !sim_database_is_shared(subject->hosted->database)) {

@@ -13,8 +13,8 @@ bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message,
 /* `after_run` is what `state` printed at the end of the run. Sets *ret_state to what it prints for
  * the empty sink; the caller frees that in any case. */
 bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct sim_run_names names,
-                                     const struct sim_rowset *after_run, struct sim_rowset *ret_state,
-                                     char *message, size_t size);
+                                     const struct sim_rowset *after_run,
+                                     struct sim_rowset *ret_state, char *message, size_t size);
 
 /* An empty sink may show headings, and counters that are 0 or -1. Counts the other rows, and adds
  * them to `ret_data` unless that is NULL. */

@@ -178,8 +178,8 @@ json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state) {
         const struct sim_row *row = state->items[i];
         struct sim_table_model table = sim_model_table(model, row->head.kind, NULL, 0);
         if (table.has_all_entities && (row->head.flags & SIM_ROW_LINE) == 0) {
-            sim_row_records(&(struct sim_table_model){.position = table.key}, row->cells, row->count,
-                            add_key, sim_member(keys, row->head.kind));
+            sim_row_records(&(struct sim_table_model){.position = table.key}, row->cells,
+                            row->count, add_key, sim_member(keys, row->head.kind));
         }
     }
     return keys;

@@ -1,5 +1,6 @@
 /* See kills.h. An exporter may store an entity only when it ends, and delete it again. So a key is
- * required only if reference runs store it for the acknowledged records and for the offered ones. */
+ * required only if reference runs store it for the acknowledged records and for the offered ones.
+ */
 #include "sim/exporter_host/storage_checks/kills.h"
 
 #include "sim/exporter_host/storage_checks/entities.h"
@@ -42,7 +43,8 @@ static void narrow(struct sim_feed *feed, const json_t *keys, bool is_in) {
 static void keep_stored(struct sim_subject *subject, struct sim_feed *suspects,
                         const struct sim_feed *feed) {
     if (suspects->count > 0) {
-        const struct sim_reference *run = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
+        const struct sim_reference *run =
+            sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
         json_t *keys = sim_reference_has_result(subject, run) ? sim_rows_keys(&run->state) : NULL;
         narrow(suspects, keys, true);
         json_decref(keys);

@@ -1,5 +1,6 @@
 /* For a projection, which lists no records: when the exporter's process dies, the entities of the
- * records that it has acknowledged must have their rows. Redelivery could hide that they had not. */
+ * records that it has acknowledged must have their rows. Redelivery could hide that they had not.
+ */
 #ifndef SIM_STORAGE_CHECKS_KILLS_H
 #define SIM_STORAGE_CHECKS_KILLS_H
 

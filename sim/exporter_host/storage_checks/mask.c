@@ -8,7 +8,7 @@
 #include <ctype.h>
 
 enum { SMALL = 1000000 }; /* a number below it may count something */
-#define ALL_LINES "" /* a kind: a line changes its table with the number of its cells */
+#define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
 struct sim_mask sim_mask_new(const json_t *model) {
     return (struct sim_mask){model, sim_must(json_object()), sim_must(json_object()), false};
@@ -65,7 +65,7 @@ static void count_words(json_t *counts, text_view text) {
 
 /* Counts the keys and words of the regrouped rows that have a key, and returns the other tables. */
 static struct sim_rowset sort_out(const struct sim_mask *mask, const struct sim_rowset *rows,
-                                json_t *counts) {
+                                  json_t *counts) {
     struct sim_rowset others = {0};
     for (size_t i = 0; i < rows->count; i++) {
         struct sim_row *row = rows->items[i];
@@ -98,7 +98,8 @@ static bool is_split_of(json_t *many, json_t *few) {
 
 static struct sim_difference compare_regrouped(const struct sim_mask *mask,
                                                const struct sim_rowset *expected,
-                                               const struct sim_rowset *actual, enum sim_match match) {
+                                               const struct sim_rowset *actual,
+                                               enum sim_match match) {
     struct sim_rowset missing = sim_rows_subtract(expected, actual);
     struct sim_rowset extra = sim_rows_subtract(actual, expected);
     json_t *one = sim_must(json_object()), *other = sim_must(json_object());
@@ -197,8 +198,8 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     bool has_texts = count_of(counts, "texts") > 0 || count_of(counts, "flags") == rows;
     bool has_keys = count_of(counts, "keys") > 0;
     const json_t *counter = json_object_get(json_object_get(table_model, "counters"), column);
-    bool is_number = !has_keys && !has_texts &&
-                     !sim_set_has(json_object_get(table_model, "copies"), column);
+    bool is_number =
+        !has_keys && !has_texts && !sim_set_has(json_object_get(table_model, "copies"), column);
     bool is_batch_size = count_of(counts, "ones") == rows;
     switch (variation) {
     case SIM_VARY_CLOCK:

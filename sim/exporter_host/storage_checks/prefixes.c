@@ -39,7 +39,8 @@ static size_t choose_ends(const struct sim_feed *feed, size_t *ends) {
 static void read_state(void *ctx, struct sim_run_names names, size_t index, bool is_settled) {
     struct sim_prefixes *prefixes = ctx;
     char why[400];
-    bool is_read = sim_sink_read(prefixes->subject, names, &prefixes->states[index], why, sizeof why);
+    bool is_read =
+        sim_sink_read(prefixes->subject, names, &prefixes->states[index], why, sizeof why);
     prefixes->is_unsettled |= !is_settled || (!is_read && !sim_sink_is_absent(why));
 }
 

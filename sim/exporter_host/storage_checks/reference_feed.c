@@ -144,7 +144,8 @@ static bool await_fails(struct feeder *feeder, wg_partition_id p, wg_position la
     feeder->errors = 0;
     sim_director_await(&feeder->director, p, last);
     feeder->is_settling = false;
-    return feeder->errors >= REPEATED_ERRORS && sim_director_acknowledged(&feeder->director, p) < last;
+    return feeder->errors >= REPEATED_ERRORS &&
+           sim_director_acknowledged(&feeder->director, p) < last;
 }
 
 static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,
@@ -213,7 +214,8 @@ static void save_documents(const struct feeder *feeder) {
     text_free(&list);
 }
 
-static text_view load_documents(const struct sim_feed_options *options, const struct shared *shared) {
+static text_view load_documents(const struct sim_feed_options *options,
+                                const struct shared *shared) {
     size_t len = (size_t)lseek(shared->documents, 0, SEEK_END);
     options->documents->len = 0;
     ssize_t got = pread(shared->documents, text_room(options->documents, len), len, 0);
@@ -222,7 +224,8 @@ static text_view load_documents(const struct sim_feed_options *options, const st
 }
 
 static void read_step(const struct sim_feed_options *options, struct shared *shared) {
-    struct sim_run_names names = {options->folder, options->run_id, load_documents(options, shared)};
+    struct sim_run_names names = {options->folder, options->run_id,
+                                  load_documents(options, shared)};
     options->steps->after(options->steps->ctx, names, shared->steps_read++, shared->is_settled);
     shared->is_waiting = false;
 }
@@ -282,7 +285,8 @@ static enum sim_feed_end feed_steps(struct feeder *feeder) {
     if (open.position > 0 && !feeder->director.has_failed) {
         wg_partition_id p = (wg_partition_id)open.partition;
         sim_director_await(&feeder->director, p, open.position);
-        feeder->shared->has_stalled = sim_director_acknowledged(&feeder->director, p) < open.position;
+        feeder->shared->has_stalled =
+            sim_director_acknowledged(&feeder->director, p) < open.position;
     }
     return feeder->director.has_failed ? SIM_FEED_REJECTED : SIM_FEED_ACKNOWLEDGED;
 }

@@ -54,8 +54,8 @@ void sim_rows_share(struct sim_rowset *rows, struct sim_row *row) {
     row->references++;
 }
 
-void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head, const struct sim_db_cell *cells,
-                  size_t count, const json_t *left_out) {
+void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head,
+                  const struct sim_db_cell *cells, size_t count, const json_t *left_out) {
     if (json_object_size(left_out) == 0) {
         sim_rows_share(rows, new_row(head, cells, count));
         return;

@@ -38,8 +38,8 @@ struct sim_rowset {
     for (const struct sim_db_cell *cell = (row)->cells; cell != (row)->cells + (row)->count; cell++)
 
 /* Copies the row, without the columns in the set `left_out`, which may be NULL. */
-void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head, const struct sim_db_cell *cells,
-                  size_t count, const json_t *left_out);
+void sim_rows_add(struct sim_rowset *rows, struct sim_row_head head,
+                  const struct sim_db_cell *cells, size_t count, const json_t *left_out);
 void sim_rows_share(struct sim_rowset *rows, struct sim_row *row);
 /* By table. The functions below need and return sorted rows. */
 void sim_rows_sort(struct sim_rowset *rows);

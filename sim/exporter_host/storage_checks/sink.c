@@ -31,7 +31,7 @@ struct sim_sink sim_sink_of(const struct sim_scenario *scenario, uint32_t export
     struct sim_sink sink = {.match = e->state_match == SIM_STATE_AT_LEAST ? SIM_MATCH_AT_LEAST
                                      : e->finds_queues                    ? SIM_MATCH_QUEUES
                                                                           : SIM_MATCH_EQUAL};
-    if (sim_is_implied(e->state)) {
+    if (e->database != NULL && sim_is_implied(e->state)) {
         sink.source = SIM_SOURCE_DATABASE;
     } else if (e->state != NULL) {
         sink.source = SIM_SOURCE_COMMAND;
@@ -166,12 +166,12 @@ static void add_batched(void *ctx, struct sim_row_record record) {
 static void take_row(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count) {
     struct reading *r = ctx;
     struct sim_table_model model = sim_model_table(r->subject->model, table, cells, count);
-    r->head = (struct sim_row_head){
-        .table = table,
-        .kind = sim_row_table(table, cells, count, &r->kind),
-        .flags = (model.is_queue ? SIM_ROW_QUEUED : 0u) | (model.is_capped ? SIM_ROW_CAPPED : 0u) |
-                 (model.is_traced ? SIM_ROW_TRACED : 0u) |
-                 (model.has_progress ? SIM_ROW_POSITION : 0u)};
+    r->head = (struct sim_row_head){.table = table,
+                                    .kind = sim_row_table(table, cells, count, &r->kind),
+                                    .flags = (model.is_queue ? SIM_ROW_QUEUED : 0u) |
+                                             (model.is_capped ? SIM_ROW_CAPPED : 0u) |
+                                             (model.is_traced ? SIM_ROW_TRACED : 0u) |
+                                             (model.has_progress ? SIM_ROW_POSITION : 0u)};
     if (model.is_capped && !sim_set_has(r->capped, r->head.kind)) {
         sim_set_add(r->capped, r->head.kind);
         add_row(r, &(struct sim_db_cell){.name = "capped"}, 1, NULL);
@@ -236,8 +236,8 @@ bool sim_sink_scan(const struct sim_subject *subject, struct sim_run_names names
         return scan_database(subject, reader, message, size);
     }
     struct sim_rowset rows = {0};
-    bool good = read_lines(&(struct reading){subject, names, &rows, .capped = NULL}, true, message,
-                           size);
+    bool good =
+        read_lines(&(struct reading){subject, names, &rows, .capped = NULL}, true, message, size);
     for (size_t i = 0; i < rows.count; i++) {
         const struct sim_row *row = rows.items[i];
         reader->row(reader->ctx, row->head.table, row->cells, row->count);

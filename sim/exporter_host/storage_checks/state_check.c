@@ -105,10 +105,11 @@ static void report_match(const struct comparison *c) {
                           "two fault-free runs store the same keys in different rows, such as "
                           "files or messages; sink.stateIgnore can exclude those");
     } else if (mask->hides_more || !leaves_some_cell(&c->study)) {
-        report_names(c->subject, SIM_UNCHECKED_STATE_VARIES,
-                     "two fault-free runs differ in a part of the state; if that is a generated ID, "
-                     "a time or the last writer, sink.stateIgnore can exclude it: ",
-                     sim_mask_names(mask));
+        report_names(
+            c->subject, SIM_UNCHECKED_STATE_VARIES,
+            "two fault-free runs differ in a part of the state; if that is a generated ID, "
+            "a time or the last writer, sink.stateIgnore can exclude it: ",
+            sim_mask_names(mask));
     } else {
         sim_subject_find(c->subject, SIM_FOUND_STATE_COMPARED, 0, "");
         report_names(c->subject, SIM_UNCHECKED_CELLS,
@@ -230,7 +231,8 @@ static bool has_lost_records(struct comparison *c) {
         return false;
     }
     const struct sim_reference *plain = sim_study_run(&c->study, SIM_REFERENCE_PLAIN);
-    return plain != NULL && sim_lacks_stored_record(c->subject, check->judges, plain, check->settled);
+    return plain != NULL &&
+           sim_lacks_stored_record(c->subject, check->judges, plain, check->settled);
 }
 
 /* Sets `error` if `state` or `assert` has failed, unless a missing table, a race or a loss of

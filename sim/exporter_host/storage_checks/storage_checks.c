@@ -229,7 +229,8 @@ static const char *obstacle(const struct sim_subject *subject, const struct sim_
                : NULL;
 }
 
-struct sim_feed sim_settled_feed(const struct sim_subject *subject, const struct sim_judges *judges) {
+struct sim_feed sim_settled_feed(const struct sim_subject *subject,
+                                 const struct sim_judges *judges) {
     struct sim_feed feed = sim_feed_of(&subject->offered);
     size_t kept = 0;
     for (size_t i = 0; i < feed.count; i++) {

@@ -56,7 +56,8 @@ static inline struct sim_wording sim_wording_of(const struct sim_subject *subjec
 }
 
 /* The records that it has acknowledged so far. The caller frees `records`. */
-struct sim_feed sim_settled_feed(const struct sim_subject *subject, const struct sim_judges *judges);
+struct sim_feed sim_settled_feed(const struct sim_subject *subject,
+                                 const struct sim_judges *judges);
 
 static inline bool sim_subject_is_concurrent(const struct sim_subject *subject) {
     return subject->scenario->contract_check == SIM_CHECK_CONCURRENCY &&

@@ -36,7 +36,8 @@ static bool entities_differ(const struct sim_state_study *study, const struct si
     struct sim_mask mask = sim_mask_new(NULL);
     json_decref(mask.columns);
     mask.columns = sim_must(json_deep_copy(study->mask.columns));
-    struct sim_difference rest = sim_mask_learn(&mask, &study->plain->state, rising, SIM_VARY_ORDER);
+    struct sim_difference rest =
+        sim_mask_learn(&mask, &study->plain->state, rising, SIM_VARY_ORDER);
     bool differ = false;
     for (size_t i = 0; i < rest.before.count; i++) {
         differ |= sim_row_entity(rest.before.items[i]).len > 0;

@@ -97,12 +97,12 @@ const struct sim_reference *sim_twins_run(struct sim_twins *twins, struct sim_su
     sim_offered_init(&changed, subject->offered.partition_count, true);
     for (size_t i = 0; i < twins->feed->count; i++) {
         const struct sim_offered_record *each = twins->feed->records[i];
-        json_t *values = instance_of(twins, i) == instance_of(twins, one)
-                             ? take_counterpart(twins, &each->record, instance_of(twins, model),
-                                                is_used)
-                             : NULL;
-        json_t *json = values == NULL ? NULL
-                                      : with_values_of(json_array_get(twins->records, i), values);
+        json_t *values =
+            instance_of(twins, i) == instance_of(twins, one)
+                ? take_counterpart(twins, &each->record, instance_of(twins, model), is_used)
+                : NULL;
+        json_t *json =
+            values == NULL ? NULL : with_values_of(json_array_get(twins->records, i), values);
         struct wg_record record = each->record;
         struct wg_imported imported = {0};
         char why[WG_IMPORT_WHY_BYTES];

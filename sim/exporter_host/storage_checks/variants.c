@@ -25,7 +25,9 @@ static bool is_empty(struct sim_difference difference) {
     return count == 0;
 }
 
-bool sim_study_matches(struct sim_state_study *study) { return is_empty(sim_study_compare(study)); }
+bool sim_study_matches(struct sim_state_study *study) {
+    return is_empty(sim_study_compare(study));
+}
 
 static bool agrees(struct sim_state_study *study, const struct sim_rowset *one,
                    const struct sim_rowset *other) {
@@ -66,7 +68,7 @@ static bool learn(struct sim_state_study *study, const struct sim_rowset *one,
 
 /* A failure of these runs is left to the run itself, which has already differed. */
 static const struct sim_rowset *state_after(struct sim_state_study *study,
-                                          enum sim_reference_variant variant) {
+                                            enum sim_reference_variant variant) {
     const struct sim_reference *reference =
         sim_reference_run(study->subject, study->feed, variant, &study->state);
     return reference->problem[0] == '\0' ? &reference->state : &study->plain->state;
@@ -79,7 +81,8 @@ static bool learn_from_clock(struct sim_state_study *study) {
     if (control == NULL) {
         return false;
     }
-    struct sim_difference rest = sim_mask_learn(&study->mask, plain, &control->state, SIM_VARY_CLOCK);
+    struct sim_difference rest =
+        sim_mask_learn(&study->mask, plain, &control->state, SIM_VARY_CLOCK);
     if (rest.after.count > 0 && study->subject->model != NULL) {
         const struct sim_rowset *single = state_after(study, SIM_REFERENCE_SINGLE_RECORDS);
         is_empty(single != plain
@@ -241,11 +244,14 @@ static bool positions_overlap(const struct sim_state_study *study) {
 
 static bool report_collision(struct sim_state_study *study, const struct sim_rowset *apart,
                              const struct sim_rowset *control) {
-    struct sim_difference gained = sim_mask_compare(&study->mask, apart, control, SIM_MATCH_AT_LEAST);
+    struct sim_difference gained =
+        sim_mask_compare(&study->mask, apart, control, SIM_MATCH_AT_LEAST);
     struct text text = {0};
     if (apart->count > control->count) {
-        text_format(&text, "its state has %zu rows, but %zu when no two partitions use the same "
-                           "position", control->count, apart->count);
+        text_format(&text,
+                    "its state has %zu rows, but %zu when no two partitions use the same "
+                    "position",
+                    control->count, apart->count);
     } else if (gained.missing.count > 0) {
         text_add(&text, "its state has ");
         sim_rows_quote(&gained.missing, study->subject->scenario->secrets, &text);

@@ -67,7 +67,8 @@ static bool run_with_consent(struct search *search) {
     add_written(search, &written);
     sim_database_set_emptied(search->database, &written);
     for (size_t i = 0; i < written.count; i++) {
-        was_spared |= sim_db_names_have(&sim_database_rows(search->database)->kept, written.items[i]);
+        was_spared |=
+            sim_db_names_have(&sim_database_rows(search->database)->kept, written.items[i]);
     }
     sim_db_names_free(&written);
     return was_spared ? sim_experiment_run(search->experiment) : has_worked;

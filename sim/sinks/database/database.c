@@ -347,10 +347,11 @@ bool sim_database_reset(struct sim_database *database, struct text *error) {
             sim_db_names_add(&emptied, tables.filled.items[i]);
         }
     }
-    good = good &&
-           (emptied.count == 0 ||
-            database->driver->empty(database->link, database->url.database, &emptied, error)) &&
-           (emptied.count == tables.filled.count || sim_database_note_initial_rows(database, error));
+    good =
+        good &&
+        (emptied.count == 0 ||
+         database->driver->empty(database->link, database->url.database, &emptied, error)) &&
+        (emptied.count == tables.filled.count || sim_database_note_initial_rows(database, error));
     sim_db_names_free(&emptied);
     sim_db_survey_done(&tables);
     return good;

@@ -1,4 +1,4 @@
-/* The database of one exporter in one run (docs/reference/databases.md).
+/* The database of one exporter in one run (docs/reference/sinks.md).
  *
  * Invariants
  *  1. Without consent, only databases that Waggle has created are changed.

@@ -1,4 +1,4 @@
-/* What Waggle needs of one kind of database server (docs/reference/databases.md). A driver only
+/* What Waggle needs of one kind of database server (docs/reference/sinks.md). A driver only
  * talks to its server. Naming, sorting, recognising records, consent and cleanup are common.
  *
  * Invariants

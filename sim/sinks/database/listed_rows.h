@@ -1,5 +1,5 @@
 /* A driver for any server: the user's command `sink.rows` lists the rows
- * (docs/reference/any-sink.md). It never changes the sink; `sink.clear` does. */
+ * (docs/reference/sinks.md). It never changes the sink; `sink.clear` does. */
 #ifndef SIM_DATABASE_LISTED_ROWS_H
 #define SIM_DATABASE_LISTED_ROWS_H
 

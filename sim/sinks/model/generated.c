@@ -132,7 +132,8 @@ static void drop_parts(const struct sim_seen_table *seen, const char *whole) {
 
 void sim_find_generated(struct sim_table *table) {
     const struct sim_seen_table *seen = table->runs[0].table;
-    json_t *first = collect(table, table->runs[0]), *second = collect(table, table->runs[1]), *unused;
+    json_t *first = collect(table, table->runs[0]), *second = collect(table, table->runs[1]),
+           *unused;
     const char *column;
     table->generated = sim_must(json_object());
     add_measurements(table);
@@ -141,7 +142,8 @@ void sim_find_generated(struct sim_table *table) {
         if (is_chosen_by_server(seen, column) ||
             (!sim_set_has(table->counters, column) &&
              mostly_differs(json_object_get(first, column), json_object_get(second, column)))) {
-            json_object_set_new(table->generated, column, json_string(reason != NULL ? reason : ""));
+            json_object_set_new(table->generated, column,
+                                json_string(reason != NULL ? reason : ""));
         }
     }
     json_object_foreach(table->generated, column, unused) {

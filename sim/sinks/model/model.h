@@ -1,5 +1,5 @@
 /* The model of a sink: what its rows stand for, and whether they agree with the sample log
- * (docs/reference/sink-model.md). It is JSON, so that the workers of a command can share it. */
+ * (docs/reference/sinks.md). It is JSON, so that the workers of a command can share it. */
 #ifndef SIM_MODEL_MODEL_H
 #define SIM_MODEL_MODEL_H
 

@@ -33,8 +33,10 @@ static bool list(void *self, struct text *out) {
     return search_engine_list(&((struct search *)self)->engine, out);
 }
 
-const struct sim_service_type sim_unchecked_search_service = {
-    .create = create_unchecked, .destroy = destroy_unchecked, .serve = serve_unchecked, .list = list};
+const struct sim_service_type sim_unchecked_search_service = {.create = create_unchecked,
+                                                              .destroy = destroy_unchecked,
+                                                              .serve = serve_unchecked,
+                                                              .list = list};
 
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
     struct search *search = create_unchecked(service, options);

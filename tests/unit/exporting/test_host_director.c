@@ -16,7 +16,8 @@ static struct port_harness harness;
 static struct sim_director director;
 static int announced_calls;
 
-static void count_call(void) {
+static void count_call(void *ctx) {
+    (void)ctx;
     announced_calls++;
 }
 

@@ -255,7 +255,7 @@ static void markdown_cannot_be_broken_out_of(void **state) {
     assert_non_null(strstr(text, "\n0 passed, 1 failed, 0 skipped\n"));
     assert_non_null(strstr(text, "| leader-killed | 0/1 | FAILED |"));
     assert_non_null(strstr(text, "\\[x\\]\\(http\\://y\\) &#64;all &#60;script&#62; \\| \\`a\\` \\*b\\* "
-                                 "\\# c \xef\xbf\xbd \\(at-least-once\\)\n"));
+                                 "\\# c \xef\xbf\xbd \\(at-least-once, blame\\: plugin\\)\n"));
     assert_non_null(strstr(text, "\n````sh\nwaggle replay 'a```b' --seed 1\n````\n"));
     assert_non_null(strstr(text, "## Tolerated\n\n- leader-killed: 1 of keys in 1 run: known "
                                  "\\| \\*bug\\*\n"));
@@ -275,7 +275,7 @@ static void github_escapes_data_and_properties(void **state) {
                                  "at-least-once::FAILED  leader-killed, seed 9007199254740991: "
                                  "Exporter mine is at fault: the invariant at-least-once was "
                                  "violated%0A"));
-    assert_non_null(strstr(text, "<b>&\"'?[31m ?  ]]> (at-least-once)%0A"));
+    assert_non_null(strstr(text, "<b>&\"'?[31m ?  ]]> (at-least-once, blame: plugin)%0A"));
     const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
     assert_memory_equal(text, "::notice ", 9);
     assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */

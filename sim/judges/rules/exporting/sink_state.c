@@ -88,7 +88,8 @@ void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim
         {"dropped-by-upgrade", "stores less after its upgrade:"},
         {"fails-without-faults", "got the records of this run in one go and without faults, but"},
         {"fails-without-faults", "got the sample log without faults, but"},
-        {"acked-entity-lost", "had acknowledged a record when its process ended, but had no row for"}};
+        {"acked-entity-lost",
+         "had acknowledged a record when its process ended, but had no row for"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[how][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter),
                   words[how][1], evidence);
@@ -110,8 +111,8 @@ const struct judge_rule judge_sink_state_rule = {
               "(docs/reference/sinks.md). It passes "
               "`sink.assert`, `sink.approved` and `sink.history`, and loses nothing in an upgrade.",
     .scope =
-        "Exporters whose sink shows its state, and is cleared or belongs to one run. Queues, and all "
-        "tables with `stateMatch: atLeast`, may have extra rows. Not checked after a restore, or "
-        "in cells that differ between fault-free runs.",
+        "Exporters whose sink shows its state, and is cleared or belongs to one run. Queues, and "
+        "all tables with `stateMatch: atLeast`, may have extra rows. Not checked after a restore, "
+        "or in cells that differ between fault-free runs.",
     .blame = "plugin",
 };

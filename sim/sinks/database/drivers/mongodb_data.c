@@ -84,7 +84,8 @@ static void put_value(struct text *out, struct sim_bson_field field) {
 static void put_types(struct text *out, text_view document) {
     text_add(out, "{");
     for (struct sim_bson_field field = {0}; sim_bson_next(document, &field);) {
-        bool is_digits = field.type == SIM_BSON_STRING && scan_whole(sim_bson_string(field)).len > 0;
+        bool is_digits =
+            field.type == SIM_BSON_STRING && scan_whole(sim_bson_string(field)).len > 0;
         if (is_digits || field.type == SIM_BSON_DATE || field.type == SIM_BSON_BINARY) {
             text_comma(out);
             text_quoted(out, field.name);

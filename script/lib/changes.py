@@ -2,9 +2,11 @@
 
 Run this file to check that the map is complete."""
 
+import functools
 import re
 import subprocess
 import sys
+from collections import defaultdict
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
@@ -14,8 +16,8 @@ from slow_cases import suite_of
 from tier_tests import ROOT, Test, output_of
 
 MAP = "tests/affected.txt"
-INCLUDE = r'^\s*#\s*include\s+"'
-IMPORT = r"^\s*(from|import)\s+"
+INCLUDE = re.compile(r'^[ \t]*#\s*include\s+"([^"]+)"', re.M)
+IMPORT = re.compile(r"^[ \t]*(?:from|import)\s+(\w+)", re.M)
 
 Rules = dict[str, list[str]]
 
@@ -53,25 +55,32 @@ def changed_files(commit: str) -> list[str]:
     return sorted({*changed, *git_names("ls-files", "-zo", "--exclude-standard")})
 
 
-def direct_users(paths: Iterable[str]) -> list[str]:
+@functools.cache
+def users_by_name() -> dict[str, set[str]]:
+    """For each included path, `*/NAME` of a header, and imported module, the files that use it."""
+    users = defaultdict(set)
+    for path in all_files():
+        is_source = path.endswith((".c", ".h", ".py")) or path.startswith("script/")
+        if is_source and (ROOT / path).is_file():
+            text = (ROOT / path).read_text(errors="replace")
+            headers = INCLUDE.findall(text)
+            names = [f"*/{PurePosixPath(header).name}" for header in headers]
+            for name in (*headers, *names, *IMPORT.findall(text)):
+                users[name].add(path)
+    return users
+
+
+def direct_users(paths: Iterable[str]) -> set[str]:
     """Headers of engine/ and modules are matched by name, which may select too many files."""
-    patterns = []
+    names = []
     for path in map(PurePosixPath, paths):
         if path.suffix == ".h" and path.parts[0] in ("sim", "reports"):
-            patterns += [f'{INCLUDE}({path}|{path.name})"']
+            names += [str(path), path.name]
         elif path.suffix == ".h":
-            patterns += [f'{INCLUDE}(.*/)?{path.name}"']
+            names.append(f"*/{path.name}")
         elif path.suffix == ".py":
-            patterns += [rf"{IMPORT}{path.stem}\b"]
-    if not patterns:
-        return []
-    command = ["git", "grep", "--untracked", "-lzE", "-f", "-", "--", "*.[ch]", "*.py", "script"]
-    done = subprocess.run(
-        command, cwd=ROOT, input="\n".join(patterns), stdout=subprocess.PIPE, text=True, check=False
-    )
-    if done.returncode > 1:  # 1 means that nothing matches
-        done.check_returncode()
-    return [name for name in done.stdout.split("\0") if name]
+            names.append(path.stem)
+    return {user for name in names for user in users_by_name().get(name, ())}
 
 
 def with_users(paths: Iterable[str]) -> set[str]:
@@ -80,7 +89,7 @@ def with_users(paths: Iterable[str]) -> set[str]:
     new = set(paths)
     while new:
         found |= new
-        new = set(direct_users(new)) - found
+        new = direct_users(new) - found
     return found
 
 

@@ -118,7 +118,7 @@ class Summary(Case):
         out = self.run_scenario(LOSSY, *SEEDS, *FORMATS, code=1)
         text = self.fits(out, FAILURE)
         self.assertRegex(text, "^FAILED s, 3 of 3 seeds: Exporter es acknowledged records that")
-        self.assertRegex(text, r"\(ack-soundness, blame: \w+\) missing the record at position 20 .* advice ")
+        self.assertRegex(text, r"blame: plugin\) missing the record at position 20 .* advice ")
         self.assertEqual(text.count("ack-soundness"), 1)
         self.assertEqual(self.stderr.count("::error"), 1)
         self.formats_agree(out)

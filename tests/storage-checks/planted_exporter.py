@@ -2,7 +2,8 @@
 
 args: `db` (a path), `design`, and `bug: true` for the design's bug. With `url` it posts the
 records instead, and with `summary` also a document for each element. It fails on a batch above
-`mostPending`. The process with the number `losesInRun`, counted in the file `counter`, loses a row."""
+`mostPending`. The process with the number `losesInRun`, counted in the file `counter`,
+loses a row."""
 
 import json
 import sqlite3

@@ -165,7 +165,8 @@ class State(Case):
         state = f"{query('SELECT *, random() FROM rows')}"
         self.passes({"design": "counter"}, {"state": state}, "sink.statesCompared")
         args = {"design": "counter", "bug": True}
-        self.assertIn("JOB: #2 is", self.fails(args, {"state": state}, "sink-state", "lines-missing"))
+        message = self.fails(args, {"state": state}, "sink-state", "lines-missing")
+        self.assertIn("JOB: #2 is", message)
 
     def test_a_state_that_is_all_generated_is_not_a_check(self):
         state = query("SELECT id || random() FROM rows")

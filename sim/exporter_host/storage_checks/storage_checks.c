@@ -318,7 +318,9 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     if (!has_state && has_contract && why_not == NULL) {
         sim_compare_listings(subject, &settled);
     }
-    if (good && hindrance == NULL && sim_judges_found_loss(judges, subject->index)) {
+    /* A reference run does not list the records of a service, so all would seem to be omitted. */
+    if (good && hindrance == NULL && subject->sink.source != SIM_SOURCE_SERVICE &&
+        sim_judges_found_loss(judges, subject->index)) {
         /* The acknowledged records alone may all be ones that it ignores. */
         good = sim_check_selection(subject, judges, &uncapped, message, size) &&
                (check.old_build == NULL ||

@@ -49,7 +49,8 @@ static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed 
                        enum sim_reference_variant variant) {
     uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
                                 (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
-    return wg_hash_mix(hash + subject->needs_listings, sim_storage_hash(subject->options)) | 1;
+    hash = wg_hash_mix(hash, 2 * (uint64_t)subject->sink.source + subject->needs_listings);
+    return wg_hash_mix(hash, sim_storage_hash(subject->options)) | 1;
 }
 
 /* The same JSON with the folder and the id of the reference run. */

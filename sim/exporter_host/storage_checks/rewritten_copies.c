@@ -111,14 +111,17 @@ struct column {
 
 static void report(const struct sim_subject *subject, struct column column, text_view cell,
                    const json_t *expected) {
-    struct text text = {0};
+    struct text text = {0}, masked = {0};
+    text_put(&masked, cell); /* shortening it first would leave a part of a secret */
+    sim_secrets_mask(subject->scenario->secrets, text_terminate(&masked), masked.len);
     text_format(&text, "%s: `%s` copies %s, but has `", column.table, column.name, column.field);
-    sim_put_printable(&text, cell, VALUE_WIDTH);
+    sim_put_printable(&text, text_all(&masked), VALUE_WIDTH);
     text_add(&text, "`, which no record has; one has `");
     sim_put_printable(&text, sim_view(expected), VALUE_WIDTH);
     text_add(&text, "`");
     sim_subject_find(subject, SIM_FOUND_CONTRADICTION, SIM_CONTRADICTS_REWRITE,
                      text_terminate(&text));
+    text_free(&masked);
     text_free(&text);
 }
 

@@ -109,7 +109,7 @@ class Concurrency(Bench):
         shared["exporters"][0]["args"]["folder"] = str(kept)
         self.check(shared, "skipped", "could not be confirmed on an empty sink")
         varying = {"state": f'{LIST_LINES} | sed "s/$/ $$/"'}
-        self.check(in_files("none", varying), "skipped", "leave different states")
+        self.check(in_files("none", varying), "skipped", "two fault-free runs")
 
     @full_tier
     def test_one_processor_is_enough(self):

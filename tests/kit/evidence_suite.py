@@ -126,8 +126,8 @@ class Duplicates(Card):
 
 class Advice(Card):
     def test_entities_that_depend_on_batches_are_not_to_be_ignored(self):
-        said = self.everything_said(4, "steady", self.rows("merges", state=ROWS))
-        self.assertRegex(said, "depends on where batches end.*ELEMENT_.*may be a bug")
+        said = self.everything_said(1, "steady", self.rows("merges", state=ROWS))
+        self.assertRegex(said, "depends on where its batches end.*ELEMENT_")
         self.assertNotRegex(said, "stateIgnore|state-ignore")
         self.case(0, "steady", self.rows("correct", state=ROWS))
 

@@ -83,15 +83,15 @@ class FailedReference(Card):
         return self.waggle(code, "run", scenario, "--seed", 1).stdout
 
     def test_omitted_records_are_not_called_lost(self):
-        report = self.run_with(0, "events-only small-messages")
-        self.assertRegex(report, "reference run failed: .*ValueError: a message of")
+        report = self.run_with(1, "events-only small-messages")
+        self.assertRegex(report, "without faults, but kept failing: .*ValueError: a message of")
         self.assertNotRegex(report, r"lost: mine \d")
 
     def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
         mark = self.marks(None, *words)["steady"]
-        self.assertEqual(mark["verdict"], "skipped")
-        self.assertRegex(mark["happened"], "reference run failed: .*ValueError: a message of")
+        self.assertEqual(mark["verdict"], "failed")
+        self.assertRegex(mark["happened"], "without faults, but kept failing: .*ValueError: a message of")
 
     def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))

@@ -103,6 +103,14 @@ static bool take_log(struct kit_test *test, const struct kit_trials *trials,
     return is_usable;
 }
 
+/* The failure is shrunk when the case ends, and that must not happen inside a running sweep. */
+static bool has_failed_log(const struct kit_test *test, const struct kit_trials *trials,
+                           const struct kit_trial *trial) {
+    (void)test;
+    (void)trial;
+    return trials->mark->verdict == WG_FAILED;
+}
+
 static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     struct logs *logs = trials->ctx;
     (void)test;
@@ -122,6 +130,7 @@ static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *
     struct kit_trials trials = {.mark = mark,
                                 .count = runs_twice ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT,
                                 .make = make_log,
+                                .starts_more = has_failed_log,
                                 .take = take_log,
                                 .end = end_logs,
                                 .ctx = logs};

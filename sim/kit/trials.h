@@ -43,7 +43,7 @@ struct kit_trials {
     bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
     /* Told of each run in their order; may move its job away. Returns whether to continue. */
     bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
-    /* Whether `take` will call kit_run_trials although the run has not failed. The workers must
+    /* Whether taking it will start other runs although it has not failed. The workers must
      * then stop first, as they do after a failure. May be NULL. */
     bool (*starts_more)(const struct kit_test *test, const struct kit_trials *trials,
                         const struct kit_trial *trial);

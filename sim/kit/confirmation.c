@@ -203,10 +203,11 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
         replace_run(job, (struct cli_job){.result = confirmation->passed});
         confirmation->passed = (struct wg_run_result){0};
     } else if (is_ours || kit_outcome_of(&again) >= kit_outcome_of(job)) {
+        uint32_t earlier_failures = !is_ours && kit_outcome_of(job) == KIT_FAILED;
         replace_run(job, again);
         if (passes > 0 && kit_outcome_of(job) == KIT_FAILED) {
-            job->result.retries = passes + 1;
-            job->result.retries_alike = 1;
+            job->result.retries = passes + earlier_failures;
+            job->result.retries_alike = earlier_failures;
             keep_recording(bench, job);
         }
     } else {

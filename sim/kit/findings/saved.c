@@ -77,6 +77,8 @@ char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,
                        const char *invariant) {
     struct sim_scenario found = *job->scenario;
     char *needs = kit_needs_of(&found, true);
+    char neutral[] = "finding";
+    found.name = neutral; /* the number of its run must not change the hash */
     found.description = cli_text("Is %s still violated? Inputs: %s", invariant, needs);
     found.origin = NULL;
     found.cluster.has_version &= !bench->given.has_version; /* the replay gets that option too */

@@ -632,9 +632,11 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
     }
 }
 
-char *sim_scenario_text(const struct sim_scenario *scenario, const char *folder) {
-    char *text;
-    size_t len;
+/* Inlined, it causes a false -Wdangling-pointer warning with gcc -O3. */
+__attribute__((noinline)) char *sim_scenario_text(const struct sim_scenario *scenario,
+                                                  const char *folder) {
+    char *text = NULL;
+    size_t len = 0;
     FILE *out = sim_must(open_memstream(&text, &len));
     sim_scenario_dump_into(scenario, folder, out);
     fclose(out);

@@ -37,7 +37,11 @@ class BrokenResponses(Card):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
         self.assertRegex(case["printed"], r"^http\.client\.IncompleteRead: ")
-        self.assertRegex(case["advice"], "^Start with the exception")
+        self.assertRegex(case["advice"], "^Start with the exception.*it has ended a thread")
+        target = python_targets.http(self.folder, "never-reconnects")
+        advice = self.case(1, "response-truncated", target)["advice"]
+        self.assertRegex(advice, "^Start with the exception")
+        self.assertNotIn("ended a thread", advice)
         case = self.case(0, "response-truncated", python_targets.http(self.folder))
         self.assertEqual(case["verdict"], "passed")
 

@@ -2,6 +2,7 @@
 #include "sim/os/scratch_orphans.h"
 
 #include "sim/os/files.h"
+#include "sim/os/scratch.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -14,6 +15,7 @@
 
 #define CREATOR_MARK "_%08" PRIx32 "_" /* with pid_space(); the ID of the process follows */
 #define BOOT_ID_BYTES 36
+#define RANDOM_LETTERS 6 /* from mkdtemp */
 
 /* Identifies this boot and namespace, because containers and machines may share the folder, and
  * cannot see each other's processes. 0 = unknown. */
@@ -31,14 +33,26 @@ char *sim_scratch_creator(void) {
     return cli_text(CREATOR_MARK "%ld-", pid_space(), (long)getpid());
 }
 
-static bool has_lost_creator(const char *name, const char *mark) {
-    const char *found = strstr(name, mark);
-    if (found == NULL || strncmp(name, SIM_SCRATCH_PREFIX, strlen(SIM_SCRATCH_PREFIX)) != 0) {
-        return false;
+/* 0 unless the whole name has Waggle's form: a user's copy of a folder may contain its name. */
+static pid_t creator_of(const char *name, const char *mark) {
+    if (strncmp(name, SIM_SCRATCH_PREFIX, strlen(SIM_SCRATCH_PREFIX)) != 0) {
+        return 0;
+    }
+    const char *tag = name + strlen(SIM_SCRATCH_PREFIX);
+    size_t tag_len = strspn(tag, "0123456789abcdef");
+    if ((tag_len != 0 && tag_len != SIM_SCRATCH_TAG_BYTES - 1) ||
+        strncmp(tag + tag_len, mark, strlen(mark)) != 0) {
+        return 0;
     }
     char *end;
-    long pid = strtol(found + strlen(mark), &end, 10);
-    return pid > 0 && pid <= INT32_MAX && *end == '-' && kill((pid_t)pid, 0) != 0 && errno == ESRCH;
+    long pid = strtol(tag + tag_len + strlen(mark), &end, 10);
+    bool has_usual_end = *end == '-' && strlen(end + 1) == RANDOM_LETTERS;
+    return has_usual_end && pid > 0 && pid <= INT32_MAX ? (pid_t)pid : 0;
+}
+
+static bool has_lost_creator(const char *name, const char *mark) {
+    pid_t creator = creator_of(name, mark);
+    return creator != 0 && kill(creator, 0) != 0 && errno == ESRCH;
 }
 
 static void remove_if_own(const char *name) {

@@ -224,7 +224,8 @@ class Interruption(Card):
         wait_until(lambda: not Path(f"/proc/{creator}").exists())
         self.assertTrue(records.exists())
         elsewhere = f"{start}_{int(space, 16) ^ 1:08x}_{end}"
-        others = {temporary / name for name in ("waggle-notes", elsewhere, f"mine_{space}_{end}")}
+        copies = [f"mine_{space}_{end}", f"waggle-kept_{space}_{end}", f"{records.parent.name}.old"]
+        others = {temporary / name for name in ("waggle-notes", elsewhere, *copies)}
         for folder in others:
             folder.mkdir()
         self.waggle(0, *later)

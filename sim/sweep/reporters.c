@@ -48,8 +48,9 @@ bool cli_can_write_file(const char *path) {
         return false;
     }
     struct stat info;
-    bool is_new = lstat(path, &info) != 0;
-    FILE *out = cli_make_parent_folders(path) ? fopen(path, "a") : NULL;
+    bool has_folder = cli_make_parent_folders(path);
+    bool is_new = has_folder && lstat(path, &info) != 0 && errno == ENOENT;
+    FILE *out = has_folder ? fopen(path, "a") : NULL;
     if (out != NULL && is_new) { /* the command may end before it has a report */
         unlink(path);
     }

@@ -41,7 +41,7 @@ def classify(description: Json, code: int, card: Json, witnessed: set[str]) -> O
     failed = [case for case in cases if case["verdict"] == "failed"]
     passed = {case["name"] for case in cases if case["verdict"] == "passed"}
     untested = [case for case in cases if case["verdict"] == "skipped" and case.get("applies")]
-    if code == 1 and failed:
+    if failed and (code == 1 or not witnessed):
         reason = f"{failed[0]['name']}: {failed[0]['happened']}"
         return Outcome(RIGHT if witnessed else FALSE_ALARM, reason)
     # For a defect, the first case after `steady` decides, and others only add chances.

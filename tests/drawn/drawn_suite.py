@@ -44,6 +44,7 @@ class Generator(unittest.TestCase):
         rows = [
             (None, 0, "kill", "passed", "", RIGHT),
             (None, 1, "kill", "failed", "", FALSE_ALARM),
+            (None, 3, "kill", "failed", "", FALSE_ALARM),
             (None, 1, "kill", "skipped", "", NO_VERDICT),
             ("a defect", 1, "kill", "failed", "damage", RIGHT),
             ("a defect", 1, "kill", "failed", "", FALSE_ALARM),

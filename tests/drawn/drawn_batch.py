@@ -44,6 +44,9 @@ def classify(description: Json, code: int, card: Json, witnessed: set[str]) -> O
     if failed and (code == 1 or not witnessed):
         reason = f"{failed[0]['name']}: {failed[0]['happened']}"
         return Outcome(RIGHT if witnessed else FALSE_ALARM, reason)
+    if code == 0 and "damage" in witnessed:  # also if a case excuses it as not tested
+        excuses = [f"{case['name']}: {case['happened']}" for case in untested]
+        return Outcome(FALSE_PASS, ", ".join(excuses or sorted(passed)))
     # For a defect, the first case after `steady` decides, and others only add chances.
     if description["defect"]:
         untested = [case for case in untested if case["name"] in description["cases"][:2]]
@@ -53,7 +56,7 @@ def classify(description: Json, code: int, card: Json, witnessed: set[str]) -> O
         return Outcome(NO_VERDICT, f"exit code {code}: {card.get('headline', 'no card')}")
     if description["defect"] is None:
         return Outcome(RIGHT, "passed")
-    is_contradicted = "damage" in witnessed or (witnessed and passed & ABOUT_ACKNOWLEDGEMENTS)
+    is_contradicted = witnessed and passed & ABOUT_ACKNOWLEDGEMENTS
     return Outcome(FALSE_PASS if is_contradicted else NOT_PROVOKED, ", ".join(sorted(passed)))
 
 

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static const struct kit_case outage = {
@@ -11,6 +12,15 @@ static const struct kit_case outage = {
 
 static const char *bypass_in(const struct wg_run_result *run) {
     return kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
+}
+
+/* The card may not include the case that would show it. */
+static void report_failure(const struct wg_run_result *run) {
+    if (run->verdict == WG_FAILED && bypass_in(run) == NULL) {
+        fputs("waggle: the exporter failed in an outage that was to check its use of the proxy; "
+              "the case sink-down shows how\n",
+              stderr);
+    }
 }
 
 void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) {
@@ -30,6 +40,7 @@ void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) 
             sweep.worker.reuses_programs = bench->reuses_programs;
             cli_bench_run(bench, &sweep);
             reason = bypass_in(&job.result);
+            report_failure(&job.result);
         }
         kit_plan_done(&plan);
     }

@@ -200,6 +200,11 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
     uint32_t passes = job->result.retries;
     bool is_decided = again.done || bench->stopped == 0;
     if (is_ours && !again.done) {
+        if (job->result.error != NULL) {
+            fprintf(stderr, "waggle: %s: this error did not recur: ", job->scenario->name);
+            wg_print_safe(job->result.error, stderr);
+            fputc('\n', stderr);
+        }
         replace_run(job, (struct cli_job){.result = confirmation->passed});
         confirmation->passed = (struct wg_run_result){0};
     } else if (is_ours || kit_outcome_of(&again) >= kit_outcome_of(job)) {

@@ -209,7 +209,7 @@ static const struct kit_case rows[] = {
     {.name = "sink-down",
      .needs_full_load = true, /* so that batches fill up during the outage */
      .rank = 10,
-     .expected = "acknowledges nothing new while its sink is down, and catches up",
+     .expected = "loses nothing while its sink is down, and catches up",
      .advice = "Check the result of each write and flush. If one fails, keep the batch, report "
                "the failure, and reconnect at the next attempt.",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
@@ -253,6 +253,8 @@ static const struct kit_case rows[] = {
      /* Both faults last until the heal phase, which waits for close. */
      .workload = "rate: 2/s, until: 12s",
      .yaml = "close: check\n"
+             /* Otherwise the restart would undo an acknowledgement during the outage. */
+             "steps: [{ at: 9700ms, do: takeSnapshot }]\n"
              "faults:\n"
              "  - { at: 8s, fault: sink.down }\n"
              "  - { at: 10s, fault: broker.stop, target: { leaderOf: 1 } }\n",

@@ -27,7 +27,7 @@ RIGHT, FALSE_ALARM, FALSE_PASS = "right", "false alarm", "false pass"
 NO_VERDICT, NOT_PROVOKED, NO_SERVER = "no verdict", "not provoked", "no server"
 CLASSES = (RIGHT, FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, NO_SERVER)
 # An early acknowledgement contradicts these cases even if nothing is lost in the end.
-ABOUT_ACKNOWLEDGEMENTS = {"each-acknowledgement", "sink-down"}
+ABOUT_ACKNOWLEDGEMENTS = {"each-acknowledgement", "kill-at-acknowledge"}
 
 
 class Outcome(NamedTuple):

@@ -252,7 +252,7 @@ class AcknowledgesForOneTable(AcknowledgesEarly, name="early/one-table"):
 
 
 class AcknowledgesFailedWrite(AcknowledgesEarly, OnFailure, name="early/failed-write"):
-    cases = ("sink-down", "close-with-sink-down")
+    cases = ("close-with-sink-down", "sink-down")
 
     def act(self) -> None:
         self.acknowledge_early()

@@ -51,7 +51,7 @@ class Generator(unittest.TestCase):
             ("a defect", 0, "kill", "passed", "damage", FALSE_PASS),
             ("a defect", 0, "kill", "passed", "", NOT_PROVOKED),
             ("a defect", 0, "kill", "passed", "early", NOT_PROVOKED),
-            ("a defect", 0, "sink-down", "passed", "early", FALSE_PASS),
+            ("a defect", 0, "each-acknowledgement", "passed", "early", FALSE_PASS),
             ("a defect", 0, "kill", "skipped", "damage", FALSE_PASS),
             ("a defect", 0, "kill", "skipped", "", NO_VERDICT),
             ("a defect", 2, "kill", "error", "damage", NO_VERDICT),

@@ -3,6 +3,7 @@
 correct    a row has the element's last intent
 merges     within a batch, the first intent wins, so rows depend on where batches end
 stamped    correct, but each row also has a random ID
+numbered   correct, but each row also has a small random number
 appends    each record is appended to a second file, again if it is delivered again
 fragile    correct, but it rejects a record that contains a NUL
 crashes    its process ends with an exception at the first record"""
@@ -43,6 +44,7 @@ class Rows:
         rows = dict(line.split(" ", 1) for line in lines)
         for record in reversed(self.pending) if self.design == "merges" else self.pending:
             stamp = f" id={uuid.uuid4().hex}" if self.design == "stamped" else ""
+            stamp += f" {uuid.uuid4().int % 1000}" if self.design == "numbered" else ""
             rows[str(record["key"])] = record["intent"] + stamp
         path.write_text("".join(f"{key} {row}\n" for key, row in rows.items()))
         if self.design == "appends":

@@ -136,7 +136,8 @@ class Advice(Card):
         self.case(0, "steady", self.rows("correct", state=ROWS))
 
     def test_generated_ids_may_be_ignored_with_the_key_of_a_scenario(self):
-        said = self.everything_said(4, "re-delivery", self.rows("stamped", state=ROWS))
+        self.case(0, "re-delivery", self.rows("stamped", state=ROWS))
+        said = self.everything_said(4, "re-delivery", self.rows("numbered", state=ROWS))
         self.assertIn("use sink.stateIgnore", said)
         self.assertNotIn("sink not seen", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)

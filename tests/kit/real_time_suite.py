@@ -91,7 +91,7 @@ class FailedReference(Card):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
         mark = self.marks(None, *words)["steady"]
         self.assertEqual(mark["verdict"], "failed")
-        self.assertRegex(mark["happened"], "without faults, but kept failing: .*ValueError: a message of")
+        self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")
 
     def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))

@@ -61,7 +61,9 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
     struct sim_rowset one = {0};
     sim_approved_add(&one, line, like);
     const struct sim_row *row = one.items[0];
-    sim_rows_add(rows, row->head, row->cells, row->count, mask_of(c, row->head.table));
+    struct sim_row_head head = row->head;
+    head.flags &= ~(unsigned)SIM_ROW_CAPPED; /* a new cap is a change */
+    sim_rows_add(rows, head, row->cells, row->count, mask_of(c, head.table));
     sim_rows_free(&one);
 }
 

@@ -8,8 +8,9 @@
 #include "sim/judges/judge.h"
 
 void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges);
-/* Adds findings. `state` is that at the end of the run. */
-void sim_check_kills(struct sim_subject *subject, const struct sim_rowset *state);
+/* Adds findings. `feed` and `state` are those at the end of the run. */
+void sim_check_kills(struct sim_subject *subject, const struct sim_feed *feed,
+                     const struct sim_rowset *state);
 void sim_kills_done(struct sim_subject *subject);
 
 #endif

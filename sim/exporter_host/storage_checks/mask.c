@@ -184,6 +184,7 @@ static void tally(struct sim_mask *mask, json_t *tallies, const struct sim_row *
         add_to(counts, "starts", second - 1 == first && (before->head.flags & SIM_ROW_POSITION));
         add_to(counts, "small", first >= 0 && first < SMALL && second >= 0 && second < SMALL);
         add_to(counts, "ones", second == 1);
+        add_to(counts, "fallen", second >= 0 && second < first);
         add_to(counts, "grown", first >= 0 && first < SMALL && second > first + first / 10);
         if (keys > 2) { /* they have moved to another message */
             regroup(mask, before);
@@ -208,7 +209,8 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     case SIM_VARY_PAUSES:
         return is_number;
     case SIM_VARY_BATCHES:
-        return is_number && (!json_is_false(counter) || is_batch_size);
+        return is_number && (counter == NULL || is_batch_size ||
+                             (json_is_true(counter) && count_of(counts, "fallen") == 0));
     case SIM_VARY_FLUSHES:
         return counter != NULL && 2 * rows >= table_rows &&
                (json_is_true(counter) ? count_of(counts, "grown") == rows : is_batch_size);

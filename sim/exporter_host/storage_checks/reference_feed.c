@@ -484,7 +484,13 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     struct sim_exporter_options exporter = alone.exporters[options->exporter];
     alone.exporters = &exporter;
     alone.exporter_count = 1;
-    alone.services = exporter.service == 0 ? NULL : &alone.services[exporter.service - 1];
+    struct sim_service_options service = {0};
+    if (exporter.service != 0) { /* its limits are faults of the run */
+        service = alone.services[exporter.service - 1];
+        service.max_request_bytes = UINT64_C(1) << 30;
+        service.disk_bytes = 0;
+    }
+    alone.services = &service;
     alone.service_count = exporter.service = exporter.service != 0;
     alone.cluster.partitions = count_partitions(options);
     const struct change *change = &changes[options->variant];

@@ -34,7 +34,10 @@ static void report_names(const struct sim_subject *subject, enum sim_unchecked c
     json_object_foreach(names, name, unused) {
         if (count++ <= EXAMPLES) {
             text_add(&text, count == 1 ? reason : ", ");
-            sim_put_printable(&text, text_of(count <= EXAMPLES ? name : "..."), NAME_WIDTH);
+            char *shown = sim_must_copy(count <= EXAMPLES ? name : "...");
+            sim_secrets_mask_text(subject->scenario->secrets, shown);
+            sim_put_printable(&text, text_of(shown), NAME_WIDTH);
+            free(shown);
         }
     }
     if (count > 0) {
@@ -180,7 +183,7 @@ static void check_against_log(struct comparison *c, bool is_brief) {
         sim_check_timestamp_order(&c->study);
     }
     sim_check_entities(c->subject, c->check->settled, &c->study.state);
-    sim_check_kills(c->subject, &c->study.state);
+    sim_check_kills(c->subject, c->check->settled, &c->study.state);
     sim_check_rewritten_copies(c->subject, c->check->offered, &c->study.state);
 }
 

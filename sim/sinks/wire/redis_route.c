@@ -133,7 +133,7 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
     }
     note_choice(state, name, arguments);
     if (is_write && changes_database(session->route, first_key(name, arguments), state->chosen)) {
-        session->route->has_changed_database = session->route->refusal == NULL;
+        session->route->has_changed_database |= session->route->refusal == NULL;
         sim_wire_refuse(session, "it writes one key in two databases. If that is not intended, "
                                  "send SELECT on every new connection");
         return;

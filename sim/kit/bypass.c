@@ -3,27 +3,51 @@
 
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/single_runs.h"
 
 #include <stdio.h>
 #include <string.h>
-
-static const struct kit_case outage = {
-    .name = "proxy-check", .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n"};
 
 static const char *bypass_in(const struct wg_run_result *run) {
     return kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
 }
 
-/* The card may not include the case that would show it. */
-static void report_failure(const struct wg_run_result *run) {
-    if (run->verdict == WG_FAILED && bypass_in(run) == NULL) {
-        fputs("waggle: the exporter failed in an outage that was to check its use of the proxy; "
-              "the case sink-down shows how\n",
-              stderr);
+static const struct kit_case *outage_case(void) {
+    uint32_t i = 0;
+    while (strcmp(kit_case_at(i)->name, "sink-down") != 0) {
+        i++;
     }
+    return kit_case_at(i);
 }
 
-void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) {
+/* Runs it before its turn, so that a failure counts. NULL if the card does not run it. */
+static const struct wg_run_result *run_outage_case(struct kit_test *test) {
+    struct kit_trials trials;
+    test->early_case = outage_case();
+    if (!kit_single_add(test, test->early_case, &trials)) {
+        return NULL;
+    }
+    kit_run_trials(test, &trials, 1);
+    return &trials.mark->job.result;
+}
+
+static void run_hidden_outage(struct cli_bench *bench, struct cli_job *ret_job) {
+    struct kit_plan plan = kit_case_plan(outage_case(), &bench->target);
+    plan.seed = bench->seed;
+    if (cli_bench_job(bench, &plan, "proxy-check", true, ret_job)) {
+        struct cli_sweep sweep = {.jobs = ret_job, .job_count = 1};
+        sweep.worker.reuses_programs = bench->reuses_programs;
+        cli_bench_run(bench, &sweep);
+    }
+    if (ret_job->result.verdict == WG_FAILED && bypass_in(&ret_job->result) == NULL) {
+        fputs("waggle: the exporter failed in an outage that checks its use of the proxy; "
+              "run the case sink-down to see how\n",
+              stderr);
+    }
+    kit_plan_done(&plan);
+}
+
+void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady, bool has_cases) {
     struct cli_bench *bench = test->bench;
     const struct sim_exporter_options *exporter = bench->target.exporter;
     struct cli_job job = {0};
@@ -33,16 +57,11 @@ void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady) 
     if (reason == NULL && exporter->proxy != NULL && exporter->contents != NULL && !is_guarded &&
         steady->verdict == WG_PASSED && kit_target_can_repeat(&bench->target) &&
         !kit_test_is_over(test)) {
-        struct kit_plan plan = kit_case_plan(&outage, &bench->target);
-        plan.seed = bench->seed;
-        if (cli_bench_job(bench, &plan, outage.name, true, &job)) {
-            struct cli_sweep sweep = {.jobs = &job, .job_count = 1};
-            sweep.worker.reuses_programs = bench->reuses_programs;
-            cli_bench_run(bench, &sweep);
-            reason = bypass_in(&job.result);
-            report_failure(&job.result);
+        const struct wg_run_result *run = has_cases ? run_outage_case(test) : NULL;
+        if (run == NULL) {
+            run_hidden_outage(bench, &job);
         }
-        kit_plan_done(&plan);
+        reason = bypass_in(run != NULL ? run : &job.result);
     }
     test->bypass = reason == NULL ? NULL : sim_must_copy(reason);
     cli_bench_job_done(&job, reason != NULL);

@@ -127,7 +127,8 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
     struct kit_entry *order = kit_order();
     uint32_t count = 0;
     for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if ((each->rank == KIT_RANK_ALONE) != alone) {
+        if ((each->rank == KIT_RANK_ALONE) != alone ||
+            (each->single != NULL && each->single == test->early_case)) {
             continue;
         }
         bool has_runs = each->single != NULL
@@ -187,8 +188,8 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
     const struct wg_run_result *run =
         steady->repetition.scenario != NULL ? &steady->repetition : &steady->job.result;
     learn_from(run, test->bench);
-    kit_find_bypass(test, run);
     test->steady = steady->job.scenario != NULL ? &steady->job : NULL;
+    kit_find_bypass(test, run, own->count == 0);
     if (own->count > 0) {
         kit_own_scenarios_run(test, own);
     } else {

@@ -12,6 +12,7 @@ struct kit_test {
     struct kit_card card;
     const char *page;             /* the path of the card's page */
     const struct cli_job *steady; /* while the other cases run, or NULL */
+    const struct kit_case *early_case; /* that has had its turn right after `steady`, or NULL */
     bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
     uint32_t printed; /* marks so far */
     uint32_t hangs;

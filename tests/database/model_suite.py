@@ -180,6 +180,8 @@ def an_exporter_that_is_stuck_in_the_sample_log_fails():
 
 @case
 def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
+    violates(run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB").replays()
+    violates(run(exporter(defect="acks-last-event")), "acked-entity-lost", "jobs.state=done")
     for defect, name in (("acks-early", "kill-at-acknowledge"), ("purges-nothing", "purge")):
         options = ["--zeebe-version", "8.10", "--shrink", "off", "--require-complete"]
         done, _ = card(exporter(), f"{name},content", *options)

@@ -83,7 +83,11 @@ class Exporter(to_database.Exporter):
 
     def answer(self, call):
         answer = super().answer(call)
-        if call["do"] == "export" and self.args.get("defect") == "acks-early":
+        record, defect = call.get("record", {}), self.args.get("defect")
+        if defect == "acks-last-event" and record.get("intent") == "CREATED":
+            self.flush()
+        is_last = record.get("valueType") == "JOB" and record["intent"] == "COMPLETED"
+        if (record and defect == "acks-early") or (is_last and defect == "acks-last-event"):
             answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
         return answer
 

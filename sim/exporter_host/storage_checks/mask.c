@@ -8,6 +8,8 @@
 #include <ctype.h>
 
 enum { SMALL = 1000000 }; /* a number below it may count something */
+enum { NONE = -SMALL };   /* for what is no number */
+enum { MANY = 10 };       /* rows */
 #define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
 struct sim_mask sim_mask_new(const json_t *model) {
@@ -174,23 +176,36 @@ static void tally(struct sim_mask *mask, json_t *tallies, const struct sim_row *
     json_object_foreach(changes, column, values) {
         json_t *counts = sim_member(sim_member(tallies, before->head.kind), column);
         const json_t *one = json_array_get(values, 0), *other = json_array_get(values, 1);
-        int64_t first = scan_int_or(sim_view(one), -1), second = scan_int_or(sim_view(other), -1);
+        int64_t first = scan_int_or(sim_view(one), NONE),
+                second = scan_int_or(sim_view(other), NONE);
         size_t keys = count_keys(sim_view(one)) + count_keys(sim_view(other));
+        bool is_small = first >= 0 && first < SMALL && second >= 0 && second < SMALL;
         add_to(counts, "rows", 1);
         add_to(counts, "texts", is_text(one) || is_text(other));
         add_to(counts, "flags", (first == 0 && second == 1) || (first == 1 && second == 0));
         add_to(counts, "keys", keys > 0);
         add_to(counts, "lines", (before->head.flags & SIM_ROW_LINE) != 0);
-        add_to(counts, "starts", second - 1 == first && (before->head.flags & SIM_ROW_POSITION));
-        add_to(counts, "small", first >= 0 && first < SMALL && second >= 0 && second < SMALL);
+        add_to(counts, "starts",
+               first >= 0 && second - 1 == first && (before->head.flags & SIM_ROW_POSITION));
+        add_to(counts, "small", is_small);
         add_to(counts, "ones", second == 1);
-        add_to(counts, "fallen", second >= 0 && second < first);
+        add_to(counts, "sums",
+               sim_row_entity(before).len == 0 && first > NONE && first < SMALL && second < SMALL &&
+                   (first < 0 || second < first + first / 2));
+        add_to(counts, "zeros", second == 0);
+        add_to(counts, "rise", is_small ? second - first : 0);
         add_to(counts, "grown", first >= 0 && first < SMALL && second > first + first / 10);
         if (keys > 2) { /* they have moved to another message */
             regroup(mask, before);
         }
     }
     json_decref(changes);
+}
+
+/* More flushes use more IDs and numbers of batches, never fewer. A row without a key that counts
+ * them grows by more than a wrong sum does. */
+static bool follows_flushes(const json_t *counts) {
+    return count_of(counts, "rise") >= 0 && count_of(counts, "sums") == 0;
 }
 
 static bool is_harmless(const json_t *counts, const json_t *table_model, const char *column,
@@ -202,6 +217,7 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     bool is_number =
         !has_keys && !has_texts && !sim_set_has(json_object_get(table_model, "copies"), column);
     bool is_batch_size = count_of(counts, "ones") == rows;
+    bool is_batch_index = counter == NULL && rows >= MANY && count_of(counts, "zeros") == rows;
     switch (variation) {
     case SIM_VARY_CLOCK:
         return counter == NULL && 2 * count_of(counts, "keys") <= rows &&
@@ -209,8 +225,8 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     case SIM_VARY_PAUSES:
         return is_number;
     case SIM_VARY_BATCHES:
-        return is_number && (counter == NULL || is_batch_size ||
-                             (json_is_true(counter) && count_of(counts, "fallen") == 0));
+        return is_number && (is_batch_size || is_batch_index ||
+                             (!json_is_false(counter) && follows_flushes(counts)));
     case SIM_VARY_FLUSHES:
         return counter != NULL && 2 * rows >= table_rows &&
                (json_is_true(counter) ? count_of(counts, "grown") == rows : is_batch_size);

@@ -8,9 +8,7 @@
 enum sim_variation {
     SIM_VARY_CLOCK,   /* numbers except keys and counters; anything that differs in most rows */
     SIM_VARY_PAUSES,  /* numbers except keys and copies of fields */
-    /* The second run has batches of single records. As PAUSES, but no gauge, nor a counter that
-     * is lower there: that cannot count flushes. */
-    SIM_VARY_BATCHES,
+    SIM_VARY_BATCHES, /* numbers that follow flushes; the second run has single records */
     SIM_VARY_FLUSHES, /* the same runs: only a counter of flushes, or the size of a batch */
     SIM_VARY_ORDER,   /* numbers except counters */
     SIM_VARY_WRITER,  /* as ORDER, and texts too: they may name the last writer */

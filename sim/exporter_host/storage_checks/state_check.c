@@ -2,8 +2,8 @@
 #include "sim/exporter_host/storage_checks/state_check.h"
 
 #include "sim/exporter_host/storage_checks/assertions.h"
+#include "sim/exporter_host/storage_checks/early_acks.h"
 #include "sim/exporter_host/storage_checks/entities.h"
-#include "sim/exporter_host/storage_checks/kills.h"
 #include "sim/exporter_host/storage_checks/rewritten_copies.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
@@ -183,7 +183,7 @@ static void check_against_log(struct comparison *c, bool is_brief) {
         sim_check_timestamp_order(&c->study);
     }
     sim_check_entities(c->subject, c->check->settled, &c->study.state);
-    sim_check_kills(c->subject, c->check->settled, &c->study.state);
+    sim_check_early_acks(c->subject, c->check->settled, &c->study.state);
     sim_check_rewritten_copies(c->subject, c->check->offered, &c->study.state);
 }
 

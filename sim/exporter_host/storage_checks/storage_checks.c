@@ -7,8 +7,8 @@
 #include "sim/exporter_host/storage_checks/approved_check.h"
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/exporter_host/storage_checks/early_acks.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
-#include "sim/exporter_host/storage_checks/kills.h"
 #include "sim/exporter_host/storage_checks/learning.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
@@ -88,7 +88,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
         free((char *)(uintptr_t)checks->subjects[i].first_build.args_json);
         free((char *)(uintptr_t)checks->subjects[i].first_build.program_json);
         json_decref(checks->subjects[i].model);
-        sim_kills_done(&checks->subjects[i]);
+        sim_early_acks_done(&checks->subjects[i]);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
@@ -134,7 +134,10 @@ bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, u
 }
 
 void sim_storage_checks_offer(struct sim_storage_checks *checks,
-                              const struct wg_plugin_call *call) {
+                              const struct wg_plugin_call *call, const struct sim_judges *judges) {
+    if (!sim_plugin_tape_replays(checks->options.tape)) {
+        sim_note_export(&checks->subjects[call->exporter], judges, call);
+    }
     sim_offered_add(&checks->subjects[call->exporter].offered, call->partition, call->record);
 }
 

@@ -29,7 +29,8 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
 
 /* Whether the exporter's export calls are to be passed to sim_storage_checks_offer. */
 bool sim_storage_checks_wants_records(const struct sim_storage_checks *checks, uint32_t exporter);
-void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg_plugin_call *call);
+void sim_storage_checks_offer(struct sim_storage_checks *checks, const struct wg_plugin_call *call,
+                              const struct sim_judges *judges);
 
 struct sim_stored_document {
     uint32_t exporter;

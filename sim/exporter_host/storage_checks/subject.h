@@ -31,8 +31,10 @@ struct sim_subject {
     uint32_t reference_runs;
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
-    struct sim_kill *kills; /* see kills.h */
-    size_t kill_count;
+    struct sim_sink_moment *moments; /* see early_acks.h */
+    size_t moment_count;
+    wg_position acknowledged; /* on partition 1, ... */
+    uint32_t acks;            /* ... in so many steps */
 };
 
 static inline void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind,

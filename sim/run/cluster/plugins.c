@@ -64,7 +64,7 @@ static void before_call(void *ctx, wg_node_id node, const struct wg_plugin_call 
         if (c->run->exported != NULL) {
             sim_offered_add(c->run->exported, call->partition, call->record);
         } else {
-            sim_storage_checks_offer(c->plugins.storage_checks, call);
+            sim_storage_checks_offer(c->plugins.storage_checks, call, c->judges);
         }
     }
     if (sim_judges_violation_count(c->judges) != box->violations_seen) {

@@ -88,8 +88,7 @@ void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim
         {"dropped-by-upgrade", "stores less after its upgrade:"},
         {"fails-without-faults", "got the records of this run in one go and without faults, but"},
         {"fails-without-faults", "got the sample log without faults, but"},
-        {"acked-entity-lost",
-         "had acknowledged a record when its process ended, but its sink had"}};
+        {"acked-entity-lost", "acknowledged a record while its sink had"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[how][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter),
                   words[how][1], evidence);

@@ -1,17 +1,19 @@
-/* See kills.h. The state at the end suggests what should have been there. But an exporter may store
- * an entity only when it ends, or delete it again. So it is required only if reference runs store
- * it both for the acknowledged records and for the offered ones. */
-#include "sim/exporter_host/storage_checks/kills.h"
+/* See early_acks.h. The state at the end suggests what should have been there. But an exporter may
+ * store an entity only when it ends, or delete it again. So it is required only if reference runs
+ * store it both for the acknowledged records and for the offered ones. */
+#include "sim/exporter_host/storage_checks/early_acks.h"
 
 #include "exporters/common/json_scan.h"
 #include "sim/exporter_host/storage_checks/entities.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/judges/stored.h"
 #include "sim/sinks/model/protobuf.h"
+#include "sim/world/spec/trigger_table.h"
 
-enum { KILLS_MAX = 4 };
+/* Each confirmation costs up to two reference runs. */
+enum { KILLS_MAX = 4, MOMENTS_MAX = 24, FIRST_ACKS = 8, ACKS_APART = 5, CONFIRMATIONS_MAX = 4 };
 
-struct sim_kill {
+struct sim_sink_moment {
     json_t *words; /* in the sink, as from words_by_key */
     struct sim_feed acknowledged, offered;
 };
@@ -54,18 +56,45 @@ static json_t *words_by_key(const struct sim_rowset *rows) {
     return all;
 }
 
-void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges) {
+static void note_moment(struct sim_subject *subject, const struct sim_judges *judges, size_t most) {
     struct sim_rowset rows;
     char why[400];
-    if (subject->kill_count == KILLS_MAX || subject->sink.source != SIM_SOURCE_DATABASE ||
+    if (subject->moment_count >= most || subject->sink.source != SIM_SOURCE_DATABASE ||
         json_integer_value(json_object_get(subject->model, "entities")) == 0 ||
         !sim_sink_read(subject, subject->run, &rows, why, sizeof why)) {
         return;
     }
-    subject->kills = sim_must_realloc(subject->kills, KILLS_MAX * sizeof *subject->kills);
-    subject->kills[subject->kill_count++] = (struct sim_kill){
+    subject->moments = sim_must_realloc(subject->moments, MOMENTS_MAX * sizeof *subject->moments);
+    subject->moments[subject->moment_count++] = (struct sim_sink_moment){
         words_by_key(&rows), sim_settled_feed(subject, judges), sim_feed_of(&subject->offered)};
     sim_rows_free(&rows);
+}
+
+void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges) {
+    note_moment(subject, judges, KILLS_MAX);
+}
+
+/* Reading is not free, so it is left to plain runs, and to those that are about acknowledgements.
+ * A single fault is one of the hundreds that a card tries on the same log. */
+static bool wants_moments(const struct sim_scenario *s) {
+    if (s->fault_count > 0) {
+        return s->fault_count > 1 && s->faults[0].trigger == SIM_AFTER_EVENT &&
+               s->faults[0].event == SIM_TRIGGER_EXPORTER_ACK;
+    }
+    return s->step_count == 0 && !s->nemesis.on && s->contract_check == SIM_CHECK_NOTHING &&
+           s->stand_in_count == 0 && s->rewrites == NULL;
+}
+
+void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
+                     const struct wg_plugin_call *call) {
+    if (call->partition != 1 || call->last_position <= subject->acknowledged ||
+        !wants_moments(subject->scenario)) {
+        return;
+    }
+    subject->acknowledged = call->last_position;
+    if (++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0) {
+        note_moment(subject, judges, MOMENTS_MAX);
+    }
 }
 
 /* For each key, the index of its last event. */
@@ -113,28 +142,29 @@ static void keep_stored(struct sim_subject *subject, json_t *suspects,
     }
 }
 
-/* What the run has come to. */
+/* The end of the run. */
 struct ending {
+    uint32_t confirmations; /* so far */
     const struct sim_feed *feed;
     json_t *last_events, *words;
     json_t *entities; /* the keys in tables that have all entities of a kind */
 };
 
 /* An entity whose last event was acknowledged should have looked as it does at the end. */
-static json_t *suspects_of(const struct sim_kill *kill, json_t *acknowledged,
+static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowledged,
                            const struct ending *end) {
     json_t *suspects = sim_must(json_object()), *index;
     const char *key;
     json_object_foreach(acknowledged, key, index) {
         const struct sim_offered_record *last =
             event_at(end->feed, json_object_get(end->last_events, key));
-        if (last == event_at(&kill->acknowledged, index) && sim_set_has(end->words, key)) {
+        if (last == event_at(&moment->acknowledged, index) && sim_set_has(end->words, key)) {
             json_object_update(sim_member(suspects, key), json_object_get(end->words, key));
         } else if (sim_set_has(end->entities, key)) {
             sim_set_add(sim_member(suspects, key), "");
         }
     }
-    narrow(suspects, kill->words, false);
+    narrow(suspects, moment->words, false);
     return suspects;
 }
 
@@ -147,39 +177,42 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
         text_format(&text, "no `%s` for ", json_object_iter_key(json_object_iter(words)));
     }
     sim_describe_entity(event, &text);
-    sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_LOST_IN_KILL, text_terminate(&text));
+    sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_EARLY_ACK, text_terminate(&text));
     text_free(&text);
 }
 
-static bool check_kill(struct sim_subject *subject, const struct sim_kill *kill,
-                       const struct ending *end) {
-    json_t *acknowledged = last_events(&kill->acknowledged);
-    json_t *lost = suspects_of(kill, acknowledged, end);
-    keep_stored(subject, lost, &kill->acknowledged);
-    keep_stored(subject, lost, &kill->offered);
+static bool check_moment(struct sim_subject *subject, const struct sim_sink_moment *moment,
+                         struct ending *end) {
+    json_t *acknowledged = last_events(&moment->acknowledged);
+    json_t *lost = suspects_of(moment, acknowledged, end);
+    end->confirmations += json_object_size(lost) > 0;
+    keep_stored(subject, lost, &moment->acknowledged);
+    keep_stored(subject, lost, &moment->offered);
     void *first = json_object_iter(lost);
     if (first != NULL) {
         const json_t *index = json_object_get(acknowledged, json_object_iter_key(first));
-        report(subject, event_at(&kill->acknowledged, index), json_object_iter_value(first));
+        report(subject, event_at(&moment->acknowledged, index), json_object_iter_value(first));
     }
     json_decref(lost);
     json_decref(acknowledged);
     return first == NULL;
 }
 
-void sim_check_kills(struct sim_subject *subject, const struct sim_feed *feed,
-                     const struct sim_rowset *state) {
-    if (subject->kill_count == 0) {
+void sim_check_early_acks(struct sim_subject *subject, const struct sim_feed *feed,
+                          const struct sim_rowset *state) {
+    if (subject->moment_count == 0) {
         return;
     }
-    struct ending end = {feed, last_events(feed), words_by_key(state), sim_must(json_object())};
+    struct ending end = {0, feed, last_events(feed), words_by_key(state), sim_must(json_object())};
     json_t *tables = sim_entity_keys(subject->model, state), *keys;
     const char *table;
     json_object_foreach(tables, table, keys) {
         json_object_update(end.entities, keys);
     }
-    for (size_t i = 0; i < subject->kill_count && check_kill(subject, &subject->kills[i], &end);
+    bool good = true;
+    for (size_t i = 0; good && i < subject->moment_count && end.confirmations < CONFIRMATIONS_MAX;
          i++) {
+        good = check_moment(subject, &subject->moments[i], &end);
     }
     json_decref(end.last_events);
     json_decref(end.words);
@@ -187,11 +220,11 @@ void sim_check_kills(struct sim_subject *subject, const struct sim_feed *feed,
     json_decref(tables);
 }
 
-void sim_kills_done(struct sim_subject *subject) {
-    for (size_t i = 0; i < subject->kill_count; i++) {
-        json_decref(subject->kills[i].words);
-        free(subject->kills[i].acknowledged.records);
-        free(subject->kills[i].offered.records);
+void sim_early_acks_done(struct sim_subject *subject) {
+    for (size_t i = 0; i < subject->moment_count; i++) {
+        json_decref(subject->moments[i].words);
+        free(subject->moments[i].acknowledged.records);
+        free(subject->moments[i].offered.records);
     }
-    free(subject->kills);
+    free(subject->moments);
 }

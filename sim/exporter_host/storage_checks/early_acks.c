@@ -6,6 +6,7 @@
 #include "exporters/common/json_scan.h"
 #include "sim/exporter_host/storage_checks/entities.h"
 #include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/judges/stored.h"
 #include "sim/sinks/model/protobuf.h"
 #include "sim/world/spec/trigger_table.h"
@@ -85,6 +86,15 @@ static bool wants_moments(const struct sim_scenario *s) {
            s->stand_in_count == 0 && s->rewrites == NULL;
 }
 
+static bool may_be_of_instance(const struct sim_subject *subject, wg_position position) {
+    const struct sim_offered_record *offered = sim_offered_find(&subject->offered, 1, position);
+    wg_key instance = 0;
+    if (offered != NULL) {
+        sim_selection_hash(subject, offered, &instance);
+    }
+    return offered == NULL || instance > 0;
+}
+
 void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
                      const struct wg_plugin_call *call) {
     if (call->partition != 1 || call->last_position <= subject->acknowledged ||
@@ -92,6 +102,9 @@ void sim_note_export(struct sim_subject *subject, const struct sim_judges *judge
         return;
     }
     subject->acknowledged = call->last_position;
+    if (subject->acks == 0 && !may_be_of_instance(subject, call->last_position)) {
+        return; /* a log may begin with a hundred records of identities */
+    }
     if (++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0) {
         note_moment(subject, judges, MOMENTS_MAX);
     }

@@ -223,6 +223,8 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
         return counter == NULL && 2 * count_of(counts, "keys") <= rows &&
                (!has_texts || 2 * rows > table_rows);
     case SIM_VARY_PAUSES:
+        return is_number && counter == NULL;
+    case SIM_VARY_TIMING:
         return is_number;
     case SIM_VARY_BATCHES:
         return is_number && (is_batch_size || is_batch_index ||

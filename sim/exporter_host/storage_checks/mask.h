@@ -7,7 +7,8 @@
 /* How two fault-free runs differ. That decides which of their differences are harmless. */
 enum sim_variation {
     SIM_VARY_CLOCK,   /* numbers except keys and counters; anything that differs in most rows */
-    SIM_VARY_PAUSES,  /* numbers except keys and copies of fields */
+    SIM_VARY_PAUSES,  /* numbers except keys, copies of fields and counters */
+    SIM_VARY_TIMING,  /* counters too, if no run can show what they count */
     SIM_VARY_BATCHES, /* numbers that follow flushes; the second run has single records */
     SIM_VARY_FLUSHES, /* the same runs: only a counter of flushes, or the size of a batch */
     SIM_VARY_ORDER,   /* numbers except counters */

@@ -74,23 +74,24 @@ static const struct sim_rowset *state_after(struct sim_state_study *study,
     return reference->problem[0] == '\0' ? &reference->state : &study->plain->state;
 }
 
-/* A thread may end its batches elsewhere even then, and a counter may count its flushes. */
-static bool learn_from_clock(struct sim_state_study *study) {
-    const struct sim_reference *control = sim_study_run(study, SIM_REFERENCE_OTHER_CLOCK);
+/* A counter that differs between two runs may count flushes. Batches of single records show it. */
+static bool learn_about_counters(struct sim_state_study *study, const struct sim_rowset *other,
+                                 enum sim_variation variation) {
     const struct sim_rowset *plain = &study->plain->state;
-    if (control == NULL) {
-        return false;
-    }
-    struct sim_difference rest =
-        sim_mask_learn(&study->mask, plain, &control->state, SIM_VARY_CLOCK);
+    struct sim_difference rest = sim_mask_learn(&study->mask, plain, other, variation);
     if (rest.after.count > 0 && study->subject->model != NULL) {
         const struct sim_rowset *single = state_after(study, SIM_REFERENCE_SINGLE_RECORDS);
-        is_empty(single != plain
-                     ? sim_mask_learn(&study->mask, plain, single, SIM_VARY_FLUSHES)
-                     : sim_mask_learn(&study->mask, plain, &control->state, SIM_VARY_PAUSES));
+        is_empty(single != plain ? sim_mask_learn(&study->mask, plain, single, SIM_VARY_FLUSHES)
+                                 : sim_mask_learn(&study->mask, plain, other, SIM_VARY_TIMING));
     }
     sim_difference_done(&rest);
-    return learn(study, plain, &control->state, SIM_VARY_CLOCK);
+    return learn(study, plain, other, variation);
+}
+
+/* A thread may end its batches elsewhere even then. */
+static bool learn_from_clock(struct sim_state_study *study) {
+    const struct sim_reference *control = sim_study_run(study, SIM_REFERENCE_OTHER_CLOCK);
+    return control != NULL && learn_about_counters(study, &control->state, SIM_VARY_CLOCK);
 }
 
 static bool learn_from_order(struct sim_state_study *study) {
@@ -112,7 +113,7 @@ static bool learn_from_timing(struct sim_state_study *study) {
         !learn_from_order(study)) {
         return false;
     }
-    return learn(study, plain, &varied->state, SIM_VARY_PAUSES);
+    return learn_about_counters(study, &varied->state, SIM_VARY_PAUSES);
 }
 
 /* A time may be set only by a second delivery, and a fencing token by each start. */

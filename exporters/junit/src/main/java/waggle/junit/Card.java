@@ -194,6 +194,10 @@ public final class Card {
 
   /** Compares the sink with its approved state, which {@code -Dwaggle.approve=true} writes. */
   public DynamicNode approvedState() {
+    if (approves() && project.lacksRunningClass()) {
+      throw new IllegalStateException("JUnit has not told Waggle which subclass runs this test, so"
+          + " their states would replace each other; use approvedState(Path)");
+    }
     Path own = project.resourceFolder();
     Path shared = project.sharedResourceFolder();
     if (Files.exists(own) || !Files.isDirectory(shared)) {

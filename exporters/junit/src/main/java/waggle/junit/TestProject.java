@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Modifier;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,11 @@ final class TestProject {
     }
     Path folder = build.getNameCount() > 0 ? build.resolve("waggle") : Path.of("waggle-out");
     return folder.resolve(testClass.getName() + "." + testMethod);
+  }
+
+  /** Whether the test is inherited, but RunningTest was not loaded to name the subclass. */
+  boolean lacksRunningClass() {
+    return Modifier.isAbstract(testClass.getModifiers());
   }
 
   /** For files that the team commits. Build tools run tests in the folder of their module. */

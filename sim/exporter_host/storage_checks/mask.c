@@ -216,8 +216,9 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     const json_t *counter = json_object_get(json_object_get(table_model, "counters"), column);
     bool is_number =
         !has_keys && !has_texts && !sim_set_has(json_object_get(table_model, "copies"), column);
-    bool is_batch_size = count_of(counts, "ones") == rows;
-    bool is_batch_index = counter == NULL && rows >= MANY && count_of(counts, "zeros") == rows;
+    bool is_of_batch = counter == NULL && /* its size, or a place in it */
+                       (count_of(counts, "ones") == rows ||
+                        (rows >= MANY && count_of(counts, "zeros") == rows));
     switch (variation) {
     case SIM_VARY_CLOCK:
         return counter == NULL && 2 * count_of(counts, "keys") <= rows &&
@@ -227,11 +228,9 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
     case SIM_VARY_TIMING:
         return is_number;
     case SIM_VARY_BATCHES:
-        return is_number && (is_batch_size || is_batch_index ||
-                             (!json_is_false(counter) && follows_flushes(counts)));
+        return is_number && (is_of_batch || (!json_is_false(counter) && follows_flushes(counts)));
     case SIM_VARY_FLUSHES:
-        return counter != NULL && 2 * rows >= table_rows &&
-               (json_is_true(counter) ? count_of(counts, "grown") == rows : is_batch_size);
+        return json_is_true(counter) && 2 * rows >= table_rows && count_of(counts, "grown") == rows;
     case SIM_VARY_STARTS:
         return count_of(counts, "starts") == rows;
     default:

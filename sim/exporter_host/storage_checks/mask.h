@@ -10,7 +10,7 @@ enum sim_variation {
     SIM_VARY_PAUSES,  /* numbers except keys, copies of fields and counters */
     SIM_VARY_TIMING,  /* counters too, if no run can show what they count */
     SIM_VARY_BATCHES, /* numbers that follow flushes; the second run has single records */
-    SIM_VARY_FLUSHES, /* the same runs: only a counter of flushes, or the size of a batch */
+    SIM_VARY_FLUSHES, /* the same runs: only a counter of flushes */
     SIM_VARY_ORDER,   /* numbers except counters */
     SIM_VARY_WRITER,  /* as ORDER, and texts too: they may name the last writer */
     SIM_VARY_STARTS   /* a number beside the exporter's position that counts its starts */

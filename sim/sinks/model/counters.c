@@ -35,10 +35,10 @@ static int64_t growth_in(struct sim_table_run run, const char *column, uint32_t 
 }
 
 /* Records change it, by the same amounts in most steps of both runs. It is false for a gauge, which
- * also falls, and NULL for anything else. */
+ * also falls, and NULL for anything else. Unlike the size of a batch, a gauge reaches zero. */
 static json_t *counter_of(const struct sim_table *table, const char *column) {
     size_t same = 0, different = 0;
-    bool only_rises = true;
+    bool only_rises = true, is_gauge = false;
     for (uint32_t i = 0; i < SIM_SAMPLE_STEPS; i++) {
         const struct sim_sample_step *step = &table->runs[0].seen->sample->steps[i];
         int64_t one = growth_in(table->runs[0], column, i);
@@ -50,10 +50,12 @@ static json_t *counter_of(const struct sim_table *table, const char *column) {
             return NULL;
         }
         only_rises &= one >= 0 && other >= 0;
+        is_gauge |= sum_of(table->runs[0].table, column, SIM_STEP(i)) <= 0;
         same += one == other && one != 0;
         different += one != other;
     }
-    return same > 1 && same > different ? json_boolean(only_rises) : NULL;
+    return same > 1 && same > different && (only_rises || is_gauge) ? json_boolean(only_rises)
+                                                                    : NULL;
 }
 
 void sim_find_counters(struct sim_table *table) {

@@ -173,6 +173,14 @@ def a_time_that_only_a_second_delivery_sets_is_left_out():
 
 
 @case
+def numbers_may_follow_flushes_but_a_gauge_may_not():
+    flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
+    run(exporter(schema=flushes, design="counts-flushes"), contract="batchEnds").passes()
+    done = run(exporter(schema=flushes, defect="counts-batches"), contract="batchEnds")
+    violates(done, "batch-ends", "total is")
+
+
+@case
 def an_exporter_that_is_stuck_in_the_sample_log_fails():
     done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
     violates(done, "fails-without-faults", "division by zero").replays()

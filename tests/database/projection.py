@@ -60,9 +60,20 @@ class Jobs(to_database.Postgres):
         if self.args.get("defect") == "forgets-new-jobs" and self.args.pop("has_failed", False):
             records = [each for each in records if each["intent"] != "CREATED"]
         super().store(records, partition, position)
+        if self.args.get("design") == "counts-flushes":
+            self.add_to_total(1, len(records))
+        if self.args.get("defect") == "counts-batches":  # instead of open jobs
+            intents = {each["intent"] for each in records if not self.omits(each)}
+            self.add_to_total(("CREATED" in intents) - bool(intents & {"COMPLETED", "CANCELED"}), 0)
         if self.args.get("design") == "keeps-25":
             newest = "SELECT key FROM jobs ORDER BY key DESC LIMIT 25"
             self.query(f"DELETE FROM jobs WHERE key NOT IN ({newest})")
+
+    def add_to_total(self, amount, size):
+        self.query(
+            f"INSERT INTO flushes VALUES ('all', {amount}, {size}) ON CONFLICT (name) DO UPDATE "
+            "SET total = flushes.total + excluded.total, last_size = excluded.last_size"
+        )
 
     def purge(self):
         if self.args.get("defect") != "purges-nothing":

@@ -34,8 +34,21 @@ static int64_t growth_in(struct sim_table_run run, const char *column, uint32_t 
     return from == UNKNOWN || to == UNKNOWN ? UNKNOWN : to - from;
 }
 
+/* The size of the last batch is positive, and the same after equal steps of a partition. */
+static bool may_be_batch_size(struct sim_table_run run, const char *column, uint32_t step) {
+    const struct sim_sample_step *steps = run.seen->sample->steps;
+    int64_t sum = sum_of(run.table, column, SIM_STEP(step));
+    for (uint32_t i = 0; i < step; i++) {
+        if (steps[i].group == steps[step].group && steps[i].partition == steps[step].partition &&
+            growth_in(run, column, i) != UNKNOWN && sum_of(run.table, column, SIM_STEP(i)) != sum) {
+            return false;
+        }
+    }
+    return sum > 0;
+}
+
 /* Records change it, by the same amounts in most steps of both runs. It is false for a gauge, which
- * also falls, and NULL for anything else. Unlike the size of a batch, a gauge reaches zero. */
+ * also falls, and NULL for anything else. */
 static json_t *counter_of(const struct sim_table *table, const char *column) {
     size_t same = 0, different = 0;
     bool only_rises = true, is_gauge = false;
@@ -50,7 +63,7 @@ static json_t *counter_of(const struct sim_table *table, const char *column) {
             return NULL;
         }
         only_rises &= one >= 0 && other >= 0;
-        is_gauge |= sum_of(table->runs[0].table, column, SIM_STEP(i)) <= 0;
+        is_gauge |= !may_be_batch_size(table->runs[0], column, i);
         same += one == other && one != 0;
         different += one != other;
     }

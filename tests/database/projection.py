@@ -62,9 +62,10 @@ class Jobs(to_database.Postgres):
         super().store(records, partition, position)
         if self.args.get("design") == "counts-flushes":
             self.add_to_total(1, len(records))
-        if self.args.get("defect") == "counts-batches":  # instead of open jobs
-            intents = {each["intent"] for each in records if not self.omits(each)}
-            self.add_to_total(("CREATED" in intents) - bool(intents & {"COMPLETED", "CANCELED"}), 0)
+        if self.args.get("defect") == "counts-batches":  # in place of the jobs that have ended
+            intents = [each["intent"] for each in records if not self.omits(each)]
+            has_end = "COMPLETED" in intents or "CANCELED" in intents
+            self.add_to_total(intents.count("CREATED") - has_end, 0)
         if self.args.get("design") == "keeps-25":
             newest = "SELECT key FROM jobs ORDER BY key DESC LIMIT 25"
             self.query(f"DELETE FROM jobs WHERE key NOT IN ({newest})")

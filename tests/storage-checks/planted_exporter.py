@@ -127,6 +127,7 @@ class Exporter:
             for i, record in enumerate(self.pending):
                 target = {"_index": "records", "_id": f"{self.partition}-{record['position']}"}
                 lines[i] = json.dumps({"index": target}) + "\n" + lines[i]
+        lines = lines[1:] if self.args.get("losesFirst") and len(lines) > 1 else lines
         lines += self.summaries()
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
         post = request.Request(self.args["url"], body, headers)

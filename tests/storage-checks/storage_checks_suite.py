@@ -190,6 +190,11 @@ class State(Case):
         message = self.fails(args, sink, "sink-state", "batch-ends", contract="batchEnds", **more)
         self.assertRegex(message, r"summaries, key \d+: doc.state is \w+, but \w+ in the other")
 
+    def test_summary_documents_do_not_excuse_lost_records(self):
+        args = {"url": "${sink.url}/_bulk", "summary": "last", "losesFirst": True}
+        result = self.play(args, {"service": "s"}, code=1, services=[{"id": "s", "type": "search"}])
+        self.assertEqual(result["violations"][0]["invariant"], "ack-soundness")
+
     def test_collision_between_partitions(self):
         sink = {"state": ROWS}
         self.passes({"design": "by_position"}, sink, "sink.statesCompared", partitions=2)

@@ -57,22 +57,26 @@ static json_t *words_by_key(const struct sim_rowset *rows) {
     return all;
 }
 
-static void note_moment(struct sim_subject *subject, const struct sim_judges *judges, size_t most) {
+static bool note_moment(struct sim_subject *subject, const struct sim_judges *judges) {
     struct sim_rowset rows;
     char why[400];
-    if (subject->moment_count >= most || subject->sink.source != SIM_SOURCE_DATABASE ||
+    if (subject->sink.source != SIM_SOURCE_DATABASE ||
         json_integer_value(json_object_get(subject->model, "entities")) == 0 ||
         !sim_sink_read(subject, subject->run, &rows, why, sizeof why)) {
-        return;
+        return false;
     }
-    subject->moments = sim_must_realloc(subject->moments, MOMENTS_MAX * sizeof *subject->moments);
+    subject->moments =
+        sim_must_realloc(subject->moments, (subject->moment_count + 1) * sizeof *subject->moments);
     subject->moments[subject->moment_count++] = (struct sim_sink_moment){
         words_by_key(&rows), sim_settled_feed(subject, judges), sim_feed_of(&subject->offered)};
     sim_rows_free(&rows);
+    return true;
 }
 
 void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges) {
-    note_moment(subject, judges, KILLS_MAX);
+    if (subject->kills < KILLS_MAX && note_moment(subject, judges)) {
+        subject->kills++;
+    }
 }
 
 /* Reading is not free, so it is left to plain runs, and to those that are about acknowledgements.
@@ -105,8 +109,9 @@ void sim_note_export(struct sim_subject *subject, const struct sim_judges *judge
     if (subject->acks == 0 && !may_be_of_instance(subject, call->last_position)) {
         return; /* a log may begin with a hundred records of identities */
     }
-    if (++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0) {
-        note_moment(subject, judges, MOMENTS_MAX);
+    bool is_due = ++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0;
+    if (is_due && subject->moment_count - subject->kills < MOMENTS_MAX) {
+        note_moment(subject, judges);
     }
 }
 

@@ -28,7 +28,8 @@ static const struct wg_run_result *run_outage_case(struct kit_test *test) {
         return NULL;
     }
     kit_run_trials(test, &trials, 1);
-    return &trials.mark->job.result;
+    const struct kit_mark *mark = trials.mark; /* a shrunk run may have lost its outage */
+    return bypass_in(&mark->repetition) != NULL ? &mark->repetition : &mark->job.result;
 }
 
 static void run_hidden_outage(struct cli_bench *bench, struct cli_job *ret_job) {

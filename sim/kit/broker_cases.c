@@ -159,7 +159,10 @@ static const struct kit_case rows[] = {
      .advice = "Commit first, then acknowledge.",
      .yaml = "faults:\n"
              "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n"
-             "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n",
+             "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n"
+             /* If each record is acknowledged, those two come before the first instance. */
+             "  - { after: { event: exporter.ack, nth: 40 }, fault: broker.kill, for: 2s }\n"
+             "  - { after: { event: exporter.ack, nth: 250 }, fault: broker.kill, for: 2s }\n",
      .conditions = {KIT_NEEDS("fault.fired.broker.kill", "the exporter acknowledges too rarely")},
      .claim = KIT_CLAIM_ACKNOWLEDGED},
     {.name = "crash-loop",

@@ -17,6 +17,7 @@ enum { KILLS_MAX = 4, MOMENTS_MAX = 24, FIRST_ACKS = 8, ACKS_APART = 5, CONFIRMA
 struct sim_sink_moment {
     json_t *words; /* in the sink, as from words_by_key */
     struct sim_feed acknowledged, offered;
+    bool is_kill;
 };
 
 /* That is the row's own entity, because it is younger than its parents. */
@@ -57,7 +58,8 @@ static json_t *words_by_key(const struct sim_rowset *rows) {
     return all;
 }
 
-static bool note_moment(struct sim_subject *subject, const struct sim_judges *judges) {
+static bool note_moment(struct sim_subject *subject, const struct sim_judges *judges,
+                        bool is_kill) {
     struct sim_rowset rows;
     char why[400];
     if (subject->sink.source != SIM_SOURCE_DATABASE ||
@@ -67,15 +69,16 @@ static bool note_moment(struct sim_subject *subject, const struct sim_judges *ju
     }
     subject->moments =
         sim_must_realloc(subject->moments, (subject->moment_count + 1) * sizeof *subject->moments);
-    subject->moments[subject->moment_count++] = (struct sim_sink_moment){
-        words_by_key(&rows), sim_settled_feed(subject, judges), sim_feed_of(&subject->offered)};
+    subject->moments[subject->moment_count++] =
+        (struct sim_sink_moment){words_by_key(&rows), sim_settled_feed(subject, judges),
+                                 sim_feed_of(&subject->offered), is_kill};
     sim_rows_free(&rows);
     return true;
 }
 
 void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges) {
-    if (subject->kills < KILLS_MAX && note_moment(subject, judges)) {
-        subject->kills++;
+    if (subject->kills++ < KILLS_MAX) {
+        note_moment(subject, judges, true);
     }
 }
 
@@ -99,9 +102,12 @@ static bool may_be_of_instance(const struct sim_subject *subject, wg_position po
     return offered == NULL || instance > 0;
 }
 
+/* An exporter may keep unfinished entities in its metadata. One that holds a lock between its calls
+ * would delay each reading. */
 void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
                      const struct wg_plugin_call *call) {
     if (call->partition != 1 || call->last_position <= subject->acknowledged ||
+        call->metadata.len > 0 || subject->readings >= MOMENTS_MAX ||
         !wants_moments(subject->scenario)) {
         return;
     }
@@ -109,9 +115,8 @@ void sim_note_export(struct sim_subject *subject, const struct sim_judges *judge
     if (subject->acks == 0 && !may_be_of_instance(subject, call->last_position)) {
         return; /* a log may begin with a hundred records of identities */
     }
-    bool is_due = ++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0;
-    if (is_due && subject->moment_count - subject->kills < MOMENTS_MAX) {
-        note_moment(subject, judges);
+    if (++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0) {
+        subject->readings += note_moment(subject, judges, false) ? 1 : MOMENTS_MAX;
     }
 }
 
@@ -228,9 +233,10 @@ void sim_check_early_acks(struct sim_subject *subject, const struct sim_feed *fe
         json_object_update(end.entities, keys);
     }
     bool good = true;
-    for (size_t i = 0; good && i < subject->moment_count && end.confirmations < CONFIRMATIONS_MAX;
-         i++) {
-        good = check_moment(subject, &subject->moments[i], &end);
+    for (size_t i = 0; good && i < subject->moment_count; i++) {
+        if (subject->moments[i].is_kill || end.confirmations < CONFIRMATIONS_MAX) {
+            good = check_moment(subject, &subject->moments[i], &end);
+        }
     }
     json_decref(end.last_events);
     json_decref(end.words);

@@ -33,7 +33,7 @@ struct sim_subject {
     bool has_gap; /* see sim_storage_checks_note_gap */
     struct sim_sink_moment *moments; /* see early_acks.h */
     size_t moment_count;
-    size_t kills;             /* so many of the moments followed one */
+    uint32_t kills, readings; /* the reasons for them */
     wg_position acknowledged; /* on partition 1, ... */
     uint32_t acks;            /* ... in so many steps */
 };

@@ -118,7 +118,7 @@ bool sim_observation_is_set_up(const struct sim_observation *seen, const char *n
     for (size_t i = 0; is_set_up && i < table->count; i++) {
         const char *column;
         json_t *values;
-        is_set_up = (table->rows[i].steps & SIM_STEP(0)) != 0 &&
+        is_set_up = table->rows[i].steps == table->rows[0].steps &&
                     (table->rows[i].steps & SIM_LAST_STEP) != 0;
         json_object_foreach(table->rows[i].values, column, values) {
             text_view value = sim_view(json_array_get(values, 0));

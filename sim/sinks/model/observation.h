@@ -43,7 +43,7 @@ void sim_observation_add(void *self, const char *table, const struct sim_db_cell
 void sim_observation_done(struct sim_observation *seen);
 /* NULL if it never had a row. */
 struct sim_seen_table *sim_observation_table(const struct sim_observation *seen, const char *name);
-/* Whether the table, if there is one, was filled at the start, with nothing of any record. */
+/* Whether the table, if there is one, was filled once, with nothing of any record. */
 bool sim_observation_is_set_up(const struct sim_observation *seen, const char *name);
 /* Whether a step outside partition 1 has added or changed a row. */
 bool sim_observation_has_other_partition(const struct sim_observation *seen);

@@ -72,7 +72,7 @@ def card_command(
     elif description["read_by"] in ("database", "rows"):
         command.append("--require-complete")
     command += [*options, "--args", json.dumps(args | {"draw": str(folder)})]
-    return [*command, "--", sys.executable, str(HERE / "drawn_exporter.py")]
+    return [*command, "--", sys.executable, str(HERE / "drawn_program.py")]
 
 
 def run_draw(waggle: str, description: Json, folder: Path) -> Outcome:

@@ -139,7 +139,7 @@ class Findings(Summary):
         position = re.search(r"(?s)hits.*acknowledges position (\d+)", text)[1]
         self.assertRegex(self.row(text, "missing"), rf"^`jobs: .*` and {int(lost[1]) - 1} more$")
         (difference,) = self.folder.glob("out/runs/sink-down/*/state-*.diff")
-        self.assertIn(f"- jobs: position={position}\n", difference.read_text())
+        self.assertIn(f"missing: `jobs: position={position}`\n", difference.read_text())
 
     def test_it_does_not_matter_which_fault_causes_a_redelivery(self):
         words = ["faulty", "--args", "mode: changes-content", "--only", "kill,restart,power-loss"]

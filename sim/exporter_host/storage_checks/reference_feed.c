@@ -479,6 +479,20 @@ static uint32_t count_partitions(const struct sim_feed_options *options) {
     return count;
 }
 
+static struct sim_services *new_services(const struct sim_scenario *scenario,
+                                         struct sim_choices *choices, struct feeder *feeder) {
+    return sim_services_new(&(struct sim_services_ports){.scenario = scenario,
+                                                         .choices = choices,
+                                                         .now = &feeder->director.now,
+                                                         .ctx = feeder,
+                                                         .wall_ms = wall_ms,
+                                                         .fact = drop_fact,
+                                                         .set_timer = set_service_timer,
+                                                         .is_cut = is_never_cut,
+                                                         .not_simulated = drop_not_simulated,
+                                                         .ask_real = ask_real});
+}
+
 static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_scenario alone = *options->scenario;
     struct sim_exporter_options exporter = alone.exporters[options->exporter];
@@ -506,17 +520,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.choices = sim_choices_new(change->has_other_clock ? 2 : 1);
     if (options->hosted->sink != SIM_SINK_OWN) {
         feeder.real_sink = real_sink_new(alone.secrets);
-        port.services =
-            sim_services_new(&(struct sim_services_ports){.scenario = &alone,
-                                                          .choices = port.choices,
-                                                          .now = &feeder.director.now,
-                                                          .ctx = &feeder,
-                                                          .wall_ms = wall_ms,
-                                                          .fact = drop_fact,
-                                                          .set_timer = set_service_timer,
-                                                          .is_cut = is_never_cut,
-                                                          .not_simulated = drop_not_simulated,
-                                                          .ask_real = ask_real});
+        port.services = new_services(&alone, port.choices, &feeder);
     }
     port.exporters = options->hosted;
     port.exporter_count = 1;

@@ -82,7 +82,9 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows,
     sim_rows_add(&one, row->head, row->cells, row->count, left_out);
     sim_row_write(one.items[0], is_old ? SIM_FORM_PLAIN : SIM_FORM_WITH_DETAILS, &line);
     sim_secrets_mask(c->secrets, line.ptr, line.len);
-    add_line(c, rows, text_all(&line), row);
+    char *old = is_old ? sim_replace_all(text_terminate(&line), SIM_NAMESAKE "=", "=") : NULL;
+    add_line(c, rows, is_old ? text_of(old) : text_all(&line), row);
+    free(old);
     text_free(&line);
     sim_rows_free(&one);
     json_decref(left_out);

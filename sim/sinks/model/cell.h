@@ -14,6 +14,9 @@ enum sim_cell_flag {
     SIM_CELL_DECLARED = 64    /* the user has said that it is generated */
 };
 
+/* Follows the name of a user's field, if the server's own identifier of the row has that name. */
+#define SIM_NAMESAKE "#field"
+
 /* A column of a row, a top-level field of a document, or a part of a message. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): only one row exists at a time */
 struct sim_db_cell {

@@ -170,6 +170,11 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
         }
         cells[at] = cell;
     }
+    char namesake[32];
+    snprintf(namesake, sizeof namesake, "%s" SIM_NAMESAKE, first.name);
+    for (size_t i = 1; i < count; i++) {
+        cells[i].name = strcmp(cells[i].name, first.name) == 0 ? namesake : cells[i].name;
+    }
     if (first.generated != NULL) { /* an entry of a stream, which no write replaces */
         cells[count++] = (struct sim_db_cell){
             .name = "stream", .value = key->cell.value, .flags = key->cell.flags};

@@ -70,11 +70,12 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
 /* Format 1 has no details, and no column that has a default of the server. */
 static void add_converted(struct conversion *c, struct sim_rowset *rows,
                           const struct sim_row *row) {
-    bool is_old = c->approved->version == 1;
+    bool is_old = c->approved->version == 1, renames = false;
     json_t *left_out = sim_must(json_copy(mask_of(c, row->head.kind)));
     struct sim_rowset one = {0};
     struct text line = {0};
     SIM_FOR_CELLS(cell, row) {
+        renames |= is_old && strstr(cell->name, SIM_NAMESAKE) != NULL;
         if (is_old && cell->generated != NULL) {
             sim_set_add(left_out, cell->name);
         }
@@ -82,8 +83,8 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows,
     sim_rows_add(&one, row->head, row->cells, row->count, left_out);
     sim_row_write(one.items[0], is_old ? SIM_FORM_PLAIN : SIM_FORM_WITH_DETAILS, &line);
     sim_secrets_mask(c->secrets, line.ptr, line.len);
-    char *old = is_old ? sim_replace_all(text_terminate(&line), SIM_NAMESAKE "=", "=") : NULL;
-    add_line(c, rows, is_old ? text_of(old) : text_all(&line), row);
+    char *old = renames ? sim_replace_all(text_terminate(&line), SIM_NAMESAKE "=", "=") : NULL;
+    add_line(c, rows, renames ? text_of(old) : text_all(&line), row);
     free(old);
     text_free(&line);
     sim_rows_free(&one);

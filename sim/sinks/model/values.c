@@ -4,9 +4,9 @@
 #include "exporters/common/dates.h"
 #include "exporters/common/json_scan.h"
 #include "sim/base/epoch.h"
+#include "sim/os/real_time.h"
 
 #include <stdio.h>
-#include <time.h>
 
 #define DAY_MS INT64_C(86400000)
 enum { TIME_AT = sizeof "2023-11-14" - 1, FRACTION_AT = sizeof "2023-11-14T22:13:20" - 1 };
@@ -40,7 +40,7 @@ static int64_t time_of(text_view value) {
 }
 
 bool sim_is_real_time(text_view value) {
-    int64_t ms = time_of(value), now = (int64_t)time(NULL) * 1000;
+    int64_t ms = time_of(value), now = (int64_t)sim_file_time_now().tv_sec * 1000;
     return ms > now - 3 * DAY_MS / 2 && ms < now + 3 * DAY_MS / 2;
 }
 

@@ -1,7 +1,6 @@
 /* Reads and copies the collections of a MongoDB database (mongodb.h). */
 #include "sim/sinks/database/drivers/mongodb.h"
 
-#include "exporters/common/json_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,12 +79,16 @@ static void put_value(struct text *out, struct sim_bson_field field) {
     }
 }
 
+static bool is_integer(text_view text) {
+    size_t digits = text.len - (text.len > 0 && text.ptr[0] == '-');
+    return digits > 0 && sim_next_digits(&text).len == digits;
+}
+
 /* As text, a date looks like a number, and so does a string of digits. */
 static void put_types(struct text *out, text_view document) {
     text_add(out, "{");
     for (struct sim_bson_field field = {0}; sim_bson_next(document, &field);) {
-        bool is_digits =
-            field.type == SIM_BSON_STRING && scan_whole(sim_bson_string(field)).len > 0;
+        bool is_digits = field.type == SIM_BSON_STRING && is_integer(sim_bson_string(field));
         if (is_digits || field.type == SIM_BSON_DATE || field.type == SIM_BSON_BINARY) {
             text_comma(out);
             text_quoted(out, field.name);

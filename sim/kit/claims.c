@@ -123,6 +123,9 @@ static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target 
 static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_target *target,
                                        const struct wg_run_result *run) {
     const char *excuse = kit_excuse(run, SIM_UNCHECKED_CRASH_NOT_READ);
+    if (excuse != NULL) {
+        return reject(mark, excuse, NULL);
+    }
     if (is_projection(target, run)) {
         return kit_counter(run, "sink.entityTables") > 0
                    ? can_check_state(mark, target, run, NULL)
@@ -130,9 +133,6 @@ static bool can_check_acknowledgements(struct kit_mark *mark, const struct kit_t
     }
     if (!kit_totals_of(run, target).is_listed) {
         return reject(mark, "the stored records are not visible", LISTS_RECORDS(target));
-    }
-    if (excuse != NULL) {
-        return reject(mark, excuse, NULL);
     }
     /* A power loss before the first write has nothing to roll back, and that is no excuse. */
     bool is_doubtful =

@@ -4,6 +4,7 @@
 import html
 import json
 import os
+import re
 import shlex
 import sys
 from pathlib import Path
@@ -196,6 +197,30 @@ def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
         assert done.returncode == 0 and "1 passed" in done.stdout, done
         done, _ = card(exporter(defect=defect), name, *options)
         assert done.returncode == 1 and "FAILED" in done.stdout, done
+
+
+@case
+def rows_that_wait_in_the_metadata_are_not_lost():
+    mine = exporter(design="buffers-in-metadata")
+    done, _ = card(mine, "steady,kill-at-acknowledge")
+    assert done.returncode == 0 and "1 passed, 0 failed, 1 skipped" in done.stdout, done
+    assert "keeps it in its metadata" in " ".join(done.stdout.split()), done
+
+
+@case
+def format_1_leaves_out_a_generated_field_together_with_its_namesake():
+    folder = harness.new_folder()
+    sink = {"database": f"redis://{sink_servers.redis().address}", "approved": str(folder / "a")}
+    mine = exporter(sink, program="to_database.py", layout="latest")
+    done = harness.execute(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder)
+    state = folder / "a/state.txt"
+    assert done.returncode == 0 and ".key#field\n" in state.read_text(), done
+    old = re.sub(r"generated: .*\n|key=\S* \| ", "", state.read_text())
+    old = old.replace("approved/2", "approved/1")
+    state.write_text(old)
+    run(mine).passes()
+    state.write_text(old.replace("intent=COMPLETED", "intent=CREATED", 1))
+    violates(run(mine), "differs-from-approved", "CREATED")
 
 
 @case

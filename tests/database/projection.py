@@ -3,6 +3,8 @@
 
 `also` is a further statement for each stored record, with the record's members in braces."""
 
+import json
+
 import to_database
 from to_database import quote
 
@@ -93,6 +95,11 @@ class Exporter(to_database.Exporter):
         if self.has_job or self.args.get("defect") != "needs-a-job":
             super().flush()
 
+    def open(self, call):
+        actions = super().open(call)
+        self.pending = {each["position"]: each for each in json.loads(call["metadata"] or "[]")}
+        return actions
+
     def answer(self, call):
         answer = super().answer(call)
         record, defect = call.get("record", {}), self.args.get("defect")
@@ -101,6 +108,10 @@ class Exporter(to_database.Exporter):
         is_last = record.get("valueType") == "JOB" and record["intent"] == "COMPLETED"
         if (record and defect == "acks-early") or (is_last and defect == "acks-last-event"):
             answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
+        if record and self.args.get("design") == "buffers-in-metadata":
+            jobs = json.dumps([r for r in self.pending.values() if r["valueType"] == "JOB"])
+            answer["actions"] = [{"do": "ack", "position": record["position"], "metadata": jobs}]
+            self.acknowledged = record["position"]
         return answer
 
 

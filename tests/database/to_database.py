@@ -163,6 +163,14 @@ class Redis(Client):
 
     def store(self, records: list[Json], partition: int, position: int) -> None:
         writes = [["HSET", f"records:{partition}", r["position"], json.dumps(r)] for r in records]
+        if self.args.get("layout") == "latest":
+            writes = [
+                ["HSET", f"job:{r['key']}", name, value]
+                for r in records
+                if (r["valueType"], r["recordType"]) == ("JOB", "EVENT")
+                for name, value in (r | {"key": uuid.uuid4()}).items()
+                if name in ("key", "position", "intent")
+            ]
         if "cap" in self.args:
             writes = [["RPUSH", "records", json.dumps(r)] for r in records]
             writes.append(["LTRIM", "records", -self.args["cap"], -1])

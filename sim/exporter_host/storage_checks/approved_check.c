@@ -36,7 +36,18 @@ static json_t *left_out_by_model(const json_t *model, const char *kind) {
     return json_object_get(json_object_get(json_object_get(model, "tables"), kind), "leftOut");
 }
 
-/* Format 1 does not list the columns that the model had left out. */
+/* Format 1 does not list the columns that the model had left out. It gives a field and the server's
+ * own identifier the same name, so it left out both or neither. */
+static void add_unlisted(json_t *columns, json_t *learned) {
+    const char *name;
+    json_t *unused;
+    json_object_foreach(learned, name, unused) {
+        char *old = sim_replace_all(name, SIM_NAMESAKE, "");
+        sim_set_add(columns, old);
+        free(old);
+    }
+}
+
 static json_t *mask_of(struct conversion *c, const char *table) {
     if (!sim_set_has(c->masks, table)) {
         json_t *columns = sim_member(c->masks, table), *unused;
@@ -47,9 +58,9 @@ static json_t *mask_of(struct conversion *c, const char *table) {
                 sim_set_add(columns, name + strlen(table) + 1);
             }
         }
-        json_t *learned = left_out_by_model(c->model, sim_row_table(table, NULL, 0, &kind));
-        if (c->approved->version == 1 && learned != NULL) {
-            json_object_update(columns, learned);
+        if (c->approved->version == 1) {
+            add_unlisted(columns,
+                         left_out_by_model(c->model, sim_row_table(table, NULL, 0, &kind)));
         }
         text_free(&kind);
     }

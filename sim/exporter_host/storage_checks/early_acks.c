@@ -102,12 +102,12 @@ static bool may_be_of_instance(const struct sim_subject *subject, wg_position po
     return offered == NULL || instance > 0;
 }
 
-/* An exporter may keep unfinished entities in its metadata. One that holds a lock between its calls
- * would delay each reading. */
+/* An exporter that holds a lock between its calls would delay each reading. */
 void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
                      const struct wg_plugin_call *call) {
+    subject->has_metadata |= call->metadata.len > 0;
     if (call->partition != 1 || call->last_position <= subject->acknowledged ||
-        call->metadata.len > 0 || subject->readings >= MOMENTS_MAX ||
+        subject->has_metadata || subject->readings >= MOMENTS_MAX ||
         !wants_moments(subject->scenario)) {
         return;
     }
@@ -191,6 +191,7 @@ static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowl
     return suspects;
 }
 
+/* The broker stores metadata with the position, so rows that wait there survive a kill. */
 static void report(const struct sim_subject *subject, const struct sim_offered_record *event,
                    json_t *words) {
     struct text text = {0};
@@ -200,7 +201,14 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
         text_format(&text, "no `%s` for ", json_object_iter_key(json_object_iter(words)));
     }
     sim_describe_entity(event, &text);
-    sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_EARLY_ACK, text_terminate(&text));
+    if (subject->has_metadata) {
+        text_add(&text, " when it was acknowledged; this is a bug unless the exporter keeps it in "
+                        "its metadata, which Waggle cannot interpret");
+        sim_subject_doubt(subject, SIM_UNCHECKED_CRASH_NOT_READ, text_terminate(&text));
+    } else {
+        sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_EARLY_ACK,
+                         text_terminate(&text));
+    }
     text_free(&text);
 }
 

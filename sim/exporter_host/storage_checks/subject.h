@@ -36,6 +36,7 @@ struct sim_subject {
     uint32_t kills, readings; /* the reasons for them */
     wg_position acknowledged; /* on partition 1, ... */
     uint32_t acks;            /* ... in so many steps */
+    bool has_metadata;        /* in some acknowledgement */
 };
 
 static inline void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind,

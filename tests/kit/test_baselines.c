@@ -116,6 +116,27 @@ static void only_what_varies_is_left_out(void **unused) {
     }
 }
 
+static void random_bytes_are_left_out_even_if_they_decode_once(void **unused) {
+    (void)unused;
+    const char *const ids[] = {"t: k=a | id=\xff\xfe", "t: k=a | id={\"#14\":5}"};
+    struct sim_rowset runs[2] = {{0}};
+    for (size_t i = 0; i < 2; i++) {
+        sim_rows_parse(&runs[i], ids[i], NULL);
+        sim_rows_parse(&runs[i], "t: k=b | count=3", NULL);
+        sim_rows_sort(&runs[i]);
+    }
+    struct sim_mask mask = sim_mask_new(NULL);
+    struct sim_difference rest = sim_mask_learn(&mask, &runs[0], &runs[1], SIM_VARY_CLOCK);
+    json_t *names = sim_mask_names(&mask);
+    assert_true(json_object_size(names) == 1 && sim_set_has(names, "t.id"));
+    assert_int_equal(sim_difference_count(&rest), 0);
+    json_decref(names);
+    sim_difference_done(&rest);
+    sim_mask_done(&mask);
+    sim_rows_free(&runs[0]);
+    sim_rows_free(&runs[1]);
+}
+
 /* Its worker's name has any bytes, and its intent may be unknown. */
 static void any_record_survives_its_line(void **unused) {
     (void)unused;
@@ -205,6 +226,7 @@ int main(void) {
         cmocka_unit_test(any_state_survives_its_file),
         cmocka_unit_test(a_changed_cell_is_named_beside_a_missing_row),
         cmocka_unit_test(only_what_varies_is_left_out),
+        cmocka_unit_test(random_bytes_are_left_out_even_if_they_decode_once),
         cmocka_unit_test(any_record_survives_its_line),
         cmocka_unit_test(an_entry_for_an_assertion_accepts_it_with_other_numbers_only),
         cmocka_unit_test(a_printed_entry_accepts_only_its_case_and_failure)};

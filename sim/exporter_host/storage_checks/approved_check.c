@@ -48,6 +48,17 @@ static void add_unlisted(json_t *columns, json_t *learned) {
     }
 }
 
+/* Format 1 also left out the values of all fields of a hash together. */
+static bool has_field_without_value(const struct sim_rowset *rows, const char *table) {
+    bool is_found = false;
+    for (size_t i = 0; i < rows->count && !is_found; i++) {
+        const struct sim_row *row = rows->items[i];
+        is_found = row->count == 2 && strcmp(row->cells[0].name, "key") == 0 &&
+                   strcmp(row->cells[1].name, "field") == 0 && strcmp(row->head.table, table) == 0;
+    }
+    return is_found;
+}
+
 static json_t *mask_of(struct conversion *c, const char *table) {
     if (!sim_set_has(c->masks, table)) {
         json_t *columns = sim_member(c->masks, table), *unused;
@@ -61,6 +72,9 @@ static json_t *mask_of(struct conversion *c, const char *table) {
         if (c->approved->version == 1) {
             add_unlisted(columns,
                          left_out_by_model(c->model, sim_row_table(table, NULL, 0, &kind)));
+            if (has_field_without_value(&c->approved->rows, table)) {
+                sim_set_add(columns, "value");
+            }
         }
         text_free(&kind);
     }

@@ -2,7 +2,9 @@
  * with an extra one explains how: it takes the row with the same key that shares most values. */
 #include "sim/exporter_host/storage_checks/difference.h"
 
+#include "exporters/common/json_scan.h"
 #include "sim/base/sort.h"
+#include "sim/sinks/model/protobuf.h"
 #include "waggle/base/hash.h"
 
 #include <stdlib.h>
@@ -281,10 +283,22 @@ static void join_leaf(void *columns, const struct sim_leaf *leaf) {
     text_free(&value);
 }
 
-static json_t *columns_of(const struct sim_row *row, bool splits_documents) {
+static bool has_raw_bytes(const struct sim_row *row, const char *column) {
+    SIM_FOR_CELLS(cell, row) {
+        if (strcmp(cell->name, column) == 0) {
+            return !sim_is_plain_text(cell->value) && !scan_begins(cell->value, '{');
+        }
+    }
+    return false;
+}
+
+/* Random bytes may look like a message in just one of the rows. */
+static json_t *columns_of(const struct sim_row *row, const struct sim_row *other,
+                          bool splits_documents) {
     json_t *columns = sim_must(json_object());
     SIM_FOR_CELLS(cell, row) {
-        if ((cell->flags & SIM_CELL_DETAIL) == 0 && splits_documents) {
+        bool is_whole = scan_begins(cell->value, '{') && has_raw_bytes(other, cell->name);
+        if ((cell->flags & SIM_CELL_DETAIL) == 0 && splits_documents && !is_whole) {
             sim_leaves_visit(cell->name, cell->value, join_leaf, columns);
         } else if ((cell->flags & SIM_CELL_DETAIL) == 0) {
             join_leaf(columns, &(struct sim_leaf){.column = cell->name, .value = cell->value});
@@ -295,7 +309,8 @@ static json_t *columns_of(const struct sim_row *row, bool splits_documents) {
 
 static json_t *changes_of(const struct sim_row *before, const struct sim_row *after,
                           bool splits_documents) {
-    json_t *sides[] = {columns_of(before, splits_documents), columns_of(after, splits_documents)};
+    json_t *sides[] = {columns_of(before, after, splits_documents),
+                       columns_of(after, before, splits_documents)};
     json_t *changes = sim_must(json_object()), *unused;
     const char *column;
     for (size_t i = 0; i < 2; i++) {

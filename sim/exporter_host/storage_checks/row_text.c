@@ -32,7 +32,7 @@ void sim_row_write(const struct sim_row *row, enum sim_row_form form, struct tex
                 continue;
             }
             text_add(out, separator);
-            put_on_one_line(out, text_of(cell->name));
+            put_on_one_line(out, text_of(sim_cell_name_in_text(cell)));
             text_add(out, cell->value.ptr != NULL ? "=" : "");
             put_on_one_line(out, cell->value);
             separator = " | ";

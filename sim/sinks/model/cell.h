@@ -11,7 +11,8 @@ enum sim_cell_flag {
     SIM_CELL_WHOLE_ROW = 8,   /* it repeats the other cells as one JSON document */
     SIM_CELL_IN_LIST = 16,    /* a queue whose server does not report trimming */
     SIM_CELL_DETAIL = 32,     /* such as a type or an expiry, which only approved states show */
-    SIM_CELL_DECLARED = 64    /* the user has said that it is generated */
+    SIM_CELL_DECLARED = 64,   /* the user has said that it is generated */
+    SIM_CELL_OF_FIELD = 128   /* its column is `value.FIELD`, but its name in text is `value` */
 };
 
 /* Follows the name of a user's field, if the server's own identifier of the row has that name. */
@@ -28,6 +29,10 @@ struct sim_db_cell {
     const char *generated;
     uint32_t flags; /* enum sim_cell_flag */
 };
+
+static inline const char *sim_cell_name_in_text(const struct sim_db_cell *cell) {
+    return (cell->flags & SIM_CELL_OF_FIELD) != 0 ? "value" : cell->name;
+}
 
 /* The flags of all cells. */
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count);

@@ -2,6 +2,7 @@
  * selected. A key in it marks it as Waggle's, and the name of a connection, NAME/NUMBER, claims it.
  * The claim also holds after the exporter has deleted that key. */
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/model/protobuf.h"
 
 #include <fcntl.h>
 #include <hiredis/hiredis.h>
@@ -183,13 +184,15 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
     free(cells);
 }
 
-/* One row for each element, or for each pair if `second` is not NULL. */
+/* One row for each element, or for each pair if `second` is not NULL. Each named field of a hash
+ * is a column, so that leaving out a time does not hide the counter beside it. */
 static void pass_elements(const struct key *key, const redisReply *elements, const char *first,
                           const char *second) {
     size_t step = second != NULL ? 2 : 1;
     bool is_list = strcmp(first, "item") == 0;
     bool is_history = is_list && (key->cell.flags & SIM_CELL_IN_QUEUE) == 0;
     struct sim_db_cell cells[4] = {key->cell, {.name = first}};
+    struct text column = {0};
     char index[24];
     cells[0].is_key = cells[1].is_key = !is_list;
     for (size_t i = 0; i + step <= elements->elements; i += step) {
@@ -199,9 +202,16 @@ static void pass_elements(const struct key *key, const redisReply *elements, con
         if (is_history) {
             snprintf(index, sizeof index, "%zu", i);
             cells[2] = (struct sim_db_cell){"$index", text_of(index), false, NULL, SIM_CELL_DETAIL};
+        } else if (strcmp(first, "field") == 0 && !sim_has_digit(cells[1].value) &&
+                   sim_is_plain_text(cells[1].value)) {
+            column.len = 0;
+            text_format(&column, "%s.%.*s", second, TEXT_ARG(cells[1].value));
+            cells[2].name = text_terminate(&column);
+            cells[2].flags = SIM_CELL_OF_FIELD;
         }
         pass_row(key, cells, 1 + step + is_history);
     }
+    text_free(&column);
 }
 
 /* Whether the hash describes one thing, such as `job:17`, and is no collection. */

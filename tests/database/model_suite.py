@@ -200,6 +200,17 @@ def the_rows_of_a_projection_show_an_early_acknowledgement_and_a_purge():
 
 
 @case
+def a_kill_during_a_second_delivery_may_leave_an_earlier_state():
+    kills = [
+        {"after": {"event": "exporter.ack", "nth": nth}, "fault": "broker.kill", "for": "1s"}
+        for nth in (100, 120)  # the second is between the first and the last event of a job
+    ]
+    mine = exporter(design="forgets-position", batch=1)
+    done = Run(mine, *kills, options=["--repeat", 0, "--shrink", "off"]).passes()
+    assert done.count("fault.fired.broker.kill") == 2, done.result
+
+
+@case
 def rows_that_wait_in_the_metadata_are_not_lost():
     mine = exporter(design="buffers-in-metadata")
     done, _ = card(mine, "steady,kill-at-acknowledge")
@@ -207,20 +218,34 @@ def rows_that_wait_in_the_metadata_are_not_lost():
     assert "keeps it in its metadata" in " ".join(done.stdout.split()), done
 
 
-@case
-def format_1_leaves_out_a_generated_field_together_with_its_namesake():
+def approved_in_redis(layout, generated):
+    """The exporter, its state file, and the file's text with the header of format 1."""
     folder = harness.new_folder()
     sink = {"database": f"redis://{sink_servers.redis().address}", "approved": str(folder / "a")}
-    mine = exporter(sink, program="to_database.py", layout="latest")
+    mine = exporter(sink, program="to_database.py", layout=layout)
     done = harness.execute(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder)
     state = folder / "a/state.txt"
-    assert done.returncode == 0 and ".key#field\n" in state.read_text(), done
-    old = re.sub(r"generated: .*\n|key=\S* \| ", "", state.read_text())
-    old = old.replace("approved/2", "approved/1")
+    assert done.returncode == 0 and f"generated: {generated}\n" in state.read_text(), done
+    return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
+
+
+@case
+def format_1_leaves_out_a_generated_field_together_with_its_namesake():
+    mine, state, text = approved_in_redis("latest", "job:*.key#field")
+    old = re.sub(r"key=\S* \| ", "", text)
     state.write_text(old)
     run(mine).passes()
     state.write_text(old.replace("intent=COMPLETED", "intent=CREATED", 1))
     violates(run(mine), "differs-from-approved", "CREATED")
+
+
+@case
+def only_format_1_leaves_out_all_values_of_a_hash_together():
+    mine, state, text = approved_in_redis("counts", "counts.value.trace")
+    state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
+    violates(run(mine), "differs-from-approved", "counts/CREATED: value is")
+    state.write_text(re.sub(r" \| value=.*", "", text))
+    run(mine).passes()
 
 
 @case

@@ -10,6 +10,7 @@ If the database is behind, as after a failover, it requests a replay. Args:
   first     a statement or a command that it sends after each login
   second    Redis: a further command; PostgreSQL: a further database that it connects to
   through   PostgreSQL: a function that executes its writes
+  batch     the number of records in a full batch
   cap       it keeps only about that many records
   ignores   a record type that it does not store
   replays   false: it never requests a replay
@@ -171,6 +172,9 @@ class Redis(Client):
                 for name, value in (r | {"key": uuid.uuid4()}).items()
                 if name in ("key", "position", "intent")
             ]
+        if self.args.get("layout") == "counts":
+            writes = [["HINCRBY", "counts", r["intent"], 1] for r in records]
+            writes.append(["HSET", "counts", "trace", uuid.uuid4()])
         if "cap" in self.args:
             writes = [["RPUSH", "records", json.dumps(r)] for r in records]
             writes.append(["LTRIM", "records", -self.args["cap"], -1])
@@ -240,7 +244,8 @@ class Exporter:
             if self.is_behind:
                 return {"result": "reopen"}
             self.pending[call["record"]["position"]] = call["record"]
-        if call["do"] == "timer" or (call["do"] == "export" and len(self.pending) >= BATCH):
+        batch = self.args.get("batch", BATCH)
+        if call["do"] == "timer" or (call["do"] == "export" and len(self.pending) >= batch):
             self.flush()
         elif call["do"] == "configure" and self.args.get("eager"):
             self.connect()

@@ -1,5 +1,6 @@
 """Waggle gives the right verdict for a few drawn exporters, and a wrong one would be noticed."""
 
+import os
 import sys
 import tempfile
 import unittest
@@ -14,6 +15,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 
 WAGGLE = sys.argv[1]
+full_tier = unittest.skipUnless(os.environ.get("WAGGLE_TEST_FULL"), cases.ONLY_FULL)
 
 
 def defect_of(description):
@@ -34,6 +36,14 @@ class FixedDraws(unittest.TestCase):
 
     def test_counting_twice_fails(self):
         self.check(1, "redis", "twice/re-delivery", "^re-delivery: ")
+
+    @full_tier
+    def test_a_random_field_of_a_hash_does_not_hide_the_counter_beside_it(self):
+        self.check(10611, "redis", "drop/end-of-batch", "value.offset")
+
+    @full_tier
+    def test_variables_under_the_key_of_their_instance_show_an_early_acknowledgement(self):
+        self.check(10556, "redis", "early/one-table", "no row for VARIABLE")
 
 
 class Generator(unittest.TestCase):

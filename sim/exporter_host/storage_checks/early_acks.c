@@ -31,10 +31,24 @@ static text_view highest_key(const struct sim_row *row) {
     return highest;
 }
 
-/* For each key in the rows, a set: "" for the key itself, and the cells without digits of its own
- * rows. Other cells may be generated. */
-static json_t *words_by_key(const struct sim_rowset *rows) {
-    json_t *keys = sim_rows_keys(rows), *all = sim_must(json_object()), *unused;
+/* For each key, the set of the tables of entities that have a row for it. */
+static json_t *tables_by_key(const struct sim_subject *subject, const struct sim_rowset *rows) {
+    json_t *tables = sim_entity_keys(subject->model, rows), *all = sim_must(json_object());
+    json_t *keys, *unused;
+    const char *table, *key;
+    json_object_foreach(tables, table, keys) {
+        json_object_foreach(keys, key, unused) {
+            sim_set_add(sim_member(all, key), table);
+        }
+    }
+    json_decref(tables);
+    return all;
+}
+
+/* For each key in the rows, a set: those tables, "" for the key itself, and the cells without
+ * digits of its own rows. Other cells may be generated. */
+static json_t *words_by_key(const struct sim_subject *subject, const struct sim_rowset *rows) {
+    json_t *keys = sim_rows_keys(rows), *all = tables_by_key(subject, rows), *unused;
     struct text key = {0}, word = {0};
     const char *name;
     json_object_foreach(keys, name, unused) {
@@ -58,6 +72,22 @@ static json_t *words_by_key(const struct sim_rowset *rows) {
     return all;
 }
 
+/* A second delivery may take a row back to an earlier state, until it has passed the first. */
+static struct sim_feed acknowledged_feed(const struct sim_subject *subject,
+                                         const struct sim_judges *judges) {
+    struct sim_feed feed = sim_settled_feed(subject, judges);
+    size_t kept = 0;
+    for (size_t i = 0; i < feed.count; i++) {
+        const struct sim_offered_record *each = feed.records[i];
+        const struct sim_offered_partition *log = &subject->offered.partitions[each->partition - 1];
+        if (log->acknowledged >= log->repeated || each->record.position <= log->acknowledged) {
+            feed.records[kept++] = each;
+        }
+    }
+    feed.count = kept;
+    return feed;
+}
+
 static bool note_moment(struct sim_subject *subject, const struct sim_judges *judges,
                         bool is_kill) {
     struct sim_rowset rows;
@@ -70,7 +100,7 @@ static bool note_moment(struct sim_subject *subject, const struct sim_judges *ju
     subject->moments =
         sim_must_realloc(subject->moments, (subject->moment_count + 1) * sizeof *subject->moments);
     subject->moments[subject->moment_count++] =
-        (struct sim_sink_moment){words_by_key(&rows), sim_settled_feed(subject, judges),
+        (struct sim_sink_moment){words_by_key(subject, &rows), acknowledged_feed(subject, judges),
                                  sim_feed_of(&subject->offered), is_kill};
     sim_rows_free(&rows);
     return true;
@@ -102,10 +132,22 @@ static bool may_be_of_instance(const struct sim_subject *subject, wg_position po
     return offered == NULL || instance > 0;
 }
 
+static void note_progress(struct sim_subject *subject, const struct sim_judges *judges,
+                          const struct wg_plugin_call *call) {
+    struct sim_offered_partition *log = &subject->offered.partitions[call->partition - 1];
+    wg_position position = call->record->position;
+    log->acknowledged = call->last_position > 0 ? call->last_position : 0;
+    if (position > log->repeated &&
+        sim_judges_is_settled(judges, subject->index, call->partition, position)) {
+        log->repeated = position;
+    }
+    subject->has_metadata |= call->metadata.len > 0;
+}
+
 /* An exporter that holds a lock between its calls would delay each reading. */
 void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
                      const struct wg_plugin_call *call) {
-    subject->has_metadata |= call->metadata.len > 0;
+    note_progress(subject, judges, call);
     if (call->partition != 1 || call->last_position <= subject->acknowledged ||
         subject->has_metadata || subject->readings >= MOMENTS_MAX ||
         !wants_moments(subject->scenario)) {
@@ -120,14 +162,24 @@ void sim_note_export(struct sim_subject *subject, const struct sim_judges *judge
     }
 }
 
-/* For each key, the index of its last event. */
-static json_t *last_events(const struct sim_feed *feed) {
+static void set_index(json_t *indexes, wg_key key, size_t index) {
+    char name[24];
+    snprintf(name, sizeof name, "%lld", (long long)key);
+    json_object_set_new(indexes, name, json_integer((json_int_t)index));
+}
+
+/* For each key, the index of its last event. A variable may be stored under its instance's key. */
+static json_t *last_events(const struct sim_subject *subject, const struct sim_feed *feed) {
     json_t *last = sim_must(json_object());
-    char key[24];
     for (size_t i = 0; i < feed->count; i++) {
-        if (feed->records[i]->record.record_type == WG_EVENT) {
-            snprintf(key, sizeof key, "%lld", (long long)feed->records[i]->record.key);
-            json_object_set_new(last, key, json_integer((json_int_t)i));
+        const struct wg_record *record = &feed->records[i]->record;
+        if (record->record_type == WG_EVENT) {
+            set_index(last, record->key, i);
+        }
+        if (record->record_type == WG_EVENT && record->value_type == WG_VT_VARIABLE) {
+            wg_key instance;
+            sim_selection_hash(subject, feed->records[i], &instance);
+            set_index(last, instance, i);
         }
     }
     return last;
@@ -159,7 +211,8 @@ static void keep_stored(struct sim_subject *subject, json_t *suspects,
     if (json_object_size(suspects) > 0) {
         const struct sim_reference *run =
             sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-        json_t *words = sim_reference_has_result(subject, run) ? words_by_key(&run->state) : NULL;
+        json_t *words =
+            sim_reference_has_result(subject, run) ? words_by_key(subject, &run->state) : NULL;
         narrow(suspects, words, true);
         json_decref(words);
     }
@@ -170,7 +223,7 @@ struct ending {
     uint32_t confirmations; /* so far */
     const struct sim_feed *feed;
     json_t *last_events, *words;
-    json_t *entities; /* the keys in tables that have all entities of a kind */
+    json_t *entities; /* as from tables_by_key */
 };
 
 /* An entity whose last event was acknowledged should have looked as it does at the end. */
@@ -184,7 +237,7 @@ static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowl
         if (last == event_at(&moment->acknowledged, index) && sim_set_has(end->words, key)) {
             json_object_update(sim_member(suspects, key), json_object_get(end->words, key));
         } else if (sim_set_has(end->entities, key)) {
-            sim_set_add(sim_member(suspects, key), "");
+            json_object_update(sim_member(suspects, key), json_object_get(end->entities, key));
         }
     }
     narrow(suspects, moment->words, false);
@@ -195,10 +248,11 @@ static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowl
 static void report(const struct sim_subject *subject, const struct sim_offered_record *event,
                    json_t *words) {
     struct text text = {0};
-    if (sim_set_has(words, "")) {
+    const char *word = json_object_iter_key(json_object_iter(words));
+    if (strchr(word, '=') == NULL) {
         text_add(&text, "no row for ");
     } else {
-        text_format(&text, "no `%s` for ", json_object_iter_key(json_object_iter(words)));
+        text_format(&text, "no `%s` for ", word);
     }
     sim_describe_entity(event, &text);
     if (subject->has_metadata) {
@@ -214,7 +268,7 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
 
 static bool check_moment(struct sim_subject *subject, const struct sim_sink_moment *moment,
                          struct ending *end) {
-    json_t *acknowledged = last_events(&moment->acknowledged);
+    json_t *acknowledged = last_events(subject, &moment->acknowledged);
     json_t *lost = suspects_of(moment, acknowledged, end);
     end->confirmations += json_object_size(lost) > 0;
     keep_stored(subject, lost, &moment->acknowledged);
@@ -234,12 +288,8 @@ void sim_check_early_acks(struct sim_subject *subject, const struct sim_feed *fe
     if (subject->moment_count == 0) {
         return;
     }
-    struct ending end = {0, feed, last_events(feed), words_by_key(state), sim_must(json_object())};
-    json_t *tables = sim_entity_keys(subject->model, state), *keys;
-    const char *table;
-    json_object_foreach(tables, table, keys) {
-        json_object_update(end.entities, keys);
-    }
+    struct ending end = {0, feed, last_events(subject, feed), words_by_key(subject, state),
+                         tables_by_key(subject, state)};
     bool good = true;
     for (size_t i = 0; good && i < subject->moment_count; i++) {
         if (subject->moments[i].is_kill || end.confirmations < CONFIRMATIONS_MAX) {
@@ -249,7 +299,6 @@ void sim_check_early_acks(struct sim_subject *subject, const struct sim_feed *fe
     json_decref(end.last_events);
     json_decref(end.words);
     json_decref(end.entities);
-    json_decref(tables);
 }
 
 void sim_early_acks_done(struct sim_subject *subject) {

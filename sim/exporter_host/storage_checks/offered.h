@@ -16,6 +16,9 @@ struct sim_offered_record {
 struct sim_offered_partition {
     struct sim_offered_record **records;
     size_t count, capacity, bytes;
+    /* For early_acks.c: the highest position that was offered again after its acknowledgement, and
+     * the current instance's acknowledgement at its last export call. 0 = none. */
+    wg_position repeated, acknowledged;
 };
 
 struct sim_offered {

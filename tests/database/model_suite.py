@@ -231,7 +231,7 @@ def approved_in_redis(layout, generated):
 
 @case
 def format_1_leaves_out_a_generated_field_together_with_its_namesake():
-    mine, state, text = approved_in_redis("latest", "job:*.key#field")
+    mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
     state.write_text(old)
     run(mine).passes()
@@ -244,6 +244,7 @@ def only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
     violates(run(mine), "differs-from-approved", "counts/CREATED: value is")
+    text += "progress: key=progress | field=position\nprogress: key=progress | field=trace\n"
     state.write_text(re.sub(r" \| value=.*", "", text))
     run(mine).passes()
 

@@ -175,6 +175,8 @@ class Redis(Client):
         if self.args.get("layout") == "counts":
             writes = [["HINCRBY", "counts", r["intent"], 1] for r in records]
             writes.append(["HSET", "counts", "trace", uuid.uuid4()])
+            writes.append(["HSET", "progress", "position", position])
+            writes.append(["HSETNX", "progress", "trace", uuid.uuid4()])
         if "cap" in self.args:
             writes = [["RPUSH", "records", json.dumps(r)] for r in records]
             writes.append(["LTRIM", "records", -self.args["cap"], -1])

@@ -39,11 +39,11 @@ class FixedDraws(unittest.TestCase):
 
     @full_tier
     def test_a_random_field_of_a_hash_does_not_hide_the_counter_beside_it(self):
-        self.check(10611, "redis", "drop/end-of-batch", "value.offset")
+        self.check(10611, "redis", "drop/end-of-batch", "offset: value is|sum of `value`")
 
     @full_tier
     def test_variables_under_the_key_of_their_instance_show_an_early_acknowledgement(self):
-        self.check(10556, "redis", "early/one-table", "no row for VARIABLE")
+        self.check(10556, "redis", "early/one-table", r"no row for instance \d+ of VARIABLE")
 
 
 class Generator(unittest.TestCase):

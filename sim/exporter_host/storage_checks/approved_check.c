@@ -7,6 +7,7 @@
 #include "sim/judges/stored.h"
 #include "sim/os/files.h"
 #include "sim/sinks/database/tables.h"
+#include "sim/sinks/model/model.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -48,13 +49,17 @@ static void add_unlisted(json_t *columns, json_t *learned) {
     }
 }
 
+static bool is_field_without_value(const struct sim_row *row) {
+    return row->count == 2 && strcmp(row->cells[0].name, "key") == 0 &&
+           strcmp(row->cells[1].name, "field") == 0;
+}
+
 /* Format 1 also left out the values of all fields of a hash together. */
 static bool has_field_without_value(const struct sim_rowset *rows, const char *table) {
     bool is_found = false;
     for (size_t i = 0; i < rows->count && !is_found; i++) {
         const struct sim_row *row = rows->items[i];
-        is_found = row->count == 2 && strcmp(row->cells[0].name, "key") == 0 &&
-                   strcmp(row->cells[1].name, "field") == 0 && strcmp(row->head.table, table) == 0;
+        is_found = is_field_without_value(row) && strcmp(row->head.table, table) == 0;
     }
     return is_found;
 }
@@ -81,6 +86,12 @@ static json_t *mask_of(struct conversion *c, const char *table) {
     return json_object_get(c->masks, table);
 }
 
+/* Reading the sink omits such a row, but format 1 has it if the hash also holds a time. */
+static bool is_field_of_position(const json_t *model, const struct sim_row *row) {
+    return is_field_without_value(row) && row->cells[0].value.ptr != NULL &&
+           sim_model_table(model, row->cells[0].value.ptr, NULL, 0).has_progress;
+}
+
 static void add_line(struct conversion *c, struct sim_rowset *rows, text_view line,
                      const struct sim_row *like) {
     struct sim_rowset one = {0};
@@ -88,7 +99,10 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
     const struct sim_row *row = one.items[0];
     struct sim_row_head head = row->head;
     head.flags &= ~(unsigned)SIM_ROW_CAPPED; /* a new cap is a change */
-    sim_rows_add(rows, head, row->cells, row->count, mask_of(c, head.table));
+    sim_rows_add(&one, head, row->cells, row->count, mask_of(c, head.table));
+    if (!is_field_of_position(c->model, one.items[1])) {
+        sim_rows_share(rows, one.items[1]);
+    }
     sim_rows_free(&one);
 }
 
@@ -108,7 +122,7 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows,
     sim_rows_add(&one, row->head, row->cells, row->count, left_out);
     sim_row_write(one.items[0], is_old ? SIM_FORM_PLAIN : SIM_FORM_WITH_DETAILS, &line);
     sim_secrets_mask(c->secrets, line.ptr, line.len);
-    char *old = renames ? sim_replace_all(text_terminate(&line), SIM_NAMESAKE "=", "=") : NULL;
+    char *old = renames ? sim_replace_all(text_terminate(&line), "| " SIM_NAMESAKE, "| ") : NULL;
     add_line(c, rows, renames ? text_of(old) : text_all(&line), row);
     free(old);
     text_free(&line);

@@ -246,13 +246,16 @@ static json_t *suspects_of(const struct sim_sink_moment *moment, json_t *acknowl
 
 /* The broker stores metadata with the position, so rows that wait there survive a kill. */
 static void report(const struct sim_subject *subject, const struct sim_offered_record *event,
-                   json_t *words) {
+                   const char *key, json_t *words) {
     struct text text = {0};
     const char *word = json_object_iter_key(json_object_iter(words));
     if (strchr(word, '=') == NULL) {
         text_add(&text, "no row for ");
     } else {
         text_format(&text, "no `%s` for ", word);
+    }
+    if (scan_int_or(text_of(key), 0) != event->record.key) {
+        text_format(&text, "instance %s of ", key);
     }
     sim_describe_entity(event, &text);
     if (subject->has_metadata) {
@@ -275,8 +278,9 @@ static bool check_moment(struct sim_subject *subject, const struct sim_sink_mome
     keep_stored(subject, lost, &moment->offered);
     void *first = json_object_iter(lost);
     if (first != NULL) {
-        const json_t *index = json_object_get(acknowledged, json_object_iter_key(first));
-        report(subject, event_at(&moment->acknowledged, index), json_object_iter_value(first));
+        const char *key = json_object_iter_key(first);
+        const json_t *index = json_object_get(acknowledged, key);
+        report(subject, event_at(&moment->acknowledged, index), key, json_object_iter_value(first));
     }
     json_decref(lost);
     json_decref(acknowledged);

@@ -15,8 +15,8 @@ enum sim_cell_flag {
     SIM_CELL_OF_FIELD = 128   /* its column is `value.FIELD`, but its name in text is `value` */
 };
 
-/* Follows the name of a user's field, if the server's own identifier of the row has that name. */
-#define SIM_NAMESAKE "#field"
+/* Precedes the name of a user's field, if the server's own identifier of the row has that name. */
+#define SIM_NAMESAKE "field#"
 
 /* A column of a row, a top-level field of a document, or a part of a message. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): only one row exists at a time */

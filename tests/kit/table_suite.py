@@ -74,12 +74,12 @@ class Table(Bench):
             self.assertEqual("note: " in mark["happened"], defect != "none", mark["happened"])
 
     @full_tier
-    def test_entities_in_a_simulated_service_are_not_tested(self):
+    def test_a_document_for_each_batch_cannot_be_compared(self):
         row = Row("batch-ends", "search", "updates-earlier-document", "")
         self.passes(row)
         mark = self.marks(row, row.defect)[row.case]
         self.assertEqual(mark["verdict"], "skipped", mark["happened"])
-        self.assertIn("documents that are not records", mark["happened"])
+        self.assertIn("the same keys in different rows", mark["happened"])
 
     @full_tier
     def test_records_that_are_dropped_for_their_timestamp_are_lost(self):

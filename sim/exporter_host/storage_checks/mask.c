@@ -184,6 +184,7 @@ static void tally(struct sim_mask *mask, json_t *tallies, const struct sim_row *
         add_to(counts, "texts", is_text(one) || is_text(other));
         add_to(counts, "flags", (first == 0 && second == 1) || (first == 1 && second == 0));
         add_to(counts, "keys", keys > 0);
+        add_to(counts, "bare keys", sim_is_key(sim_view(one)));
         add_to(counts, "lines", (before->head.flags & SIM_ROW_LINE) != 0);
         add_to(counts, "starts",
                first >= 0 && second - 1 == first && (before->head.flags & SIM_ROW_POSITION));
@@ -208,6 +209,12 @@ static bool follows_flushes(const json_t *counts) {
     return count_of(counts, "rise") >= 0 && count_of(counts, "sums") == 0;
 }
 
+/* A cell of a command's line may hold a key together with a generated ID or time. */
+static bool varies_in_every_line(const json_t *counts, json_int_t table_rows) {
+    return table_rows > 1 && count_of(counts, "lines") == table_rows &&
+           count_of(counts, "bare keys") == 0;
+}
+
 static bool is_harmless(const json_t *counts, const json_t *table_model, const char *column,
                         json_int_t table_rows, enum sim_variation variation) {
     json_int_t rows = count_of(counts, "rows");
@@ -221,7 +228,8 @@ static bool is_harmless(const json_t *counts, const json_t *table_model, const c
                         (rows >= MANY && count_of(counts, "zeros") == rows));
     switch (variation) {
     case SIM_VARY_CLOCK:
-        return counter == NULL && 2 * count_of(counts, "keys") <= rows &&
+        return counter == NULL &&
+               (2 * count_of(counts, "keys") <= rows || varies_in_every_line(counts, table_rows)) &&
                (!has_texts || 2 * rows > table_rows);
     case SIM_VARY_PAUSES:
         return is_number && counter == NULL;
@@ -251,7 +259,9 @@ static void add_harmless(struct sim_mask *mask, json_t *tallies, const json_t *s
                 json_int_t lines = count_of(counts, "lines");
                 sim_set_add(sim_member(mask->columns, kind), column);
                 mask->hides_more |= lines > 0 && (lines < count_of(sizes, kind) ||
-                                                  count_of(counts, "small") == lines);
+                                                  count_of(counts, "small") == lines ||
+                                                  (variation == SIM_VARY_CLOCK &&
+                                                   2 * count_of(counts, "keys") > lines));
             }
         }
     }

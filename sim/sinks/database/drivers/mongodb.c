@@ -4,6 +4,7 @@
 #include "sim/sinks/database/drivers/mongodb.h"
 
 #include <mongoc/mongoc.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -381,10 +382,21 @@ static bool save(void *self, const char *database, struct text *error) {
                                error);
 }
 
+/* The server continues a bulk write whose connection is gone, which may collide with the copy. */
 static bool restore(void *self, const char *database, struct text *error) {
+    enum { ATTEMPTS = 8, BACK_OFF_MS = 250 };
     const struct link *link = self;
-    return drop(self, database, error) &&
-           sim_mongodb_rebuild(link->client, database, &link->saved, error);
+    size_t len = error->len;
+    bool is_restored = false;
+    for (int i = 0; i < ATTEMPTS && !is_restored; i++) {
+        error->len = len;
+        poll(NULL, 0, i * BACK_OFF_MS);
+        if (!drop(self, database, error)) {
+            return false;
+        }
+        is_restored = sim_mongodb_rebuild(link->client, database, &link->saved, error);
+    }
+    return is_restored;
 }
 
 const struct sim_db_driver sim_db_mongodb = {.library = &mongoc_library,

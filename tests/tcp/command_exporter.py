@@ -1,4 +1,4 @@
-"""An exporter that runs its arguments as a command when it opens, and crashes if that fails."""
+"""Runs its arguments as a command when partition 1 opens, and crashes if that fails."""
 
 import subprocess
 import sys
@@ -10,9 +10,11 @@ import host  # type: ignore
 
 class Command:
     def configure(self, call):
-        pass
+        self.partition = call.given["partition"]
 
     def open(self, call):
+        if self.partition != 1:
+            return
         if subprocess.call(sys.argv[1:], stdin=subprocess.DEVNULL, stdout=sys.stderr) != 0:
             sys.exit(1)
 

@@ -3,12 +3,23 @@
 
 #include "exporters/common/json_scan.h"
 #include "reports/text.h"
+#include "sim/sinks/model/protobuf.h"
 #include "waggle/base/hash.h"
 
 #include <ctype.h>
 
 #define DIGITS "0123456789"
 enum { KEY_BITS = 51, USED_BITS = 44, PARTITIONS_MAX = 512 };
+enum { EARLIEST_SECONDS = 1500000000 }; /* since 1970; a lower number is not a time */
+
+/* Leaving out a time or an ID must not hide the counter in the next field. Counters, positions and
+ * documents share a column, because the sample log need not have the names of their fields. */
+bool sim_field_has_own_column(text_view field, text_view value) {
+    bool is_document =
+        (scan_begins(value, '{') || scan_begins(value, '[')) && sim_is_plain_text(value);
+    return !sim_has_digit(field) && sim_is_plain_text(field) && !is_document &&
+           scan_int_or(value, EARLIEST_SECONDS) >= EARLIEST_SECONDS;
+}
 
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
     uint32_t flags = 0;

@@ -34,6 +34,8 @@ static inline const char *sim_cell_name_in_text(const struct sim_db_cell *cell) 
     return (cell->flags & SIM_CELL_OF_FIELD) != 0 ? "value" : cell->name;
 }
 
+/* For a hash with a row for each field: whether the value is a cell with SIM_CELL_OF_FIELD. */
+bool sim_field_has_own_column(text_view field, text_view value);
 /* The flags of all cells. */
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count);
 /* A hash of the cells' names, without their digits, and of which ones are keys. */

@@ -1,9 +1,7 @@
 /* Redis's driver (driver.h). A run gets a numbered database that is empty and that no client has
  * selected. A key in it marks it as Waggle's, and the name of a connection, NAME/NUMBER, claims it.
  * The claim also holds after the exporter has deleted that key. */
-#include "exporters/common/json_scan.h"
 #include "sim/sinks/database/driver.h"
-#include "sim/sinks/model/protobuf.h"
 
 #include <fcntl.h>
 #include <hiredis/hiredis.h>
@@ -20,7 +18,6 @@ SIM_DB_LIBRARY(hiredis, FUNCTIONS, "libhiredis.so." VERSION_OF(HIREDIS_SONAME),
 
 #define MARKER "waggle:owner"
 enum { RETRY_MS = 100, RETRIES = 30 * 60 * 10, NUMBERS_MAX = 256, KEY_DIGITS = 16 };
-enum { EARLIEST_SECONDS = 1500000000 }; /* since 1970; a lower number is not a time */
 
 /* Scripts see one moment of the database. This one returns, for each key, its name, type and value,
  * and how many entries a stream has lost. */
@@ -186,15 +183,6 @@ static void pass_fields(const struct key *key, struct sim_db_cell first, const r
     free(cells);
 }
 
-/* Leaving out a time or an ID must not hide the counter in the next field. Counters, positions and
- * documents share a column, because the sample log need not have the names of their fields. */
-static bool has_own_column(text_view field, text_view value) {
-    bool is_document =
-        (scan_begins(value, '{') || scan_begins(value, '[')) && sim_is_plain_text(value);
-    return !sim_has_digit(field) && sim_is_plain_text(field) && !is_document &&
-           scan_int_or(value, EARLIEST_SECONDS) >= EARLIEST_SECONDS;
-}
-
 /* One row for each element, or for each pair if `second` is not NULL. */
 static void pass_elements(const struct key *key, const redisReply *elements, const char *first,
                           const char *second) {
@@ -212,7 +200,8 @@ static void pass_elements(const struct key *key, const redisReply *elements, con
         if (is_history) {
             snprintf(index, sizeof index, "%zu", i);
             cells[2] = (struct sim_db_cell){"$index", text_of(index), false, NULL, SIM_CELL_DETAIL};
-        } else if (strcmp(first, "field") == 0 && has_own_column(cells[1].value, cells[2].value)) {
+        } else if (strcmp(first, "field") == 0 &&
+                   sim_field_has_own_column(cells[1].value, cells[2].value)) {
             column.len = 0;
             text_format(&column, "%s.%.*s", second, TEXT_ARG(cells[1].value));
             cells[2].name = text_terminate(&column);

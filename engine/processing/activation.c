@@ -2,6 +2,7 @@
  * what the kind of element does. Always: whatever may end in trouble comes before anything is
  * created or subscribed to, so that all of it can be done again when the incident is resolved. */
 #include "processing/control_job.h"
+#include "processing/labels.h"
 #include "waggle/base/hash.h"
 
 static wg_status create_job(struct wg_step *step, const struct wg_element *task) {
@@ -52,7 +53,7 @@ static void write_text(struct wg_writer *out, const char *name, struct wg_bytes 
 static struct wg_bytes evaluated_decisions(struct wg_step *step,
                                            const struct wg_value_decision_evaluation *value) {
     struct wg_writer out =
-        wg_step_writer(step, 256 + 2 * value->decision_id.len + value->decision_output.len);
+        wg_step_writer(step, 320 + 2 * value->decision_id.len + value->decision_output.len);
     wg_mp_write_array(&out, 1);
     wg_mp_write_map(&out, 9);
     write_text(&out, "decisionId", value->decision_id);
@@ -91,6 +92,7 @@ static wg_status decide(struct wg_step *step, const struct wg_element *task) {
     value.process_instance_key = task->row.process_instance_key;
     value.element_id = task->value.element_id;
     value.element_instance_key = task->key;
+    value.tenant_id = wg_tenant_of(step, task->row.process_key);
     value.evaluated_decisions = evaluated_decisions(step, &value);
     WG_TRY(wg_step_event(step, wg_step_next_key(step), WG_VT_DECISION_EVALUATION,
                          WG_DECISION_EVALUATED, &value));

@@ -6,6 +6,7 @@
 #include "processing/control_job.h"
 #include "processing/deletion.h"
 #include "processing/identity.h"
+#include "processing/labels.h"
 #include "processing/listener.h"
 #include "processing/message.h"
 #include "processing/scale.h"
@@ -135,6 +136,7 @@ static wg_status apply_general(struct wg_env *env, struct wg_state *state, uint8
 
 wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_type, uint8_t intent,
                    wg_key key, const void *value) {
+    wg_labels_apply(state, value_type, intent, key, value);
     if (value_type == WG_VT_PROCESS_INSTANCE) {
         return wg_apply_element(env, state, intent, key, value);
     }

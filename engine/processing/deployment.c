@@ -4,6 +4,7 @@
  * created. Partition 1 hands the deployment on to all others, if the cluster is told to; they take its
  * keys and versions as they are, in whatever order deployments come. */
 #include "processing/command_distribution.h"
+#include "processing/labels.h"
 #include "processing/start_event.h"
 #include "processing/versions.h"
 #include "waggle/base/hash.h"
@@ -15,7 +16,7 @@
 struct resource {
     struct wg_bytes name, content;
     uint8_t checksum[WG_CHECKSUM_BYTES];
-    struct wg_bytes process_id;
+    struct wg_bytes process_id, tenant;
 };
 
 static wg_status read_resource(struct wg_reader *in, struct resource *ret_resource) {
@@ -99,7 +100,7 @@ static void write_str(struct wg_writer *out, const char *name, struct wg_bytes v
 static struct wg_bytes metadata(struct wg_step *step, const struct resource *resource,
                                 const struct wg_process_row *process, wg_key deployment_key,
                                 bool duplicate) {
-    uint32_t bytes = META_BYTES + resource->name.len;
+    uint32_t bytes = META_BYTES + resource->name.len + resource->tenant.len;
     struct wg_writer out = wg_writer_on(wg_results_room(step->results, bytes), bytes);
     wg_mp_write_array(&out, 1);
     wg_mp_write_map(&out, 9);
@@ -113,7 +114,7 @@ static struct wg_bytes metadata(struct wg_step *step, const struct resource *res
     wg_mp_write_bin(&out, wg_bytes_of(process->checksum, WG_CHECKSUM_BYTES));
     wg_mp_write_str(&out, wg_bytes_str("isDuplicate"));
     wg_mp_write_bool(&out, duplicate);
-    write_str(&out, "tenantId", wg_bytes_str(WG_DEFAULT_TENANT));
+    write_str(&out, "tenantId", resource->tenant);
     wg_mp_write_str(&out, wg_bytes_str("deploymentKey"));
     wg_mp_write_int(&out, deployment_key);
     write_str(&out, "versionTag", wg_bytes_str(""));
@@ -134,8 +135,10 @@ static wg_status create_process(struct wg_step *step, const struct resource *res
     value.checksum = wg_bytes_of(resource->checksum, WG_CHECKSUM_BYTES);
     value.resource = resource->content;
     value.deployment_key = deployment_key;
+    value.tenant_id = resource->tenant;
     wg_key before = wg_process_latest(step->state, resource->process_id);
     WG_TRY(wg_step_event(step, row->key, WG_VT_PROCESS, WG_PROCESS_CREATED, &value));
+    step->results->has_labels = wg_labels_exist(step->state);
     return wg_start_events_renew(step, resource->process_id, before);
 }
 
@@ -257,6 +260,7 @@ wg_status wg_handle_deployment_create(struct wg_step *step) {
         return status;
     }
     compute_checksum(&resource);
+    resource.tenant = value.tenant_id;
     return wg_is_distributed(step) ? take_over(step, &value, &resource)
                                    : create(step, &value, &resource);
 }

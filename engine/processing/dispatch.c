@@ -6,6 +6,7 @@
 #include "processing/message.h"
 #include "processing/errors.h"
 #include "processing/identity.h"
+#include "processing/labels.h"
 #include "processing/scale.h"
 #include "processing/timer.h"
 #include "processing/listener.h"
@@ -110,6 +111,7 @@ static bool is_of_banned(const struct wg_state *state, const struct wg_record *c
 wg_status wg_processing_command(struct wg_env *env, struct wg_state *state,
                                 wg_partition_id partition, int64_t now_ms,
                                 const struct wg_record *command, struct wg_results *results) {
+    results->has_labels = wg_labels_exist(state);
     const struct entry *entry = find(command->value_type, command->intent);
     if (entry == NULL || is_of_banned(state, command)) {
         return WG_OK;

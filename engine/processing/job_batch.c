@@ -1,5 +1,6 @@
 /* JOB_BATCH ACTIVATE (step 6): { E JOB_BATCH ACTIVATED } with the jobs, lowest keys first, and the
  * variables they see. A batch that would not fit into one log batch is cut and says `truncated`. */
+#include "processing/labels.h"
 #include "processing/versions.h"
 #include "waggle/codec/msgpack.h"
 
@@ -46,7 +47,8 @@ static wg_status activated_job(struct wg_step *step, wg_key key,
     struct wg_scope scope = {job->element_instance_key, job->process_instance_key,
                              job->process_definition_key, job->bpmn_process_id};
     WG_TRY(wg_variables_collect(step, &scope, asked->variables, &job->variables));
-    WG_TRY(wg_results_value(step->results, WG_VT_JOB, job, ret_bytes));
+    WG_TRY(wg_results_value(step->results, WG_VT_JOB, wg_with_tenant(step, WG_VT_JOB, job),
+                            ret_bytes));
     *ret_bytes = wg_version_value(step, WG_VT_JOB, *ret_bytes);
     return WG_OK;
 }

@@ -37,6 +37,7 @@ struct wg_results {
     struct wg_input_collections *collections; /* see input_collection.h; NULL = none yet */
     uint64_t bytes;           /* metadata and values so far */
     uint64_t limit;           /* what one batch may take of them; a job batch is cut to fit */
+    bool has_labels; /* the state has some (labels.h); most runs need not look them up */
     bool has_reply;
     struct wg_reply reply;    /* value not referenced yet: see reply_value */
     struct wg_bytes reply_value;

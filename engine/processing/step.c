@@ -3,6 +3,7 @@
  * nowhere else but in the key counter, which replay raises from the keys it sees. */
 #include "processing/step.h"
 
+#include "processing/labels.h"
 #include "processing/versions.h"
 #include "waggle/base/assert.h"
 #include "waggle/codec/batch.h"
@@ -118,6 +119,7 @@ append_later_event(struct wg_step *step, struct wg_record event, const void *val
 static wg_status append_event(struct wg_step *step, wg_key key, uint8_t value_type, uint8_t intent,
                               const void *value, bool answers) {
     struct wg_bytes bytes;
+    value = wg_with_tenant(step, value_type, value);
     wg_status status = wg_results_value(step->results, value_type, value, &bytes);
     if (status != WG_OK) {
         return status;
@@ -163,6 +165,7 @@ wg_status wg_step_tell(struct wg_step *step, wg_key key, uint8_t value_type, uin
 wg_status wg_step_command(struct wg_step *step, wg_key key, uint8_t value_type, uint8_t intent,
                           const void *value) {
     struct wg_bytes bytes;
+    value = wg_with_tenant(step, value_type, value);
     wg_status status = wg_results_value(step->results, value_type, value, &bytes);
     if (status == WG_OK) {
         count_bytes(step, append(step, WG_COMMAND, key, value_type, intent, bytes));
@@ -212,6 +215,7 @@ wg_status wg_step_send(struct wg_step *step, wg_partition_id partition, uint8_t 
         return wg_step_command(step, key, value_type, intent, value);
     }
     struct wg_bytes bytes;
+    value = wg_with_tenant(step, value_type, value);
     wg_status status = wg_results_value(step->results, value_type, value, &bytes);
     if (status == WG_OK) {
         bytes = wg_version_value(step, value_type, bytes);

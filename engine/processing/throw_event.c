@@ -2,6 +2,7 @@
  * is terminated with its scope, or has an incident if nothing catches the error. An escalation need
  * not be caught. A signal is a command of its own. */
 #include "processing/element.h"
+#include "processing/labels.h"
 
 /* An event sub-process goes before a boundary event, then an exact code before any; 0 = none. No
  * event sub-process catches what comes `from` itself. */
@@ -88,6 +89,7 @@ wg_status wg_throw_activate(struct wg_step *step, const struct wg_element *event
         WG_TRY(wg_value_init(WG_VT_SIGNAL, &signal));
         WG_TRY(wg_evaluate_name(step, &site, &signal.signal_name));
         WG_TRY(wg_variables_local(step, &site.scope, &signal.variables));
+        signal.tenant_id = wg_tenant_of(step, event->row.process_key);
         WG_TRY(wg_step_command(step, wg_step_next_key(step), WG_VT_SIGNAL, WG_SIGNAL_BROADCAST,
                                &signal));
     }

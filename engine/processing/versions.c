@@ -7,6 +7,7 @@
 #include "processing/versions.h"
 
 #include "processing/element.h"
+#include "processing/labels.h"
 #include "processing/message_rows.h"
 #include "processing/paths.h"
 
@@ -247,6 +248,9 @@ struct wg_bytes wg_version_value(struct wg_step *step, uint8_t value_type, struc
         return value;
     }
     derive(step, value_type, &draft);
+    if (step->results->has_labels) {
+        wg_labels_of_instance(step, value_type, &draft);
+    }
     return wg_results_draft(step->results, &draft);
 }
 
@@ -282,6 +286,9 @@ void wg_version_record(struct wg_step *step, struct wg_record *record) {
         return;
     }
     derive(step, record->value_type, &draft);
+    if (step->results->has_labels) {
+        wg_labels_of_instance(step, record->value_type, &draft);
+    }
     if (is_event && record->value_type == WG_VT_PROCESS_INSTANCE &&
         record->intent == WG_PI_ELEMENT_ACTIVATING && has(&draft, "elementInstancePath")) {
         set_paths(step, &draft, record->key);

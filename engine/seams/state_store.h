@@ -63,6 +63,7 @@ enum wg_column_family {
     WG_CF_PROCESS_SUBSCRIPTION_ENDED = 54,
     WG_CF_PROCESS_SUBSCRIPTION_ENDED_AT = 55,
     WG_CF_SUBSCRIPTION_LATER = 56, /* processing/versions.c */
+    WG_CF_LABEL = 60,              /* processing/labels.c */
     WG_CF_REPLICA_LOCAL = 200,
     WG_CF_EXPORTER = 200
 };

@@ -23,7 +23,7 @@
 #define BUSY .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 20s"
 
 #define HISTORY(partitions, keys)                                                                  \
-    .cluster = KIT_HISTORY_CLUSTER(partitions), .yaml = KIT_HISTORY keys,                          \
+    .cluster = KIT_HISTORY_CLUSTER(partitions), .histories = KIT_ENTITY_HISTORIES, .yaml = keys,   \
     .claim = KIT_CLAIM_STATE
 
 /* Ten seconds in the life of an instance: its sink fails for a while, and then it is closed. */
@@ -238,8 +238,8 @@ static const struct kit_case rows[] = {
      .expected = "stores the same entities wherever its batches end",
      .limits = "The case has its own load, also with `--workload own`: deployments that reach "
                "every partition, a version that is created and deleted within about 100 ms, "
-               "instances of two other versions, a resolved incident, an updated variable and a "
-               "cancelled instance. With external storage, it [compares two reference "
+               "instances of two other versions, a resolved incident, an updated variable, a "
+               "called and a cancelled instance. With external storage, it [compares two reference "
                "runs](sinks.md#the-reference-run). So it does for "
                "the documents of a simulated search engine that are not records.",
      .advice = "One batch can create, change and delete the same entity: apply its records in "
@@ -379,16 +379,6 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_EXPOSED("clockJumpsBack", "no record came while the clock was behind"),
                     KIT_EXPOSED("clockJumpsAhead", "no record came while the clock was ahead")},
      .claim = KIT_CLAIM_CALLS},
-    {.name = "rejections",
-     .rank = 180,
-     .expected = "accepts rejected commands, incidents and cancellations",
-     .advice = "A rejection has the intent of its command, and often no key: check the record "
-               "type.",
-     .workload = "rate: 3/s, until: 20s, mistakes: 50%, cancels: 30%, errors: 20%",
-     .conditions = {KIT_ONLY_IF("exposed.unusualRecords",
-                                "the exporter's filter accepts no such record")},
-     .claim = KIT_CLAIM_CALLS,
-     .needs_built_in_load = true},
     {.name = "every-type",
      .rank = 190,
      .expected = "accepts each value type and intent, with empty values",

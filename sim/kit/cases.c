@@ -17,7 +17,7 @@ enum { USUAL_INSTANCES = 40, FEWEST_INSTANCES = 8, ENOUGH_RECORDS = 250 }; /* in
      WG_EXPORTER_CAN_STRICT_ARGS)
 
 const struct kit_case_table *const kit_case_tables[] = {
-    &kit_broker_cases, &kit_entity_cases,   &kit_sink_cases,
+    &kit_broker_cases, &kit_history_cases,  &kit_entity_cases, &kit_sink_cases,
     &kit_time_cases,   &kit_contract_cases, &kit_drawn_cases, &kit_baseline_cases, NULL};
 
 uint32_t kit_case_count(void) {
@@ -132,7 +132,12 @@ static void add_load(json_t *keys, const struct kit_case *test, const struct kit
 
 json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = json_pack("{soss}", "cluster", cluster_of(test, target), "verify", "brief");
-    if (json_object_get(kit_case_yaml(test), "workload") == NULL) {
+    if (test->histories != 0) {
+        struct text yaml = {0};
+        sim_histories_write(test->histories, target->source->cluster.version, &yaml);
+        kit_merge(keys, kit_parse(text_terminate(&yaml)));
+        text_free(&yaml);
+    } else if (json_object_get(kit_case_yaml(test), "workload") == NULL) {
         add_load(keys, test, target);
     }
     return kit_merge(keys, json_deep_copy(kit_case_yaml(test)));
@@ -147,7 +152,8 @@ static uint64_t enough_instances(const struct kit_target *target) {
 }
 
 static bool has_usual_rate(const struct kit_case *test) {
-    return test->keys == NULL && json_object_get(kit_case_yaml(test), "workload") == NULL &&
+    return test->keys == NULL && test->histories == 0 &&
+           json_object_get(kit_case_yaml(test), "workload") == NULL &&
            strcmp(kit_text_in(kit_literal("{ %s }", arrivals_of(test)), "rate"), USUAL_RATE) == 0;
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/kit/conditions.h"
 #include "sim/kit/plan.h"
+#include "sim/scenario/histories.h"
 
 /* What must be observable for a case to be checked. */
 enum kit_claim {
@@ -51,6 +52,7 @@ struct kit_case {
     const char *workload;  /* the keys for arrivals, with `until`; NULL = a light load for 20 s */
     const char *workers;   /* the keys of the built-in workload's workers */
     const char *yaml;      /* more of a plan's `keys`. A `workload` there replaces the usual one */
+    uint32_t histories;    /* a set (histories.h) that replaces the usual workload, or 0 */
     const char *neighbour; /* these two as in a plan */
     bool may_store_nothing;
     bool needs_full_load;     /* else see kit_case_is_light */
@@ -90,7 +92,7 @@ struct kit_case_table {
 };
 extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
 extern const struct kit_case_table kit_entity_cases, kit_contract_cases, kit_drawn_cases;
-extern const struct kit_case_table kit_baseline_cases;
+extern const struct kit_case_table kit_baseline_cases, kit_history_cases;
 extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
 
 /* Over all tables. The first one has no faults. */
@@ -115,7 +117,7 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
 struct kit_fit kit_require(bool is_met, enum kit_fit_kind otherwise, const char *reason);
 struct kit_fit kit_unless_leaks_are_ignored(const struct kit_target *target);
 
-/* A plan's `keys`, from the members `cluster`, `workload`, `workers` and `yaml`. */
+/* A plan's `keys`, from the members `cluster`, `workload`, `workers`, `histories` and `yaml`. */
 json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *target);
 
 /* How many records of `steady` the exporter stored. */
@@ -126,25 +128,8 @@ uint64_t kit_backlog_limit(const struct kit_target *target);
 /* By default, the built-in workers stop polling, and so writing records, soon after the load. */
 #define KIT_PATIENT_WORKERS "timeout: 30s"
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
-/* The log is short, so nothing is left to chance. In this order: a second version is deleted before
- * it has instances, as brokers require; a job fails; two jobs set the same variable; a third
- * version gets instances; an instance is cancelled at its timer. The step behind that timer is
- * never reached, but its `result` is the variable that every job sets. */
-#define KIT_HISTORY                                                                                \
-    "processes:\n"                                                                                 \
-    "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"                          \
-    "  - id: cancelled\n"                                                                          \
-    "    steps: [{ timer: wait, after: 10s },\n"                                                   \
-    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"   \
-    "workload:\n"                                                                                  \
-    "  - { process: one-task, until: 1900ms, burst: { size: 1, every: 1800ms }, failures: 100%,\n" \
-    "      redeploy: 1s, deleteAfter: 100ms, workers: { timeout: 1s }, trickle: 4s }\n"            \
-    "  - { process: two-tasks, from: 1900ms, until: 4s, burst: { size: 1, every: 2s },\n"          \
-    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"                           \
-    "  - { process: one-task, from: 4s, until: 6100ms, burst: { size: 2, every: 2s },\n"           \
-    "      redeploy: 1500ms, workers: { timeout: 1s } }\n"                                         \
-    "  - { process: cancelled, from: 6100ms, until: 6400ms, burst: { size: 1, every: 200ms },\n"   \
-    "      cancels: 100%, workers: { timeout: 1s } }\n"
+/* A short log in which entities are created, changed and deleted. */
+#define KIT_ENTITY_HISTORIES (SIM_HISTORY(VERSIONS) | SIM_HISTORY(CANCELLATION) | SIM_HISTORY(CALLS))
 #define KIT_HISTORY_CLUSTER(count) KIT_ONE_BROKER ", deployments: distributed, partitions: " count
 
 #endif

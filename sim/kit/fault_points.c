@@ -41,7 +41,7 @@ static json_t *burst_keys(const struct kit_target *target, enum kit_log log) {
 
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) {
     static const struct kit_case history = {.cluster = KIT_HISTORY_CLUSTER("1"),
-                                            .yaml = KIT_HISTORY};
+                                            .histories = KIT_ENTITY_HISTORIES};
     json_t *keys =
         log == KIT_LOG_HISTORY ? kit_case_keys(&history, target) : burst_keys(target, log);
     if (log == KIT_LOG_RESTARTED) {

@@ -4,6 +4,8 @@
 #include "sim/os/files.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/os/input_files.h"
+#include "sim/scenario/histories.h"
+#include "sim/scenario/load_commands.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -84,8 +86,8 @@ static void take_process(struct sim_process *process) {
         struct wg_model_element e = wg_model_at(&model, i);
         process->messages |= e.event == WG_ON_MESSAGE || e.event == WG_ON_SIGNAL;
     }
-    if (process->answer_count == 0 && sim_bpmn_make_plain(&model, plain) &&
-        wait_of(plain) <= SIM_PROCESS_WAIT_MAX && take_form(process, plain)) {
+    if (process->answer_count == 0 && !sim_process_has_client_options(process) &&
+        sim_bpmn_make_plain(&model, plain) && wait_of(plain) <= SIM_PROCESS_WAIT_MAX && take_form(process, plain)) {
         process->wait = wait_of(plain);
     }
     free(plain);
@@ -153,7 +155,8 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
     size_t len = 0;
     char *path = path_of(loader->scenario->path, process->file);
     errno = 0;
-    char *bytes = sim_bpmn_read_file(path, &len);
+    char *bytes = sim_history_bpmn(process->file, &len);
+    bytes = bytes != NULL ? bytes : sim_bpmn_read_file(path, &len);
     if (bytes == NULL) {
         sim_load_error(loader, node, SIM_WG_XML, "%s: %s", shown(process->file), strerror(errno));
     } else {
@@ -210,6 +213,7 @@ static void add_siblings(struct sim_loader *loader, const struct sim_yaml_node *
         struct sim_process *sibling = add_process(loader, node, wg_bytes_str(bpmn->processes[i]));
         if (sibling != NULL) {
             sibling->file = sim_must_copy(first->file);
+            sibling->tenant = first->tenant == NULL ? NULL : sim_must_copy(first->tenant);
             sibling->pick = sim_must_copy(bpmn->processes[i]);
             sim_load_bpmn(loader, node, sibling);
         }

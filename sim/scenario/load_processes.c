@@ -1,6 +1,7 @@
 /* `processes:` models of what clients start (docs/reference/processes.md). */
 #include "sim/base/memory.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/load_commands.h"
 
 #include <string.h>
 
@@ -373,7 +374,9 @@ static const struct sim_field process_rows[] = {
     {"steps", read_steps, offsetof(struct sim_process, steps), 0, 0, false, NULL,
      "The steps, in order; up to 30 entries.", NULL, &step_keys, SIM_SHAPE_LIST},
     {"bpmn", sim_read_text, offsetof(struct sim_process, file), 0, 0, false, NULL,
-     "Instead of `id` and `steps`: the path of a BPMN 2.0 file, relative to this file.", NULL, NULL,
+     "Instead of `id` and `steps`: the path of a BPMN 2.0 file, relative to this file, or "
+     "`builtin:NAME` for a process of the built-in histories.",
+     NULL, NULL,
      SIM_SHAPE_TEXT},
     {"process", sim_read_text, offsetof(struct sim_process, pick), 0, 0, false, NULL,
      "With `bpmn`: use only the process with this id. By default all executable processes are "
@@ -383,6 +386,19 @@ static const struct sim_field process_rows[] = {
      "With `bpmn`: the responses of clients, workers, users and decisions. Unspecified responses "
      "are generated.",
      NULL, &sim_answer_keys, SIM_SHAPE_LIST},
+    {"commands", sim_read_commands, 0, 0, 0, false, NULL,
+     "With `bpmn`: commands that clients send after events of this process. No response is then "
+     "generated, so an element without an entry in `answers` waits for a command.",
+     NULL, &sim_command_keys, SIM_SHAPE_LIST},
+    {"tenant", sim_read_label, offsetof(struct sim_process, tenant), 0, 31, false, NULL,
+     "With `bpmn`: the tenant that the process is deployed for.", NULL, NULL, SIM_SHAPE_TEXT},
+    {"tags", sim_read_tags, 0, 0, 0, false, NULL,
+     "With `bpmn`: the tags of the instances that clients create, from 8.8 on; up to 10.", NULL,
+     NULL, SIM_SHAPE_NESTED},
+    {"businessId", sim_read_label, offsetof(struct sim_process, business_id), 0, 100, false, NULL,
+     "With `bpmn`: from 8.10 on, each instance that a client creates gets this text and a number "
+     "as its business ID.",
+     NULL, NULL, SIM_SHAPE_TEXT},
 };
 SIM_TABLE(sim_process_keys, process_rows);
 
@@ -434,6 +450,10 @@ static void read_process(struct sim_loader *loader, const struct sim_yaml_node *
     }
     if (process->pick != NULL || process->answer_count > 0) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`process` and `answers` require `bpmn`");
+    }
+    if (sim_process_has_client_options(process)) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "`commands`, `tenant`, `tags` and `businessId` require `bpmn`");
     }
     check_process(loader, node, process);
     process->text = sim_process_text(process);

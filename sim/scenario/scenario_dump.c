@@ -8,6 +8,7 @@
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
+#include "sim/scenario/load_commands.h"
 #include "sim/scenario/caveats.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_rewrite.h"
@@ -163,7 +164,9 @@ static void put_bpmn_keys(struct sim_copy *copy, const struct sim_process *proce
         sim_write_fields(&writer, &sim_answer_keys, &process->answers[i], &(struct sim_answer){0});
         fputs(" }", out);
     }
-    fputs(process->answer_count > 0 ? "] }\n" : " }\n", out);
+    fputs(process->answer_count > 0 ? "]" : "", out);
+    sim_dump_client_options(copy, process, out);
+    fputs(" }\n", out);
 }
 
 static void put_processes(struct sim_copy *copy, FILE *out) {

@@ -125,32 +125,21 @@ int kit_import_history(const char *const *inputs, const char *path) {
 
 enum { PARTITIONS = 2 };
 
-/* The last two instances stay open, because a later record may hide a wrong value. */
-static const char instances[] =
-    "processes:\n"
-    "  - id: order\n"
-    "    steps: [{ task: charge }, { user: review }, { message: paid, key: orderId }]\n"
-    "  - id: cancelled\n"
-    "    steps: [{ timer: wait, after: 30s },\n"
-    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"
-    "  - { id: withdrawn, steps: [{ task: ship }] }\n"
-    "workload:\n"
-    "  - { process: one-task, until: 1900ms, burst: { size: 1, every: 1800ms }, variables: 16B,\n"
-    "      redeploy: 1s, workers: { timeout: 1s } }\n"
-    "  - { process: order, from: 4s, until: 11s, burst: { size: 1, every: 4s },\n"
-    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"
-    "  - { process: cancelled, from: 20s, until: 21500ms, burst: { size: 1, every: 1s },\n"
-    "      cancels: 100%, workers: { timeout: 1s } }\n"
-    "  - { process: withdrawn, from: 24s, until: 25500ms, burst: { size: 1, every: 1s },\n"
-    "      cancels: 100%, variables: 16B, workers: { timeout: 20s, slow: 100%, slowBy: 12s } }\n"
-    "  - { process: one-task, from: 40s, until: 41500ms, burst: { size: 2, every: 1s },\n"
-    "      variables: 16B, workers: { timeout: 1s } }\n";
+/* The last two instances stay open, because a later record may hide a wrong value. The log is cut
+ * there, so the turn of the year, which follows the load, is left out. */
+static json_t *built_in_keys(const struct kit_target *target) {
+    static const struct kit_case test = {.cluster = KIT_HISTORY_CLUSTER("2"),
+                                         .histories = SIM_ALL_HISTORIES & ~SIM_HISTORY(NEW_YEAR)};
+    json_t *keys = kit_case_keys(&test, target);
+    KIT_ADD(keys, "workload",
+            "process: one-task, from: 40s, until: 41500ms, burst: { size: 2, every: 1s }, "
+            "variables: 16B, workers: { timeout: 1s }");
+    return keys;
+}
 
 static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
     static const struct kit_case own = {.cluster = KIT_ONE_BROKER ", partitions: 2",
                                         .workload = "burst: { size: 2, every: 10s }, until: 31s"};
-    static const struct kit_case built_in = {.cluster = KIT_HISTORY_CLUSTER("2"),
-                                             .yaml = instances};
     const struct kit_target *target = &bench->target;
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
@@ -158,7 +147,7 @@ static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
     json_t *recorder = kit_parse("exporters: [{ id: all, type: recorder }]");
     json_object_set(recorder, "cluster", json_object_get(target->setup, "cluster"));
     struct kit_plan plan = {
-        .keys = kit_case_keys(target->workload != NULL ? &own : &built_in, target),
+        .keys = target->workload != NULL ? kit_case_keys(&own, target) : built_in_keys(target),
         .exporter = recorder};
     char *yaml = kit_plan_scenario(&plan, target, "history");
     cli_bench_path(bench, "history.yaml", path); /* beside the BPMN files */

@@ -47,6 +47,7 @@ void workload_guide_init(struct sim_workload *w, struct sim_choices *choices) {
             g->models[i] = wg_model_on(w->processes[i].form);
             g->has_ad_hoc[i] = has_ad_hoc(&g->models[i]);
             g->any_has_ad_hoc |= g->has_ad_hoc[i];
+            g->any_is_scripted |= guide_is_scripted(w, i);
             guide_note_fixed(g, w->processes[i].source);
         }
     }
@@ -63,6 +64,7 @@ void workload_guide_done(struct sim_workload *w) {
         free(w->guide->errors[i].error);
     }
     judge_map_free(&w->guide->by_key);
+    judge_map_free(&w->guide->matches);
     free(w->guide->partitions);
     free(w->guide->feel_memory);
     free(w->guide->document);
@@ -139,7 +141,8 @@ void guide_attend(struct sim_workload *w, struct thing *thing, wg_time now) {
         }
         break;
     case WG_VT_INCIDENT:
-        if (holder != NULL && holder->incidents++ < REPAIRS_MOST) {
+        if (holder != NULL && !guide_is_scripted(w, thing->process) &&
+            holder->incidents++ < REPAIRS_MOST) {
             plan(w, thing, PURPOSE_GUIDED, partition, now);
         }
         break;
@@ -300,12 +303,14 @@ static void make_event(const struct sim_workload *w, const struct thing *thing, 
         begin(ret_command, WG_VT_SIGNAL, WG_SIGNAL_BROADCAST);
         ret_command->value.signal.signal_name = thing->variables->name;
         ret_command->value.signal.variables = variables;
+        ret_command->value.signal.tenant_id = workload_tenant(&w->processes[thing->process]);
         return;
     }
     begin(ret_command, WG_VT_MESSAGE, WG_MESSAGE_PUBLISH);
     ret_command->value.message.name = thing->variables->name;
     ret_command->value.message.correlation_key = thing->variables->value;
     ret_command->value.message.variables = variables;
+    ret_command->value.message.tenant_id = workload_tenant(&w->processes[thing->process]);
     ret_command->value.message.time_to_live =
         w->processes[thing->process].options->messages.ttl / WG_MS;
 }
@@ -362,7 +367,8 @@ uint32_t workload_guide_start(struct sim_workload *w, uint32_t process,
     }
     if (start.element != 0) {
         start.answer = guide_draw_answer(w, process, start.element);
-        start.answer = start.answer != NULL ? start.answer : guide_draw_answer(w, process, 0);
+        bool has_none = start.answer == NULL || guide_is_scripted(w, process);
+        start.answer = has_none ? guide_draw_answer(w, process, 0) : start.answer;
         *ret_variables = guide_variables(w, &start, GUESS_ACTIVATION);
     }
     return start.element;

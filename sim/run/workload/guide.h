@@ -70,7 +70,8 @@ struct guide {
     struct wg_model
         models[SIM_PROCESSES_MAX + 1]; /* as the workload's processes; built in: empty */
     uint32_t timer_starts[SIM_PROCESSES_MAX + 1];
-    bool has_ad_hoc[SIM_PROCESSES_MAX + 1], any_has_ad_hoc;
+    bool has_ad_hoc[SIM_PROCESSES_MAX + 1], any_has_ad_hoc, any_is_scripted;
+    struct judge_map matches; /* of each scripted command, by element instance */
     struct wg_bytes fixed[GUIDE_FIXED_MAX]; /* variables that the scenario answers */
     uint32_t fixed_count;
     struct sim_answer errors[ERROR_CODES_MAX + 1]; /* for the workload's codes, and for any */
@@ -125,6 +126,14 @@ bool guide_can_activate(const struct sim_workload *w, const struct thing *thing)
 /* Something has started in it: a client may soon replace that by other elements. */
 void guide_plan_interruption(struct sim_workload *w, const struct thing *ad_hoc, wg_time now);
 bool guide_send_activation(struct sim_workload *w, uint32_t slot, wg_time now);
+
+/* guide_script.c */
+static inline bool guide_is_scripted(const struct sim_workload *w, uint32_t process) {
+    return w->processes[process].source != NULL && w->processes[process].source->command_count > 0;
+}
+/* Plans the commands that this event triggers. */
+void guide_follow_script(struct sim_workload *w, wg_partition_id partition,
+                         const struct wg_record *event, wg_time now);
 
 /* guide.c */
 void guide_attend_ad_hoc(struct sim_workload *w, struct thing *ad_hoc, wg_time now);

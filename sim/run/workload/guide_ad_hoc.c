@@ -103,7 +103,7 @@ bool guide_is_idle_ad_hoc(const struct sim_workload *w, const struct thing *thin
 
 /* In 8.7, which has no inner instances, clients cannot activate elements at all. */
 static bool has_rounds_left(const struct sim_workload *w, const struct thing *ad_hoc) {
-    return ad_hoc->rounds < CLIENT_ROUNDS_MOST &&
+    return ad_hoc->rounds < CLIENT_ROUNDS_MOST && !guide_is_scripted(w, ad_hoc->process) &&
            wg_model_at(&w->guide->models[ad_hoc->process], ad_hoc->element).target != 0;
 }
 

@@ -11,6 +11,8 @@
 
 enum { SITE_ANSWER = 200, SITE_DETOUR };
 
+static const struct sim_answer silence = {.never = 1};
+
 static bool is_for(const struct sim_answer *answer, struct wg_bytes id, struct wg_bytes name) {
     struct wg_bytes subject = wg_bytes_str(answer->subject);
     return wg_bytes_equal(subject, id) || wg_bytes_equal(subject, name);
@@ -33,7 +35,6 @@ static const struct sim_answer *error_of(struct sim_workload *w, struct wg_bytes
  * `starts_too`: also by the start event of an event sub-process. */
 static const struct sim_answer *draw_detour(struct sim_workload *w, const struct wg_model *model,
                                             uint32_t task, bool starts_too) {
-    static const struct sim_answer silence = {.never = 1};
     for (uint32_t i = 0; (i = wg_model_next_attached(model, task, i)) != 0;) {
         struct wg_model_element e = wg_model_at(model, i);
         bool starts = e.kind == WG_MODEL_START && starts_too;
@@ -60,7 +61,7 @@ static const struct sim_answer *draw_given(struct sim_workload *w, uint32_t proc
             drawn = sim_choose(&w->guide->stream, SITE_ANSWER, total) >= before ? answer : drawn;
         }
     }
-    return drawn;
+    return drawn == NULL && guide_is_scripted(w, process) ? &silence : drawn;
 }
 
 const struct sim_answer *guide_draw_answer(struct sim_workload *w, uint32_t process,
@@ -142,6 +143,9 @@ void guide_note_fixed(struct guide *g, const struct sim_process *process) {
 struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thing,
                                 enum guess_occasion occasion) {
     struct guide *g = w->guide;
+    if (guide_is_scripted(w, thing->process)) {
+        return given(thing->answer);
+    }
     struct guide_view view = {g, thing->holder};
     struct workload_guess guess = {.models = g->models,
                                    .model_count = w->process_count,

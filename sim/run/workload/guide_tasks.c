@@ -127,7 +127,7 @@ void guide_task_listener_result(struct sim_workload *w, const struct thing *job,
     command->variables = wg_bytes_of(NULL, 0);
     if (workload_draw_invalid(w)) {
         make_invalid(g, job, &result, command);
-    } else {
+    } else if (!guide_is_scripted(w, job->process)) {
         draw_verdict(g, job, &result);
     }
     struct wg_writer out = wg_writer_on(g->result, GUIDE_DOCUMENT_MAX);

@@ -481,6 +481,9 @@ void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
     }
     g->partitions[partition].position = event->position;
     g->log_ms = event->timestamp_ms;
+    if (g->any_is_scripted) {
+        guide_follow_script(w, partition, event, now);
+    }
     if (event->value_type == WG_VT_PROCESS_INSTANCE && event->intent > WG_PI_ELEMENT_ACTIVATING) {
         if (g->any_has_ad_hoc) {
             follow_ad_hoc(w, event, now);

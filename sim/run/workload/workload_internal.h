@@ -22,6 +22,7 @@
 #define PROCESS_MESSAGES_MAX 16u
 #define MESSAGES_SEEN 1024u
 #define KEYS_KEPT 256u
+#define LABELS_ROOM 2400u /* for the tenants of all processes, or the labels of an instance */
 #define MESSAGE_TEXT_MAX 24u /* of correlation keys and ids */
 #define CHOICES_ROOM                                                                               \
     (PROCESS_CHOICES_MAX * (2 * SIM_PROCESS_NAME_MAX + 32u + SIM_PROCESS_ITEMS_MAX) +              \
@@ -61,6 +62,7 @@ enum request_purpose {
     PURPOSE_CANCEL,
     PURPOSE_TIME_OUT, /* a mistake: only brokers may ask for that */
     PURPOSE_GUIDED,   /* what its key stands for says what is sent, see guide.c */
+    PURPOSE_SCRIPTED, /* one of a process's `commands` */
     PURPOSE_UNKNOWN_KEY /* sent once, whatever the response */
 };
 
@@ -84,6 +86,7 @@ struct job_slot {
     bool interrupts;  /* an activation in an ad-hoc sub-process that need not be idle */
     const char *code; /* of the error to throw; NULL = any */
     wg_time backoff; /* 0 = incident */
+    const struct sim_command *command; /* PURPOSE_SCRIPTED */
     uint8_t purpose; /* what is to be sent next */
     uint8_t intent;  /* of a user's command; 0 = COMPLETE */
     uint32_t attempts; /* to send that */
@@ -244,6 +247,7 @@ struct sim_workload {
     wg_partition_id silent_partition; /* its polls have failed since a timeout; 0 = none */
     wg_time last_work; /* when something was there to do last */
     struct sim_workload_counters counters;
+    uint8_t labels[LABELS_ROOM];
     uint8_t *scratch;
     size_t scratch_size;
 };
@@ -386,6 +390,16 @@ void workload_guide_user(struct sim_workload *w, struct job_slot *j,
                          struct wg_value_user_task *command);
 /* How many entries a document has, and their bytes. */
 uint32_t workload_entries(struct wg_bytes document, struct wg_bytes *ret_entries);
+
+/* guide_script.c */
+bool workload_send_scripted(struct sim_workload *w, uint32_t slot, wg_time now);
+
+/* workload_labels.c */
+struct wg_bytes workload_tenant(const struct workload_process *p);
+/* These return encoded properties, which are valid until the next call of either. */
+struct wg_bytes workload_instance_labels(struct sim_workload *w, const struct workload_process *p);
+/* All tenants, for a worker's request; an empty list if there is only the default one. */
+struct wg_bytes workload_tenant_list(struct sim_workload *w);
 
 /* workload_mistakes.c */
 void workload_mistakes_init(struct sim_workload *w, struct sim_choices *choices);

@@ -142,6 +142,7 @@ bool workload_send_version(struct sim_workload *w, wg_partition_id partition, ui
         return false;
     }
     value.resources = wg_writer_bytes(&out);
+    value.tenant_id = workload_tenant(p);
     return workload_send(w, now, purpose, partition, slot, WG_VT_DEPLOYMENT,
                          WG_DEPLOYMENT_CREATE, WG_KEY_NONE, workload_encoded(w, WG_VT_DEPLOYMENT, &value));
 }
@@ -159,6 +160,8 @@ bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uin
     }
     const struct workload_process *p = workload_process(w, process);
     value.bpmn_process_id = wg_bytes_str(p->id);
+    value.tenant_id = workload_tenant(p);
+    value.unknown = workload_instance_labels(w, p);
     uint8_t choices[CHOICES_ROOM];
     struct wg_writer chosen = wg_writer_on(choices, sizeof choices);
     uint32_t count = workload_write_choices(w, p, &chosen);
@@ -219,6 +222,7 @@ bool workload_send_poll(struct sim_workload *w, uint32_t worker, wg_partition_id
         value.worker = wg_bytes_str("selective-worker");
         value.variables = wg_bytes_str("\x93\xa6origin\xa4item\xab" "loopCounter");
     }
+    value.tenant_ids = w->guide != NULL ? workload_tenant_list(w) : value.tenant_ids;
     value.timeout = options->timeout / WG_MS;
     value.max_jobs_to_activate = options->jobs_per_request;
     return workload_send(w, now, PURPOSE_POLL, partition, worker, WG_VT_JOB_BATCH,

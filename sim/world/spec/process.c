@@ -134,6 +134,22 @@ void sim_process_done(struct sim_process *process) {
         free(process->answers[i].error);
     }
     free(process->answers);
+    for (uint32_t i = 0; i < process->command_count; i++) {
+        const struct sim_command *command = &process->commands[i];
+        free(command->when);
+        free(command->send);
+        free(command->where);
+        free(command->json);
+        free((void *)(uintptr_t)command->condition.ptr);
+        free((void *)(uintptr_t)command->value.ptr);
+    }
+    free(process->commands);
+    for (uint32_t i = 0; i < process->tag_count; i++) {
+        free(process->tags[i]);
+    }
+    free(process->tags);
+    free(process->tenant);
+    free(process->business_id);
 }
 
 /* --- text ------------------------------------------------------------------------------------ */

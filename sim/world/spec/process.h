@@ -4,6 +4,7 @@
 #ifndef SIM_SCENARIO_PROCESS_H
 #define SIM_SCENARIO_PROCESS_H
 
+#include "waggle/base/bytes.h"
 #include "waggle/node.h"
 
 #define SIM_PROCESSES_MAX 64    /* with further ones of the same files, and stand-ins */
@@ -81,6 +82,27 @@ struct sim_answer {
     wg_time after;
 };
 
+/* Which key of an event a scripted command is for. */
+enum sim_command_target {
+    SIM_FOR_ENTITY,
+    SIM_FOR_ELEMENT,
+    SIM_FOR_INSTANCE,
+    SIM_FOR_DEFINITION,
+    SIM_FOR_JOB,
+    SIM_FOR_NOTHING
+};
+
+/* A command that a client sends when an event has been committed. */
+struct sim_command {
+    char *when, *send;    /* VALUE_TYPE.INTENT */
+    char *where, *json;   /* objects; NULL = empty */
+    uint32_t nth, target; /* enum sim_command_target */
+    wg_time after;
+    /* The same, compiled. The bytes are owned MessagePack maps. */
+    uint8_t event_type, event_intent, value_type, intent;
+    struct wg_bytes condition, value;
+};
+
 struct sim_process {
     char *id;
     struct sim_process_list steps;
@@ -96,6 +118,11 @@ struct sim_process {
     char *pick;    /* its id, if the file has several processes or the scenario says it */
     struct sim_answer *answers;
     uint32_t answer_count;
+    struct sim_command *commands; /* with any, clients do nothing of their own accord */
+    uint32_t command_count;
+    char *tenant, *business_id; /* each may be NULL */
+    char **tags;
+    uint32_t tag_count;
 };
 
 /* The process as one line of YAML, malloced. The same for the same process, however it is laid out

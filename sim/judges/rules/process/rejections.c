@@ -41,6 +41,7 @@ struct rejections {
 
 #define NAME_BITS 54
 #define NAMED (UINT64_C(1) << 63)
+#define INCOMPLETE UINT64_MAX /* as a target */
 #define INNER_ELEMENT                                                                              \
     WG_VT_VARIABLE_DOCUMENT /* as a value type: only those commands may name one */
 
@@ -385,16 +386,39 @@ static uint32_t due_by_value(const struct sim_judges *b, const struct rejections
     case WG_VT_AD_HOC_SUB_PROCESS_INSTRUCTION:
         return KIND(WG_REJECT_NOT_FOUND) |
                (b->has_ad_hoc ? DONE | KIND(WG_REJECT_INVALID_STATE) : 0);
-    default: /* clients send only valid polls, signals and deployments */
-        return DONE;
+    default: /* polls, signals and deployments */
+        return target == INCOMPLETE ? KIND(WG_REJECT_INVALID_ARGUMENT) : DONE;
     }
 }
 
-static void note_target(struct rejections *r, const struct judge_record *command) {
+static void skip_item(void *ctx, uint64_t number, struct wg_bytes item) {
+    (void)ctx, (void)number, (void)item;
+}
+
+/* Only the `commands` of general processes can leave out what a poll or a deployment needs. */
+static bool is_incomplete(const struct sim_judges *b, const struct judge_record *command) {
+    struct judge_fields fields;
+    uint8_t type = command->value_type;
+    if (b->setup->element_count == 0 || (type != WG_VT_JOB_BATCH && type != WG_VT_DEPLOYMENT)) {
+        return false;
+    }
+    judge_fields_read(command->value, &fields);
+    if (type == WG_VT_DEPLOYMENT) {
+        return judge_field_is_present(&fields, FIELD_RESOURCES) &&
+               judge_array_items(fields.raw[FIELD_RESOURCES], skip_item, NULL) == 0;
+    }
+    return judge_field(&fields, FIELD_TYPE) == 0 || judge_field(&fields, FIELD_WORKER) == 0 ||
+           judge_field(&fields, FIELD_TIMEOUT) < 1 || judge_field(&fields, FIELD_MAX_JOBS) < 1;
+}
+
+static void note_target(const struct sim_judges *b, struct rejections *r,
+                        const struct judge_record *command) {
     uint8_t type = command->value_type;
     bool by_key = type == WG_VT_VARIABLE_DOCUMENT || type == WG_VT_RESOURCE_DELETION ||
                   (type == WG_VT_PROCESS_INSTANCE_CREATION && command->target >= 0);
-    if (command->key < 0 && type != WG_VT_CHECKPOINT) {
+    if (is_incomplete(b, command)) {
+        judge_map_put(&r->targets, (uint64_t)command->position, INCOMPLETE);
+    } else if (command->key < 0 && type != WG_VT_CHECKPOINT) {
         judge_map_put(&r->targets, (uint64_t)command->position,
                       by_key ? (uint64_t)command->target : NAMED | name_of(command));
     }
@@ -432,6 +456,7 @@ static void check_by_value(struct sim_judges *b, wg_partition_id p, const struct
                       p, -1, "command %lld resulted in %s, although %s", (long long)record->source,
                       judge_kind_name(b, kind_of(record), text),
                       (due & DONE) != 0                        ? "it is valid"
+                      : target == INCOMPLETE                  ? "it is incomplete"
                       : due == KIND(WG_REJECT_ALREADY_EXISTS) ? "a message with its ID exists"
                                                               : "its target does not exist");
     }
@@ -490,7 +515,7 @@ static void on_record(struct sim_judges *b, wg_partition_id p, const struct judg
     if (record->record_type == WG_EVENT) {
         take_in(b, r, record);
     } else if (record->record_type == WG_COMMAND && record->request_id != UINT64_MAX) {
-        note_target(r, record);
+        note_target(b, r, record);
         if (r->limits.count > 0 && record->value_type == WG_VT_JOB) {
             note_invalid(b, r, record);
         }

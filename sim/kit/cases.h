@@ -128,6 +128,10 @@ uint64_t kit_backlog_limit(const struct kit_target *target);
 /* By default, the built-in workers stop polling, and so writing records, soon after the load. */
 #define KIT_PATIENT_WORKERS "timeout: 30s"
 #define KIT_ONE_BROKER "brokers: 1, replicationFactor: 1"
+/* Those of the cases `rejections` and `every-element`. */
+#define KIT_FAILURE_HISTORIES (SIM_HISTORY(REJECTIONS) | SIM_HISTORY(BAN) | SIM_HISTORY(INCIDENTS))
+#define KIT_ELEMENT_HISTORIES                                                                      \
+    (SIM_ALL_HISTORIES & ~(KIT_FAILURE_HISTORIES | SIM_HISTORY(VERSIONS) | SIM_HISTORY(NEW_YEAR)))
 /* A short log in which entities are created, changed and deleted. */
 #define KIT_ENTITY_HISTORIES (SIM_HISTORY(VERSIONS) | SIM_HISTORY(CANCELLATION) | SIM_HISTORY(CALLS))
 #define KIT_HISTORY_CLUSTER(count) KIT_ONE_BROKER ", deployments: distributed, partitions: " count

@@ -1,10 +1,6 @@
 /* The test cases that run the built-in histories without faults. */
 #include "sim/kit/cases.h"
 
-#define OF_FAILURES (SIM_HISTORY(REJECTIONS) | SIM_HISTORY(BAN) | SIM_HISTORY(INCIDENTS))
-#define OF_ELEMENTS                                                                                \
-    (SIM_ALL_HISTORIES & ~(OF_FAILURES | SIM_HISTORY(VERSIONS) | SIM_HISTORY(NEW_YEAR)))
-
 #define HISTORY_CASE                                                                               \
     .cluster = KIT_HISTORY_CLUSTER("1"), .may_store_nothing = true, .claim = KIT_CLAIM_CALLS
 #define GOT_RECORDS KIT_ONLY_IF("reached.exporter.export", KIT_NO_RECORDS)
@@ -17,7 +13,7 @@ static const struct kit_case rows[] = {
      .advice = "Not every element has a job, and not every instance is created by a client or "
                "belongs to the default tenant.",
      HISTORY_CASE,
-     .histories = OF_ELEMENTS,
+     .histories = KIT_ELEMENT_HISTORIES,
      .conditions = {GOT_RECORDS}},
     {.name = "rejections",
      .rank = 180,
@@ -26,7 +22,7 @@ static const struct kit_case rows[] = {
      .advice = "A rejection has the intent of its command, and often no key: check the record "
                "type. Any element can have an incident, with or without a job.",
      HISTORY_CASE,
-     .histories = SIM_HISTORY(CANCELLATION) | OF_FAILURES,
+     .histories = SIM_HISTORY(CANCELLATION) | KIT_FAILURE_HISTORIES,
      .conditions = {KIT_ONLY_IF("exposed.unusualRecords",
                                 "the exporter's filter accepts no such record")}},
     {.name = "new-year",

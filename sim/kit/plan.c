@@ -13,6 +13,7 @@
 void kit_plan_done(struct kit_plan *plan) {
     json_decref(plan->keys);
     json_decref(plan->records);
+    free(plan->bpmn);
     json_decref(plan->rewrite);
     *plan = (struct kit_plan){0};
 }
@@ -62,6 +63,11 @@ static json_t *document_of(const struct kit_plan *plan, const struct kit_target 
     json_t *document = json_pack("{ssss}", "apiVersion", SIM_SCENARIO_API, "name", name);
     add_exporters(document, plan, target);
     kit_merge(document, json_deep_copy(plan->keys));
+    for (size_t i = 0; plan->bpmn != NULL && kit_entry(document, "processes", i) != NULL; i++) {
+        if (json_object_get(kit_entry(document, "processes", i), "bpmn") != NULL) {
+            KIT_SET(kit_entry(document, "processes", i), "bpmn: %s.yaml" KIT_PLAN_BPMN, name);
+        }
+    }
     fit_entries(json_object_get(document, "faults"), target);
     fit_entries(json_object_get(document, "steps"), target);
     fit_entries(json_object_get(document, "tolerate"), target);

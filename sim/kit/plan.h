@@ -16,6 +16,7 @@ struct kit_plan {
     json_t *keys;
     const json_t *exporter; /* in place of the target's `setup`, or NULL */
     const char *neighbour; /* args of a `faulty` exporter behind it, or NULL */
+    char *bpmn;            /* the file that all `bpmn` entries of `keys` stand for, or NULL */
     json_t *records;       /* list for `records:`, or NULL */
     /* For `rewrite:`, or NULL: objects with the `kind`, `name`, `value` and `except` of each. */
     json_t *rewrite;
@@ -24,6 +25,9 @@ struct kit_plan {
     bool checks_leaks;
     bool may_store_nothing; /* of this log; another run shows that the exporter stores something */
 };
+
+/* The file for a plan's `bpmn` is named like its scenario file, with this suffix. */
+#define KIT_PLAN_BPMN ".drawn.bpmn"
 
 void kit_plan_done(struct kit_plan *plan);
 /* `fault` itself, unless it is `sink.down` or `sink.slow` and the sink is a service or files. */

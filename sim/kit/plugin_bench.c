@@ -79,6 +79,13 @@ static bool job_of_text(struct cli_bench *bench, char *text, const char *name, b
 bool cli_bench_job(struct cli_bench *bench, const struct kit_plan *plan, const char *name,
                    bool complain, struct cli_job *ret_job) {
     char *text = kit_plan_scenario(plan, &bench->target, name);
+    if (plan->bpmn != NULL) {
+        char *path = cli_text("%s/%s.yaml" KIT_PLAN_BPMN, bench->folder, name);
+        if (!cli_replace_unless_input(path, plan->bpmn, strlen(plan->bpmn))) {
+            bench->stopped = CLI_INTERNAL;
+        }
+        free(path);
+    }
     bool is_made = job_of_text(bench, text, name, complain, ret_job);
     ret_job->seed = plan->seed;
     return is_made;
@@ -102,6 +109,9 @@ void cli_bench_remove_files(const char *path, bool keep_scenario) {
     remove(recording);
     free(recording);
     if (!keep_scenario) {
+        char *bpmn = cli_text("%s" KIT_PLAN_BPMN, path);
+        remove(bpmn);
+        free(bpmn);
         remove(path);
     }
 }

@@ -30,8 +30,7 @@ static const struct history {
     [SIM_HISTORY_REJECTIONS] = {"rejections", WG_ZEEBE_8_6, 3500, ""},
     [SIM_HISTORY_BAN] = {"ban", WG_ZEEBE_8_6, 2000, ", poison: 100%"},
     [SIM_HISTORY_INCIDENTS] = {"incidents", WG_ZEEBE_8_6, 1500, ""},
-    /* Brokers look for expired messages once a minute. */
-    [SIM_HISTORY_NEW_YEAR] = {"new-year", WG_ZEEBE_8_6, 60000, ""},
+    [SIM_HISTORY_NEW_YEAR] = {"new-year", WG_ZEEBE_8_6, 500, ""},
 };
 
 static const char *text_of_file(const char *name, const char *extension) {
@@ -102,11 +101,10 @@ uint32_t sim_histories_write(uint32_t set, uint32_t version, struct text *yaml) 
             write_versions(time_ms, yaml);
         } else {
             /* The instance begins after one interval, and the workload ends before a second. */
-            uint32_t interval_ms = history->length_ms < 10000 ? FIRST_INSTANCE_MS : 30000;
             text_format(yaml,
                         "  - { process: %s, from: %ums, until: %ums,\n"
                         "      burst: { size: 1, every: %ums }%s, " WORKERS " }\n",
-                        history->name, time_ms, time_ms + 2 * interval_ms - 1, interval_ms,
+                        history->name, time_ms, time_ms + 2 * FIRST_INSTANCE_MS - 1, FIRST_INSTANCE_MS,
                         history->keys);
         }
         time_ms += history->length_ms;

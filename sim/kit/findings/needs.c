@@ -12,7 +12,7 @@
 
 #include <stdlib.h>
 
-enum { RECORDS_SHOWN = 3, RECORD_WIDTH = 160 };
+enum { RECORDS_SHOWN = 3, RECORD_WIDTH = 160, PROCESSES_SHOWN = 2 };
 
 static void put(struct text *out, struct wg_phrase item) {
     const char *known = strstr(text_terminate(out), item.text);
@@ -59,6 +59,17 @@ static void put_rewrites(const struct sim_rewrites *all, struct text *out) {
     }
 }
 
+/* The script of a process, such as a built-in history, is an input like a generated record. */
+static void put_scripted_processes(const struct sim_scenario *scenario, struct text *out) {
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        uint32_t number = scenario->workloads[i].process;
+        if (scenario->workload_count <= PROCESSES_SHOWN && number != SIM_PROCESS_ONE_TASK &&
+            scenario->processes[number - 1].command_count > 0) {
+            put(out, wg_phrase("the process `%s`", scenario->processes[number - 1].id));
+        }
+    }
+}
+
 static void put_count(uint32_t count, const char *things, bool with_details, struct text *out) {
     if (count > 1) {
         put(out, with_details ? wg_phrase("%u %s", count, things) : wg_phrase("%s", things));
@@ -79,6 +90,9 @@ char *kit_needs_of(const struct sim_scenario *scenario, bool with_details) {
             add_time(&item, "at", scenario->steps[i].at);
         }
         put(&out, item);
+    }
+    if (with_details) {
+        put_scripted_processes(scenario, &out);
     }
     put_records(scenario, &out);
     put_rewrites(scenario->rewrites, &out);

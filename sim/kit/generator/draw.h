@@ -29,8 +29,16 @@ enum kit_history_kind {
 
 struct kit_history {
     uint32_t brokers, partitions;
-    uint32_t process; /* its index in history.c */
+    enum kit_processes {
+        KIT_ONE_TASK,
+        KIT_ORDER,     /* a task, a user task, a timer and a message */
+        KIT_BUILT_IN,  /* scripted histories, to which only the cluster and the length apply */
+        KIT_DRAWN_STEPS,
+        KIT_DRAWN_BPMN
+    } processes;
+    uint32_t selection; /* the set of built-in histories, or the seed of drawn processes */
     uint32_t bursts, burst_size, interval_ms;
+    uint32_t length_ms; /* of built-in histories */
     uint32_t failures, errors, cancels, mistakes; /* per cent */
     uint32_t workers_until_ms;                    /* 0 = they stay */
     bool has_versions, deletes_versions, backs_off, has_slow_workers, has_quirks;
@@ -42,10 +50,11 @@ struct kit_history kit_draw_history(const struct kit_draw *draw, enum kit_histor
  * and the first ends before the second begins. */
 void kit_history_make_pair(struct kit_history *history);
 uint32_t kit_history_length_ms(const struct kit_history *history);
-/* Whether its process has this ID or name. */
+/* Whether its processes may have this ID or name. */
 bool kit_history_has(const struct kit_history *history, const char *name);
-/* A plan's `keys`. */
-json_t *kit_history_keys(const struct kit_target *target, const struct kit_history *history);
+/* Sets the plan's `keys` and `bpmn`. */
+void kit_plan_history(const struct kit_target *target, const struct kit_history *history,
+                      struct kit_plan *plan);
 
 /* --- faults.c --------------------------------------------------------------------------------- */
 

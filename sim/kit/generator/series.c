@@ -129,7 +129,7 @@ static void draw_plan(struct kit_series *series, uint64_t number, struct pending
     p->origin.history = kit_draw_history(&draw, kind, &streams.of[HISTORY]);
     bool is_plain =
         number < FIRST_DRAWN || (number % 2 == 0 && follow_hint(series, &draw, &streams, p));
-    p->plan.keys = kit_history_keys(draw.target, &p->origin.history);
+    kit_plan_history(draw.target, &p->origin.history, &p->plan);
     if (!is_plain && !draw.target->log_only) {
         draw_records(&draw, &streams, p);
     }
@@ -174,7 +174,7 @@ struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_in
     history.bursts = 3; /* on one broker, because all would share the plugin's globals */
     history.partitions = kit_one_in(&head, 4) ? 2 : 1;
     history.has_quirks = kit_one_in(&head, 4);
-    plan.keys = kit_history_keys(target, &history);
+    kit_plan_history(target, &history, &plan);
     kit_draw_faults(&draw, &history, &head, &plan);
     return plan;
 }

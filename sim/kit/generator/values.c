@@ -10,7 +10,7 @@
 #define DAY_MS INT64_C(86400000)
 enum { TENANT_BYTES = 31, NAME_BITS = 12, TEXT_BITS = 16, SHORT_BITS = 4, ATTEMPTS = 6 };
 
-/* The texts of history.c and of the simulated clients. */
+/* Texts of the processes in history.c, and of the simulated clients. */
 static const struct original {
     const char *text;
     enum kit_syntax syntax;
@@ -31,12 +31,12 @@ static const struct original {
     {"review", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
     {"paid", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
     {"FRAUD", KIT_XML_TEXT, OF_SOME_PROCESS, NULL},
-    {"shipping", KIT_XML_TEXT, OF_SOME_PROCESS, "Work"},
-    {"size", KIT_XML_TEXT, OF_SOME_PROCESS, "Payload"},
+    {"mail", KIT_XML_TEXT, OF_SOME_PROCESS, "Work"},
+    {"amount", KIT_XML_TEXT, OF_SOME_PROCESS, "Payload"},
     {"customer", KIT_XML_TEXT, OF_SOME_PROCESS, KIT_PAYLOAD " "},
     {"items", KIT_XML_TEXT, OF_SOME_PROCESS, KIT_PAYLOAD ".a"},
 };
-#define OTHER_NAMES "ship route wait inner late fork fraud item result results loopCounter"
+#define OTHER_NAMES "wait item loopCounter"
 
 /* Texts that look like something else, or that a change of case or a LIKE pattern damages. */
 static const char *const words[] = {

@@ -9,3 +9,4 @@
       - { when: JOB.FAILED, send: JOB.UPDATE_RETRIES, value: { retries: 1 } }
       - { when: INCIDENT.CREATED, nth: 3, after: 60ms, send: INCIDENT.RESOLVE }
       - { when: INCIDENT.RESOLVED, nth: 3, send: JOB.COMPLETE, for: job }
+      - { when: USER_TASK.CREATED, send: PROCESS_INSTANCE.CANCEL, for: instance }

@@ -17,5 +17,7 @@
       - { when: INCIDENT.CREATED, where: { errorType: EXTRACT_VALUE_ERROR }, after: 60ms, send: INCIDENT.RESOLVE }
       - { when: JOB.CREATED, where: { type: assistant }, nth: 2, send: AD_HOC_SUB_PROCESS_INSTRUCTION.ACTIVATE,
           for: element, value: { activateElements: [{ elementId: unknown }], tenantId: acme } }
+      - { when: JOB.CREATED, where: { type: assistant }, nth: 2, send: AD_HOC_SUB_PROCESS_INSTRUCTION.ACTIVATE,
+          for: instance }
       - { when: JOB.CREATED, where: { type: assistant }, nth: 2, after: 60ms, send: JOB.COMPLETE,
           value: { result: { type: AD_HOC_SUB_PROCESS, completionConditionFulfilled: true, cancelRemainingInstances: true } } }

@@ -3,6 +3,7 @@
     answers:
       - { for: events, variables: { supplier: S-1, driver: 42 } }
       - { for: mail }
+      - { for: carrier, variables: { carrier: [rail, road] } }
     commands:
       - { when: PROCESS_MESSAGE_SUBSCRIPTION.CREATED, where: { messageName: quote }, send: MESSAGE.PUBLISH,
           value: { name: quote, correlationKey: S-1, timeToLive: 0, tenantId: globex, variables: { quote: 7 } } }

@@ -4,7 +4,7 @@
       - { when: JOB.CREATED, send: JOB_BATCH.ACTIVATE,
           value: { type: printing, worker: "Drucker №2", timeout: 100, maxJobsToActivate: 5, variables: [copies] } }
       - { when: JOB.TIMED_OUT, send: JOB.FAIL,
-          value: { retries: 2, retryBackoff: 100, errorMessage: "no paper", variables: { tray: 2 } } }
+          value: { retries: 2, retryBackoff: 100, errorMessage: "Нет бумаги 🐝", variables: { tray: 2 } } }
       - { when: JOB.RECURRED_AFTER_BACKOFF, send: JOB.FAIL,
           value: { retries: 0, errorMessage: "Papierstau in Fach 2:\n\tKlappe \"B\" öffnen" } }
       - { when: INCIDENT.CREATED, send: JOB.COMPLETE, for: job }

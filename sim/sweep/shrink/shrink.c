@@ -187,6 +187,10 @@ static void remove_inputs(struct shrink_search *search, struct shrink_output *ou
     shrink_partitions(search);
     shrink_brokers(search);
     output->is_minimal = !search->stopped && !has_upgrade;
+    if (search->scenario->workload_count > 1) {
+        shrink_entries(search, shrink_part(search, "workload"));
+        shrink_entries(search, shrink_part(search, "processes"));
+    }
     shrink_load(search);
 }
 

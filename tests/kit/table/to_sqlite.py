@@ -142,6 +142,12 @@ class Database(Batching):
             raise ValueError(f"no constant {kind}.{intent}")
         if self.defect == "knows-few-states" and intent.startswith("ELEMENT_"):
             STATES[intent.replace("ING", "ED")]
+        if self.defect == "root-instances-only" and value.get("parentProcessInstanceKey", -1) > 0:
+            raise ValueError("an instance that no client has created")
+        if self.defect == "one-year":
+            year = datetime.datetime.fromtimestamp(record["timestamp"] / 1000, datetime.UTC).year
+            if year != self.__dict__.setdefault("year", year):
+                raise sqlite3.OperationalError(f"no such table: records_{year}")
         if self.defect == "needs-the-start" and (kind, intent) == ("JOB", "COMPLETED"):
             find = "SELECT position FROM latest WHERE part = ? AND key = ?"
             (_,) = self.db.execute(find, (self.partition, value["processInstanceKey"])).fetchone()

@@ -36,6 +36,7 @@ static const struct deed {
     {"sink-state", "partitions-collide", "confused the records of different partitions"},
     {"sink-state", "batch-ends", "stored data that depends on where its batches end"},
     {"sink-state", "partition-order", "stored data that depends on which partition lags"},
+    {"sink-state", "wrong-expiry", "deleted its data at once, as if it had expired"},
     {"sink-state", "timestamp-order", "lost data when timestamps repeated or went backwards"},
     {"sink-state", "incomplete", "stored only some of several equal records or entities"},
     {"sink-state", "swapped-columns", "stored two fields in each other's columns"},

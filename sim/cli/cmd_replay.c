@@ -5,6 +5,7 @@
 #include "sim/os/files.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/cluster/until.h"
+#include "sim/scenario/load_date.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
@@ -225,7 +226,8 @@ static int find_answers(struct arguments *arguments, glob_t *found) {
                            given, given);
 }
 
-/* Without this, a file that cannot be read would be reported as the result of a run. */
+/* Without this, a file that cannot be read would be reported as the result of a run. The replay
+ * also gets the recorded date. */
 static int check_recordings(const struct arguments *arguments) {
     char message[512];
     bool is_valid = true;
@@ -238,6 +240,9 @@ static int check_recordings(const struct arguments *arguments) {
         struct sim_plugin_tape *tape =
             sim_plugin_tape_new(arguments->answers, true, 0, message, sizeof message);
         is_valid = tape != NULL;
+        if (is_valid) {
+            sim_set_today(sim_plugin_tape_date(tape));
+        }
         sim_plugin_tape_free(tape);
     }
     return is_valid ? CLI_OK : cli_usage_error("%s", message);

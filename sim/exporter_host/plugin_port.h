@@ -30,6 +30,7 @@ struct sim_plugin_exporter {
     const char *proxy; /* these four as in struct sim_exporter_options */
     uint16_t proxy_port;
     wg_time stall_limit, reconnect_limit;
+    int64_t clock_lag_ms;          /* of its clock, behind the broker's */
     struct sim_database *database; /* NULL without `sink.database`, and in a replay */
 };
 

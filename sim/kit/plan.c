@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/kit/generator/variants.h"
+#include "sim/scenario/load_date.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/stand_in.h"
@@ -57,10 +58,25 @@ static void add_exporters(json_t *document, const struct kit_plan *plan,
     }
 }
 
+/* The scenario must give the same records on another day. */
+static void add_date(json_t *document, const struct kit_plan *plan,
+                     const struct kit_target *target) {
+    const json_t *sink = json_object_get(kit_entry(document, "exporters", 0), "sink");
+    bool is_for_approval =
+        plan->exporter != NULL && (sink == NULL || json_object_get(sink, "approved") != NULL);
+    int64_t date_ms = kit_target_date(target);
+    if (date_ms != 0 && !is_for_approval) {
+        char *date = sim_date_text(date_ms);
+        KIT_SET(document, "cluster: { date: '%s' }", date);
+        free(date);
+    }
+}
+
 static json_t *document_of(const struct kit_plan *plan, const struct kit_target *target,
                            const char *name) {
     json_t *document = json_pack("{ssss}", "apiVersion", SIM_SCENARIO_API, "name", name);
     add_exporters(document, plan, target);
+    add_date(document, plan, target);
     kit_merge(document, json_deep_copy(plan->keys));
     fit_entries(json_object_get(document, "faults"), target);
     fit_entries(json_object_get(document, "steps"), target);

@@ -12,6 +12,7 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/exporter_table.h"
+#include "sim/scenario/load_date.h"
 #include "sim/scenario/overlay.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
@@ -486,6 +487,10 @@ void kit_target_done(struct kit_target *target) {
 
 const char *kit_target_version(const struct kit_target *target) {
     return wg_zeebe_version_names[target->source->cluster.version];
+}
+
+int64_t kit_target_date(const struct kit_target *target) {
+    return sim_date_for(target->source->cluster.date_ms, target->exporter);
 }
 
 bool kit_target_is_in_process(const struct kit_target *target) {

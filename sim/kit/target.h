@@ -76,6 +76,8 @@ void kit_target_done(struct kit_target *target);
 bool kit_target_is_scenario(const struct kit_target_words *given);
 /* The version of Zeebe under which it is tested: "8.6" to "8.10". */
 const char *kit_target_version(const struct kit_target *target);
+/* The `cluster.date` of its cases: an instant, SIM_DATE_FIXED, or 0 if they need none. */
+int64_t kit_target_date(const struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);

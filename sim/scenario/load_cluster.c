@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/load_database.h"
+#include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_scaling.h"
 #include "sim/scenario/load_storage.h"
@@ -433,6 +434,10 @@ static const struct sim_field cluster_rows[] = {
      "eachPartition", NULL, 0},
     {"clockSkew", sim_read_duration, CLUSTER(clock_skew), 0, NS(DAY), false, NULL,
      "Maximum offset of each broker's wall clock, in either direction.", "0s", NULL, 0},
+    {"date", sim_read_date, CLUSTER(date_ms), 0, 0, false, NULL,
+     "When the run takes place: `today`, a date such as `2027-03-01T12:00:00Z`, or `fixed` for a "
+     "start on 14 November 2023 (docs/reference/sinks.md).",
+     "today if your exporter has a real server, otherwise fixed", NULL, SIM_SHAPE_TEXT},
 };
 SIM_TABLE(sim_cluster_keys, cluster_rows);
 

@@ -9,6 +9,7 @@
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/caveats.h"
+#include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_rewrite.h"
 #include "sim/scenario/load_services.h"
@@ -86,6 +87,14 @@ static void put_free_space(uint64_t bytes, uint32_t share, FILE *out) {
     }
 }
 
+static void put_date(struct sim_writer *writer, int64_t date_ms) {
+    if (date_ms != 0) {
+        char *text = sim_date_text(date_ms);
+        sim_yaml_write_text(text, sim_write_key(writer, "date"));
+        free(text);
+    }
+}
+
 static bool cluster_key(struct sim_writer *writer, const struct sim_field *field,
                         const void *source) {
     const struct sim_cluster_options *cluster = source;
@@ -109,6 +118,8 @@ static bool cluster_key(struct sim_writer *writer, const struct sim_field *field
     } else if (is(field, "costs")) {
         const char *costs = cluster->production_costs ? "production" : "default";
         fputs(cluster->zero_costs ? "none" : costs, sim_write_key(writer, field->key));
+    } else if (is(field, "date")) {
+        put_date(writer, cluster->date_ms);
     } else if (is(field, "deployments")) {
         if (cluster->distribute_deployments) {
             fputs("distributed", sim_write_key(writer, field->key));

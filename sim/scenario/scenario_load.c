@@ -10,6 +10,7 @@
 #include "sim/scenario/bpmn_loading.h"
 #include "sim/scenario/caveats.h"
 #include "sim/scenario/deployment_scenario.h"
+#include "sim/scenario/load_date.h"
 #include "sim/scenario/load_program.h"
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
@@ -277,6 +278,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
             scenario->verify = sim_default_verify(scenario);
         }
         if (diagnostics->errors == 0) {
+            sim_resolve_date(&loader);
             sim_check_scenario(&loader, tree.root);
         }
     }

@@ -19,6 +19,7 @@
 struct sim_plugin_tape {
     FILE *file;
     bool replays, is_abridged, is_paused;
+    int64_t date_ms;
     uint8_t *bytes; /* of the entry taken last */
     size_t room;
     uint32_t head[2]; /* of the next entry, if it has been read */
@@ -42,6 +43,20 @@ static const char *check_head(FILE *file, uint64_t seed) {
                                            : NULL;
 }
 
+static void read_preface(struct sim_plugin_tape *tape) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (sim_plugin_tape_next_is(tape, SIM_TAPE_DATE) &&
+        sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof tape->date_ms) {
+        memcpy(&tape->date_ms, bytes, len);
+    }
+    if (sim_plugin_tape_next_is(tape, SIM_TAPE_ABRIDGED)) {
+        tape->is_abridged = true;
+        tape->has_head = false; /* that entry has no bytes */
+    }
+}
+
 struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint64_t seed,
                                             char *message, size_t size) {
     struct sim_plugin_tape *tape = sim_must_zeros(sizeof *tape);
@@ -55,9 +70,8 @@ struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint6
     }
     if (!replay) {
         fprintf(file, HEAD "%" PRIu64 "\n", seed);
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_ABRIDGED)) {
-        tape->is_abridged = true;
-        tape->has_head = false; /* that entry has no bytes */
+    } else {
+        read_preface(tape);
     }
     return tape;
 }
@@ -79,6 +93,10 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape) {
 
 bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape) {
     return tape != NULL && tape->is_abridged;
+}
+
+int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape) {
+    return tape->date_ms;
 }
 
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused) {

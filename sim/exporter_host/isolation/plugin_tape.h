@@ -23,6 +23,8 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 /* Whether the recorded run had no trial start. Its programs may have served other runs before, so
  * their calls are not numbered from 1. Accepts NULL. */
 bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape);
+/* The `present_ms` of the recorded run's cluster. */
+int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape);
 /* While it is paused, nothing is recorded. Accepts NULL. */
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused);
 
@@ -33,22 +35,23 @@ enum sim_tape_kind {
     SIM_TAPE_ANSWER,
     SIM_TAPE_DEATH,
     SIM_TAPE_CONTENTS,
-    SIM_TAPE_RESPONSE, /* of a real sink */
-    SIM_TAPE_REQUEST,  /* that came in at a loopback port */
-    SIM_TAPE_OPERATION, /* on external storage */
-    SIM_TAPE_HIT,       /* the question whether a fault hits that operation */
-    SIM_TAPE_FILES,     /* struct sim_files_report */
-    SIM_TAPE_PROXY,     /* what else a TCP proxy tells the run */
-    SIM_TAPE_NO_TIMEOUT, /* a client at a loopback port never gave up */
-    SIM_TAPE_FINDINGS,   /* of the storage checks, at the end of the run */
-    SIM_TAPE_LEAK,      /* a thread or descriptor that outlives close */
-    SIM_TAPE_HOLD,      /* a call was held at an acknowledgement */
+    SIM_TAPE_RESPONSE,          /* of a real sink */
+    SIM_TAPE_REQUEST,           /* that came in at a loopback port */
+    SIM_TAPE_OPERATION,         /* on external storage */
+    SIM_TAPE_HIT,               /* the question whether a fault hits that operation */
+    SIM_TAPE_FILES,             /* struct sim_files_report */
+    SIM_TAPE_PROXY,             /* what else a TCP proxy tells the run */
+    SIM_TAPE_NO_TIMEOUT,        /* a client at a loopback port never gave up */
+    SIM_TAPE_FINDINGS,          /* of the storage checks, at the end of the run */
+    SIM_TAPE_LEAK,              /* a thread or descriptor that outlives close */
+    SIM_TAPE_HOLD,              /* a call was held at an acknowledgement */
     SIM_TAPE_ABANDONED_REQUEST, /* SIM_TAPE_REQUEST of a client that had already hung up */
     SIM_TAPE_CLOSE_OVERDUE,     /* close has exceeded its limit in real time */
     SIM_TAPE_CLOCK,             /* a program's clocks follow its side channel */
     SIM_TAPE_MEMORY,            /* a sample of a program's memory */
     SIM_TAPE_STACK,             /* of a thread that has waited too long */
-    SIM_TAPE_ABRIDGED           /* only as the first entry; see sim_plugin_tape_is_abridged */
+    SIM_TAPE_ABRIDGED,          /* only before the calls; see sim_plugin_tape_is_abridged */
+    SIM_TAPE_DATE               /* only as the first entry; see sim_plugin_tape_date */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

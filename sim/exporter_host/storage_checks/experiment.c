@@ -62,8 +62,12 @@ bool sim_experiment_run(struct sim_experiment *experiment) {
     }
     sim_observation_done(&experiment->seen);
     experiment->began_ns = cli_monotonic_ns();
-    struct sim_feed_steps steps = {ends, SIM_SAMPLE_STEPS, after_step, &progress,
-                                   .is_impatient = experiment->is_impatient};
+    struct sim_feed_steps steps = {ends,
+                                   SIM_SAMPLE_STEPS,
+                                   after_step,
+                                   &progress,
+                                   .is_impatient = experiment->is_impatient,
+                                   .start_ms = sample->clock_ms};
     sim_reference_in_steps(experiment->subject, &feed,
                            experiment->is_varied ? SIM_REFERENCE_OTHER_CLOCK : SIM_REFERENCE_PLAIN,
                            &steps, &experiment->outcome);

@@ -162,8 +162,9 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_offered
                      const char *process_id) {
     const struct sim_offered_partition *log = &originals->partitions[0];
     const struct wg_record **records = sim_must_zeros(log->count * sizeof(void *));
+    int64_t present_ms = subject->scenario->cluster.present_ms;
     struct learning l = {.subject = subject,
-                         .options = {records, log->count, 2, false, process_id}};
+                         .options = {records, log->count, 2, false, process_id, present_ms}};
     for (size_t i = 0; i < log->count; i++) {
         records[i] = &log->records[i]->record;
     }
@@ -194,6 +195,7 @@ static bool obtain(struct sim_subject *subject, const struct sim_offered *origin
         wg_hash_mix(sim_storage_hash(subject->options),
                     2u * subject->scenario->cluster.version + wants_all_relations(subject));
     key = process_id != NULL ? wg_hash_bytes(process_id, strlen(process_id), key) : key;
+    key = wg_hash_mix(key, (uint64_t)subject->scenario->cluster.present_ms);
     key += wants_all_relations(subject) && sim_steps_reuse_program(subject);
     json_decref(subject->model);
     int lock = sim_shared_lock(key);

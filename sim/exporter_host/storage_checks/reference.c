@@ -312,7 +312,7 @@ static bool may_reuse(const struct sim_subject *subject, enum sim_reference_vari
                       const struct sim_rowset *after_run) {
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
                         variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES &&
-                        variant < SIM_REFERENCE_TWICE;
+                        variant < SIM_REFERENCE_OLD_CLOCK;
     return (sim_program_pool_is_clean() ||
             (should_agree && after_run != NULL && globals != GLOBALS_MATTER)) &&
            subject->hosted->program_json != NULL && sim_program_pool_is_enabled() &&
@@ -408,6 +408,9 @@ void sim_reference_of_stream(const struct sim_subject *subject, struct sim_feed_
                              struct sim_reference *ret_reference) {
     struct sim_subject unlisted = *subject;
     struct request request = {.feed = &(struct sim_feed){0}, .variant = variant, .stream = stream};
+    struct sim_scenario undated = *subject->scenario; /* a stored history has its own dates */
+    undated.cluster.present_ms = undated.cluster.epoch_offset_ms = 0;
+    unlisted.scenario = &undated;
     unlisted.needs_listings = false;
     *ret_reference = (struct sim_reference){0};
     replace(&unlisted, &request, ret_reference);

@@ -5,6 +5,7 @@
  * therefore disagree wherever the result depends on which partition wrote last. */
 #include "sim/exporter_host/storage_checks/reference_feed.h"
 
+#include "sim/base/epoch.h"
 #include "sim/base/fatal.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/exporter_log.h"
@@ -493,6 +494,18 @@ static struct sim_services *new_services(const struct sim_scenario *scenario,
                                                          .ask_real = ask_real});
 }
 
+/* The other clock does not overtake that of a real server. */
+static int64_t wall_offset_of(const struct sim_feed_options *options) {
+    const struct sim_cluster_options *cluster = &options->scenario->cluster;
+    if (options->variant == SIM_REFERENCE_OLD_CLOCK) {
+        return 0;
+    }
+    int64_t other_ms = cluster->present_ms != 0 ? -VARIED_CLOCK_MS : VARIED_CLOCK_MS;
+    bool has_own_start = options->steps != NULL && options->steps->start_ms != 0;
+    return (has_own_start ? options->steps->start_ms - SIM_EPOCH_MS : cluster->epoch_offset_ms) +
+           (changes[options->variant].has_other_clock ? other_ms : 0);
+}
+
 static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_scenario alone = *options->scenario;
     struct sim_exporter_options exporter = alone.exporters[options->exporter];
@@ -509,12 +522,11 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     alone.cluster.partitions = count_partitions(options);
     const struct change *change = &changes[options->variant];
     struct feeder feeder = {.change = change, .options = options, .shared = shared};
-    feeder.director =
-        (struct sim_director){.partition_count = alone.cluster.partitions,
-                              .now = WG_SECOND,
-                              .wall_offset_ms = change->has_other_clock ? VARIED_CLOCK_MS : 0,
-                              .before_call = before_call,
-                              .ctx = &feeder};
+    feeder.director = (struct sim_director){.partition_count = alone.cluster.partitions,
+                                            .now = WG_SECOND,
+                                            .wall_offset_ms = wall_offset_of(options),
+                                            .before_call = before_call,
+                                            .ctx = &feeder};
     struct sim_plugin_port_options port;
     sim_plugin_port_options_init(&port);
     port.choices = sim_choices_new(change->has_other_clock ? 2 : 1);

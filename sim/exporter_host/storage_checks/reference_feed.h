@@ -11,13 +11,14 @@ enum sim_reference_variant {
     /* Each of these four differs from PLAIN in one respect. */
     SIM_REFERENCE_OTHER_CLOCK, /* and random stream */
     SIM_REFERENCE_SINGLE_RECORDS,
-    SIM_REFERENCE_REVERSED, /* order of partitions */
+    SIM_REFERENCE_REVERSED,     /* order of partitions */
     SIM_REFERENCE_RISING_TIMES, /* each record's timestamp is above that of the one before */
     /* Another clock, random stream, order of partitions and flush timing. */
     SIM_REFERENCE_VARIED,
     /* As PLAIN, with every position increased by one amount, or by one for each partition. */
     SIM_REFERENCE_SHIFTED,
     SIM_REFERENCE_DISJOINT,
+    SIM_REFERENCE_OLD_CLOCK, /* as PLAIN, but the exporter's clock has the fixed date */
     /* As PLAIN, followed by a new start: with the same records, with those at another clock, and
      * without any. */
     SIM_REFERENCE_TWICE,
@@ -43,6 +44,7 @@ struct sim_feed_steps {
     void (*after)(void *ctx, struct sim_run_names names, size_t step, bool is_settled);
     void *ctx;
     bool is_impatient; /* waiting in real time is known not to bring acknowledgements */
+    int64_t start_ms;  /* of the exporter's clock, if it is not that of the scenario */
     /* Results. */
     uint32_t list_limit; /* that of plugin_proxy.h */
     bool has_stalled;    /* it never acknowledged some step, nor any later one of that partition */

@@ -1,6 +1,7 @@
 /* See sink.h. Each source has an adapter that turns what it holds into rows. */
 #include "sim/exporter_host/storage_checks/sink.h"
 
+#include "sim/base/epoch.h"
 #include "sim/exporter_host/storage_checks/subject.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/model/decode.h"
@@ -124,11 +125,13 @@ static void add_row(struct reading *r, const struct sim_db_cell *cells, size_t c
 
 /* For what the sample log could not show: a table that it does not reach, and a time that only a
  * second delivery sets. */
-static bool is_generated(const struct sim_db_cell *cell, const struct sim_table_model *model) {
+static bool is_generated(const struct sim_db_cell *cell, const struct sim_table_model *model,
+                         const struct sim_cluster_options *cluster) {
+    int64_t start_ms = SIM_EPOCH_MS + cluster->epoch_offset_ms;
     return !sim_set_has(model->left_out, cell->name) &&
-           (sim_is_real_time(cell->value) ||
+           ((cluster->present_ms != 0 ? sim_is_now : sim_is_real_time)(cell->value) ||
             (!model->is_known && cell->generated != NULL &&
-             ((cell->flags & SIM_CELL_DECLARED) != 0 || !sim_is_from_log(cell->value))));
+             ((cell->flags & SIM_CELL_DECLARED) != 0 || !sim_is_from_log(cell->value, start_ms))));
 }
 
 static void add_decoded(struct reading *r, const struct sim_table_model *model,
@@ -137,7 +140,7 @@ static void add_decoded(struct reading *r, const struct sim_table_model *model,
     struct text *buffers = sim_must_zeros(count * sizeof *buffers);
     size_t kept = 0;
     for (const struct sim_db_cell *cell = given; cell < given + count; cell++) {
-        if (is_generated(cell, model)) {
+        if (is_generated(cell, model, &r->subject->scenario->cluster)) {
             sim_set_add(sim_member(r->rows->left_out, r->head.kind), cell->name);
         } else if ((cell->flags & SIM_CELL_WHOLE_ROW) == 0) {
             cells[kept] = *cell;

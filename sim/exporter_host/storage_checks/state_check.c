@@ -217,13 +217,13 @@ static void compare(struct comparison *c) {
         compare_unsettled(c);
     } else if (!sim_reference_has_result(c->subject, study->plain)) {
         return;
-    } else if (!shows_export(c)) {
+    } else if (shows_export(c)) {
+        compare_settled(c, is_match);
+    } else if (sim_study_expiry(study)) {
         sim_subject_doubt(c->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
                           "sink.state prints the same output after the reference run as for an "
                           "empty sink: the exporter stores none of these records, the command does "
                           "not show them, or the sink was not emptied completely");
-    } else {
-        compare_settled(c, is_match);
     }
 }
 

@@ -285,3 +285,28 @@ bool sim_study_collisions(struct sim_state_study *study) {
            (!has_more && !agrees(study, &control->state, plain)) ||
            !report_collision(study, &apart->state, &control->state);
 }
+
+/* --- expiry ----------------------------------------------------------------------------------- */
+
+/* A limit that lies in the future deletes nothing while the exporter's clock is years behind. Only
+ * the model of a database knows whether rows stay for a while, as under a short retention. */
+bool sim_study_expiry(struct sim_state_study *study) {
+    const struct sim_subject *subject = study->subject;
+    if (subject->scenario->cluster.present_ms == 0 || subject->sink.source != SIM_SOURCE_DATABASE) {
+        return true;
+    }
+    const struct sim_rowset *old = state_after(study, SIM_REFERENCE_OLD_CLOCK);
+    if (old->count <= study->plain->state.count) {
+        return true;
+    }
+    struct text text = {0};
+    text_format(
+        &text,
+        "because nothing stays in the sink today, but %zu row(s) do if the exporter's clock "
+        "is years behind the server's; check how it computes what has expired",
+        old->count);
+    sim_subject_find(subject, SIM_FOUND_STATE_COMPARED, 0, "");
+    sim_subject_find(subject, SIM_FOUND_DEPENDENCE, SIM_DEPENDS_ON_DATE, text_terminate(&text));
+    text_free(&text);
+    return false;
+}

@@ -29,6 +29,8 @@ bool sim_study_variations(struct sim_state_study *study);
 /* Makes the comparison that the scenario's `contract` asks for, if any. */
 bool sim_study_contract(struct sim_state_study *study);
 bool sim_study_collisions(struct sim_state_study *study);
+/* If the plain run has left nothing: returns false after showing that a wrong expiry is why. */
+bool sim_study_expiry(struct sim_state_study *study);
 
 /* The run that the scenario's `contract` compares with the plain one; PLAIN = none. */
 enum sim_reference_variant sim_requested_variant(const struct sim_subject *subject);

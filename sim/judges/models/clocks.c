@@ -7,7 +7,7 @@
 int64_t judge_wall_ms(const struct sim_judges *b, wg_node_id node) {
     const struct judge_broker *broker = &b->brokers[node];
     int64_t drifted = (b->now - broker->clock_since) / WG_MS * broker->drift_ppm / 1000000;
-    return SIM_EPOCH_MS + b->now / WG_MS + broker->offset_ms + drifted;
+    return SIM_EPOCH_MS + b->setup->epoch_offset_ms + b->now / WG_MS + broker->offset_ms + drifted;
 }
 
 wg_time judge_dated(const struct sim_judges *b, wg_node_id node, int64_t wall_ms) {

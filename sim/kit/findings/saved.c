@@ -82,6 +82,7 @@ char *kit_save_finding(const struct cli_bench *bench, const struct cli_job *job,
     found.description = cli_text("Is %s still violated? Inputs: %s", invariant, needs);
     found.origin = NULL;
     found.cluster.has_version &= !bench->given.has_version; /* the replay gets that option too */
+    found.cluster.date_ms = bench->target.source->cluster.date_ms; /* it must not age */
     found.finding_seed = job->seed;
     char *unnamed = text_of_finding(&found, &bench->target);
     found.name = cli_text("%s-%08" PRIx32, invariant,

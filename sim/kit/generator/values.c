@@ -1,13 +1,13 @@
 /* Draws the `rewrite` of a plan: names, values, magnitudes and dates that a broker accepts. */
 #include "sim/kit/generator/draw.h"
 
+#include "sim/base/calendar.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/order.h"
 
 #include <ctype.h>
 #include <string.h>
 
-#define DAY_MS INT64_C(86400000)
 enum { TENANT_BYTES = 31, NAME_BITS = 12, TEXT_BITS = 16, SHORT_BITS = 4, ATTEMPTS = 6 };
 
 /* The texts of history.c and of the simulated clients. */
@@ -44,8 +44,8 @@ static const char *const words[] = {
     "1e3", "4294967296", "2024-02-30", "a:b|c", "100%_*", " padded ", "{}", "[1", "io.acme:send:1",
     "Pr\303\274fung", "\xe6\xb3\xa8\xe6\x96\x87"};
 
-/* Each is reached in the middle of the log. All follow the exporter's own clock, because it might
- * rightly treat older records as expired. */
+/* Each is reached in the middle of the log. Past ones are replaced by an anniversary, because an
+ * exporter might rightly treat older records as expired. */
 static const int64_t dates_ms[] = {
     1709164800000, /* 2024-02-29 */
     1709251200000, /* 2024-03-01 */
@@ -208,7 +208,7 @@ static void add_number(json_t *rewrite, enum sim_rewrite_kind kind, const char *
     }
 }
 
-static void draw_magnitudes(const struct kit_history *history, uint32_t one_in,
+static void draw_magnitudes(const struct kit_history *history, int64_t present_ms, uint32_t one_in,
                             struct kit_input *input, json_t *rewrite) {
     static const uint32_t before_carry[] = {8, 98, 126, 254, 998, 32766, 65534};
     if (kit_one_in(input, one_in)) { /* versions 1 and 2 become 9 and 10, for example */
@@ -218,8 +218,8 @@ static void draw_magnitudes(const struct kit_history *history, uint32_t one_in,
         add_number(rewrite, SIM_REWRITE_NUMBER, "retries", kit_magnitude(input, 31));
     }
     if (kit_one_in(input, one_in)) {
-        int64_t date = KIT_PICK(input, dates_ms);
-        date += kit_one_in(input, 4) ? kit_below(input, 366) * DAY_MS : 0;
+        int64_t date = sim_next_anniversary(KIT_PICK(input, dates_ms), present_ms);
+        date += kit_one_in(input, 4) ? kit_below(input, 366) * SIM_DAY_MS : 0;
         add_number(rewrite, SIM_REWRITE_DATE, NULL,
                    date - kit_below(input, kit_history_length_ms(history)));
     }
@@ -246,6 +246,6 @@ void kit_draw_values(const struct kit_draw *draw, const struct kit_history *hist
         draw_headers(draw, history, input, rewrite);
     }
     if (kit_may_draw(draw, "odd-numbers")) {
-        draw_magnitudes(history, one_in, input, rewrite);
+        draw_magnitudes(history, kit_target_date(draw->target), one_in, input, rewrite);
     }
 }

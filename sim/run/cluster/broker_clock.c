@@ -42,7 +42,8 @@ int64_t sim_broker_wall_ms(const struct sim_broker *broker) {
     const struct sim_broker_clock *clock = &broker->clock;
     wg_time now = broker->cluster->now;
     wg_time off = clock->skew + clock->jumped + clock->stuck + clock->drifted;
-    return SIM_EPOCH_MS + floor_ms(now + off + gained_since(clock, now));
+    return SIM_EPOCH_MS + broker->cluster->scenario->cluster.epoch_offset_ms +
+           floor_ms(now + off + gained_since(clock, now));
 }
 
 void sim_broker_tell_clock(struct sim_broker *broker) {

@@ -34,7 +34,7 @@ uint64_t sim_cluster_quirks(const struct sim_cluster *c) {
 }
 
 int64_t sim_cluster_wall_ms(const struct sim_cluster *c) {
-    return SIM_EPOCH_MS + c->now / WG_MS;
+    return SIM_EPOCH_MS + c->scenario->cluster.epoch_offset_ms + c->now / WG_MS;
 }
 
 wg_node_id sim_cluster_leader(const struct sim_cluster *c, wg_partition_id partition) {

@@ -255,6 +255,12 @@ static char *expanded_args(const struct sim_cluster *c, const struct sim_exporte
     return expanded;
 }
 
+/* `faulty` counts its times from the fixed date. */
+static int64_t clock_lag_of(const struct sim_cluster *c, const struct sim_exporter_options *e) {
+    bool is_faulty = e->type != NULL && strcmp(e->type, "faulty") == 0;
+    return is_faulty ? c->scenario->cluster.epoch_offset_ms : 0;
+}
+
 static void init_storage_checks(struct sim_cluster *c, struct sim_plugin_port_options *port) {
     port->run_id = c->run->folder == NULL ? SIM_FIXED_RUN_ID : c->run->folder->id;
     port->document = take_document;
@@ -392,6 +398,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .proxy_port = (uint16_t)e->proxy_port,
                                          .stall_limit = e->stall_limit,
                                          .reconnect_limit = e->reconnect_limit,
+                                         .clock_lag_ms = clock_lag_of(c, e),
                                          .contents = e->contents,
                                          .place = e->place};
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);

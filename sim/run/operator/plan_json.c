@@ -53,8 +53,9 @@ json_t *sim_state_json(const struct sim_cluster *c, const struct wg_node *node,
             &c->operator->scaling->brokers[wg_lowest_broker(left)];
         json_t *broker = with_id(brokers, wg_lowest_broker(left));
         json_object_set_new(broker, "version", json_integer((json_int_t)own->version));
+        int64_t start_ms = SIM_EPOCH_MS + c->scenario->cluster.epoch_offset_ms;
         json_object_set_new(broker, "lastUpdatedAt",
-                            sim_json_instant(own->version == 0 ? SIM_EPOCH_MS : own->updated_ms));
+                            sim_json_instant(own->version == 0 ? start_ms : own->updated_ms));
     }
     if (is_moving) {
         const json_t *replicas = json_object_get(with_id(brokers, next.broker), "partitions");

@@ -93,8 +93,11 @@ static bool has_only(const struct sim_seen_table *table, const char *column,
 }
 
 /* Both runs may get the same numbers from a sequence, although rollbacks skip some. */
-static bool is_chosen_by_server(const struct sim_seen_table *table, const char *column) {
-    return sim_set_has(table->declared, column) || has_only(table, column, sim_is_real_time) ||
+static bool is_chosen_by_server(struct sim_table_run run, const char *column) {
+    const struct sim_seen_table *table = run.table;
+    return sim_set_has(table->declared, column) ||
+           has_only(table, column,
+                    run.seen->sample->is_of_today ? sim_is_now_or_this_hour : sim_is_real_time) ||
            (sim_set_has(table->defaults, column) && has_only(table, column, is_small_number));
 }
 
@@ -139,7 +142,7 @@ void sim_find_generated(struct sim_table *table) {
     add_measurements(table);
     json_object_foreach(seen->columns, column, unused) {
         const char *reason = json_string_value(json_object_get(seen->defaults, column));
-        if (is_chosen_by_server(seen, column) ||
+        if (is_chosen_by_server(table->runs[0], column) ||
             (!sim_set_has(table->counters, column) &&
              mostly_differs(json_object_get(first, column), json_object_get(second, column)))) {
             json_object_set_new(table->generated, column,

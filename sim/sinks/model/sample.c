@@ -1,6 +1,7 @@
 /* Builds the sample log from the engine's records (sample.h). */
 #include "sim/sinks/model/sample.h"
 
+#include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
 #include "sim/base/fatal.h"
 #include "sim/os/host_env.h"
@@ -25,6 +26,7 @@ struct builder {
     size_t starts[KINDS + 1]; /* of the original instances; deployments precede them */
     wg_key last_deployed;
     wg_position last_position[2]; /* of partition 1 and of the other */
+    int64_t turn_of_year_ms;
 };
 
 static bool is_from_client(const struct wg_record *record, uint8_t value_type) {
@@ -85,8 +87,13 @@ static wg_position source_of(const struct builder *b, const struct wg_record *or
     return WG_POSITION_NONE;
 }
 
+/* Whatever the length of the scenario, because its model serves others too. */
+static int64_t usual_start_ms(int64_t present_ms) {
+    return present_ms == 0 ? SIM_EPOCH_MS : present_ms - SIM_LEAD_MS;
+}
+
 static int64_t start_ms(const struct builder *b) {
-    return b->options->is_unusual ? TURN_OF_YEAR_MS : SIM_EPOCH_MS;
+    return b->options->is_unusual ? b->turn_of_year_ms : b->sample->clock_ms;
 }
 
 /* Records are one millisecond apart, so that all fall into the same period of any statistics. */
@@ -184,7 +191,9 @@ static void add_late_commands(struct builder *b, uint32_t instance) {
 
 void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_options *options) {
     struct builder b = {.sample = ret_sample, .options = options};
-    *ret_sample = (struct sim_sample){0};
+    *ret_sample = (struct sim_sample){.clock_ms = usual_start_ms(options->present_ms),
+                                      .is_of_today = options->present_ms != 0};
+    b.turn_of_year_ms = sim_next_anniversary(TURN_OF_YEAR_MS, options->present_ms);
     b.last_position[0] = SIM_FIRST_POSITION;
     b.last_position[1] = SIM_FIRST_POSITION + POSITIONS_APART;
     find_instances(&b);

@@ -47,6 +47,8 @@ struct sim_sample {
     struct sim_sample_step steps[SIM_SAMPLE_STEPS];
     struct sim_trace *traces; /* sorted by number */
     size_t trace_count, trace_capacity;
+    int64_t clock_ms; /* the exporter's, at the start */
+    bool is_of_today; /* its times are close to the real one */
 };
 
 struct sim_sample_options {
@@ -55,6 +57,7 @@ struct sim_sample_options {
     wg_partition_id other_partition; /* gets some of the instances; may be 1 */
     bool is_unusual; /* texts with quotes and non-ASCII letters, at the turn of a year */
     const char *process_id; /* replaces those of the originals; may be NULL */
+    int64_t present_ms;     /* of the scenario's cluster */
 };
 
 void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_options *options);

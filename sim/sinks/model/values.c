@@ -3,12 +3,12 @@
 
 #include "exporters/common/dates.h"
 #include "exporters/common/json_scan.h"
-#include "sim/base/epoch.h"
+#include "sim/base/calendar.h"
 #include "sim/os/real_time.h"
 
 #include <stdio.h>
 
-#define DAY_MS INT64_C(86400000)
+#define NOW_MS (3 * SIM_MINUTE_MS)
 enum { TIME_AT = sizeof "2023-11-14" - 1, FRACTION_AT = sizeof "2023-11-14T22:13:20" - 1 };
 
 /* Servers print a space for the `T`, any number of decimals, and an offset without minutes. */
@@ -39,14 +39,38 @@ static int64_t time_of(text_view value) {
     return ms;
 }
 
-bool sim_is_real_time(text_view value) {
-    int64_t ms = time_of(value), now = (int64_t)sim_file_time_now().tv_sec * 1000;
-    return ms > now - 3 * DAY_MS / 2 && ms < now + 3 * DAY_MS / 2;
+static int64_t real_ms(void) {
+    return (int64_t)sim_file_time_now().tv_sec * 1000;
 }
 
-bool sim_is_from_log(text_view value) {
+bool sim_is_real_time(text_view value) {
+    int64_t ms = time_of(value), now = real_ms();
+    return ms > now - 3 * SIM_DAY_MS / 2 && ms < now + 3 * SIM_DAY_MS / 2;
+}
+
+/* 0 if the value has no time of day. */
+static int64_t instant_of(text_view value) {
+    char copy[64];
+    int64_t ms = scan_int_or(value, 0);
+    if (value.len >= FRACTION_AT && value.len < sizeof copy && value.ptr[4] == '-') {
+        snprintf(copy, sizeof copy, "%.*s", TEXT_ARG(value));
+        return parse_date(copy, &ms) ? ms : 0;
+    }
+    return ms;
+}
+
+bool sim_is_now(text_view value) {
+    int64_t ms = instant_of(value), now = real_ms();
+    return ms > now - NOW_MS && ms < now + NOW_MS;
+}
+
+bool sim_is_now_or_this_hour(text_view value) {
+    return sim_is_now(value) || instant_of(value) == real_ms() / SIM_HOUR_MS * SIM_HOUR_MS;
+}
+
+bool sim_is_from_log(text_view value, int64_t start_ms) {
     int64_t ms = time_of(value);
-    return sim_is_key(value) || (ms > SIM_EPOCH_MS - DAY_MS && ms < SIM_EPOCH_MS + 500 * DAY_MS);
+    return sim_is_key(value) || (ms > start_ms - SIM_DAY_MS && ms < start_ms + 500 * SIM_DAY_MS);
 }
 
 static json_t *unescaped(const struct sim_leaf *leaf) {

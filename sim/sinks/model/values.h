@@ -12,8 +12,12 @@ void sim_values_add(void *values, const struct sim_leaf *leaf);
 
 /* Whether it is a date or a time in milliseconds, within a day or so of the real one. */
 bool sim_is_real_time(text_view value);
-/* Whether it is a record's key or a simulated time. */
-bool sim_is_from_log(text_view value);
+/* For logs of today, which those days cannot be told from: whether it is a time within minutes of
+ * the real one; or also the start of the real hour. */
+bool sim_is_now(text_view value);
+bool sim_is_now_or_this_hour(text_view value);
+/* Whether it is a record's key, or a time of a log that starts at `start_ms`. */
+bool sim_is_from_log(text_view value, int64_t start_ms);
 
 static inline text_view sim_view(const json_t *string) {
     return (text_view){json_string_value(string), json_string_length(string)};

@@ -66,7 +66,11 @@ struct sim_cluster_options {
     uint32_t skip_record_count;
     struct sim_store_options store; /* of backups */
     wg_time clock_skew; /* each wall clock is off by up to this much, either way, from the start */
+    int64_t date_ms;    /* as given: an instant, one of SIM_DATE_*, or 0 */
+    int64_t present_ms; /* the instant that it stands for; 0 with the fixed date */
+    int64_t epoch_offset_ms; /* from SIM_EPOCH_MS to the wall clock at virtual time 0 */
 };
+enum { SIM_DATE_TODAY = -1, SIM_DATE_FIXED = -2 };
 
 /* What brokers are told, where that is not one of the settings itself. */
 static inline uint32_t sim_append_limit(const struct sim_cluster_options *cluster) {

@@ -57,7 +57,8 @@ void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_
         {"partition-order", "the order in which partitions export"},
         {"batch-ends", "where its batches end"},
         {"timestamp-order", "the order of timestamps"},
-        {"not-repeatable", "chance"}};
+        {"not-repeatable", "chance"},
+        {"wrong-expiry", "the date"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[on][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter,
                   "what exporter %s stores depends on %s: two fault-free runs differ, %s",

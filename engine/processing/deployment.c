@@ -16,7 +16,7 @@
 struct resource {
     struct wg_bytes name, content;
     uint8_t checksum[WG_CHECKSUM_BYTES];
-    struct wg_bytes process_id, tenant;
+    struct wg_bytes process_id, tenant, version_tag;
 };
 
 static wg_status read_resource(struct wg_reader *in, struct resource *ret_resource) {
@@ -69,6 +69,7 @@ static wg_status only_resource(struct wg_bytes resources, struct resource *ret_r
 /* Which process it is. INVALID: none that is known or that is one. */
 static wg_status identify(struct wg_step *step, struct resource *resource) {
     struct wg_model model;
+    resource->version_tag = wg_bytes_str("");
     if (wg_bytes_equal(resource->name, wg_bytes_str(WG_ONE_TASK_RESOURCE))) {
         resource->process_id = wg_bytes_str(WG_ONE_TASK_ID);
         return WG_OK;
@@ -80,6 +81,7 @@ static wg_status identify(struct wg_step *step, struct resource *resource) {
         return WG_INVALID;
     }
     resource->process_id = wg_model_id(&model, 0);
+    resource->version_tag = wg_model_property(&model, 0, WG_PROP_VERSION_TAG);
     return wg_is_one_task(resource->process_id) ? WG_INVALID : WG_OK;
 }
 
@@ -100,7 +102,8 @@ static void write_str(struct wg_writer *out, const char *name, struct wg_bytes v
 static struct wg_bytes metadata(struct wg_step *step, const struct resource *resource,
                                 const struct wg_process_row *process, wg_key deployment_key,
                                 bool duplicate) {
-    uint32_t bytes = META_BYTES + resource->name.len + resource->tenant.len;
+    uint32_t bytes =
+        META_BYTES + resource->name.len + resource->tenant.len + resource->version_tag.len;
     struct wg_writer out = wg_writer_on(wg_results_room(step->results, bytes), bytes);
     wg_mp_write_array(&out, 1);
     wg_mp_write_map(&out, 9);
@@ -117,7 +120,7 @@ static struct wg_bytes metadata(struct wg_step *step, const struct resource *res
     write_str(&out, "tenantId", resource->tenant);
     wg_mp_write_str(&out, wg_bytes_str("deploymentKey"));
     wg_mp_write_int(&out, deployment_key);
-    write_str(&out, "versionTag", wg_bytes_str(""));
+    write_str(&out, "versionTag", resource->version_tag);
     return wg_writer_bytes(&out);
 }
 
@@ -136,6 +139,7 @@ static wg_status create_process(struct wg_step *step, const struct resource *res
     value.resource = resource->content;
     value.deployment_key = deployment_key;
     value.tenant_id = resource->tenant;
+    value.version_tag = resource->version_tag;
     wg_key before = wg_process_latest(step->state, resource->process_id);
     WG_TRY(wg_step_event(step, row->key, WG_VT_PROCESS, WG_PROCESS_CREATED, &value));
     step->results->has_labels = wg_labels_exist(step->state);

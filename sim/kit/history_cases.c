@@ -1,5 +1,6 @@
 /* The test cases that run the built-in histories without faults. */
 #include "sim/kit/cases.h"
+#include "sim/kit/marks.h"
 
 #define HISTORY_CASE                                                                               \
     .cluster = KIT_HISTORY_CLUSTER("1"), .may_store_nothing = true, .claim = KIT_CLAIM_CALLS
@@ -8,12 +9,13 @@
 static const struct kit_case rows[] = {
     {.name = "every-element",
      .rank = 175,
-     .expected = "accepts each kind of element, event and listener, with tenants and tags",
+     .expected = "accepts each kind of element, event and listener, tenants, tags and migrations",
      .limits = "The case runs [built-in histories](histories.md), also with `--workload own`.",
      .advice = "Not every element has a job, and not every instance is created by a client or "
                "belongs to the default tenant.",
      HISTORY_CASE,
      .histories = KIT_ELEMENT_HISTORIES,
+     .decide = kit_decide_by_conditions,
      .conditions = {GOT_RECORDS}},
     {.name = "rejections",
      .rank = 180,
@@ -33,6 +35,7 @@ static const struct kit_case rows[] = {
                "are named after a date.",
      HISTORY_CASE,
      .histories = SIM_HISTORY(NEW_YEAR),
+     .decide = kit_decide_by_conditions,
      .conditions = {GOT_RECORDS}},
 };
 

@@ -93,6 +93,9 @@ struct kit_totals kit_totals_of(const struct wg_run_result *run, const struct ki
 /* The usual decision, which consists of the next three steps. */
 void kit_decide(struct kit_mark *mark, const struct kit_case *test,
                 const struct kit_target *target);
+/* The same for a case with a load of its own, of which a filter may rightly accept nothing. */
+void kit_decide_by_conditions(struct kit_mark *mark, const struct kit_case *test,
+                              const struct kit_target *target);
 /* If these return false, they have set the verdict. */
 bool kit_mark_got_records(struct kit_mark *mark, const struct kit_target *target);
 bool kit_mark_meets_conditions(struct kit_mark *mark, const struct kit_case *test,

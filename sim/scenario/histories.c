@@ -23,6 +23,7 @@ static const struct history {
     [SIM_HISTORY_CALLS] = {"calls", WG_ZEEBE_8_6, 1000, ""},
     [SIM_HISTORY_PURCHASE] = {"purchase", WG_ZEEBE_8_6, 1500, ""},
     [SIM_HISTORY_EVENTS] = {"events", WG_ZEEBE_8_6, 3000, ""},
+    [SIM_HISTORY_MIGRATION] = {"migration", WG_ZEEBE_8_6, 1000, ""},
     [SIM_HISTORY_APPROVAL] = {"approval", WG_ZEEBE_8_8, 1000, ""},
     [SIM_HISTORY_AD_HOC] = {"ad-hoc", WG_ZEEBE_8_7, 500, ""},
     [SIM_HISTORY_AGENT] = {"agent", WG_ZEEBE_8_8, 1000, ""},

@@ -62,8 +62,11 @@ static const struct sim_field rows[] = {
      SIM_SHAPE_TEXT},
     {"for", sim_read_word, COMMAND(target), 0, 0, false, &targets,
      "The command's target: the event's own entity, or the element instance, process instance, "
-     "process definition or job that it names.",
+     "process definition or job that it names. A modification for an `element` terminates it.",
      "entity", NULL, 0},
+    {"migrateTo", sim_read_text, COMMAND(migrate_to), 0, 0, false, NULL,
+     "For a migration: the process whose newest version is the target.", NULL, NULL,
+     SIM_SHAPE_TEXT},
     {"value", sim_read_args, COMMAND(json), 0, 0, false, NULL,
      "Properties of the command's value, as in exporter JSON; the others have their defaults.",
      NULL, NULL, SIM_SHAPE_ARGS},

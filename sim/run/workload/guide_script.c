@@ -81,6 +81,7 @@ void guide_follow_script(struct sim_workload *w, wg_partition_id partition,
                                                  key > 0 ? wg_key_partition(key) : partition, key,
                                                  now + command->after);
                 w->jobs[slot].command = command;
+                w->jobs[slot].instance = key_in(event, "processInstanceKey", WG_KEY_NONE);
                 w->jobs[slot].mistaken = true;
             }
         }
@@ -115,6 +116,24 @@ static struct address address_of(uint8_t value_type) {
     return (struct address){NULL, value_type, true};
 }
 
+/* -1 if no such process is deployed, so that the command is rejected. */
+static wg_key definition_named(const struct sim_workload *w, wg_partition_id partition,
+                               const char *id) {
+    uint32_t process = guide_process_named(w, wg_bytes_str(id));
+    return strcmp(w->processes[process].id, id) == 0
+               ? guide_newest_definition(w->guide, partition, process)
+               : WG_KEY_NONE;
+}
+
+static struct wg_bytes termination_of(struct guide *g, wg_key element) {
+    struct wg_writer out = wg_writer_on(g->result, GUIDE_DOCUMENT_MAX);
+    wg_mp_write_array(&out, 1);
+    wg_mp_write_map(&out, 1);
+    wg_mp_write_str(&out, wg_bytes_str("elementInstanceKey"));
+    wg_mp_write_int(&out, element);
+    return wg_writer_bytes(&out);
+}
+
 bool workload_send_scripted(struct sim_workload *w, uint32_t slot, wg_time now) {
     struct job_slot *j = &w->jobs[slot];
     const struct sim_command *command = j->command;
@@ -123,14 +142,24 @@ bool workload_send_scripted(struct sim_workload *w, uint32_t slot, wg_time now) 
     struct wg_draft draft;
     wg_draft_init(&draft, wg_zeebe_traits[w->cluster->version].protocol, command->value_type);
     wg_draft_take(&draft, command->value);
+    wg_key key = j->job;
+    if (command->value_type == WG_VT_PROCESS_INSTANCE_MODIFICATION &&
+        command->target == SIM_FOR_ELEMENT) {
+        wg_draft_set_encoded(&draft, "terminateInstructions", termination_of(w->guide, key));
+        key = j->instance;
+    }
     if (address.property != NULL) {
-        wg_draft_set_number(&draft, address.property, j->job);
+        wg_draft_set_number(&draft, address.property, key);
+    }
+    if (command->migrate_to != NULL) {
+        wg_draft_set_number(&draft, "targetProcessDefinitionKey",
+                            definition_named(w, j->partition, command->migrate_to));
     }
     if (command->value_type == WG_VT_MESSAGE) {
         j->partition = workload_partition_of(w, wg_draft_text(&draft, "correlationKey"));
     }
     wg_draft_write(&draft, &out);
     return workload_send(w, now, PURPOSE_SCRIPTED, j->partition, slot, command->value_type,
-                         command->intent, address.has_key ? j->job : WG_KEY_NONE,
+                         command->intent, address.has_key ? key : WG_KEY_NONE,
                          wg_writer_bytes(&out));
 }

@@ -62,6 +62,8 @@ enum request_purpose {
     PURPOSE_CANCEL,
     PURPOSE_TIME_OUT, /* a mistake: only brokers may ask for that */
     PURPOSE_GUIDED,   /* what its key stands for says what is sent, see guide.c */
+    PURPOSE_MIGRATE,
+    PURPOSE_MODIFY,
     PURPOSE_SCRIPTED, /* one of a process's `commands` */
     PURPOSE_UNKNOWN_KEY /* sent once, whatever the response */
 };
@@ -86,7 +88,8 @@ struct job_slot {
     bool interrupts;  /* an activation in an ad-hoc sub-process that need not be idle */
     const char *code; /* of the error to throw; NULL = any */
     wg_time backoff; /* 0 = incident */
-    const struct sim_command *command; /* PURPOSE_SCRIPTED */
+    const struct sim_command *command; /* PURPOSE_SCRIPTED, and the instance of its event */
+    wg_key instance;
     uint8_t purpose; /* what is to be sent next */
     uint8_t intent;  /* of a user's command; 0 = COMPLETE */
     uint32_t attempts; /* to send that */
@@ -210,6 +213,7 @@ struct sim_workload {
     struct guide *guide; /* NULL unless a process is a general one */
     struct workload_process *processes;
     uint32_t process_count;
+    uint32_t copy_count; /* the last processes: targets of migrations, which are deployed twice */
     const char **types; /* of jobs; each worker polls for all of them in turn */
     uint32_t type_count;
     const char *codes[ERROR_CODES_MAX]; /* of errors that processes catch */

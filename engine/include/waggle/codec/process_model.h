@@ -127,6 +127,7 @@ enum wg_model_property {
     WG_PROP_ANSWER, /* DECISION, one for each result: u8 weight, a MessagePack value */
     WG_PROP_LISTENER, /* one for each: u8 event, then type, retries and headers with u16 lengths */
     WG_PROP_AD_HOC_ELEMENTS, /* the variable adHocSubProcessElements in MessagePack */
+    WG_PROP_VERSION_TAG,     /* of the process */
     WG_PROP_COUNT
 };
 

@@ -38,6 +38,7 @@ nav:
       - reference/cli.md
       - reference/plugin.md
       - reference/test-cases.md
+      - reference/histories.md
       - reference/generator.md
       - reference/code-coverage.md
       - reference/sweeps.md

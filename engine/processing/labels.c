@@ -137,7 +137,10 @@ static void set_label(struct wg_step *step, struct wg_draft *draft, const char *
 
 /* Called instances inherit the business ID, but not the tags. */
 void wg_labels_of_instance(struct wg_step *step, uint8_t value_type, struct wg_draft *draft) {
-    if (value_type != WG_VT_PROCESS_INSTANCE ||
+    if (value_type == WG_VT_PROCESS_INSTANCE_MIGRATION) { /* its typed value has no tenant */
+        wg_key target = wg_draft_number(draft, "targetProcessDefinitionKey", WG_KEY_NONE);
+        wg_draft_set_text(draft, "tenantId", wg_tenant_of(step, target));
+    } else if (value_type != WG_VT_PROCESS_INSTANCE ||
         wg_draft_number(draft, "flowScopeKey", WG_KEY_NONE) < 0) {
         set_label(step, draft, "tags", 't', "processInstanceKey");
         set_label(step, draft, "businessId", 'b', "rootProcessInstanceKey");

@@ -19,7 +19,7 @@ static inline const void *wg_with_tenant(struct wg_step *step, uint8_t value_typ
                                          const void *value) {
     return step->results->has_labels ? wg_copy_with_tenant(step, value_type, value) : value;
 }
-/* Sets the tags and the business ID of the value's instance. */
+/* Sets the labels that later versions added, such as the tags of the value's instance. */
 void wg_labels_of_instance(struct wg_step *step, uint8_t value_type, struct wg_draft *draft);
 
 #endif

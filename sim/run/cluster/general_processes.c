@@ -151,6 +151,15 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
     }
 }
 
+static bool sends_changes(const struct sim_process *process) {
+    bool any = false;
+    for (uint32_t i = 0; i < process->command_count; i++) {
+        any |= process->commands[i].value_type == WG_VT_PROCESS_INSTANCE_MIGRATION ||
+               process->commands[i].value_type == WG_VT_PROCESS_INSTANCE_MODIFICATION;
+    }
+    return any;
+}
+
 static void committed(void *ctx, wg_partition_id partition, const struct wg_record *event) {
     struct sim_cluster *c = ctx;
     sim_workload_committed(c->workload, partition, event, c->now);
@@ -179,6 +188,9 @@ void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup) {
         const struct sim_workload_options *load = &c->scenario->workloads[i];
         setup->changes_instances |=
             load->migration_per_million > 0 || load->modification_per_million > 0;
+    }
+    for (uint32_t i = 0; i < c->scenario->process_count; i++) {
+        setup->changes_instances |= sends_changes(&c->scenario->processes[i]);
     }
     setup->only_one_task = false;
     setup->committed = committed;

@@ -123,7 +123,7 @@ class Protocol(Bench):
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"
         since_8_8 = (
             since_8_10 + "|IDENTITY|ROLE|TENANT|AUTHORIZATION|USAGE|AD_HOC_SUB_PROCESS_|LISTENER.*ING$"
-            "|TASK_LISTENER|DENIED|CORRECTED|CLAIMING|CONTINUE_TERM|ANCESTOR|ERROR_EVENT.AD_HOC"
+            "|TASK_LISTENER|DENIED|CORRECTED|CLAIMING|CONTINUE_TERM|ANCESTOR|COMPENSATION.*MIGRATED|ERROR_EVENT.AD_HOC"
         )
         later = {"8.8": since_8_10, "8.7": since_8_8, "8.6": since_8_8 + "|AD_HOC"}
         for version, pattern in later.items():

@@ -10,6 +10,7 @@
 #include "sim/kit/fault_points.h"
 #include "sim/kit/generator/draw.h"
 #include "sim/kit/marks.h"
+#include "sim/os/files.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -67,7 +68,11 @@ static struct kit_target target_of(const struct sink *sink) {
 /* The text of the plan's scenario, to be freed. Ends the plan. */
 static char *valid_text(struct kit_plan plan, const struct kit_target *target) {
     char *text = kit_plan_scenario(&plan, target, "plan");
+    if (plan.bpmn != NULL) {
+        assert_true(cli_replace_file("plan.yaml" KIT_PLAN_BPMN, plan.bpmn, strlen(plan.bpmn)));
+    }
     sim_scenario_free(parse(text));
+    remove("plan.yaml" KIT_PLAN_BPMN);
     kit_plan_done(&plan);
     return text;
 }
@@ -205,7 +210,8 @@ static char *drawn_text(const struct kit_target *target, uint64_t seed) {
     struct kit_input input = kit_input_of_seed(seed, bytes, sizeof bytes);
     struct kit_draw draw = {.target = target, .is_quick = seed % 8 == 0, .may_be_slow = true};
     struct kit_history history = kit_draw_history(&draw, KIT_HISTORY_DRAWN, &input);
-    struct kit_plan plan = {.keys = kit_history_keys(target, &history), .rewrite = json_array()};
+    struct kit_plan plan = {.rewrite = json_array()};
+    kit_plan_history(target, &history, &plan);
     kit_draw_faults(&draw, &history, &input, &plan);
     if (seed % 4 == 0) {
         kit_draw_values(&draw, &history, &input, plan.rewrite);

@@ -14,10 +14,7 @@
             { sourceElementId: courier, targetElementId: courier2 },
             { sourceElementId: late, targetElementId: late2 },
             { sourceElementId: changed, targetElementId: changed2 },
-            { sourceElementId: stopped, targetElementId: stopped2 },
-            { sourceElementId: reserve, targetElementId: reserve2 },
-            { sourceElementId: release, targetElementId: release2 },
-            { sourceElementId: reserve-failed, targetElementId: reserve2-failed }] } }
+            { sourceElementId: stopped, targetElementId: stopped2 }] } }
   - bpmn: builtin:migration-target
     tenant: acme
     commands:
@@ -33,4 +30,10 @@
       - { when: INCIDENT.RESOLVED, send: JOB.COMPLETE, for: job }
   - bpmn: builtin:migration-called
     tenant: acme
-    commands: [{ when: USER_TASK.CREATED, after: 600ms, send: USER_TASK.COMPLETE }]
+    commands:
+      # Versions that cannot migrate a compensation reject this.
+      - { when: USER_TASK.CREATED, after: 500ms, send: PROCESS_INSTANCE_MIGRATION.MIGRATE, for: instance,
+          migrateTo: migration-called,
+          value: { mappingInstructions: [{ sourceElementId: deliver, targetElementId: deliver },
+                                         { sourceElementId: reserve, targetElementId: reserve }] } }
+      - { when: USER_TASK.CREATED, after: 600ms, send: USER_TASK.COMPLETE }

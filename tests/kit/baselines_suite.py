@@ -193,6 +193,13 @@ class Approved(Jobs):
         self.assertFalse((self.folder / "approved").exists())
 
     @full_tier
+    def test_a_key_is_not_left_out_with_a_generated_value(self):
+        state = SQLITE + "\"SELECT 'jobs', key || '/' || hex(randomblob(6)), state FROM jobs\""
+        self.assertIn("jobs.#2 has a record's key", self.approve(2, "", "--state", state).stderr)
+        self.approve(0, "", "--state", state, "--state-ignore", "/[0-9A-F]*")
+        self.assertIn("22517998136", (self.folder / "approved/state.txt").read_text())
+
+    @full_tier
     def test_redacted_records_are_not_replaced(self):
         words = ["--history", HERE / "baselines/format-1/records.ndjson"]
         self.approve(0, "", *words)

@@ -189,6 +189,30 @@ static bool has_some_cell(const struct sim_rowset *rows) {
     return has_cell;
 }
 
+/* A generated column of a command's lines that also has a record's key in each, or NULL. */
+static char *column_with_key(const struct sim_rowset *rows, const json_t *generated) {
+    json_t *has_keys = sim_must(json_object()), *each;
+    for (size_t i = 0; i < rows->count; i++) {
+        const struct sim_row *row = rows->items[i];
+        SIM_FOR_CELLS(cell, row) {
+            char *name = cli_text("%s.%s", row->head.kind, cell->name);
+            text_view rest = cell->value;
+            if ((row->head.flags & SIM_ROW_LINE) != 0 && sim_set_has(generated, name) &&
+                !json_is_false(json_object_get(has_keys, name))) {
+                json_object_set_new_nocheck(has_keys, name, json_boolean(sim_next_key(&rest).len));
+            }
+            free(name);
+        }
+    }
+    const char *name;
+    char *found = NULL;
+    json_object_foreach(has_keys, name, each) {
+        found = found == NULL && json_is_true(each) ? sim_must_copy(name) : found;
+    }
+    json_decref(has_keys);
+    return found;
+}
+
 static void write_proposal(struct sim_history_run *run, const struct sim_rowset *first,
                            const struct sim_rowset *second) {
     const struct sim_subject *subject = run->subject;
@@ -199,6 +223,7 @@ static void write_proposal(struct sim_history_run *run, const struct sim_rowset 
     proposal.rows = convert(&conversion, first);
     struct sim_difference difference = sim_rows_compare(&proposal.rows, &again, SIM_MATCH_EQUAL);
     struct text text = {0};
+    char *column;
     if (sim_difference_count(&difference) > 0) {
         text_add(&text, "two exports of the history leave different rows, which sink.stateIgnore "
                         "(--state-ignore) can exclude: ");
@@ -209,6 +234,12 @@ static void write_proposal(struct sim_history_run *run, const struct sim_rowset 
         text_add(&text, "there is no state to approve: every column is generated; sink.stateIgnore "
                         "(--state-ignore) can exclude only the part that varies: ");
         sim_rows_quote(first, subject->scenario->secrets, &text);
+    } else if ((column = column_with_key(first, proposal.generated)) != NULL) {
+        text_format(&text,
+                    "%s has a record's key together with a generated value; exclude that value "
+                    "with sink.stateIgnore (--state-ignore), or print it as a cell of its own",
+                    column);
+        free(column);
     }
     snprintf(run->error, sizeof run->error, "%s", text_terminate(&text));
     if (text.len == 0) {

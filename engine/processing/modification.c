@@ -41,19 +41,15 @@ static wg_status invalid(const struct modification *m, const char *format, struc
     return wg_change_problem(m->step, WG_REJECT_INVALID_ARGUMENT, format, text);
 }
 
-static bool has_flows_under_way(const struct wg_step *step, const struct wg_element *scope) {
-    return scope->row.flows > wg_flows_at_joins(step->state, &scope->model, scope->key);
-}
-
 /* --- activations ------------------------------------------------------------------------------ */
 
 struct activation {
     struct wg_bytes id, variables; /* `variables` is an array of instructions */
     wg_key ancestor;
     uint32_t element;
-    uint32_t depth;                      /* of its flow scope; 0 = the process */
-    uint8_t path[WG_MODEL_DEPTH_MAX];    /* the scopes by depth */
-    uint32_t ancestor_depth;             /* and those that the client has chosen: */
+    uint32_t depth;                   /* of its flow scope; 0 = the process */
+    uint8_t path[WG_MODEL_DEPTH_MAX]; /* the scopes by depth */
+    uint32_t ancestor_depth;          /* and those that the client has chosen: */
     wg_key chosen[WG_MODEL_DEPTH_MAX];
 };
 
@@ -177,7 +173,7 @@ static wg_status reuse_scope(const struct modification *m, const struct activati
                              uint32_t depth, wg_key key, struct wg_element *ret_scope) {
     WG_TRY(wg_element_load(m->step, key, ret_scope));
     if (ret_scope->row.state != WG_PI_ELEMENT_ACTIVATED || ret_scope->row.interrupted ||
-        has_flows_under_way(m->step, ret_scope)) {
+        wg_has_flows_under_way(m->step->state, ret_scope)) {
         return wg_change_problem(m->step, WG_REJECT_INVALID_STATE,
                                  "the scope '%' is beginning, ending or taking a sequence flow",
                                  ret_scope->value.element_id);
@@ -248,7 +244,7 @@ static bool is_left_empty(const struct modification *m, const struct wg_element 
         }
     }
     return scope->row.state == WG_PI_ELEMENT_ACTIVATED && !has_key(&m->scopes, scope->key) &&
-           !has_flows_under_way(m->step, scope);
+           !wg_has_flows_under_way(m->step->state, scope);
 }
 
 /* The element instance ends, and with it each scope that it leaves empty. */
@@ -380,8 +376,8 @@ static wg_status take_flows(struct wg_state *state, struct wg_bytes instruction)
     for (uint32_t i = 1; i < model.count && left > 0; i++) {
         struct wg_model_element flow = wg_model_at(&model, i);
         if (flow.target == element && wg_model_leads_on(&flow)) {
-            struct wg_value_process_instance taken = {
-                .process_definition_key = scope.process_key, .flow_scope_key = key};
+            struct wg_value_process_instance taken = {.process_definition_key = scope.process_key,
+                                                      .flow_scope_key = key};
             wg_model_describe(&model, i, &taken);
             WG_TRY(wg_apply_element(NULL, state, WG_PI_SEQUENCE_FLOW_TAKEN, WG_KEY_NONE, &taken));
             WG_TRY(load_scope(state, key, &scope, &model)); /* the model is gone with a change */

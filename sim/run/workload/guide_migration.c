@@ -68,8 +68,12 @@ static void leave_out(struct guide *g, struct plan *plan) {
         }
     }
     for (uint32_t i = 1; i < plan->source->count; i++) {
-        uint8_t kind = wg_model_at(plan->source, i).kind; /* a body has the ID of its activity */
-        plan->targets[i] = kind == WG_MODEL_FLOW || kind == WG_MODEL_MULTI ? 0 : plan->targets[i];
+        struct wg_model_element e = wg_model_at(plan->source, i);
+        struct wg_model_element next = wg_model_at(plan->source, e.target);
+        bool never_waits = e.kind == WG_MODEL_FLOW && !wg_model_is_join(&next);
+        if (never_waits || e.kind == WG_MODEL_MULTI) { /* a body has the ID of its activity */
+            plan->targets[i] = 0;
+        }
     }
 }
 
@@ -92,18 +96,17 @@ static struct wg_bytes write_plan(struct guide *g, const struct plan *plan, enum
     bool has_extra = mistake >= MAPPED_TWICE && mistake <= UNKNOWN_TARGET_ELEMENT;
     wg_mp_write_array(&out, count + has_extra);
     if (has_extra) {
-        write_mapping(&out,
-                      mistake == UNKNOWN_SOURCE_ELEMENT ? unknown : wg_model_id(plan->source, last),
-                      mistake == UNKNOWN_TARGET_ELEMENT
-                          ? unknown
-                          : wg_model_id(plan->target, plan->targets[last]));
+        write_mapping(
+            &out, mistake == UNKNOWN_SOURCE_ELEMENT ? unknown : wg_model_id(plan->source, last),
+            mistake == UNKNOWN_TARGET_ELEMENT ? unknown
+                                              : wg_model_id(plan->target, plan->targets[last]));
     }
     for (uint32_t i = 1; i <= last; i++) {
         uint32_t start = wg_model_at(plan->target, 0).first_out; /* no element waits in one */
         if (plan->targets[i] != 0) {
-            write_mapping(&out, wg_model_id(plan->source, i),
-                          wg_model_id(plan->target,
-                                      mistake == OTHER_TYPES ? start : plan->targets[i]));
+            write_mapping(
+                &out, wg_model_id(plan->source, i),
+                wg_model_id(plan->target, mistake == OTHER_TYPES ? start : plan->targets[i]));
         }
     }
     return wg_writer_bytes(&out);

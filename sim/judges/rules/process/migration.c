@@ -16,6 +16,7 @@ struct row {
     uint64_t held;       /* its jobs, user tasks, incidents, timers, subscriptions and variables */
     uint64_t moved;      /* those that the last migration has moved or created */
     uint64_t subscribed; /* the events that it has subscribed to */
+    uint64_t flows;      /* the targets of those that a migration has deleted and not yet taken */
     wg_position migrated;
     uint32_t opening; /* message subscriptions */
     uint8_t state;
@@ -92,7 +93,8 @@ static struct lookup mappings_from(const struct seen *s, uint64_t id) {
 }
 
 static bool is_mapped_to(const struct seen *s, const struct sim_judge_element *target) {
-    struct lookup lookup = {"targetElementId", "sourceElementId", judge_text_hash(target->id), 0, 0};
+    struct lookup lookup = {"targetElementId", "sourceElementId", judge_text_hash(target->id), 0,
+                            0};
     judge_array_items(s->mappings, match_mapping, &lookup);
     return lookup.count > 0;
 }
@@ -120,9 +122,10 @@ static void check_ids(void *ctx, uint64_t index, struct wg_bytes mapping) {
     struct verdict *v = ctx;
     uint64_t source = hash_in(mapping, "sourceElementId");
     (void)index;
-    v->has_wrong_id |= element_of(v, v->source, source, false) == NULL ||
-                       element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL ||
-                       mappings_from(v->s, source).count > 1;
+    v->has_wrong_id |=
+        element_of(v, v->source, source, false) == NULL ||
+        element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL ||
+        mappings_from(v->s, source).count > 1;
 }
 
 /* A new subscription may be impossible, and two events may have the same target. */
@@ -150,8 +153,8 @@ static void judge_element(struct verdict *v, const struct row *row) {
         return;
     }
     v->must_refuse |= row->state == WG_PI_ELEMENT_TERMINATING;
-    v->may_refuse |= row->may_refuse || row->opening > 0 || from->body ||
-                     row->state != WG_PI_ELEMENT_ACTIVATED;
+    v->may_refuse |=
+        row->may_refuse || row->opening > 0 || from->body || row->state != WG_PI_ELEMENT_ACTIVATED;
     judge_events(v, from, to);
 }
 
@@ -189,11 +192,20 @@ static uint32_t due_result(const struct seen *s) {
 /* --- elements --------------------------------------------------------------------------------- */
 
 static bool is_supported(struct wg_bytes type) {
-    static const char *const types[] = {
-        "PROCESS",     "SUB_PROCESS",         "EVENT_SUB_PROCESS",       "CALL_ACTIVITY",
-        "SERVICE_TASK", "USER_TASK",          "RECEIVE_TASK",            "SEND_TASK",
-        "SCRIPT_TASK", "BUSINESS_RULE_TASK",  "MULTI_INSTANCE_BODY",     "EXCLUSIVE_GATEWAY",
-        "EVENT_BASED_GATEWAY", "INTERMEDIATE_CATCH_EVENT"};
+    static const char *const types[] = {"PROCESS",
+                                        "SUB_PROCESS",
+                                        "EVENT_SUB_PROCESS",
+                                        "CALL_ACTIVITY",
+                                        "SERVICE_TASK",
+                                        "USER_TASK",
+                                        "RECEIVE_TASK",
+                                        "SEND_TASK",
+                                        "SCRIPT_TASK",
+                                        "BUSINESS_RULE_TASK",
+                                        "MULTI_INSTANCE_BODY",
+                                        "EXCLUSIVE_GATEWAY",
+                                        "EVENT_BASED_GATEWAY",
+                                        "INTERMEDIATE_CATCH_EVENT"};
     for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
         if (type.len == strlen(types[i]) && memcmp(type.ptr, types[i], type.len) == 0) {
             return true;
@@ -222,10 +234,19 @@ static void element_migrated(const struct seen *s, struct row *row) {
     row->moved = row->subscribed = 0;
 }
 
-static void may_refuse(const struct seen *s, const char *element) {
-    wg_key key = judge_key_in(s->record->value, element);
-    if (key > 0 && (find(s, key) != NULL || s->record->value_type != WG_VT_PROCESS_INSTANCE)) {
-        ((struct row *)judge_scope_add(&s->own->scopes, key, sizeof(struct row)))->may_refuse = true;
+static void flow_event(const struct seen *s) {
+    const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
+    struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
+    uint64_t id = judge_text_hash(flow->id);
+    if (scope == NULL) {
+        return;
+    }
+    scope->may_refuse |= flow->leads_to != NULL && flow->leads_to->entry > SIM_ENTERED_BY_ONE;
+    if (s->record->intent == WG_PI_SEQUENCE_FLOW_DELETED) {
+        demand(s, s->result != NULL, "migrated-without-command", "is part of no migration");
+        scope->flows += mappings_from(s, id).found;
+    } else if (s->result != NULL) {
+        scope->flows -= id;
     }
 }
 
@@ -233,11 +254,8 @@ static void element_event(const struct seen *s) {
     struct judge_scopes *scopes = &s->own->scopes;
     uint8_t intent = s->record->intent;
     struct row *row = find(s, s->record->key);
-    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
-        const struct sim_judge_element *to = judge_element_of(s->b, scopes, s->record)->leads_to;
-        if (to != NULL && to->entry > SIM_ENTERED_BY_ONE) {
-            may_refuse(s, "flowScopeKey");
-        }
+    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN || intent == WG_PI_SEQUENCE_FLOW_DELETED) {
+        flow_event(s);
     } else if (intent == WG_PI_ELEMENT_ACTIVATING) {
         row = judge_scope_begin(s->b, scopes, s->record, sizeof *row);
         row->instance = s->record->instance;
@@ -364,11 +382,14 @@ static void migration_ends(const struct seen *s) {
             demand(s, !has_event || row->moved == row->held, "entity-left-behind",
                    "ends a migration that has left out a job, user task, incident, timer, "
                    "subscription or variable");
+            demand(s, row->flows == 0, "flow-not-moved",
+                   "ends a migration that has not moved a taken sequence flow as planned");
             demand(s, !has_event || row->subscribed == new_events(s, row), "wrong-subscriptions",
                    "ends a migration without subscribing to exactly the new catch events");
         } else if (row->scope.key != 0 && is_called_by(s, row, s->result->key)) {
-            demand(s, has_event || !s->b->setup->identity_setup, "called-instance-not-told",
-                   "ends a migration without ANCESTOR_MIGRATED for an element of a called instance");
+            demand(
+                s, has_event || !s->b->setup->identity_setup, "called-instance-not-told",
+                "ends a migration without ANCESTOR_MIGRATED for an element of a called instance");
         }
     }
 }
@@ -385,15 +406,20 @@ static void other_event(struct seen *s) {
         judge_map_put(&s->own->banned, (uint64_t)record->instance, 1);
     } else if ((type == WG_VT_COMPENSATION_SUBSCRIPTION && intent == WG_COMPENSATION_CREATED) ||
                type == WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION) {
-        may_refuse(s, "processInstanceKey");
+        wg_key key = judge_key_in(record->value, "processInstanceKey");
+        struct row *instance =
+            key > 0 ? judge_scope_add(&s->own->scopes, key, sizeof *instance) : NULL;
+        if (instance != NULL) {
+            instance->may_refuse = true;
+        }
     } else if (record == s->result) {
         migration_ends(s);
         s->result = NULL;
     }
 }
 
-static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
-                                                  const struct judge_entry *entry) {
+static void __attribute__((noinline))
+check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct seen s = {.b = b, .p = p, .own = judge_state(b, RULE_MIGRATION, p - 1)};
     s.record = s.result = judge_result_in(entry, WG_VT_PROCESS_INSTANCE_MIGRATION);
     if (s.result != NULL) {
@@ -434,7 +460,8 @@ const struct judge_rule judge_migration_rule = {
     .id = "migration",
     .demand =
         "A migration moves every element instance to the element that its plan names, with all of "
-        "its jobs, user tasks, incidents and variables. Timers and subscriptions of mapped events "
+        "its jobs, user tasks, incidents, variables and paths that wait at a join. Timers and "
+        "subscriptions of mapped events "
         "are migrated, the others are closed, and new events are subscribed to. Since 8.8, every "
         "element of a called instance gets ANCESTOR_MIGRATED. A migration is rejected as a whole, "
         "with the documented type, if the instance, the target or an element does not exist, a "

@@ -141,7 +141,7 @@ void wg_labels_of_instance(struct wg_step *step, uint8_t value_type, struct wg_d
         wg_key target = wg_draft_number(draft, "targetProcessDefinitionKey", WG_KEY_NONE);
         wg_draft_set_text(draft, "tenantId", wg_tenant_of(step, target));
     } else if (value_type != WG_VT_PROCESS_INSTANCE ||
-        wg_draft_number(draft, "flowScopeKey", WG_KEY_NONE) < 0) {
+               wg_draft_number(draft, "flowScopeKey", WG_KEY_NONE) < 0) {
         set_label(step, draft, "tags", 't', "processInstanceKey");
         set_label(step, draft, "businessId", 'b', "rootProcessInstanceKey");
     }

@@ -255,13 +255,12 @@ static const struct kit_case rows[] = {
      .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
                "definitions from one partition only, or keep a mark for deleted ones. If a column "
                "only names the last writer, exclude it with --state-ignore REGEX.",
-     HISTORY("2",
-             "contract: partitionOrder\n"
-             "steps:\n"
-             "  - { at: 500ms, do: pauseExporting, partition: 2 }\n"
-             "  - { at: 4500ms, do: resumeExporting, partition: 2 }\n"
-             "  - { at: 4600ms, do: pauseExporting, partition: 1 }\n"
-             "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n"),
+     HISTORY("2", "contract: partitionOrder\n"
+                  "steps:\n"
+                  "  - { at: 500ms, do: pauseExporting, partition: 2 }\n"
+                  "  - { at: 4500ms, do: resumeExporting, partition: 2 }\n"
+                  "  - { at: 4600ms, do: pauseExporting, partition: 1 }\n"
+                  "  - { at: 8500ms, do: resumeExporting, partition: 1 }\n"),
      .conditions = {PARTITIONS(2)}},
     {.name = "two-partitions",
      .rank = 90,

@@ -133,7 +133,8 @@ uint64_t kit_backlog_limit(const struct kit_target *target);
 #define KIT_ELEMENT_HISTORIES                                                                      \
     (SIM_ALL_HISTORIES & ~(KIT_FAILURE_HISTORIES | SIM_HISTORY(VERSIONS) | SIM_HISTORY(NEW_YEAR)))
 /* A short log in which entities are created, changed and deleted. */
-#define KIT_ENTITY_HISTORIES (SIM_HISTORY(VERSIONS) | SIM_HISTORY(CANCELLATION) | SIM_HISTORY(CALLS))
+#define KIT_ENTITY_HISTORIES                                                                       \
+    (SIM_HISTORY(VERSIONS) | SIM_HISTORY(CANCELLATION) | SIM_HISTORY(CALLS))
 #define KIT_HISTORY_CLUSTER(count) KIT_ONE_BROKER ", deployments: distributed, partitions: " count
 
 #endif

@@ -105,8 +105,8 @@ uint32_t sim_histories_write(uint32_t set, uint32_t version, struct text *yaml) 
             text_format(yaml,
                         "  - { process: %s, from: %ums, until: %ums,\n"
                         "      burst: { size: 1, every: %ums }%s, " WORKERS " }\n",
-                        history->name, time_ms, time_ms + 2 * FIRST_INSTANCE_MS - 1, FIRST_INSTANCE_MS,
-                        history->keys);
+                        history->name, time_ms, time_ms + 2 * FIRST_INSTANCE_MS - 1,
+                        FIRST_INSTANCE_MS, history->keys);
         }
         time_ms += history->length_ms;
     }

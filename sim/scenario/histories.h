@@ -1,5 +1,5 @@
-/* The built-in histories (docs/reference/histories.md). Together they have every kind of record that
- * the engine writes. Their clients follow a script, so every seed gives the same kinds. */
+/* The built-in histories (docs/reference/histories.md). Together they have every kind of record
+ * that the engine writes. Their clients follow a script, so every seed gives the same kinds. */
 #ifndef SIM_SCENARIO_HISTORIES_H
 #define SIM_SCENARIO_HISTORIES_H
 

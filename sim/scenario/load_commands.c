@@ -108,7 +108,9 @@ static void compile_condition(struct sim_loader *loader, const struct sim_yaml_n
     size_t room = 2 * strlen(where);
     struct wg_writer out = wg_writer_on(sim_must_alloc(room), room);
     bool has_only_texts = object != NULL && wg_import_variable(&out, object);
-    json_object_foreach(object, name, value) { has_only_texts &= json_is_string(value); }
+    json_object_foreach(object, name, value) {
+        has_only_texts &= json_is_string(value);
+    }
     if (!has_only_texts) {
         sim_load_error(loader, node, SIM_WG_JSON, "`where` can only compare texts");
     }
@@ -121,8 +123,8 @@ static SIM_READER(read_command) {
     struct sim_stand_in event = {0}, sent = {0};
     (void)field;
     *command = defaults;
-    if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), command) || command->when == NULL ||
-        command->send == NULL) {
+    if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), command) ||
+        command->when == NULL || command->send == NULL) {
         return;
     }
     if (import(loader, sim_find_key(node, "when"), command->when, NULL, true, &event) &&
@@ -132,8 +134,8 @@ static SIM_READER(read_command) {
         command->event_intent = event.record.intent;
         command->value_type = sent.record.value_type;
         command->intent = sent.record.intent;
-        command->value = wg_bytes_of(memcpy(sim_must_alloc(value.len), value.ptr, value.len),
-                                     value.len);
+        command->value =
+            wg_bytes_of(memcpy(sim_must_alloc(value.len), value.ptr, value.len), value.len);
     }
     compile_condition(loader, node, command);
     free(event.memory);
@@ -180,7 +182,8 @@ void sim_dump_client_options(struct sim_copy *copy, const struct sim_process *pr
     }
     fputs(process->tag_count > 0 ? "]" : "", out);
     for (uint32_t i = 0; i < process->command_count; i++) {
-        struct sim_writer writer = {.copy = copy, .out = out, .first = "{ ", .special = write_object};
+        struct sim_writer writer = {
+            .copy = copy, .out = out, .first = "{ ", .special = write_object};
         fputs(i == 0 ? ", commands: [\n      " : ",\n      ", out);
         sim_write_fields(&writer, &sim_command_keys, &process->commands[i], &defaults);
         fputs(" }", out);

@@ -376,8 +376,7 @@ static const struct sim_field process_rows[] = {
     {"bpmn", sim_read_text, offsetof(struct sim_process, file), 0, 0, false, NULL,
      "Instead of `id` and `steps`: the path of a BPMN 2.0 file, relative to this file, or "
      "`builtin:NAME` for a process of the built-in histories.",
-     NULL, NULL,
-     SIM_SHAPE_TEXT},
+     NULL, NULL, SIM_SHAPE_TEXT},
     {"process", sim_read_text, offsetof(struct sim_process, pick), 0, 0, false, NULL,
      "With `bpmn`: use only the process with this id. By default all executable processes are "
      "used, and `answers` apply to the first.",

@@ -121,9 +121,10 @@ class Protocol(Bench):
     def test_earlier_versions_lack_only_what_came_later(self):
         newest = kinds_in(self.records("8.10")) & protocol_kinds()
         since_8_10 = "BEFORE_ALL|LISTENER.CANCEL$|LISTENER_NO_RETRIES.MULTI"
-        since_8_8 = (
-            since_8_10 + "|IDENTITY|ROLE|TENANT|AUTHORIZATION|USAGE|AD_HOC_SUB_PROCESS_|LISTENER.*ING$"
-            "|TASK_LISTENER|DENIED|CORRECTED|CLAIMING|CONTINUE_TERM|ANCESTOR|COMPENSATION.*MIGRATED|ERROR_EVENT.AD_HOC"
+        since_8_8 = since_8_10 + (
+            "|IDENTITY|ROLE|TENANT|AUTHORIZATION|USAGE|AD_HOC_SUB_PROCESS_|ERROR_EVENT.AD_HOC"
+            "|LISTENER.*ING$|TASK_LISTENER|DENIED|CORRECTED|CLAIMING|CONTINUE_TERM"
+            "|ANCESTOR|COMPENSATION.*MIGRATED"
         )
         later = {"8.8": since_8_10, "8.7": since_8_8, "8.6": since_8_8 + "|AD_HOC"}
         for version, pattern in later.items():

@@ -146,9 +146,9 @@ static struct sim_scenario *scenario_for(const struct cli_bench *bench) {
     char path[PATH_MAX];
     json_t *recorder = kit_parse("exporters: [{ id: all, type: recorder }]");
     json_object_set(recorder, "cluster", json_object_get(target->setup, "cluster"));
-    struct kit_plan plan = {
-        .keys = target->workload != NULL ? kit_case_keys(&own, target) : built_in_keys(target),
-        .exporter = recorder};
+    struct kit_plan plan = {.keys = target->workload != NULL ? kit_case_keys(&own, target)
+                                                             : built_in_keys(target),
+                            .exporter = recorder};
     char *yaml = kit_plan_scenario(&plan, target, "history");
     cli_bench_path(bench, "history.yaml", path); /* beside the BPMN files */
     if (sim_scenario_parse(path, yaml, strlen(yaml), &scenario, &diagnostics) != 0) {

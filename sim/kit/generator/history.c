@@ -148,8 +148,9 @@ bool kit_history_has(const struct kit_history *history, const char *name) {
 
 static void add_drawn_processes(const struct kit_target *target, const struct kit_history *h,
                                 struct kit_plan *plan) {
-    struct swarm_processes drawn = swarm_processes_of_seed(
-        h->selection, target->source->cluster.version, h->processes == KIT_DRAWN_BPMN, DRAWN_RECORDS);
+    struct swarm_processes drawn =
+        swarm_processes_of_seed(h->selection, target->source->cluster.version,
+                                h->processes == KIT_DRAWN_BPMN, DRAWN_RECORDS);
     kit_merge(plan->keys, kit_parse(drawn.yaml));
     KIT_SET(kit_entry(plan->keys, "workload", 0), "process: %s", drawn.started);
     plan->bpmn = drawn.bpmn;
@@ -195,7 +196,8 @@ void kit_plan_history(const struct kit_target *target, const struct kit_history 
              history->burst_size, history->interval_ms, kit_history_length_ms(history));
     struct kit_case test = {.cluster = cluster,
                             .workload = load,
-                            .histories = history->processes == KIT_BUILT_IN ? history->selection : 0};
+                            .histories =
+                                history->processes == KIT_BUILT_IN ? history->selection : 0};
     json_t *keys = plan->keys = kit_case_keys(&test, target);
     if (history->has_quirks) {
         KIT_SET(keys, "cluster: { quirks: [unopened-exporters-are-closed, "

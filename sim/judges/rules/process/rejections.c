@@ -453,10 +453,10 @@ static void check_by_value(struct sim_judges *b, wg_partition_id p, const struct
     uint32_t due = due_by_value(b, r, command->value_type, target);
     if (!is_allowed(due, record)) {
         char text[JUDGE_KIND_TEXT];
-        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-result", record), SIM_BLAME_ENGINE,
-                      p, -1, "command %lld resulted in %s, although %s", (long long)record->source,
+        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-result", record), SIM_BLAME_ENGINE, p,
+                      -1, "command %lld resulted in %s, although %s", (long long)record->source,
                       judge_kind_name(b, kind_of(record), text),
-                      (due & DONE) != 0                        ? "it is valid"
+                      (due & DONE) != 0                       ? "it is valid"
                       : target == INCOMPLETE                  ? "it is incomplete"
                       : due == KIND(WG_REJECT_ALREADY_EXISTS) ? "a message with its ID exists"
                                                               : "its target does not exist");

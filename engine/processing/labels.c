@@ -4,11 +4,13 @@
  * LABEL  'd', definition key  tenant
  *        'p', process ID      tenant of its latest deployment
  *        't', instance key    encoded tags
- *        'b', instance key    encoded business ID */
+ *        'b', instance key    encoded business ID
+ *        'u'                  exists once there has been a label */
 #include "processing/labels.h"
 
 #include "waggle/codec/msgpack.h"
 
+#define USED "u"
 enum { KEY_BYTES = 9, EMPTY_BYTES = 1 };
 
 static struct wg_bytes key_of(uint8_t *out, char kind, wg_key key) {
@@ -32,10 +34,13 @@ static struct wg_bytes label_at(struct wg_step *step, struct wg_bytes key) {
 }
 
 bool wg_labels_exist(const struct wg_state *state) {
-    uint8_t key[WG_STATE_MAX_KEY];
-    uint32_t key_len;
-    struct wg_bytes nothing = {NULL, 0}, row;
-    return wg_state_next(state, WG_CF_LABEL, nothing, nothing, true, key, &key_len, &row);
+    struct wg_bytes row;
+    return wg_state_get(state, WG_CF_LABEL, wg_bytes_str(USED), &row);
+}
+
+static void put_label(struct wg_state *state, struct wg_bytes key, struct wg_bytes label) {
+    wg_state_put(state, WG_CF_LABEL, wg_bytes_str(USED), wg_bytes_str(USED));
+    wg_state_put(state, WG_CF_LABEL, key, label);
 }
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -46,9 +51,8 @@ static void process_created(struct wg_state *state, const struct wg_value_proces
         wg_state_remove(state, WG_CF_LABEL, key_of_id(key, value->bpmn_process_id));
         return;
     }
-    wg_state_put(state, WG_CF_LABEL, key_of_id(key, value->bpmn_process_id), value->tenant_id);
-    wg_state_put(state, WG_CF_LABEL, key_of(key, 'd', value->process_definition_key),
-                 value->tenant_id);
+    put_label(state, key_of_id(key, value->bpmn_process_id), value->tenant_id);
+    put_label(state, key_of(key, 'd', value->process_definition_key), value->tenant_id);
 }
 
 static void instance_created(struct wg_state *state,
@@ -60,8 +64,8 @@ static void instance_created(struct wg_state *state,
         bool is_tags = wg_bytes_equal(name.bytes, wg_bytes_str("tags"));
         if (encoded.len > EMPTY_BYTES &&
             (is_tags || wg_bytes_equal(name.bytes, wg_bytes_str("businessId")))) {
-            wg_state_put(state, WG_CF_LABEL,
-                         key_of(key, is_tags ? 't' : 'b', value->process_instance_key), encoded);
+            put_label(state, key_of(key, is_tags ? 't' : 'b', value->process_instance_key),
+                      encoded);
         }
     }
 }

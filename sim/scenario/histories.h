@@ -32,7 +32,7 @@ uint32_t sim_histories_of_version(uint32_t version);
 /* Appends the keys `processes` and `workload` for those of the set that the version can run, one
  * after the other. Returns the time at which the last one has ended, in milliseconds; NEW_YEAR
  * goes on after the load, when clocks jump to its timer. */
-uint32_t sim_histories_write(uint32_t histories, uint32_t version, struct text *yaml);
+uint32_t sim_histories_write(uint32_t set, uint32_t version, struct text *yaml);
 
 /* A copy of the file that `builtin:NAME` stands for; NULL for any other path. */
 char *sim_history_bpmn(const char *path, size_t *ret_len);

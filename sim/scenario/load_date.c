@@ -4,15 +4,14 @@
 #include "exporters/common/dates.h"
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
-#include "sim/os/files.h"
 #include "sim/os/real_time.h"
+#include "sim/os/today.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/load_program.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define TODAY_VARIABLE "WAGGLE_TODAY"
 #define FIRST_DATE_MS INT64_C(1735689600000) /* 2025-01-01 */
 #define LAST_DATE_MS INT64_C(4102444800000)  /* 2100-01-01 */
 #define DATE_HELP "`fixed`, or a date from 2025 to 2099 such as 2027-03-01 or 2027-03-01T12:00:00Z"
@@ -47,14 +46,14 @@ char *sim_date_text(int64_t date_ms) {
 
 void sim_set_today(int64_t present_ms) {
     char *text = sim_date_text(present_ms);
-    setenv(TODAY_VARIABLE, text, 1);
+    sim_today_put(text);
     free(text);
 }
 
 /* All runs of a command share it, so that they can share reference runs too. */
 static bool read_today(int64_t *ret_ms) {
-    const char *given = getenv(TODAY_VARIABLE);
-    if (given != NULL && given[0] != '\0') {
+    const char *given = sim_today_get();
+    if (given != NULL) {
         return parse_date(given, ret_ms);
     }
     *ret_ms = (int64_t)sim_file_time_now().tv_sec / 60 * SIM_MINUTE_MS;
@@ -117,10 +116,11 @@ void sim_resolve_date(struct sim_loader *loader) {
     }
     int64_t ms = cluster->date_ms;
     if (is_today && !read_today(&ms)) {
-        sim_diagnostic_help(sim_load_error(loader, loader->root, SIM_WG_UNKNOWN_VALUE,
-                                           "invalid date `%.60s` in the variable " TODAY_VARIABLE,
-                                           getenv(TODAY_VARIABLE)),
-                            "set it to " DATE_HELP);
+        sim_diagnostic_help(
+            sim_load_error(loader, loader->root, SIM_WG_UNKNOWN_VALUE,
+                           "invalid date `%.60s` in the variable " SIM_TODAY_VARIABLE,
+                           sim_today_get()),
+            "set it to " DATE_HELP);
     } else if (ms > 0) {
         cluster->present_ms = ms;
         cluster->epoch_offset_ms = start_before(ms, scenario) - SIM_EPOCH_MS;

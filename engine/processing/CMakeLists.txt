@@ -7,4 +7,5 @@ wg_library(wg_processing
                    activation.c call.c catch_event.c expression.c listener.c mapping.c sequence_flow.c
                    input_collection.c signal.c start_event.c task_details.c throw_event.c
                    identity.c paths.c versions.c ad_hoc.c compensation.c control_job.c scale.c
+    instance_change.c migration.c migration_events.c modification.c
            DEPS wg_feel wg_codec wg_state)

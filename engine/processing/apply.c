@@ -6,6 +6,7 @@
 #include "processing/control_job.h"
 #include "processing/deletion.h"
 #include "processing/identity.h"
+#include "processing/instance_change.h"
 #include "processing/listener.h"
 #include "processing/message.h"
 #include "processing/scale.h"
@@ -113,6 +114,16 @@ static wg_status apply_general(struct wg_env *env, struct wg_state *state, uint8
         return wg_apply_compensation(env, state, intent, key, value);
     }
     switch (EVENT(value_type, intent)) {
+    case EVENT(WG_VT_PROCESS_INSTANCE_MODIFICATION, WG_MODIFIED):
+        return wg_apply_modified(state, value);
+    case EVENT(WG_VT_PROCESS_INSTANCE_MIGRATION, WG_MIGRATED):
+    case EVENT(WG_VT_VARIABLE, WG_VARIABLE_MIGRATED): /* its row names no process */
+        return WG_OK;
+    case EVENT(WG_VT_INCIDENT, WG_INCIDENT_MIGRATED): /* it replaces the rows */
+        return wg_apply_incident(state, WG_INCIDENT_CREATED, key, value);
+    case EVENT(WG_VT_TIMER, WG_TIMER_MIGRATED):
+        return wg_apply_timer(state, WG_TIMER_CREATED, key, value);
+    case EVENT(WG_VT_SIGNAL_SUBSCRIPTION, WG_SIGNAL_SUBSCRIPTION_MIGRATED):
     case EVENT(WG_VT_SIGNAL_SUBSCRIPTION, WG_SIGNAL_SUBSCRIPTION_CREATED):
     case EVENT(WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION, WG_MESSAGE_START_CREATED):
         return wg_apply_listener(env, state, value_type, true, key, value);
@@ -154,7 +165,9 @@ wg_status wg_apply(struct wg_env *env, struct wg_state *state, uint8_t value_typ
         return wg_apply_distribution(env, state, intent, key, value);
     }
     if (value_type == WG_VT_USER_TASK) {
-        return wg_apply_user_task(env, state, intent, key, value);
+        return intent == WG_USER_TASK_MIGRATED
+                   ? wg_apply_user_task_migrated(env, state, key, value)
+                   : wg_apply_user_task(env, state, intent, key, value);
     }
     if (value_type == WG_VT_CHECKPOINT) {
         return wg_apply_checkpoint(state, intent, value);

@@ -1,7 +1,7 @@
 /* PROCESS_INSTANCE and PROCESS_EVENT events change the state (step 6): element instances, the flows
  * that were taken between them, and what has reached them. Used when the event is appended and when
  * it is replayed. */
-#include "processing/element.h"
+#include "processing/instance_change.h"
 #include "processing/start_event.h"
 
 #include <string.h>
@@ -291,6 +291,10 @@ wg_status wg_apply_element(struct wg_env *env, struct wg_state *state, uint8_t i
     case WG_PI_ELEMENT_COMPLETED:
     case WG_PI_ELEMENT_TERMINATED:
         return element_left(env, state, intent, key, value);
+    case WG_PI_ELEMENT_MIGRATED:
+        return wg_apply_element_migrated(state, key, value);
+    case WG_PI_ANCESTOR_MIGRATED: /* paths are not stored */
+        return WG_OK;
     default:
         return WG_UNSUPPORTED;
     }

@@ -3,6 +3,7 @@
  * indexes in step. */
 #include "processing/step.h"
 #include "waggle/codec/msgpack.h"
+#include "waggle/intents.h"
 
 #include <string.h>
 
@@ -80,6 +81,20 @@ static void count_listener(struct wg_state *state, const struct wg_job_row *job)
     }
 }
 
+/* Its element instance is migrated before it. */
+static wg_status migrated(struct wg_state *state, wg_key key, struct wg_job_row *row,
+                          const struct wg_job_texts *texts) {
+    struct wg_element_row element;
+    if (!wg_element_get(state, row->element_instance_key, &element)) {
+        return WG_CORRUPT;
+    }
+    row->element = element.element;
+    row->process_key = element.process_key;
+    row->version = element.version;
+    wg_job_put(state, key, row, texts);
+    return WG_OK;
+}
+
 wg_status wg_apply_job(struct wg_state *state, uint8_t intent, wg_key key,
                        const struct wg_value_job *job) {
     if (intent == WG_JOB_CREATED) {
@@ -122,6 +137,8 @@ wg_status wg_apply_job(struct wg_state *state, uint8_t intent, wg_key key,
     case WG_JOB_RETRIES_UPDATED:
         row.retries = job->retries;
         break;
+    case WG_JOB_MIGRATED:
+        return migrated(state, key, &row, &texts);
     default:
         return WG_UNSUPPORTED;
     }

@@ -3,6 +3,7 @@
  * boundary events, an event-based gateway for the events behind it, a scope for its event
  * sub-processes. */
 #include "processing/control_job.h"
+#include "processing/instance_change.h"
 #include "processing/listener.h"
 #include "processing/message.h"
 #include "processing/timer.h"
@@ -137,4 +138,19 @@ wg_status wg_event_reached(struct wg_step *step, const struct wg_element *holder
     return (e.flags & WG_MODEL_NON_INTERRUPTING) != 0
                ? wg_event_sub_process_start(step, holder, e.scope)
                : interrupt(step, holder->key);
+}
+
+wg_status wg_events_subscribe_except(struct wg_step *step, const struct wg_element *holder,
+                                     const bool *skipped) {
+    const struct wg_model *model = &holder->model;
+    struct waits waits;
+    waits.count = 0;
+    for (uint32_t i = 0; (i = wg_model_next_attached(model, holder->row.element, i)) != 0;) {
+        bool is_over = holder->row.interrupted && wg_model_at(model, i).kind == WG_MODEL_START;
+        WG_TRY(skipped[i] || is_over ? WG_OK : add_wait(step, holder, i, &waits));
+    }
+    for (uint32_t i = 0; i < waits.count; i++) {
+        WG_TRY(subscribe(step, holder, &waits.each[i]));
+    }
+    return WG_OK;
 }

@@ -81,6 +81,15 @@ wg_status wg_distribute(struct wg_step *step, wg_key key, uint8_t value_type, ui
     return status;
 }
 
+wg_status wg_distribute_to(struct wg_step *step, wg_partition_id partition, uint8_t value_type,
+                           uint8_t intent, struct wg_bytes value) {
+    wg_key key = wg_step_next_key(step);
+    WG_TRY(event(step, key, WG_DISTRIBUTION_STARTED, step->partition, value_type, intent, value));
+    send(step, key, partition, value_type, intent, value);
+    return event(step, key, WG_DISTRIBUTION_DISTRIBUTING, partition, value_type, intent,
+                 wg_bytes_of(NULL, 0));
+}
+
 bool wg_is_distributed(const struct wg_step *step) {
     const struct wg_record *command = step->command;
     return command->key >= 0 && command->request_id == UINT64_MAX &&

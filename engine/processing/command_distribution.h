@@ -23,4 +23,8 @@ WG_MUST_USE wg_status wg_apply_distribution(struct wg_env *env, struct wg_state 
                                             uint8_t intent, wg_key key,
                                             const struct wg_value_command_distribution *value);
 
+/* As wg_distribute, for one other partition and with a new key. */
+WG_MUST_USE wg_status wg_distribute_to(struct wg_step *step, wg_partition_id partition,
+                                       uint8_t value_type, uint8_t intent, struct wg_bytes value);
+
 #endif

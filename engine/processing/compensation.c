@@ -4,7 +4,7 @@
  * handlers, which run beside it. Each subscription ends as COMPLETED or DELETED.
  *
  * COMPENSATION  process instance key, scope key, subscription key  the record's value */
-#include "processing/element.h"
+#include "processing/instance_change.h"
 
 #define SUBSCRIPTION WG_VT_COMPENSATION_SUBSCRIPTION
 #define ANY 0 /* in the place of a key */
@@ -181,11 +181,40 @@ wg_status wg_apply_compensation(struct wg_env *env, struct wg_state *state, uint
     uint8_t bytes[ROW_KEY_BYTES];
     struct wg_bytes row =
         row_key(bytes, value->process_instance_key, value->compensable_activity_scope_key, key);
-    if (intent == WG_COMPENSATION_CREATED || intent == WG_COMPENSATION_TRIGGERED) {
+    if (intent == WG_COMPENSATION_CREATED || intent == WG_COMPENSATION_TRIGGERED ||
+        intent == WG_COMPENSATION_MIGRATED) {
         return wg_row_put_value(env, state, WG_CF_COMPENSATION, row, SUBSCRIPTION, value);
     }
     if (intent != WG_COMPENSATION_COMPLETED && intent != WG_COMPENSATION_DELETED) {
         return WG_UNSUPPORTED;
     }
     return wg_state_remove(state, WG_CF_COMPENSATION, row) ? WG_OK : WG_CORRUPT;
+}
+
+/* 0 = none. */
+static uint32_t handler_of(const struct wg_model *model, uint32_t activity) {
+    uint32_t around = wg_model_at(model, activity).scope;
+    uint32_t boundary = wg_model_compensation_of(
+        model, wg_model_at(model, around).kind == WG_MODEL_MULTI ? around : activity);
+    return boundary == 0 ? 0 : wg_model_at(model, boundary).target;
+}
+
+wg_status wg_compensation_migrate(const struct wg_migration *m, wg_key instance) {
+    for (struct search s = {.instance = instance}; next(m->step, &s);) {
+        uint32_t source = wg_model_find(&m->source, s.value.compensable_activity_id);
+        uint32_t target = m->targets[source], handler = handler_of(&m->target, target);
+        if (!wg_step_has_intent(m->step, SUBSCRIPTION, WG_COMPENSATION_MIGRATED) || target == 0 ||
+            (handler == 0) != (handler_of(&m->source, source) == 0)) {
+            return wg_change_problem(m->step, WG_REJECT_INVALID_STATE,
+                                     "the compensation of '%' cannot be migrated",
+                                     s.value.compensable_activity_id);
+        }
+        s.value.process_definition_key = m->process.key;
+        s.value.compensable_activity_id = wg_model_id(&m->target, target);
+        if (s.value.compensation_handler_id.len > 0) {
+            s.value.compensation_handler_id = wg_model_id(&m->target, handler);
+        }
+        WG_TRY(wg_step_event(m->step, s.key, SUBSCRIPTION, WG_COMPENSATION_MIGRATED, &s.value));
+    }
+    return WG_OK;
 }

@@ -6,6 +6,7 @@
 #include "processing/message.h"
 #include "processing/errors.h"
 #include "processing/identity.h"
+#include "processing/instance_change.h"
 #include "processing/scale.h"
 #include "processing/timer.h"
 #include "processing/listener.h"
@@ -78,6 +79,10 @@ static const struct entry entries[] = {
     {WG_VT_USAGE_METRIC, WG_USAGE_EXPORT, false, wg_handle_usage_export},
     {WG_VT_SCALE, WG_SCALE_UP, false, wg_handle_scale_up},
     {WG_VT_SCALE, WG_SCALE_MARK_BOOTSTRAPPED, false, wg_handle_mark_bootstrapped},
+    {WG_VT_PROCESS_INSTANCE_MIGRATION, WG_MIGRATE, true, wg_handle_migrate},
+    {WG_VT_PROCESS_INSTANCE_MODIFICATION, WG_MODIFY, true, wg_handle_modify},
+    {WG_VT_MESSAGE_SUBSCRIPTION, WG_MESSAGE_SUBSCRIPTION_MIGRATE, false,
+     wg_handle_message_subscription_migrate},
 };
 
 static const struct entry *find(uint8_t value_type, uint8_t intent) {

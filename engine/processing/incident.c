@@ -2,7 +2,7 @@
  * INCIDENT RESOLVE -> { E INCIDENT RESOLVED }, and the job is activatable again, or the element goes on
  * from where it stopped, in the same batch. A rejection tells the client NOT_FOUND even when the log
  * says INVALID_STATE, as Zeebe does. */
-#include "processing/element.h"
+#include "processing/instance_change.h"
 #include "processing/paths.h"
 
 #include <string.h>
@@ -212,4 +212,18 @@ wg_status wg_apply_incident(struct wg_state *state, uint8_t intent, wg_key key,
         wg_job_put(state, value->job_key, &row, &texts);
     }
     return wg_row_remove(state, WG_CF_INCIDENT, key) ? WG_OK : WG_CORRUPT;
+}
+
+wg_status wg_incident_migrate(struct wg_step *step, uint8_t index, wg_key owner,
+                              const struct wg_element *element) {
+    struct wg_value_incident value;
+    struct stored stored;
+    struct wg_bytes row;
+    wg_key key;
+    if (!wg_row_get(step->state, index, owner, &row) || !wg_row_tagged(row, &key, &row)) {
+        return WG_OK;
+    }
+    WG_TRY(get(step, key, &stored) ? to_value(step, &stored, element, &value) : WG_CORRUPT);
+    value.process_definition_key = element->row.process_key;
+    return wg_step_event(step, key, WG_VT_INCIDENT, WG_INCIDENT_MIGRATED, &value);
 }

@@ -52,6 +52,10 @@ WG_MUST_USE wg_status wg_message_close(struct wg_step *step, const struct wg_ele
 wg_status wg_handle_process_subscription_create(struct wg_step *step);
 wg_status wg_handle_process_subscription_correlate(struct wg_step *step);
 wg_status wg_handle_process_subscription_delete(struct wg_step *step);
+/* Its texts are in the results' memory. */
+WG_MUST_USE wg_status
+wg_process_subscription_value(struct wg_step *step, const struct wg_process_subscription_row *row,
+                              struct wg_value_process_message_subscription *ret_value);
 /* C MESSAGE_SUBSCRIPTION CREATE or DELETE, as the row's state asks for. */
 WG_MUST_USE wg_status wg_process_subscription_send(struct wg_step *step,
                                                    const struct wg_process_subscription_row *row,

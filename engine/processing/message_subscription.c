@@ -335,6 +335,7 @@ wg_status wg_apply_message_subscription(struct wg_env *env, struct wg_state *sta
                                         wg_key key,
                                         const struct wg_value_message_subscription *value) {
     switch (intent) {
+    case WG_MESSAGE_SUBSCRIPTION_MIGRATED:
     case WG_MESSAGE_SUBSCRIPTION_CREATED:
         return created(env, state, key, value, false);
     case WG_MESSAGE_SUBSCRIPTION_CORRELATING:

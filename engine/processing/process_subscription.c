@@ -34,6 +34,12 @@ static wg_status to_value(struct wg_step *step, const struct wg_process_subscrip
     return WG_OK;
 }
 
+wg_status wg_process_subscription_value(struct wg_step *step,
+                                        const struct wg_process_subscription_row *row,
+                                        struct wg_value_process_message_subscription *ret_value) {
+    return to_value(step, row, ret_value);
+}
+
 /* --- opening and closing ---------------------------------------------------------------------- */
 
 wg_status wg_process_subscription_send(struct wg_step *step,
@@ -398,6 +404,11 @@ wg_status wg_apply_process_subscription(
         return WG_CORRUPT;
     }
     switch (intent) {
+    case WG_PROCESS_SUBSCRIPTION_MIGRATED:
+        row.process_id = value->bpmn_process_id;
+        row.element_id = value->element_id;
+        row.interrupting = value->interrupting;
+        break;
     case WG_PROCESS_SUBSCRIPTION_CREATED:
         row.state = WG_SUBSCRIPTION_OPEN;
         break;

@@ -99,7 +99,7 @@ static void set_reply(struct wg_step *step, const struct wg_record *record,
 static wg_status __attribute__((noinline))
 append_later_event(struct wg_step *step, struct wg_record event, const void *value, bool answers) {
     uint8_t type = event.value_type;
-    bool activates = type == WG_VT_PROCESS_INSTANCE && event.intent == WG_PI_ELEMENT_ACTIVATING;
+    bool activates = wg_event_has_paths(type, event.intent);
     if (activates) {
         WG_TRY(wg_apply(step->env, step->state, type, event.intent, event.key, value));
     }

@@ -297,3 +297,17 @@ wg_status wg_handle_timer_trigger(struct wg_step *step) {
     bool stays = (wg_model_at(&element.model, row.element).flags & WG_MODEL_NON_INTERRUPTING) != 0;
     return stays ? repeat(step, &row, &element.model) : WG_OK;
 }
+
+bool wg_timer_next(const struct wg_step *step, wg_key owner, const struct wg_model *model,
+                   wg_key *key, struct wg_value_timer *ret_value) {
+    uint8_t bytes[16], found[WG_STATE_MAX_KEY];
+    struct wg_bytes after = of_key(bytes, owner, *key), nothing;
+    struct wg_timer_row row;
+    uint32_t len;
+    if (!wg_state_next(step->state, WG_CF_TIMER_OF, wg_bytes_of(bytes, 8), after, false, found,
+                       &len, &nothing)) {
+        return false;
+    }
+    *key = (wg_key)wg_state_u64_key(found + 8);
+    return get(step->state, *key, &row) && to_value(&row, model, ret_value) == WG_OK;
+}

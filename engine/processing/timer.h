@@ -26,6 +26,9 @@ WG_MUST_USE wg_status wg_timer_set(struct wg_step *step, const struct wg_site *s
 /* E TIMER CANCELED for each timer of an element instance or process, or for its start events. */
 WG_MUST_USE wg_status wg_timers_cancel(struct wg_step *step, wg_key owner,
                                        const struct wg_model *model, bool starts_only);
+/* The owner's timer after *key (0 = the first). */
+bool wg_timer_next(const struct wg_step *step, wg_key owner, const struct wg_model *model,
+                   wg_key *key, struct wg_value_timer *ret_value);
 /* The timers inside that element instance stay but are due no more: its instance is banned, and nothing is
  * to be done about them. */
 void wg_timers_stop(struct wg_state *state, wg_key element);

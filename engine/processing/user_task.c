@@ -4,6 +4,7 @@
  * C DENY_TASK_LISTENER and a denial in the place of the second event. Until then, the changed task
  * is pending beside the stored one. */
 #include "processing/control_job.h"
+#include "processing/instance_change.h"
 
 #include <string.h>
 
@@ -391,4 +392,45 @@ wg_status wg_apply_user_task(struct wg_env *env, struct wg_state *state, uint8_t
     return changes || (creates && row.has_details)
                ? put_value(env, state, WG_CF_DETAILS, key, *value)
                : WG_OK;
+}
+
+/* --- migration -------------------------------------------------------------------------------- */
+
+static void set_process(struct wg_value_user_task *task, const struct wg_value_user_task *from) {
+    task->bpmn_process_id = from->bpmn_process_id;
+    task->process_definition_key = from->process_definition_key;
+    task->process_definition_version = from->process_definition_version;
+    task->element_id = from->element_id;
+}
+
+wg_status wg_user_task_migrate(struct wg_step *step, const struct wg_element *element) {
+    struct wg_value_user_task fresh;
+    struct task task;
+    WG_TRY(load(step, element->row.job_key, &task));
+    WG_TRY(new_value(task.key, element, step->now_ms, &fresh));
+    set_process(&task.stored, &fresh);
+    return wg_step_event(step, task.key, WG_VT_USER_TASK, WG_USER_TASK_MIGRATED, &task.stored);
+}
+
+/* A pending transition goes on, with the listeners of the new element. */
+wg_status wg_apply_user_task_migrated(struct wg_env *env, struct wg_state *state, wg_key key,
+                                      const struct wg_value_user_task *value) {
+    struct user_task_row before, row;
+    struct wg_element_row element;
+    struct wg_value_user_task pending;
+    struct wg_bytes bytes;
+    if (!get(state, key, &before) ||
+        !wg_element_get(state, value->element_instance_key, &element)) {
+        return WG_CORRUPT;
+    }
+    WG_TRY(new_row(state, &element, value, &row));
+    row.has_listeners |= before.has_listeners;
+    row.transition = before.transition;
+    wg_row_put(state, WG_CF_USER_TASK, key, &row, sizeof row);
+    if (wg_row_get(state, WG_CF_USER_TASK_PENDING, key, &bytes)) {
+        WG_TRY(wg_value_decode(WG_VT_USER_TASK, bytes, &pending));
+        set_process(&pending, value);
+        WG_TRY(put_value(env, state, WG_CF_USER_TASK_PENDING, key, pending));
+    }
+    return put_value(env, state, WG_CF_DETAILS, key, *value);
 }

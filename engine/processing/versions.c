@@ -112,6 +112,15 @@ static void derive_job(const struct wg_step *step, struct wg_draft *draft) {
     }
 }
 
+static void derive_change(const struct wg_step *step, struct wg_draft *draft) {
+    struct wg_element_row row;
+    struct wg_model model;
+    if (set_owner(step, draft, "processInstanceKey", &row) &&
+        wg_model_get(step->state, row.process_key, true, &model) == WG_OK) {
+        wg_draft_set_text(draft, "bpmnProcessId", wg_model_id(&model, 0));
+    }
+}
+
 static void derive_variable(const struct wg_step *step, struct wg_draft *draft) {
     static const char from_client[] = "\x81\xa4type\xa3" "API";
     uint8_t cause = step->command->value_type;
@@ -169,12 +178,25 @@ static void take_from_command(const struct wg_record *command, wg_key element,
     }
 }
 
-static void derive_subscription(const struct wg_step *step, struct wg_draft *draft) {
+/* A subscription that is closing, or whose migration is still to come, stays with its process. */
+static bool was_left_behind(const struct wg_step *step, const struct wg_draft *draft,
+                            wg_key element) {
+    struct wg_bytes id = wg_draft_text(draft, "bpmnProcessId");
+    struct wg_element_row row;
+    struct wg_model model;
+    return id.len > 0 && wg_element_get(step->state, element, &row) &&
+           wg_model_get(step->state, row.process_key, true, &model) == WG_OK &&
+           !wg_bytes_equal(id, wg_model_id(&model, 0));
+}
+
+static void derive_subscription(const struct wg_step *step, uint8_t value_type,
+                                struct wg_draft *draft) {
     static const uint8_t sides[] = {WG_VT_MESSAGE_SUBSCRIPTION, WG_VT_PROCESS_MESSAGE_SUBSCRIPTION};
     wg_key element = wg_draft_number(draft, "elementInstanceKey", WG_KEY_NONE);
     struct wg_bytes name = wg_draft_text(draft, "messageName");
     struct wg_process_subscription_row subscription;
     struct wg_element_row row;
+    struct wg_bytes own_id = wg_draft_text(draft, "elementId");
     take_from_command(step->command, element, draft);
     for (uint32_t i = 0; i < sizeof sides; i++) {
         uint8_t bytes[LATER_KEY_BYTES];
@@ -184,7 +206,19 @@ static void derive_subscription(const struct wg_step *step, struct wg_draft *dra
             wg_draft_take_pairs(draft, kept);
         }
     }
-    if (wg_draft_text(draft, "elementId").len == 0 &&
+    if (step->command->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
+        step->command->intent == WG_MESSAGE_SUBSCRIPTION_MIGRATE) {
+        take_from_command(step->command, element, draft); /* it replaces what was kept */
+    }
+    if (value_type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION && own_id.len > 0) {
+        wg_draft_set_text(draft, "elementId", own_id); /* the other side is migrated later */
+    }
+    if (was_left_behind(step, draft, element)) {
+        return;
+    }
+    bool migrates = step->command->value_type == WG_VT_PROCESS_INSTANCE_MIGRATION &&
+                    value_type == WG_VT_MESSAGE_SUBSCRIPTION;
+    if ((migrates || wg_draft_text(draft, "elementId").len == 0) &&
         wg_process_subscription_get(step->state, element, name, &subscription)) {
         wg_draft_set_text(draft, "elementId", subscription.element_id);
     }
@@ -217,12 +251,16 @@ static void derive(const struct wg_step *step, uint8_t value_type, struct wg_dra
         set_owner(step, draft, "elementInstanceKey", &row);
         describe(step, draft, wg_draft_text(draft, "catchEventId"));
         break;
+    case WG_VT_PROCESS_INSTANCE_MIGRATION:
+    case WG_VT_PROCESS_INSTANCE_MODIFICATION:
+        derive_change(step, draft);
+        break;
     case WG_VT_PROCESS_INSTANCE_BATCH:
         set_owner(step, draft, "batchElementInstanceKey", &row);
         break;
     case WG_VT_MESSAGE_SUBSCRIPTION:
     case WG_VT_PROCESS_MESSAGE_SUBSCRIPTION:
-        derive_subscription(step, draft);
+        derive_subscription(step, value_type, draft);
         return;
     default:
         break;
@@ -282,8 +320,8 @@ void wg_version_record(struct wg_step *step, struct wg_record *record) {
         return;
     }
     derive(step, record->value_type, &draft);
-    if (is_event && record->value_type == WG_VT_PROCESS_INSTANCE &&
-        record->intent == WG_PI_ELEMENT_ACTIVATING && has(&draft, "elementInstancePath")) {
+    if (is_event && wg_event_has_paths(record->value_type, record->intent) &&
+        has(&draft, "elementInstancePath")) {
         set_paths(step, &draft, record->key);
     }
     record->value = wg_results_draft(step->results, &draft);

@@ -5,10 +5,17 @@
 
 #include "processing/step.h"
 #include "waggle/codec/value_layout.h"
+#include "waggle/intents.h"
 
 static inline bool wg_writes_later_records(const struct wg_results *results) {
     return results->cluster.later != NULL;
 }
+static inline bool wg_event_has_paths(uint8_t value_type, uint8_t intent) {
+    return value_type == WG_VT_PROCESS_INSTANCE &&
+           (intent == WG_PI_ELEMENT_ACTIVATING || intent == WG_PI_ELEMENT_MIGRATED ||
+            intent == WG_PI_ANCESTOR_MIGRATED);
+}
+
 /* Gives a record of this step the metadata and the properties of the broker's version. The
  * element that an event activates must be in the state already. */
 void wg_version_record(struct wg_step *step, struct wg_record *record);

@@ -95,6 +95,14 @@ static void put_process(const struct event *event) {
     copy(event, "bpmnProcessId", "bpmnProcessId");
 }
 
+/* Where to write the members that a migration changes. The last record of an entity overwrites
+ * them. A MIGRATED event does not, because a late copy of it would undo a later one. */
+static struct event for_migrated(const struct event *event, bool ends) {
+    struct event view = *event;
+    view.document = ends ? event->patch : event->document;
+    return view;
+}
+
 enum operation { PATCH, REPLACE_OLDER, REPLACE_ANY };
 
 static void finish(const struct event *event, enum camunda_family family,
@@ -139,12 +147,12 @@ static void put_element_date(const struct event *event) {
              event->record->timestamp_ms);
 }
 
-static void on_instance(const struct event *event) {
+static void on_instance(const struct event *event, const struct event *migrated) {
     begin_element(event, "state", "CANCELED");
     put_element_date(event);
-    put_process(event);
-    copy(event, "processName", "bpmnProcessId");
-    copy(event, "processVersion", "version");
+    put_process(migrated);
+    copy(migrated, "processName", "bpmnProcessId");
+    copy(migrated, "processVersion", "version");
     copy(event, "parentProcessInstanceKey", "parentProcessInstanceKey");
     copy(event, "parentFlowNodeInstanceKey", "parentElementInstanceKey");
     text_format(member(event->document, "treePath"), "\"PI_%lld\"", (long long)event->record->key);
@@ -153,20 +161,21 @@ static void on_instance(const struct event *event) {
 }
 
 static void on_element(const struct event *event) {
+    const struct event migrated = for_migrated(event, event->record->intent != ELEMENT_ACTIVATING);
     if (text_is(property(event, "bpmnElementType"), "\"PROCESS\"")) {
-        on_instance(event);
+        on_instance(event, &migrated);
         return;
     }
     begin_element(event, "activityState", "TERMINATED");
-    copy(event, "activityId", "elementId");
+    copy(&migrated, "activityId", "elementId");
     copy(event, "activityType", "bpmnElementType");
     put_parent(event, "activity");
     finish(event, CAMUNDA_LIST_VIEW, PATCH);
 
     begin_element(event, "state", "TERMINATED");
     put_element_date(event);
-    put_process(event);
-    copy(event, "flowNodeId", "elementId");
+    put_process(&migrated);
+    copy(&migrated, "flowNodeId", "elementId");
     copy(event, "type", "bpmnElementType");
     copy(event, "scopeKey", "flowScopeKey");
     text_format(member(event->document, "treePath"), "\"%lld/%lld\",\"level\":1",
@@ -300,17 +309,18 @@ static void on_incident(const struct event *event) {
     const struct wg_exporter_record *record = event->record;
     text_view element = scan_text(property(event, "elementId"));
     bool ends = record->intent == RESOLVED;
+    const struct event migrated = for_migrated(event, ends);
     begin(event, ends);
-    put_process(event);
+    put_process(&migrated);
     put_text(ends ? event->patch : event->document, "state",
              text_of(ends ? "RESOLVED" : "PENDING"));
     put_date(event->patch, "creationTime", ends ? -1 : record->timestamp_ms);
     copy(event, "errorType", "errorType");
     copy(event, "errorMessage", "errorMessage");
     copy(event, "jobKey", "jobKey");
-    copy(event, "flowNodeId", "elementId");
+    copy(&migrated, "flowNodeId", "elementId");
     copy(event, "flowNodeInstanceKey", "elementInstanceKey");
-    text_format(member(event->document, "treePath"), "\"PI_%lld/FN_%.*s/FNI_%lld\"",
+    text_format(member(migrated.document, "treePath"), "\"PI_%lld/FN_%.*s/FNI_%lld\"",
                 (long long)number(event, "processInstanceKey"), TEXT_ARG(element),
                 (long long)number(event, "elementInstanceKey"));
     finish(event, CAMUNDA_INCIDENT, PATCH);

@@ -129,6 +129,7 @@ struct sim_judge_ad_hoc {
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct sim_judge_element {
     struct wg_bytes process, id;
+    uint32_t type; /* equal for elements and events that behave alike */
     bool body, calls;
     enum sim_judge_entry entry;                         /* which of its flows it needs */
     const struct sim_judge_element *leads_to;           /* of a flow or link */

@@ -97,6 +97,7 @@ struct sim_judge_setup {
     wg_time snapshot_period, distribution_interval;
     bool has_process_model;      /* there is a workload */
     bool poisons;                /* a workload makes timers fail (`poison`) */
+    bool changes_instances;      /* a workload migrates or modifies them */
     bool only_one_task;          /* of nothing but the built-in process */
     const struct sim_judge_multi *multis; /* of all processes; none unless one of them collects results */
     uint32_t multi_count;

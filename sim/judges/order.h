@@ -120,6 +120,9 @@
     X(RECORD_SEQUENCE, record_sequence, __VA_ARGS__)                                               \
     /* changing members */                                                                         \
     X(MEMBERSHIP_CHANGE, membership_change, __VA_ARGS__)                                           \
-    X(REMOVED_REPLICA, removed_replica, __VA_ARGS__)
+    X(REMOVED_REPLICA, removed_replica, __VA_ARGS__)                                               \
+    /* changing process instances */                                                               \
+    X(MIGRATION, migration, __VA_ARGS__)                                                           \
+    X(MODIFICATION, modification, __VA_ARGS__)
 
 #endif

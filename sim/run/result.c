@@ -441,6 +441,7 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
     } more[] = {{"retries", w.retries},     {"givenUp", w.given_up}, {"jobsSlow", w.slow_jobs},
                 {"jobsLost", w.lost_jobs}, {"workersCrashed", w.crashes},
                 {"overLimit", w.over_limit}, {"mistakes", w.mistakes},
+                {"migrations", w.migrations}, {"modifications", w.modifications},
                 {"skippedMs", (uint64_t)(c->skipped / WG_MS)}};
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++) {
         if (more[i].value > 0) {

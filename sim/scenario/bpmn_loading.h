@@ -17,6 +17,16 @@ void sim_load_bpmn_others(struct sim_loader *loader, const struct sim_yaml_node 
 /* Whether clients can start it: by something other than a timer. */
 bool sim_process_needs_clients(const struct sim_process *process);
 
+/* False if the builder has no valid process. */
+bool sim_process_take_form(struct sim_process *process, const struct wg_model_builder *builder);
+/* Compiles a process again that was found to be a plain one. */
+void sim_load_bpmn_as_general(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              struct sim_process *process);
+
+/* load_changes.c: when a workload has been read. */
+void sim_load_instance_changes(struct sim_loader *loader, const struct sim_yaml_node *node,
+                               struct sim_workload_options *workload);
+
 /* bpmn_answers.c */
 SIM_READER(sim_read_answers);
 extern const struct sim_table sim_answer_keys;

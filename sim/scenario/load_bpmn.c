@@ -58,7 +58,7 @@ static wg_time wait_of(const struct wg_model_builder *model) {
     return wait;
 }
 
-static bool take_form(struct sim_process *process, const struct wg_model_builder *builder) {
+bool sim_process_take_form(struct sim_process *process, const struct wg_model_builder *builder) {
     uint8_t *form = sim_must_alloc(WG_MODEL_BYTES_MAX);
     struct wg_writer out = wg_writer_on(form, WG_MODEL_BYTES_MAX);
     if (wg_model_finish(builder, &out) != WG_OK) {
@@ -85,7 +85,7 @@ static void take_process(struct sim_process *process) {
         process->messages |= e.event == WG_ON_MESSAGE || e.event == WG_ON_SIGNAL;
     }
     if (process->answer_count == 0 && sim_bpmn_make_plain(&model, plain) &&
-        wait_of(plain) <= SIM_PROCESS_WAIT_MAX && take_form(process, plain)) {
+        wait_of(plain) <= SIM_PROCESS_WAIT_MAX && sim_process_take_form(process, plain)) {
         process->wait = wait_of(plain);
     }
     free(plain);
@@ -110,7 +110,7 @@ static void check(struct sim_loader *loader, const struct sim_yaml_node *node,
     if (bpmn->fault != SIM_BPMN_FINE) {
         return;
     }
-    if (!take_form(process, &bpmn->model)) {
+    if (!sim_process_take_form(process, &bpmn->model)) {
         sim_load_error(loader, node, SIM_WG_BPMN, "%s: the process cannot be compiled", file);
         return;
     }
@@ -164,6 +164,21 @@ void sim_load_bpmn(struct sim_loader *loader, const struct sim_yaml_node *node,
     }
     free(bytes);
     free(path);
+    free(bpmn);
+}
+
+void sim_load_bpmn_as_general(struct sim_loader *loader, const struct sim_yaml_node *node,
+                              struct sim_process *process) {
+    struct sim_bpmn *bpmn = sim_must_zeros(sizeof *bpmn);
+    size_t len = strlen(process->text);
+    sim_bpmn_compile(process->text, len, process->pick, loader->scenario->cluster.version, bpmn);
+    if (bpmn->fault == SIM_BPMN_FINE && sim_process_take_form(process, &bpmn->model)) {
+        process->wait = 0;
+        check_size(loader, node, process, len);
+    } else {
+        sim_load_error(loader, node, SIM_WG_BPMN, "%s: the process cannot be compiled",
+                       shown(process->file));
+    }
     free(bpmn);
 }
 
@@ -232,7 +247,7 @@ static void make_stand_in(struct sim_process *process, struct wg_bytes id) {
     process->id = copy_of(id);
     process->text = sim_must_copy("# A stand-in: start, one task, end.");
     process->stand_in = true;
-    take_form(process, b);
+    sim_process_take_form(process, b);
     free(b);
 }
 

@@ -16,7 +16,6 @@ static void read_process_id(struct sim_loader *loader, const struct sim_yaml_nod
     const struct sim_scenario *scenario = loader->scenario;
     const char *names[SIM_PROCESSES_MAX + 1] = {"one-task"};
     uint32_t count = 1;
-    (void)field;
     const char *text = sim_scalar_text(loader, node);
     for (uint32_t i = 0; i < scenario->process_count; i++) {
         names[count] = scenario->processes[i].id;
@@ -24,7 +23,8 @@ static void read_process_id(struct sim_loader *loader, const struct sim_yaml_nod
     }
     for (uint32_t i = 0; text != NULL && i < count; i++) {
         if (strcmp(text, names[i]) == 0) {
-            ((struct sim_workload_options *)target)->process = i;
+            struct sim_workload_options *workload = target;
+            *(strcmp(field->key, "process") == 0 ? &workload->process : &workload->migrate_to) = i;
             return;
         }
     }
@@ -146,6 +146,16 @@ static const struct sim_field workload_rows[] = {
      NULL, NULL, 0},
     {"cancels", sim_read_percent, WORKLOAD(cancel_per_million), 0, 1000000, false, NULL,
      "Percentage of instances that a client cancels some time later.", "0%", NULL, 0},
+    {"migrations", sim_read_percent, WORKLOAD(migration_per_million), 0, 1000000, false, NULL,
+     "Percentage of instances that a client migrates while they wait. Requires a BPMN process.",
+     "0%", NULL, 0},
+    {"migrateTo", read_process_id, 0, 0, 0, false, NULL,
+     "The BPMN process to whose newest version instances are migrated.",
+     "a copy of the process with other IDs", NULL, SIM_SHAPE_PROCESS},
+    {"modifications", sim_read_percent, WORKLOAD(modification_per_million), 0, 1000000, false, NULL,
+     "Percentage of instances in which a client repeats, skips, adds or terminates an element that "
+     "waits. Requires a BPMN process.",
+     "0%", NULL, 0},
     {"mistakes", sim_read_percent, WORKLOAD(mistake_per_million), 0, 1000000, false, NULL,
      "Percentage of new instances for which a client also sends an invalid command: one for an "
      "entity that has ended, belongs to someone else or is in another partition, or one that only "
@@ -208,6 +218,7 @@ static void read_one_workload(struct sim_loader *loader, const struct sim_yaml_n
     workload->messages = (struct sim_message_options)SIM_MESSAGES_STANDARD;
     if (sim_load_fields(loader, node, workload_rows, SIM_COUNT_OF(workload_rows), workload)) {
         check_workload(loader, node, workload);
+        sim_load_instance_changes(loader, node, workload);
     }
 }
 

@@ -186,7 +186,7 @@ static void put_processes(struct sim_copy *copy, FILE *out) {
             sim_scenario_bpmn_name(scenario, i, name, sizeof name);
             fprintf(out, "  - { bpmn: \"%s\"", name);
             put_bpmn_keys(copy, &scenario->processes[i], out);
-        } else if (!scenario->processes[i].stand_in) {
+        } else if (!scenario->processes[i].stand_in && !scenario->processes[i].is_copy) {
             fprintf(out, "  - %s\n", scenario->processes[i].text);
         }
     }
@@ -200,6 +200,13 @@ static bool workload_key(struct sim_writer *writer, const struct sim_field *fiel
                                 ? "one-task"
                                 : writer->copy->scenario->processes[workload->process - 1].id,
                             sim_write_key(writer, field->key));
+        return true;
+    }
+    if (is(field, "migrateTo")) {
+        if (workload->migration_target != 0 && workload->migrate_to != 0) {
+            sim_yaml_write_text(writer->copy->scenario->processes[workload->migrate_to - 1].id,
+                                sim_write_key(writer, field->key));
+        }
         return true;
     }
     if (is(field, "rate") && workload->ramp == 0) {

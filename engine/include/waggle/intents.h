@@ -47,6 +47,23 @@ enum wg_intent_compensation_subscription {
     WG_COMPENSATION_COMPLETED = 2,
     WG_COMPENSATION_DELETED = 3
 };
+enum wg_intent_migration { WG_MIGRATE = 0, WG_MIGRATED = 1 };
+enum wg_intent_modification { WG_MODIFY = 0, WG_MODIFIED = 1 };
+/* What a migration writes for the other value types. */
+enum wg_intent_migrated {
+    WG_PI_ELEMENT_MIGRATED = 11,
+    WG_PI_ANCESTOR_MIGRATED = 13, /* since 8.8 */
+    WG_JOB_MIGRATED = 19,
+    WG_VARIABLE_MIGRATED = 2,
+    WG_INCIDENT_MIGRATED = 3,
+    WG_USER_TASK_MIGRATED = 14,
+    WG_TIMER_MIGRATED = 5,
+    WG_SIGNAL_SUBSCRIPTION_MIGRATED = 2,
+    WG_PROCESS_SUBSCRIPTION_MIGRATED = 8,
+    WG_MESSAGE_SUBSCRIPTION_MIGRATE = 9,
+    WG_MESSAGE_SUBSCRIPTION_MIGRATED = 10,
+    WG_COMPENSATION_MIGRATED = 4 /* since 8.8 */
+};
 /* AD_HOC_SUB_PROCESS_INSTRUCTION, since 8.8. */
 enum wg_intent_ad_hoc {
     WG_AD_HOC_ACTIVATE = 0,

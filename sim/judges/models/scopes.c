@@ -80,3 +80,11 @@ void *judge_scope_begin(const struct sim_judges *b, struct judge_scopes *scopes,
     row->caller = detail.scope < 0 ? judge_key_in(record->value, "parentElementInstanceKey") : -1;
     return row;
 }
+
+const struct sim_judge_element *judge_element_named(const struct sim_judges *b,
+                                                    struct judge_scopes *scopes, uint64_t process,
+                                                    uint64_t id, bool body) {
+    struct judge_detail detail = {.process = process, .name = id, .body = body};
+    const struct sim_judge_element *e = element_in(b, scopes, &detail);
+    return e == &unknown ? NULL : e;
+}

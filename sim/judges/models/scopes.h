@@ -34,6 +34,11 @@ const struct sim_judge_element *judge_element_of(const struct sim_judges *b,
                                                  struct judge_scopes *scopes,
                                                  const struct judge_record *record);
 
+/* By the hashes of its process's ID and its own; NULL if there is none. */
+const struct sim_judge_element *judge_element_named(const struct sim_judges *b,
+                                                    struct judge_scopes *scopes, uint64_t process,
+                                                    uint64_t id, bool body);
+
 static inline wg_key judge_key_in(struct wg_bytes value, const char *name) {
     wg_key key = -1;
     judge_map_int(value, name, &key);

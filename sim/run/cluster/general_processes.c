@@ -125,6 +125,7 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
         struct sim_judge_element *row = &rows[i];
         row->process = wg_model_id(model, 0);
         row->id = wg_model_id(model, i);
+        row->type = (uint32_t)e.kind << 8 | (uint32_t)e.guise << 4 | e.event;
         row->body = e.kind == WG_MODEL_MULTI;
         row->entry = e.in_count == 0 || (e.flags & WG_MODEL_ATTACHED) ? SIM_ENTERED_BY_EVENT
                      : !wg_model_is_join(&e)                          ? SIM_ENTERED_BY_ONE
@@ -173,6 +174,11 @@ void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup) {
         add_elements(&model, setup->elements + at);
         sim_model_routes(&model, setup->elements + at);
         at += model.count;
+    }
+    for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &c->scenario->workloads[i];
+        setup->changes_instances |=
+            load->migration_per_million > 0 || load->modification_per_million > 0;
     }
     setup->only_one_task = false;
     setup->committed = committed;

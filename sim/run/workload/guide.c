@@ -38,6 +38,7 @@ void workload_guide_init(struct sim_workload *w, struct sim_choices *choices) {
     g->activations = sim_must_alloc(GUIDE_DOCUMENT_MAX);
     g->result = sim_must_alloc(GUIDE_DOCUMENT_MAX);
     sim_stream_init(&g->stream, choices, SIM_CONCERN_WORKLOAD, 9);
+    guide_changes_init(w, choices);
     TAILQ_INIT(&g->all);
     for (wg_partition_id p = 1; p <= w->cluster->partitions; p++) {
         TAILQ_INIT(&g->partitions[p].ready);
@@ -63,6 +64,7 @@ void workload_guide_done(struct sim_workload *w) {
         free(w->guide->errors[i].error);
     }
     judge_map_free(&w->guide->by_key);
+    judge_map_free(&w->guide->definitions);
     free(w->guide->partitions);
     free(w->guide->feel_memory);
     free(w->guide->document);
@@ -176,6 +178,9 @@ void workload_guide_restored(struct sim_workload *w, wg_time now) {
 wg_time workload_guide_before(struct sim_workload *w, struct job_slot *j, wg_time now) {
     struct guide *g = w->guide;
     struct thing *thing = guide_find(g, j->job);
+    if (j->purpose == PURPOSE_MIGRATE || j->purpose == PURPOSE_MODIFY) {
+        return guide_before_change(w, j, now);
+    }
     if (j->purpose == PURPOSE_GUIDED && thing != NULL &&
         thing->value_type == WG_VT_PROCESS_INSTANCE) {
         thing->planned &= j->interrupts;

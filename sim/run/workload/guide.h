@@ -25,6 +25,13 @@ struct variable {
     struct shared_value *shared; /* or NULL */
 };
 
+/* The migrations or modifications of a root instance. */
+struct change {
+    bool is_wanted;
+    uint32_t sent;
+    wg_time planned; /* when the last one is or was due */
+};
+
 /* Something that is open: an element instance, or a job, user task, timer, subscription or
  * incident. */
 struct thing {
@@ -52,6 +59,8 @@ struct thing {
     bool ready;                /* a job that can be activated */
     bool ending;               /* a client has asked for that */
     bool banned;
+    const struct sim_workload_options *changed_by; /* of a root instance; NULL = by nobody */
+    struct change migration, modification;
     TAILQ_ENTRY(thing) in_order, in_ready;
 };
 TAILQ_HEAD(things, thing);
@@ -75,6 +84,9 @@ struct guide {
     uint32_t fixed_count;
     struct sim_answer errors[ERROR_CODES_MAX + 1]; /* for the workload's codes, and for any */
     struct sim_stream stream;
+    bool has_changes; /* a workload migrates or modifies instances */
+    struct sim_stream changes;
+    struct judge_map definitions; /* partition and process -> key of its newest version */
     uint64_t serial;
     int64_t log_ms; /* time of the last record */
     wg_time moved;  /* when an instance did so last */
@@ -96,6 +108,30 @@ struct guide_view {
 };
 bool guide_variable(void *owner, struct wg_bytes name, struct wg_bytes *ret_value);
 void guide_forget(struct guide *g, wg_partition_id partition);
+
+uint32_t guide_process_named(const struct sim_workload *w, struct wg_bytes id);
+
+/* guide_changes.c */
+void guide_changes_init(struct sim_workload *w, struct sim_choices *choices);
+/* Decides whether a new root instance is to be migrated or modified. */
+void guide_choose_changes(struct sim_workload *w, struct thing *root, wg_time now);
+/* The element instance, which may be NULL, has begun to wait for something. */
+void guide_plan_changes(struct sim_workload *w, const struct thing *element, wg_time now);
+/* As workload_guide_before. */
+wg_time guide_before_change(struct sim_workload *w, const struct job_slot *j, wg_time now);
+/* One of so many kinds, of which 0 is no mistake. */
+uint32_t guide_draw_mistake(struct sim_workload *w, uint32_t kinds);
+const struct thing *guide_instance_of(const struct guide *g, const struct thing *element);
+wg_key guide_newest_definition(const struct guide *g, wg_partition_id partition, uint32_t process);
+/* True if the event only migrates something. */
+bool guide_hear_change(struct sim_workload *w, wg_partition_id partition,
+                       const struct wg_record *event);
+
+/* guide_migration.c, guide_modification.c */
+bool guide_send_migration(struct sim_workload *w, uint32_t slot, wg_time now);
+bool guide_send_modification(struct sim_workload *w, uint32_t slot, wg_time now);
+/* The element instance or the nearest one around it that can be activated again; or NULL. */
+const struct thing *guide_element_to_modify(const struct guide *g, const struct thing *element);
 
 /* guide_answers.c */
 /* One of the scenario's answers for that element; NULL = the usual one. */

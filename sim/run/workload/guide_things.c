@@ -138,7 +138,7 @@ struct heard {
     wg_time now;
 };
 
-static uint32_t process_named(const struct sim_workload *w, struct wg_bytes id) {
+uint32_t guide_process_named(const struct sim_workload *w, struct wg_bytes id) {
     uint32_t i = 0;
     while (i + 1 < w->process_count && !wg_bytes_equal(wg_bytes_str(w->processes[i].id), id)) {
         i++;
@@ -148,7 +148,7 @@ static uint32_t process_named(const struct sim_workload *w, struct wg_bytes id) 
 
 static void element_begins(const struct heard *h) {
     const struct wg_value_process_instance *value = &h->value.process_instance;
-    uint32_t process = process_named(h->w, value->bpmn_process_id);
+    uint32_t process = guide_process_named(h->w, value->bpmn_process_id);
     const struct wg_model *model = &h->g->models[process];
     const struct thing *caller = guide_find(h->g, value->parent_element_instance_key);
     if (model->count == 0 || (caller == NULL && !wg_model_is_general(model))) {
@@ -164,6 +164,9 @@ static void element_begins(const struct heard *h) {
     struct thing *scope = h->g->any_has_ad_hoc ? guide_find(h->g, thing->holder) : NULL;
     if (scope != NULL) {
         scope->children++;
+    }
+    if (thing->key == thing->root) {
+        guide_choose_changes(h->w, thing, h->now);
     }
     guide_attend(h->w, thing, h->now);
 }
@@ -240,6 +243,7 @@ static struct thing *opens(const struct heard *h, wg_key holder_key, struct wg_b
         thing->answer = guide_draw_answer(h->w, thing->process, thing->element);
     }
     guide_attend(h->w, thing, h->now);
+    guide_plan_changes(h->w, holder, h->now);
     return thing;
 }
 
@@ -322,6 +326,7 @@ static void hear_incident(const struct heard *h) {
         job->incidents++;
         job->incident = h->key;
         set_cause(job, value);
+        guide_plan_changes(h->w, guide_find(h->g, job->holder), h->now);
         if (h->w->mistaken && lacks_retries(value->error_type)) {
             workload_resolve_early(h->w, h->key, h->now);
         }
@@ -407,7 +412,7 @@ static void hear_user_task(const struct heard *h) {
 
 static void hear_process(const struct heard *h) {
     add(h->g, h->key, h->value_type)->process =
-        process_named(h->w, h->value.process.bpmn_process_id);
+        guide_process_named(h->w, h->value.process.bpmn_process_id);
 }
 
 static void hear_error(const struct heard *h) {
@@ -481,6 +486,9 @@ void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
     }
     g->partitions[partition].position = event->position;
     g->log_ms = event->timestamp_ms;
+    if (g->has_changes && guide_hear_change(w, partition, event)) {
+        return;
+    }
     if (event->value_type == WG_VT_PROCESS_INSTANCE && event->intent > WG_PI_ELEMENT_ACTIVATING) {
         if (g->any_has_ad_hoc) {
             follow_ad_hoc(w, event, now);

@@ -256,7 +256,7 @@ static void answered(struct sim_workload *w, struct request_slot r, const struct
     switch ((enum request_purpose)r.purpose) {
     case PURPOSE_DEPLOY:
         c->deploy_next += usable && !c->deployed;
-        c->deployed = c->deploy_next == w->process_count;
+        c->deployed = c->deploy_next == w->process_count + w->copy_count;
         if (c->deployed && w->cluster->distribute_deployments) {
             all_deployed(w);
         }

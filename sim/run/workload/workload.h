@@ -40,7 +40,7 @@ struct sim_workload_ports {
 struct sim_workload_counters {
     uint64_t requests, replies, timeouts, instances_created, jobs_completed, jobs_failed,
         incidents_resolved, retries, given_up, slow_jobs, lost_jobs, crashes, over_limit, cancellations, errors_thrown,
-        user_tasks_completed, mistakes;
+        user_tasks_completed, mistakes, migrations, modifications;
     uint64_t errors[WG_EXHAUSTED_WRITES + 1]; /* replies with an error code, by enum wg_exhausted */
     uint64_t not_leader, rejected_creations;  /* of these */
 };

@@ -118,6 +118,10 @@ bool workload_send_flow(struct sim_workload *w, uint32_t slot, wg_time now) {
         return send_cancel(w, slot, now);
     case PURPOSE_GUIDED:
         return workload_guide_send(w, slot, now);
+    case PURPOSE_MIGRATE:
+        return guide_send_migration(w, slot, now);
+    case PURPOSE_MODIFY:
+        return guide_send_modification(w, slot, now);
     case PURPOSE_TIME_OUT:
         return send_time_out(w, slot, now);
     default:

@@ -61,6 +61,8 @@ enum request_purpose {
     PURPOSE_CANCEL,
     PURPOSE_TIME_OUT, /* a mistake: only brokers may ask for that */
     PURPOSE_GUIDED,   /* what its key stands for says what is sent, see guide.c */
+    PURPOSE_MIGRATE,
+    PURPOSE_MODIFY,
     PURPOSE_UNKNOWN_KEY /* sent once, whatever the response */
 };
 
@@ -207,6 +209,7 @@ struct sim_workload {
     struct guide *guide; /* NULL unless a process is a general one */
     struct workload_process *processes;
     uint32_t process_count;
+    uint32_t copy_count; /* the last processes: targets of migrations, which are deployed twice */
     const char **types; /* of jobs; each worker polls for all of them in turn */
     uint32_t type_count;
     const char *codes[ERROR_CODES_MAX]; /* of errors that processes catch */

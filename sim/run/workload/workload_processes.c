@@ -199,6 +199,7 @@ static void use(struct sim_workload *w, const struct sim_process *processes, uin
     p->id = process->id;
     p->file = process->file;
     p->source = process;
+    w->copy_count += process->is_copy;
     p->texts = sim_must_alloc(TEXTS_ROOM);
     p->form = process->form != NULL ? wg_bytes_of(process->form, process->form_len)
                                     : workload_compile(process, (uint8_t *)p->texts, TEXTS_ROOM);

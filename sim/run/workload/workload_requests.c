@@ -147,8 +147,10 @@ bool workload_send_version(struct sim_workload *w, wg_partition_id partition, ui
 }
 
 bool workload_send_deploy(struct sim_workload *w, wg_partition_id partition, wg_time now) {
-    return workload_send_version(w, partition, w->clients[partition].deploy_next, 0, PURPOSE_DEPLOY,
-                                 NO_SLOT, now);
+    uint32_t next = w->clients[partition].deploy_next;
+    bool again = next >= w->process_count; /* so that a migration also changes the version */
+    return workload_send_version(w, partition, again ? next - w->copy_count : next, again,
+                                 PURPOSE_DEPLOY, NO_SLOT, now);
 }
 
 bool workload_send_create(struct sim_workload *w, wg_partition_id partition, uint32_t process,

@@ -350,13 +350,13 @@ static void hear_incident(const struct hearing *hearing) {
         struct truth_effects *effects = &hearing->truth->effects;
         effects->marked[effects->marked_count++] = copy->number;
         demand_properties(hearing, &copy->fixed,
-                          OF_PROCESS "errorType errorMessage jobKey flowNodeId=elementId "
-                                     "flowNodeInstanceKey=elementInstanceKey");
+                          "errorType errorMessage jobKey flowNodeInstanceKey=elementInstanceKey");
         text_int(demand(&copy->fixed, "creationTime"), hearing->record->timestamp_ms);
-        text_view element_id = walk_text(walk_get(hearing->value, "elementId"));
-        text_format(demand(&copy->fixed, "treePath"), "\"PI_%.*s/FN_%.*s/FNI_%.*s\"",
-                    TEXT_ARG(hearing->instance), TEXT_ARG(element_id), TEXT_ARG(element));
     }
+    demand_properties(hearing, &copy->changing, OF_PROCESS "flowNodeId=elementId");
+    text_view element_id = walk_text(walk_get(hearing->value, "elementId"));
+    text_format(demand(&copy->changing, "treePath"), "\"PI_%.*s/FN_%.*s/FNI_%.*s\"",
+                TEXT_ARG(hearing->instance), TEXT_ARG(element_id), TEXT_ARG(element));
     count_incident(hearing, TRUTH_LIST_VIEW, hearing->instance, copy->number);
     count_incident(hearing, TRUTH_LIST_VIEW, element, copy->number);
     count_incident(hearing, TRUTH_FLOW_NODE, element, copy->number);
@@ -398,7 +398,8 @@ static void demand_date(const struct hearing *hearing, struct text *members, con
 /* A transition that a listener can deny counts only when it has succeeded. */
 static bool changes_task(uint8_t intent) {
     return (intent <= WG_USER_TASK_CANCELED && intent != WG_USER_TASK_COMPLETING) ||
-           intent == WG_USER_TASK_ASSIGNED || intent == WG_USER_TASK_UPDATED;
+           intent == WG_USER_TASK_ASSIGNED || intent == WG_USER_TASK_UPDATED ||
+           intent == WG_USER_TASK_MIGRATED;
 }
 
 static void hear_task(const struct hearing *hearing) {
@@ -450,9 +451,9 @@ static listener listener_of(const struct wg_record *record) {
                    ? hear_element
                    : NULL;
     case WG_VT_VARIABLE:
-        return hear_variable;
+        return intent != WG_VARIABLE_MIGRATED ? hear_variable : NULL;
     case WG_VT_INCIDENT:
-        return hear_incident;
+        return intent != WG_INCIDENT_MIGRATED ? hear_incident : NULL;
     case WG_VT_JOB:
         return hear_job;
     case WG_VT_USER_TASK:

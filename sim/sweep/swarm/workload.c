@@ -21,6 +21,9 @@ static const struct swarm_option many_deviations[] = {
     {0},
 };
 
+static const struct swarm_option instance_changes[] = {
+    {"migrations", 40, "20%|60%|100%"}, {"modifications", 40, "20%|60%|100%"}, {0}};
+
 static const struct swarm_option workers[] = {
     {"count", 50, "2|4"},
     {"jobsPerRequest", 50, "1|4|256"},
@@ -107,6 +110,9 @@ static void draw_load(struct swarm_draw *d, const struct swarm_process *process,
     bool deviates = d->has_camunda_exporter || (d->draws_bpmn && swarm_chance(w, 40));
     const struct swarm_option *usual = deviates ? many_deviations : deviations;
     swarm_options(w, contends ? contention : usual);
+    if (d->draws_bpmn && process == &d->processes[0]) {
+        swarm_options(w, instance_changes);
+    }
     if (swarm_favour(d, SWARM_LIMITS, 70, 40)) {
         swarm_mapping(w, "workers", workers);
     }

@@ -93,6 +93,7 @@ struct sim_process {
     bool messages; /* it waits for some, or knows signals */
     bool general;  /* see codec/process_model.h */
     bool stand_in; /* for one that is called and not given; it has a form and no file */
+    bool is_copy;  /* of a BPMN process, as a target for migrations; it has a form and no file */
     char *pick;    /* its id, if the file has several processes or the scenario says it */
     struct sim_answer *answers;
     uint32_t answer_count;

@@ -133,6 +133,9 @@ struct sim_workload_options {
     wg_time retry_backoff;     /* 0 = as above; else they fail with one retry and this back-off */
     uint32_t variable_bytes;   /* size of an initial variable, 0 = none */
     uint32_t cancel_per_million; /* of instances: cancelled by a client */
+    uint32_t migration_per_million, modification_per_million; /* of instances */
+    uint32_t migrate_to;       /* as `process`; 0 = the scenario names none */
+    uint32_t migration_target; /* that process, or else a copy of its own */
     uint32_t
         mistake_per_million; /* of instances: a client sends a command with a wrong key besides */
     uint32_t error_per_million;  /* of jobs: an error is thrown */

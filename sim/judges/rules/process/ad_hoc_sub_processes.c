@@ -5,6 +5,7 @@
  * instruction, and after the sub-process's ELEMENT_ACTIVATED if its collection asks for them.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 300 bytes per open element instance, 50 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
@@ -505,6 +506,9 @@ static void check_event(const struct seen *s) {
 static void check_record(const struct seen *s) {
     const struct judge_record *record = s->record;
     struct row *row = NULL;
+    if (judge_follow_migration(s->b, &s->own->scopes, record)) {
+        return;
+    }
     if (record->value_type == WG_VT_AD_HOC_SUB_PROCESS_INSTRUCTION) {
         instruction_record(s);
     } else if (record->record_type == WG_EVENT) {

@@ -3,6 +3,7 @@
  * Sound: PROCESS_EVENT TRIGGERING follows its cause in the same batch, before any other element
  * changes. Evidence: committed records with their values; the scenario's models.
  * Memory: about 100 bytes per open element instance. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
@@ -35,6 +36,7 @@ struct seen {
     struct sim_judges *b;
     wg_partition_id p;
     struct catch_events *own;
+    const struct judge_entry *entry;
     const struct judge_record *record;
     struct target target;
     struct wg_bytes escalated_to; /* by the throw event whose ESCALATION event is to come */
@@ -158,7 +160,8 @@ static void subscription_event(struct seen *s, const struct subscription *kind) 
                "wrong-name", "subscribes to a name that differs from that of its event");
     } else if (intent == kind->closed) {
         demand(s, s->record,
-               row->state > WG_PI_ELEMENT_ACTIVATED || (e->event.starts && row->is_cleared),
+               row->state > WG_PI_ELEMENT_ACTIVATED || (e->event.starts && row->is_cleared) ||
+                   judge_is_part_of(s->entry, s->record, WG_VT_PROCESS_INSTANCE_MIGRATION),
                "closed-while-waiting", "ends a timer or subscription of an element that waits");
     } else if (intent == kind->occurred) {
         settle(s);
@@ -365,9 +368,12 @@ static void element_event(struct seen *s) {
 
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
-    struct seen s = {.b = b, .p = p, .own = judge_state(b, RULE_CATCH_EVENTS, p - 1)};
+    struct seen s = {.b = b, .p = p, .own = judge_state(b, RULE_CATCH_EVENTS, p - 1), .entry = entry};
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = s.record = &entry->records[i];
+        if (judge_follow_migration(b, &s.own->scopes, record)) {
+            continue;
+        }
         uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
         if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);

@@ -29,6 +29,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/rule.h"
+#include "waggle/intents.h"
 
 #define COPIES 4u
 
@@ -521,7 +522,8 @@ static void follow_jobs(const struct sim_judges *b, struct client_model *model,
         }
     } else if (record->value_type == WG_VT_INCIDENT) { /* the job is too large to activate */
         judge_map_remove(&model->available, (uint64_t)record->job);
-    } else if (record->value_type != WG_VT_JOB || record->intent == WG_JOB_RETRIES_UPDATED) {
+    } else if (record->value_type != WG_VT_JOB || record->intent == WG_JOB_RETRIES_UPDATED ||
+               record->intent == WG_JOB_MIGRATED) {
         return;
     } else if (makes_available(record)) {
         judge_map_put(&model->available, (uint64_t)record->key, (uint64_t)b->now);

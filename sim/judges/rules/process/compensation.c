@@ -5,6 +5,7 @@
  * activates it. A throw event that waits for no handler is left to process-flow.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 130 bytes per open element instance and per subscription. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -195,6 +196,26 @@ static void subscription_event(const struct seen *s) {
     }
 }
 
+/* The process instance is migrated before its subscriptions. */
+static void migrated(const struct seen *s) {
+    struct subscription *subscription = subscription_of(s, s->record->key);
+    const struct row *instance = find(s, judge_key_in(s->record->value, "processInstanceKey"));
+    if (subscription == NULL || instance == NULL) {
+        return;
+    }
+    const struct sim_judge_element *from = subscription->of.element;
+    const struct sim_judge_element *to = judge_element_named(
+        s->b, &s->own->rows, judge_text_hash(instance->scope.element->process),
+        judge_text_hash(judge_text_in(s->record->value, "compensableActivityId")), from->body);
+    subscription->of.element = to != NULL ? to : from;
+    demand(s, to != NULL && describes(s, subscription), "wrong-subscription",
+           "does not describe an open subscription, its activity and its handler");
+    for (; from != subscription->root && from != NULL && to != NULL; from = from->parent) {
+        to = to->parent;
+    }
+    subscription->root = from != NULL ? to : NULL;
+}
+
 /* --- throw events and handlers ---------------------------------------------------------------- */
 
 static void reach(const struct seen *s, struct row *thrower, struct row *scope) {
@@ -315,7 +336,9 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = s.record = &entry->records[i];
         uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
-        if (type == WG_VT_PROCESS_INSTANCE) {
+        if (judge_follow_migration(b, &s.own->rows, record)) {
+            migrated(&s);
+        } else if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
         } else if (type == WG_VT_COMPENSATION_SUBSCRIPTION) {
             subscription_event(&s);

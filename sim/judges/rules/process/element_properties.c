@@ -3,6 +3,7 @@
  * Sound: an expression is evaluated in the command that writes its result, with no variable event
  * in between. Evidence: committed records with their values; the scenario's models.
  * Memory: about 80 bytes per open element instance, 50 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
@@ -189,7 +190,7 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
     struct seen s = {.b = b, .p = p, .scopes = judge_state(b, RULE_ELEMENT_PROPERTIES, p - 1)};
     for (uint32_t i = 0; i < entry->count; i++) {
         s.record = &entry->records[i];
-        if (s.record->record_type == WG_EVENT) {
+        if (s.record->record_type == WG_EVENT && !judge_follow_migration(b, s.scopes, s.record)) {
             check_event(&s);
         }
     }

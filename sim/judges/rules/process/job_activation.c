@@ -5,6 +5,7 @@
  * Evidence: committed records (type, jobKeys, maxJobsToActivate, truncated, retries).
  * Memory: a map entry per open job and per job type. */
 #include "sim/judges/rule.h"
+#include "waggle/intents.h"
 
 enum state { ABSENT, AVAILABLE, ACTIVATED, IN_BACKOFF, NEEDS_INCIDENT, HAS_INCIDENT };
 
@@ -129,7 +130,8 @@ static void __attribute__((noinline)) on_entry(struct sim_judges *b, wg_partitio
             job_event(b, p, own, record);
         } else if (record->value_type == WG_VT_JOB_BATCH && record->name != 0) {
             check_poll(b, p, own, entry, record);
-        } else if (record->value_type == WG_VT_INCIDENT && record->job > 0) {
+        } else if (record->value_type == WG_VT_INCIDENT && record->job > 0 &&
+                   record->intent != WG_INCIDENT_MIGRATED) {
             incident_event(b, p, own, record);
         }
     }

@@ -5,6 +5,7 @@
  * its element, are left to process-flow.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 150 bytes per open element instance, 50 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
@@ -29,6 +30,7 @@ struct seen {
     struct sim_judges *b;
     wg_partition_id p;
     struct judge_scopes *scopes;
+    const struct judge_entry *entry;
     const struct judge_record *record;
 };
 
@@ -64,8 +66,13 @@ static void begin(struct transition *t, enum sim_judge_moment moment) {
     *t = (struct transition){.moment = moment, .job = t->job};
 }
 
+/* A scope that a modification creates runs no start listeners. */
+static bool is_created_by_modification(const struct seen *s) {
+    return judge_is_part_of(s->entry, s->record, WG_VT_PROCESS_INSTANCE_MODIFICATION);
+}
+
 static void end(const struct seen *s, const struct row *row, struct transition *t) {
-    if (next_listener(row, t) != NULL) {
+    if (next_listener(row, t) != NULL && !is_created_by_modification(s)) {
         const struct row *instance = judge_scope_find(s->scopes, s->record->instance);
         if ((t->moment == SIM_AT_CANCEL || t->moment == SIM_AT_CANCELING) && instance != NULL &&
             instance->is_banned) {
@@ -106,7 +113,8 @@ static void element_event(const struct seen *s) {
 /* The element creates a job, a user task, a timer or a subscription of its own. */
 static void work_begins(const struct seen *s, const struct row *row) {
     if (row != NULL && row->element.moment != SIM_AT_END && row->element.moment != SIM_AT_CANCEL) {
-        demand(s, next_listener(row, &row->element) == NULL, "listener-not-awaited",
+        demand(s, next_listener(row, &row->element) == NULL || is_created_by_modification(s),
+               "listener-not-awaited",
                "begins the work of an element before its start listeners have completed");
     }
 }
@@ -215,10 +223,10 @@ static void check_event(const struct seen *s) {
 
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
-    struct seen s = {b, p, judge_state(b, RULE_LISTENERS, p - 1), NULL};
+    struct seen s = {b, p, judge_state(b, RULE_LISTENERS, p - 1), entry, NULL};
     for (uint32_t i = 0; i < entry->count; i++) {
         s.record = &entry->records[i];
-        if (s.record->record_type == WG_EVENT) {
+        if (s.record->record_type == WG_EVENT && !judge_follow_migration(b, s.scopes, s.record)) {
             check_event(&s);
         }
     }

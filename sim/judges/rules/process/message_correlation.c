@@ -401,6 +401,15 @@ static void subscription_event(struct sim_judges *b, wg_partition_id p,
         item->stray_since = is_awaited(b, item) ? 0 : b->now;
         judge_map_put(&c->by_waiter, detail->waiter, (uint64_t)record->key);
         break;
+    case WG_MESSAGE_SUBSCRIPTION_MIGRATED:
+        item = judge_subjects_find(&c->subscriptions, (uint64_t)record->key);
+        if (item == NULL || item->offered >= 0 || item->subject != detail->subject) {
+            violate(b, p, record, "wrong-migration",
+                    "migrates a subscription that is not open or is correlating, or changes it");
+        } else {
+            item->process = detail->process;
+        }
+        break;
     case WG_MESSAGE_SUBSCRIPTION_CORRELATING:
         offer(b, p, record, detail);
         break;

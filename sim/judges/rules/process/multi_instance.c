@@ -4,6 +4,7 @@
  * input mappings. Lists are compared by their length and their integers.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 150 bytes per open element instance, 40 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -284,6 +285,28 @@ static void body_completed(const struct seen *s, const struct row *body) {
     }
 }
 
+static bool is_same_loop(const struct sim_judge_loop *a, const struct sim_judge_loop *b) {
+    const struct wg_bytes texts[] = {a->collection, b->collection, a->item,   b->item,
+                                     a->output,     b->output,     a->result, b->result};
+    bool is_same = a->literal_count == b->literal_count &&
+                   memcmp(a->literal, b->literal, sizeof a->literal) == 0;
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i += 2) {
+        is_same = is_same && judge_text_hash(texts[i]) == judge_text_hash(texts[i + 1]);
+    }
+    return is_same;
+}
+
+/* A body that is migrated to another loop has begun with the old one. */
+static void migrated(const struct seen *s) {
+    struct row *row = judge_scope_find(s->scopes, s->record->key);
+    if (row != NULL) {
+        const struct sim_judge_loop *before = loop_of(row);
+        judge_scope_migrate(s->b, s->scopes, s->record);
+        note_element(s, &row->at.scope);
+        row->input.kind = is_same_loop(before, loop_of(row)) ? row->input.kind : JUDGE_IS_OTHER;
+    }
+}
+
 static void element_event(const struct seen *s) {
     uint8_t intent = s->record->intent;
     struct row *row = judge_scope_find(s->scopes, s->record->key);
@@ -317,7 +340,9 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
         s.next = i + 1 < entry->count ? s.record + 1 : NULL;
         uint8_t type =
             s.record->record_type == WG_EVENT ? s.record->value_type : (uint8_t)WG_VT_NULL;
-        if (type == WG_VT_PROCESS_INSTANCE) {
+        if (judge_is_migrated_intent(type, s.record->intent)) {
+            migrated(&s);
+        } else if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
         } else if (type == WG_VT_VARIABLE) {
             variable_event(&s);

@@ -4,6 +4,7 @@
  * every command that the engine wrote for an instance has had its turn. Evidence: committed
  * records with their values; flows and joins of the scenario's models. Memory: about 100 bytes per
  * open element instance. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
@@ -38,6 +39,7 @@ struct seen {
     struct sim_judges *b;
     wg_partition_id p;
     struct process_flow *own;
+    const struct judge_entry *entry;
     const struct judge_record *record;
 };
 
@@ -159,7 +161,9 @@ static void use_flows(const struct seen *s, struct row *scope, const struct sim_
         all++;
         come += (come == 0 || e->entry != SIM_ENTERED_BY_ONE) && move_token(s, scope, flow, -1);
     }
-    demand(s, come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1), "activated-without-flows",
+    demand(s,
+           come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1) ||
+               judge_is_part_of(s->entry, s->record, WG_VT_PROCESS_INSTANCE_MODIFICATION), "activated-without-flows",
            "activates an element although its incoming sequence flows were not taken");
 }
 
@@ -341,6 +345,40 @@ static void other_event(const struct seen *s) {
     }
 }
 
+static void migrated(const struct seen *s) {
+    const struct row *row =
+        s->record->value_type == WG_VT_PROCESS_INSTANCE ? find(s, s->record->key) : NULL;
+    const struct row *outer = row == NULL ? NULL : find(s, row->scope.around);
+    if (outer != NULL) {
+        count_open(s, outer, row->scope.element, -1);
+    }
+    judge_scope_migrate(s->b, &s->own->scopes, s->record);
+    if (outer != NULL) {
+        count_open(s, outer, row->scope.element, 1);
+    }
+    if (row != NULL && s->record->intent == WG_PI_ELEMENT_MIGRATED) {
+        demand(s, row->flows == 0 || row->interrupted, "migrated-with-pending-flow",
+               "migrates a scope in which a sequence flow is still pending");
+    }
+}
+
+/* A modification activates an element as if the flows that it needs had been taken. */
+static void activation(void *ctx, uint64_t index, struct wg_bytes instruction) {
+    const struct seen *s = ctx;
+    struct row *scope = find(s, judge_last_key_in(instruction, "ancestorScopeKeys"));
+    const struct sim_judge_element *e =
+        scope == NULL ? NULL
+                      : judge_activated_element(s->b, &s->own->scopes, scope->scope.element,
+                                                judge_text_in(instruction, "elementId"));
+    (void)index;
+    for (const struct sim_judge_element *flow = e == NULL ? NULL : e->first_in; flow != NULL;
+         flow = flow->next_in) {
+        if (e->entry == SIM_ENTERED_BY_ALL || flow->next_in == NULL) {
+            move_token(s, scope, flow, 1);
+        }
+    }
+}
+
 /* If a called instance is banned before it begins, its caller waits for ever. */
 static void note_failed_call(const struct seen *s) {
     const struct judge_record *record = s->record;
@@ -358,19 +396,23 @@ static void note_failed_call(const struct seen *s) {
 static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     for (uint32_t i = 0; entry->values != NULL && i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
-        struct seen s = {b, p, judge_state(b, RULE_PROCESS_FLOW, p - 1), record};
+        struct seen s = {b, p, judge_state(b, RULE_PROCESS_FLOW, p - 1), entry, record};
         s.own->answered = record->source > s.own->answered ? record->source : s.own->answered;
         if (record->record_type == WG_REJECTION) {
             note_failed_call(&s);
         } else if (record->record_type == WG_COMMAND) {
             bool later = record->source > 0 && !record->skip;
             s.own->asked = later ? record->position : s.own->asked;
+        } else if (judge_is_migrated_intent(record->value_type, record->intent)) {
+            migrated(&s);
         } else if (record->value_type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);
         } else if (waits[record->value_type].holder != NULL) {
             wait_event(&s, &waits[record->value_type]);
         } else if (record->value_type == WG_VT_COMPENSATION_SUBSCRIPTION) {
             compensation_event(&s);
+        } else if (record->value_type == WG_VT_PROCESS_INSTANCE_MODIFICATION) {
+            judge_array_items(judge_raw_in(record->value, "activateInstructions"), activation, &s);
         } else {
             other_event(&s);
         }
@@ -461,7 +503,7 @@ const struct judge_rule judge_process_flow_rule = {
     .demand =
         "An instance starts only when a client, an event or a call activity requests it. An "
         "element is activated only in an active scope, after its incoming sequence flows were "
-        "taken; an inclusive gateway waits for every path that can still reach it. An element "
+        "taken or a modification names it; an inclusive gateway waits for every path that can still reach it. An element "
         "ends after its children and called instances, leaving no job, timer, "
         "subscription or incident. Whenever the engine has processed its own commands, every open "
         "element is waiting for one of those, for a compensation handler, or for an instruction if "

@@ -5,6 +5,7 @@
  * numbers, whose bytes an expression leaves as they are. Evidence: committed records with their
  * values; mappings and calls of the scenario's models. Memory: about 100 bytes per open element
  * instance, 24 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
@@ -451,7 +452,8 @@ static void completed(const struct seen *s, struct row *row) {
     }
 }
 
-static void element_event(const struct seen *s) {
+/* A scope that a modification creates has no input mappings applied. */
+static void element_event(const struct seen *s, const struct judge_entry *entry) {
     uint8_t intent = s->record->intent;
     struct row *row = intent == WG_PI_ELEMENT_ACTIVATING
                           ? judge_scope_begin(s->b, &s->own->scopes, s->record, sizeof *row)
@@ -469,6 +471,8 @@ static void element_event(const struct seen *s) {
         demand(s, call->for_child == digest(s, row, true), "wrong-call-variables",
                "starts an instance with variables that differ from those its call activity passes");
     } else if (intent == WG_PI_ELEMENT_ACTIVATED) {
+        row->is_mapped |= s->b->setup->changes_instances &&
+                          judge_is_part_of(entry, s->record, WG_VT_PROCESS_INSTANCE_MODIFICATION);
         check_mappings(s, row, false);
         if (row->scope.element->calls) {
             row->for_child = digest(s, row, row->scope.element->keeps_parent);
@@ -574,8 +578,10 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
         if (type != WG_VT_VARIABLE) {
             settle_due(&s);
         }
-        if (type == WG_VT_PROCESS_INSTANCE) {
-            element_event(&s);
+        if (judge_follow_migration(b, &s.own->scopes, record)) {
+            s.own->completing = 0;
+        } else if (type == WG_VT_PROCESS_INSTANCE) {
+            element_event(&s, entry);
         } else if (type == WG_VT_VARIABLE) {
             variable_event(&s);
         } else if (type == WG_VT_INCIDENT) {

@@ -1,9 +1,10 @@
 /* Checker record-fields: the rule at the end says what it demands.
  *
- * Sound: instances are never migrated, so an entity keeps its owner and its definition for life.
+ * Sound: an entity keeps its owner for life, and its definition until it is migrated.
  * A property is compared only in records that have it, which depends on the broker's version.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 200 bytes per process version, open element instance and what it waits for. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/jobs.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
@@ -14,6 +15,9 @@
 #define OF_PROCESS (F(DEFINITION) | F(PROCESS) | F(VERSION) | F(TENANT))
 #define OF_INSTANCE (OF_PROCESS | F(INSTANCE) | F(ROOT) | F(PARENT_INSTANCE) | F(CALLER))
 #define OF_ELEMENT (OF_INSTANCE | F(ELEMENT_ID) | F(ELEMENT_TYPE))
+#define MIGRATED                                                                                   \
+    (F(DEFINITION) | F(PROCESS) | F(VERSION) | F(ELEMENT_ID) | F(TARGET) | F(CATCH_EVENT) |        \
+     F(INTERRUPTING))
 #define KEPT (FIELD_EVENT_TYPE + 1) /* rows keep that many fields one by one */
 #define PATHS 3
 #define JOB_ACTIVATED 31 /* stands for the intent of a job in a batch */
@@ -34,6 +38,7 @@ struct row {
     uint64_t known; /* bits of `fields` */
     int64_t fields[KEPT];
     uint64_t constant;     /* digest of the fields that its events repeat */
+    uint64_t until_migrated; /* the same of those that a migration may change */
     uint64_t paths[PATHS]; /* digests, in the order of their fields */
     int64_t job[JOB_FIELDS];
     enum judge_job_kind job_kind;
@@ -196,15 +201,49 @@ static int64_t call_index(const struct seen *s, const struct sim_judge_element *
 
 /* --- elements --------------------------------------------------------------------------------- */
 
-static void instance_begins(const struct seen *s, struct row *row, const struct row *call) {
+static void instance_begins(const struct seen *s, const struct row *call) {
     demand_field(s, field(s, FIELD_INSTANCE) == s->key, "wrong-owner", FIELD_INSTANCE, "its key");
     demand_field(s,
                  field(s, FIELD_PARENT_INSTANCE) == (call ? call->fields[FIELD_INSTANCE] : -1),
                  "wrong-owner", FIELD_PARENT_INSTANCE, "its caller");
-    row->paths[0] = extended(row->paths[0], NEXT_INSTANCE);
-    row->paths[1] = extended(row->paths[1], field(s, FIELD_DEFINITION));
-    if (call != NULL) {
-        row->paths[2] = extended(row->paths[2], call_index(s, call->scope.element));
+    }
+
+/* `outer` is its flow scope or its call. */
+static void set_paths(const struct seen *s, struct row *row, const struct row *outer) {
+    for (uint32_t i = 0; i < PATHS; i++) {
+        row->paths[i] = outer != NULL ? outer->paths[i] : 0;
+    }
+    if (row->scope.around < 0) {
+        row->paths[0] = extended(row->paths[0], NEXT_INSTANCE);
+        row->paths[1] = extended(row->paths[1], row->fields[FIELD_DEFINITION]);
+    }
+    if (row->scope.around < 0 && outer != NULL) {
+        row->paths[2] = extended(row->paths[2], call_index(s, outer->scope.element));
+    }
+    row->paths[0] = extended(row->paths[0], row->scope.key);
+}
+
+static struct row *outer_of(const struct seen *s, const struct row *row) {
+    return judge_scope_find(s->rows, row->scope.around < 0 ? row->scope.caller : row->scope.around);
+}
+
+/* Of the element, and of all between it and `migrated`; false if that is not around it. */
+static bool renew_paths(const struct seen *s, struct row *row, const struct row *migrated) {
+    struct row *outer = outer_of(s, row);
+    if (row != migrated && (outer == NULL || !renew_paths(s, outer, migrated))) {
+        return false;
+    }
+    set_paths(s, row, outer);
+    return true;
+}
+
+/* Before 8.8, the paths of a called instance change without an event. */
+static void element_migrated(const struct seen *s, struct row *row) {
+    judge_scope_migrate(s->b, s->rows, s->record);
+    remember(s, row, OF_ELEMENT & MIGRATED);
+    set_paths(s, row, outer_of(s, row));
+    for (uint32_t i = 0; row->scope.element->calls && i < s->rows->rows.count; i++) {
+        renew_paths(s, judge_deque_at(&s->rows->rows, i), row);
     }
 }
 
@@ -217,13 +256,10 @@ static void element_begins(const struct seen *s) {
     row->fields[FIELD_ROOT] = outer != NULL ? outer->fields[FIELD_ROOT] : s->key;
     row->known |= F(ROOT);
     compare(s, row, F(ROOT), "its outermost caller");
-    if (outer != NULL) {
-        memcpy(row->paths, outer->paths, sizeof row->paths);
-    }
     if (is_instance) {
-        instance_begins(s, row, outer);
+        instance_begins(s, outer);
     }
-    row->paths[0] = extended(row->paths[0], s->key);
+    set_paths(s, row, outer);
     check_paths(s, row);
 }
 
@@ -302,7 +338,12 @@ static void check_owner(const struct seen *s, const struct kind *kind) {
     /* The job of an error that nothing catches says so in place of its element's ID. */
     bool hides_id = s->type == WG_VT_JOB && s->intent == WG_JOB_ERROR_THROWN && !s->record->caught;
     compare(s, definition_of(s), OF_PROCESS, "its process definition");
-    compare(s, row_in(s, kind->holder), kind->shared & ~(hides_id ? F(ELEMENT_ID) : 0),
+    /* A subscription that was closing when its element was migrated stays in the old process. */
+    bool may_be_left = s->b->setup->changes_instances &&
+                       s->type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION &&
+                       s->intent == WG_PROCESS_SUBSCRIPTION_DELETED;
+    compare(s, row_in(s, kind->holder),
+            kind->shared & ~(hides_id ? F(ELEMENT_ID) : 0) & ~(may_be_left ? MIGRATED : 0),
             "its element instance");
     bool precedes_instance = s->type == WG_VT_VARIABLE && row_in(s, FIELD_SCOPE) == NULL &&
                              field(s, FIELD_SCOPE) == field(s, FIELD_INSTANCE);
@@ -316,6 +357,25 @@ static void check_owner(const struct seen *s, const struct kind *kind) {
     }
 }
 
+static void migrated_event(const struct seen *s, struct row *row, const struct kind *kind) {
+    bool is_element = s->type == WG_VT_PROCESS_INSTANCE;
+    if (!is_element || s->intent == WG_PI_ELEMENT_MIGRATED) {
+        row->until_migrated = digest(s, kind->constant & MIGRATED);
+    }
+    demand(s,
+           row->constant == digest(s, kind->constant & ~MIGRATED) &&
+               row->until_migrated == digest(s, kind->constant & MIGRATED),
+           "field-changed", "changes a property that a migration must keep");
+    if (s->type == WG_VT_JOB) {
+        job_event(s, row);
+    } else if (is_element && s->intent == WG_PI_ELEMENT_MIGRATED) {
+        element_migrated(s, row);
+    }
+    if (is_element || s->type == WG_VT_INCIDENT) {
+        check_paths(s, is_element ? row : row_in(s, FIELD_ELEMENT));
+    }
+}
+
 static void check_event(const struct seen *s) {
     const struct kind *kind = &kinds[s->type];
     uint32_t intent = BIT(s->intent % 32);
@@ -326,13 +386,20 @@ static void check_event(const struct seen *s) {
             element_begins(s);
         }
         struct row *added = judge_scope_add(s->rows, s->key, sizeof *added);
-        added->constant = digest(s, kind->constant);
+        added->constant = digest(s, kind->constant & ~MIGRATED);
+        added->until_migrated = digest(s, kind->constant & MIGRATED);
     }
     struct row *row = kind->constant == 0 ? NULL : judge_scope_find(s->rows, s->key);
     if (row == NULL) {
         return;
     }
-    demand(s, row->constant == digest(s, kind->constant), "field-changed",
+    if (judge_is_migrated_intent(s->type, s->intent)) {
+        migrated_event(s, row, kind);
+        return;
+    }
+    demand(s,
+           row->constant == digest(s, kind->constant & ~MIGRATED) &&
+               row->until_migrated == digest(s, kind->constant & MIGRATED), "field-changed",
            "differs from the event that created its entity in a property that cannot change");
     if (s->type == WG_VT_JOB) {
         job_event(s, row);
@@ -400,7 +467,8 @@ const struct judge_rule judge_record_fields_rule = {
     .id = "record-fields",
     .demand = "An event names the process, version, instance, root instance, caller and paths of "
               "the element that it belongs to. The events of an element, job, user task, incident, "
-              "timer or subscription repeat the properties that they do not set. A job's incident "
+              "timer or subscription repeat the properties that they do not set; a migration sets "
+              "only the process and the element. A job's incident "
               "has the type and message of its failure, and is resolved only if the job has "
               "retries or is gone.",
     .scope = "Committed events in scenarios with a general BPMN process. Of an error message, the "

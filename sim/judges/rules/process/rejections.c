@@ -85,6 +85,7 @@ static void job_event(struct rejections *r, const struct judge_record *record) {
     case WG_JOB_FAILED:
         becomes(r, WG_VT_JOB, record->key, waits ? FAILED : THERE);
         break;
+    case WG_JOB_MIGRATED:
     case WG_JOB_RETRIES_UPDATED:
         break;
     default: /* it can be worked on (again) */
@@ -243,7 +244,7 @@ static void take_in(const struct sim_judges *b, struct rejections *r,
         if (b->has_listeners && record->job <= 0) {
             note_stalled(r, record);
         }
-    } else if (record->value_type == WG_VT_USER_TASK) {
+    } else if (record->value_type == WG_VT_USER_TASK && record->intent != WG_USER_TASK_MIGRATED) {
         bool over = record->intent == WG_USER_TASK_COMPLETED ||
                     record->intent == WG_USER_TASK_CANCELED;
         enum judge_task_step step = judge_task_event(record->intent).step;

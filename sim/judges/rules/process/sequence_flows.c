@@ -3,6 +3,7 @@
  * Sound: an element's flows are taken right after its ELEMENT_COMPLETED, in the same batch.
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 100 bytes per open element instance, 40 per variable. */
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/scope_values.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -141,6 +142,9 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
     struct seen s = {.b = b, .p = p, .scopes = judge_state(b, RULE_SEQUENCE_FLOWS, p - 1)};
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = s.record = &entry->records[i];
+        if (judge_follow_migration(b, s.scopes, record)) {
+            continue;
+        }
         uint8_t type = record->record_type == WG_EVENT ? record->value_type : (uint8_t)WG_VT_NULL;
         if (type == WG_VT_PROCESS_INSTANCE) {
             element_event(&s);

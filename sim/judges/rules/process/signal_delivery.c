@@ -4,6 +4,7 @@
  * Evidence: committed records with their values; the scenario's models.
  * Memory: about 80 bytes per open element instance, and two map entries per subscription. */
 #include "sim/judges/models/fields.h"
+#include "sim/judges/models/instance_changes.h"
 #include "sim/judges/models/scopes.h"
 #include "sim/judges/rule.h"
 #include "waggle/intents.h"
@@ -21,6 +22,7 @@ struct row {
 struct signal_delivery {
     struct judge_scopes scopes;
     struct judge_map names;   /* subscription -> hash of the signal's name, | STARTS */
+    struct judge_map by_key;  /* its key -> subscription */
     struct judge_map holders; /* subscription -> element instance, or process of a start event */
 };
 
@@ -34,6 +36,7 @@ static void release(void *state) {
     judge_scopes_free(&own->scopes);
     judge_map_free(&own->names);
     judge_map_free(&own->holders);
+    judge_map_free(&own->by_key);
 }
 
 static uint32_t hash_in(const struct judge_record *record, const char *property) {
@@ -114,13 +117,16 @@ static void subscription_event(struct signal_delivery *own, const struct judge_r
     wg_key element = judge_key_in(record->value, "catchEventInstanceKey");
     wg_key holder = element >= 0 ? element : judge_key_in(record->value, "processDefinitionKey");
     uint64_t subscription = subscription_of(holder, hash_in(record, "catchEventId"));
-    if (record->intent == WG_SIGNAL_SUBSCRIPTION_CREATED) {
+    uint64_t before = subscription; /* a migration changes its catch event */
+    judge_map_get(&own->by_key, (uint64_t)record->key, &before);
+    judge_map_remove(&own->by_key, (uint64_t)record->key);
+    judge_map_remove(&own->names, before);
+    judge_map_remove(&own->holders, before);
+    if (record->intent != WG_SIGNAL_SUBSCRIPTION_DELETED) {
+        judge_map_put(&own->by_key, (uint64_t)record->key, subscription);
         judge_map_put(&own->names, subscription,
                       hash_in(record, "signalName") | (element < 0 ? STARTS : 0));
         judge_map_put(&own->holders, subscription, (uint64_t)holder);
-    } else {
-        judge_map_remove(&own->names, subscription);
-        judge_map_remove(&own->holders, subscription);
     }
 }
 
@@ -200,6 +206,10 @@ static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_parti
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
         if (record->record_type != WG_EVENT) {
+            continue;
+        }
+        if (record->value_type == WG_VT_PROCESS_INSTANCE &&
+            judge_follow_migration(b, &own->scopes, record)) {
             continue;
         }
         if (record->value_type == WG_VT_PROCESS_INSTANCE) {

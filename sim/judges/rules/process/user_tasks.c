@@ -176,7 +176,11 @@ static void task_event(const struct seen *s) {
     if (row == NULL) {
         return;
     }
-    if (step == JUDGE_BEGINS) {
+    if (intent == WG_USER_TASK_MIGRATED) {
+        struct judge_attributes got = judge_attributes_of(&s->fields);
+        demand(s, judge_attributes_compare(&got, &row->stored) == 0, "wrong-attributes",
+               "changes the attributes of a task that it migrates");
+    } else if (step == JUDGE_BEGINS) {
         transition_begins(s, row);
     } else if (step == JUDGE_CORRECTS) {
         check_event(s, row, row->corrected);

@@ -51,9 +51,9 @@ struct activation {
     struct wg_bytes id, variables; /* `variables` is an array of instructions */
     wg_key ancestor;
     uint32_t element;
-    uint32_t depth;                      /* of its flow scope; 0 = the process */
-    uint8_t path[WG_MODEL_DEPTH_MAX];    /* the scopes by depth */
-    uint32_t ancestor_depth;             /* and those that the client has chosen: */
+    uint32_t depth;                   /* of its flow scope; 0 = the process */
+    uint8_t path[WG_MODEL_DEPTH_MAX]; /* the scopes by depth */
+    uint32_t ancestor_depth;          /* and those that the client has chosen: */
     wg_key chosen[WG_MODEL_DEPTH_MAX];
 };
 
@@ -380,8 +380,8 @@ static wg_status take_flows(struct wg_state *state, struct wg_bytes instruction)
     for (uint32_t i = 1; i < model.count && left > 0; i++) {
         struct wg_model_element flow = wg_model_at(&model, i);
         if (flow.target == element && wg_model_leads_on(&flow)) {
-            struct wg_value_process_instance taken = {
-                .process_definition_key = scope.process_key, .flow_scope_key = key};
+            struct wg_value_process_instance taken = {.process_definition_key = scope.process_key,
+                                                      .flow_scope_key = key};
             wg_model_describe(&model, i, &taken);
             WG_TRY(wg_apply_element(NULL, state, WG_PI_SEQUENCE_FLOW_TAKEN, WG_KEY_NONE, &taken));
             WG_TRY(load_scope(state, key, &scope, &model)); /* the model is gone with a change */

@@ -133,9 +133,9 @@ void sim_load_instance_changes(struct sim_loader *loader, const struct sim_yaml_
         !make_general(loader, node, workload->process) || workload->migration_per_million == 0) {
         return;
     }
-    uint32_t target = has_target ? workload->migrate_to
-                                 : copy_of(loader, node,
-                                           &loader->scenario->processes[workload->process - 1]);
+    uint32_t target =
+        has_target ? workload->migrate_to
+                   : copy_of(loader, node, &loader->scenario->processes[workload->process - 1]);
     if ((has_target || target != 0) && make_general(loader, node, target)) {
         workload->migration_target = target;
     }

@@ -69,7 +69,9 @@ struct wg_bytes judge_text_in(struct wg_bytes map, const char *name) {
     return text;
 }
 
-static void keep_key(void *ctx, int64_t number) { *(wg_key *)ctx = number; }
+static void keep_key(void *ctx, int64_t number) {
+    *(wg_key *)ctx = number;
+}
 
 wg_key judge_last_key_in(struct wg_bytes map, const char *name) {
     wg_key key = -1;

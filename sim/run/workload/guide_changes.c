@@ -3,10 +3,10 @@
 #include "sim/judges/models/instance_changes.h"
 #include "sim/run/workload/guide.h"
 
-#define CHANGES_MOST 3u       /* of each kind, in a root instance and those that it calls */
-#define AGAIN 250000u         /* per million waits */
-#define MISTAKES 300000u      /* per million commands of erratic clients */
-#define SOON (30 * WG_MS)     /* before a worker has the job */
+#define CHANGES_MOST 3u   /* of each kind, in a root instance and those that it calls */
+#define AGAIN 250000u     /* per million waits */
+#define MISTAKES 300000u  /* per million commands of erratic clients */
+#define SOON (30 * WG_MS) /* before a worker has the job */
 #define LATER (1500 * WG_MS)
 
 enum { SITE_CHOSEN = 1, SITE_AGAIN, SITE_LATE, SITE_DELAY, SITE_CALLED, SITE_MISTAKE, SITE_WHICH };
@@ -138,8 +138,9 @@ static void thing_migrated(struct guide *g, struct thing *thing,
     }
     const struct wg_model *model = &g->models[holder->process];
     uint8_t type = thing->value_type;
-    struct wg_bytes id = type == WG_VT_TIMER                 ? value->timer.target_element_id
-                         : type == WG_VT_SIGNAL_SUBSCRIPTION ? value->signal_subscription.catch_event_id
+    struct wg_bytes id = type == WG_VT_TIMER ? value->timer.target_element_id
+                         : type == WG_VT_SIGNAL_SUBSCRIPTION
+                             ? value->signal_subscription.catch_event_id
                          : type == WG_VT_PROCESS_MESSAGE_SUBSCRIPTION
                              ? value->process_message_subscription.element_id
                              : wg_bytes_str("");

@@ -92,18 +92,17 @@ static struct wg_bytes write_plan(struct guide *g, const struct plan *plan, enum
     bool has_extra = mistake >= MAPPED_TWICE && mistake <= UNKNOWN_TARGET_ELEMENT;
     wg_mp_write_array(&out, count + has_extra);
     if (has_extra) {
-        write_mapping(&out,
-                      mistake == UNKNOWN_SOURCE_ELEMENT ? unknown : wg_model_id(plan->source, last),
-                      mistake == UNKNOWN_TARGET_ELEMENT
-                          ? unknown
-                          : wg_model_id(plan->target, plan->targets[last]));
+        write_mapping(
+            &out, mistake == UNKNOWN_SOURCE_ELEMENT ? unknown : wg_model_id(plan->source, last),
+            mistake == UNKNOWN_TARGET_ELEMENT ? unknown
+                                              : wg_model_id(plan->target, plan->targets[last]));
     }
     for (uint32_t i = 1; i <= last; i++) {
         uint32_t start = wg_model_at(plan->target, 0).first_out; /* no element waits in one */
         if (plan->targets[i] != 0) {
-            write_mapping(&out, wg_model_id(plan->source, i),
-                          wg_model_id(plan->target,
-                                      mistake == OTHER_TYPES ? start : plan->targets[i]));
+            write_mapping(
+                &out, wg_model_id(plan->source, i),
+                wg_model_id(plan->target, mistake == OTHER_TYPES ? start : plan->targets[i]));
         }
     }
     return wg_writer_bytes(&out);

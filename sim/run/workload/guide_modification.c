@@ -102,7 +102,8 @@ static void spoil(struct activation *a, const struct wg_model *model, const stru
         flow++;
     }
     if (mistake == UNKNOWN_ELEMENT || mistake == SEQUENCE_FLOW) {
-        a->id = mistake == SEQUENCE_FLOW ? wg_model_id(model, flow) : wg_bytes_str("no-such-element");
+        a->id =
+            mistake == SEQUENCE_FLOW ? wg_model_id(model, flow) : wg_bytes_str("no-such-element");
     } else if (mistake == WRONG_ANCESTOR) {
         a->ancestor = waiting->key + (INT64_C(1) << 40);
     } else if (mistake == WRONG_VARIABLE_SCOPE) {

@@ -18,4 +18,5 @@ wg_test(invariants_management_status SOURCES judge_world.c test_management_statu
 wg_test(invariants_output_judges SOURCES test_output_judges.c DEPS sim_judges)
 wg_test(invariants_process_checkers SOURCES test_process_checkers.c DEPS sim_judges)
 wg_test(invariants_element_checkers SOURCES test_element_checkers.c DEPS sim_judges)
+wg_test(invariants_instance_changes SOURCES test_instance_changes.c DEPS sim_judges)
 wg_test(invariants_old_process SOURCES judge_world.c test_old_process.c DEPS sim_judges)

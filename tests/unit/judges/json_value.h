@@ -45,7 +45,9 @@ static uint8_t *pack(uint8_t *at, json_t *json) {
                       : json_is_boolean(json) ? 0xC2 | json_is_true(json)
                                               : (int)json_integer_value(json));
     json_object_foreach(json, name, item) {
-        at = (strcmp(name, "value") == 0 ? pack_binary : pack)(pack_text(at, name), item);
+        bool is_binary = strcmp(name, "value") == 0 ||
+                         (strcmp(name, "variables") == 0 && json_is_object(item));
+        at = (is_binary ? pack_binary : pack)(pack_text(at, name), item);
     }
     json_array_foreach(json, index, item) { at = pack(at, item); }
     return at;

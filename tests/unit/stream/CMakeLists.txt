@@ -17,7 +17,7 @@ wg_test(stream_checkpoint SOURCES test_checkpoint.c peers.c models.c harness.c f
 wg_test(stream_flow_control SOURCES test_flow_control.c harness.c fake_log.c ${stream_env} DEPS wg_stream)
 wg_test(stream_write_limiter SOURCES test_write_limiter.c ${stream_env} DEPS wg_logstream)
 wg_test(stream_variables SOURCES test_variables.c harness.c fake_log.c ${stream_env} DEPS wg_stream)
-foreach(name bpmn_elements bpmn_races)
+foreach(name bpmn_changes bpmn_elements bpmn_races)
     wg_test(stream_${name} SOURCES test_${name}.c bpmn_harness.c harness.c fake_log.c ${stream_env}
             DEPS wg_stream sim_scenario)
     target_compile_definitions(test_stream_${name} PRIVATE _GNU_SOURCE)

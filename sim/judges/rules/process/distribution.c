@@ -17,6 +17,7 @@
 #include "sim/base/memory.h"
 #include "sim/judges/rule.h"
 #include "sim/judges/detail.h"
+#include "waggle/intents.h"
 
 #include <stdlib.h>
 
@@ -181,7 +182,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
     }
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = &entry->records[i];
-        if ((record->value_type == WG_VT_RESOURCE_DELETION || record->value_type == WG_VT_SIGNAL) &&
+        bool migrates = record->value_type == WG_VT_MESSAGE_SUBSCRIPTION &&
+                        record->intent == WG_MESSAGE_SUBSCRIPTION_MIGRATE;
+        if ((record->value_type == WG_VT_RESOURCE_DELETION || record->value_type == WG_VT_SIGNAL ||
+             migrates) &&
             record->key > 0 && wg_key_partition(record->key) == DEPLOYMENT_PARTITION) {
             judge_map_put(&own->received, at(record->key, p), 1); /* handed on likewise */
         }

@@ -92,7 +92,8 @@ static struct lookup mappings_from(const struct seen *s, uint64_t id) {
 }
 
 static bool is_mapped_to(const struct seen *s, const struct sim_judge_element *target) {
-    struct lookup lookup = {"targetElementId", "sourceElementId", judge_text_hash(target->id), 0, 0};
+    struct lookup lookup = {"targetElementId", "sourceElementId", judge_text_hash(target->id), 0,
+                            0};
     judge_array_items(s->mappings, match_mapping, &lookup);
     return lookup.count > 0;
 }
@@ -120,9 +121,10 @@ static void check_ids(void *ctx, uint64_t index, struct wg_bytes mapping) {
     struct verdict *v = ctx;
     uint64_t source = hash_in(mapping, "sourceElementId");
     (void)index;
-    v->has_wrong_id |= element_of(v, v->source, source, false) == NULL ||
-                       element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL ||
-                       mappings_from(v->s, source).count > 1;
+    v->has_wrong_id |=
+        element_of(v, v->source, source, false) == NULL ||
+        element_of(v, v->target, hash_in(mapping, "targetElementId"), false) == NULL ||
+        mappings_from(v->s, source).count > 1;
 }
 
 /* A new subscription may be impossible, and two events may have the same target. */
@@ -150,8 +152,8 @@ static void judge_element(struct verdict *v, const struct row *row) {
         return;
     }
     v->must_refuse |= row->state == WG_PI_ELEMENT_TERMINATING;
-    v->may_refuse |= row->may_refuse || row->opening > 0 || from->body ||
-                     row->state != WG_PI_ELEMENT_ACTIVATED;
+    v->may_refuse |=
+        row->may_refuse || row->opening > 0 || from->body || row->state != WG_PI_ELEMENT_ACTIVATED;
     judge_events(v, from, to);
 }
 
@@ -189,11 +191,20 @@ static uint32_t due_result(const struct seen *s) {
 /* --- elements --------------------------------------------------------------------------------- */
 
 static bool is_supported(struct wg_bytes type) {
-    static const char *const types[] = {
-        "PROCESS",     "SUB_PROCESS",         "EVENT_SUB_PROCESS",       "CALL_ACTIVITY",
-        "SERVICE_TASK", "USER_TASK",          "RECEIVE_TASK",            "SEND_TASK",
-        "SCRIPT_TASK", "BUSINESS_RULE_TASK",  "MULTI_INSTANCE_BODY",     "EXCLUSIVE_GATEWAY",
-        "EVENT_BASED_GATEWAY", "INTERMEDIATE_CATCH_EVENT"};
+    static const char *const types[] = {"PROCESS",
+                                        "SUB_PROCESS",
+                                        "EVENT_SUB_PROCESS",
+                                        "CALL_ACTIVITY",
+                                        "SERVICE_TASK",
+                                        "USER_TASK",
+                                        "RECEIVE_TASK",
+                                        "SEND_TASK",
+                                        "SCRIPT_TASK",
+                                        "BUSINESS_RULE_TASK",
+                                        "MULTI_INSTANCE_BODY",
+                                        "EXCLUSIVE_GATEWAY",
+                                        "EVENT_BASED_GATEWAY",
+                                        "INTERMEDIATE_CATCH_EVENT"};
     for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
         if (type.len == strlen(types[i]) && memcmp(type.ptr, types[i], type.len) == 0) {
             return true;
@@ -225,7 +236,8 @@ static void element_migrated(const struct seen *s, struct row *row) {
 static void may_refuse(const struct seen *s, const char *element) {
     wg_key key = judge_key_in(s->record->value, element);
     if (key > 0 && (find(s, key) != NULL || s->record->value_type != WG_VT_PROCESS_INSTANCE)) {
-        ((struct row *)judge_scope_add(&s->own->scopes, key, sizeof(struct row)))->may_refuse = true;
+        ((struct row *)judge_scope_add(&s->own->scopes, key, sizeof(struct row)))->may_refuse =
+            true;
     }
 }
 
@@ -367,8 +379,9 @@ static void migration_ends(const struct seen *s) {
             demand(s, !has_event || row->subscribed == new_events(s, row), "wrong-subscriptions",
                    "ends a migration without subscribing to exactly the new catch events");
         } else if (row->scope.key != 0 && is_called_by(s, row, s->result->key)) {
-            demand(s, has_event || !s->b->setup->identity_setup, "called-instance-not-told",
-                   "ends a migration without ANCESTOR_MIGRATED for an element of a called instance");
+            demand(
+                s, has_event || !s->b->setup->identity_setup, "called-instance-not-told",
+                "ends a migration without ANCESTOR_MIGRATED for an element of a called instance");
         }
     }
 }
@@ -392,8 +405,8 @@ static void other_event(struct seen *s) {
     }
 }
 
-static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
-                                                  const struct judge_entry *entry) {
+static void __attribute__((noinline))
+check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct seen s = {.b = b, .p = p, .own = judge_state(b, RULE_MIGRATION, p - 1)};
     s.record = s.result = judge_result_in(entry, WG_VT_PROCESS_INSTANCE_MIGRATION);
     if (s.result != NULL) {

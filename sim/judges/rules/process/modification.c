@@ -83,8 +83,8 @@ static void judge_scope(struct seen *s, const struct sim_judge_element *scope, b
             s->may_reject |= row->state != WG_PI_ELEMENT_ACTIVATED || row->is_interrupted;
         }
     }
-    s->may_reject |= is_special(scope) || count > 1 ||
-                     ((is_new || count == 0) && scope->first_event != NULL);
+    s->may_reject |=
+        is_special(scope) || count > 1 || ((is_new || count == 0) && scope->first_event != NULL);
 }
 
 struct variables {
@@ -338,8 +338,8 @@ static void check_event(struct seen *s, const struct judge_record *record) {
     }
 }
 
-static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
-                                                  const struct judge_entry *entry) {
+static void __attribute__((noinline))
+check_entry(struct sim_judges *b, wg_partition_id p, const struct judge_entry *entry) {
     struct seen s = {.b = b,
                      .p = p,
                      .own = judge_state(b, RULE_MODIFICATION, p - 1),

@@ -293,6 +293,8 @@ wg_status wg_apply_element(struct wg_env *env, struct wg_state *state, uint8_t i
         return element_left(env, state, intent, key, value);
     case WG_PI_ELEMENT_MIGRATED:
         return wg_apply_element_migrated(state, key, value);
+    case WG_PI_SEQUENCE_FLOW_DELETED:
+        return wg_apply_flow_deleted(state, value);
     case WG_PI_ANCESTOR_MIGRATED: /* paths are not stored */
         return WG_OK;
     default:

@@ -153,6 +153,11 @@ static bool may_activate(const struct wg_step *step, const struct wg_model *mode
         wg_element_get(step->state, value->flow_scope_key, &row) && row.fulfilled) {
         return false;
     }
+    if (wg_model_is_join(&e) && wg_element_get(step->state, value->flow_scope_key, &row) &&
+        row.process_key != value->process_definition_key) {
+        return false; /* the scope was migrated; the last path to arrive activates the new gateway
+                       */
+    }
     return e.kind != WG_MODEL_FLOW && value->flow_scope_key >= 0 &&
            wg_scope_allows(step->state, value->flow_scope_key, element);
 }

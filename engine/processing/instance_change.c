@@ -74,6 +74,11 @@ uint32_t wg_flows_at_joins(const struct wg_state *state, const struct wg_model *
     return count;
 }
 
+bool wg_has_flows_under_way(const struct wg_state *state, const struct wg_element *scope) {
+    return scope->row.flows > 0 &&
+           scope->row.flows > wg_flows_at_joins(state, &scope->model, scope->key);
+}
+
 /* --- instructions ----------------------------------------------------------------------------- */
 
 static struct wg_mp_token first_token(struct wg_reader *in) {

@@ -8,7 +8,9 @@
 wg_status wg_handle_migrate(struct wg_step *step);
 wg_status wg_handle_modify(struct wg_step *step);
 wg_status wg_handle_message_subscription_migrate(struct wg_step *step);
-/* The appliers of ELEMENT_MIGRATED and MODIFIED. */
+/* The appliers of SEQUENCE_FLOW_DELETED, ELEMENT_MIGRATED and MODIFIED. */
+WG_MUST_USE wg_status wg_apply_flow_deleted(struct wg_state *state,
+                                            const struct wg_value_process_instance *value);
 WG_MUST_USE wg_status wg_apply_element_migrated(struct wg_state *state, wg_key key,
                                                 const struct wg_value_process_instance *value);
 WG_MUST_USE wg_status wg_apply_modified(struct wg_state *state,
@@ -29,6 +31,9 @@ WG_MUST_USE wg_status wg_change_load_instance(struct wg_step *step, wg_key key,
 /* How many of the flows that were taken in the scope wait at a gateway that joins. */
 uint32_t wg_flows_at_joins(const struct wg_state *state, const struct wg_model *model,
                            wg_key scope);
+
+/* Whether any other flow was taken in it, whose target is still to be activated. */
+bool wg_has_flows_under_way(const struct wg_state *state, const struct wg_element *scope);
 
 /* The items of an encoded array, such as the instructions of a command. */
 struct wg_items {

@@ -1,4 +1,4 @@
-/* PROCESS_INSTANCE_MIGRATION MIGRATE: from the process inwards, each element instance gets
+/* PROCESS_INSTANCE_MIGRATION MIGRATE: level by level from the process, each element instance gets
  * { E ELEMENT_MIGRATED } and a MIGRATED event for everything that it holds; then { E MIGRATED }.
  * Keys stay, and nothing is evaluated again. Only an instance that waits can be migrated, because
  * pending commands and triggers name elements of the old process. */
@@ -84,7 +84,7 @@ static bool holds(const struct wg_step *step, uint8_t family, const struct wg_el
 static bool is_waiting(struct wg_step *step, const struct wg_element *element) {
     const struct wg_element_row *row = &element->row;
     struct wg_model_element e = wg_element_of(element);
-    if (row->state == WG_PI_ELEMENT_TERMINATING || row->flows > 0 ||
+    if (row->state == WG_PI_ELEMENT_TERMINATING || wg_has_flows_under_way(step->state, element) ||
         (row->interrupted && row->job_key <= 0) || holds(step, WG_CF_BOUNDARY_TRIGGER, element)) {
         return false;
     }
@@ -100,7 +100,7 @@ static bool is_waiting(struct wg_step *step, const struct wg_element *element) {
                ((e.flags & WG_MODEL_SEQUENTIAL) != 0 || !wg_multi_has_more(step, element));
     }
     bool has_work = e.kind == WG_MODEL_TASK || e.kind == WG_MODEL_USER_TASK;
-    return wg_model_is_container(&e)             ? row->children > 0
+    return wg_model_is_container(&e)             ? row->children > 0 || row->flows > 0
            : has_work || e.kind == WG_MODEL_CALL ? row->job_key > 0
                                                  : true;
 }
@@ -195,6 +195,48 @@ static wg_status migrate_work(struct wg_step *step, const struct wg_element *ele
     return wg_incident_migrate(step, WG_CF_INCIDENT_BY_ELEMENT, element->key, element);
 }
 
+/* --- paths that wait at a joining gateway ------------------------------------------------------
+ */
+
+static bool can_move_flow(const struct wg_migration *m, const struct wg_element *scope,
+                          uint32_t flow, uint32_t target_scope) {
+    uint32_t gateway = wg_model_at(&m->source, flow).target;
+    struct wg_model_element from = wg_model_at(&m->source, gateway);
+    struct wg_model_element to = wg_model_at(&m->target, m->targets[gateway]);
+    struct wg_model_element moved = wg_model_at(&m->target, m->targets[flow]);
+    return wg_step_has_intent(m->step, WG_VT_PROCESS_INSTANCE, WG_PI_SEQUENCE_FLOW_DELETED) &&
+           moved.kind == WG_MODEL_FLOW && moved.target == m->targets[gateway] &&
+           to.kind == from.kind && to.in_count >= from.in_count && to.scope == target_scope &&
+           !wg_join_is_ready(m->step->state, &m->source, gateway, scope->key);
+}
+
+static wg_status flow_event(struct wg_step *step, const struct wg_element *scope, uint32_t flow,
+                            uint8_t intent) {
+    struct wg_value_process_instance value;
+    wg_element_value(&scope->model, flow, &scope->row, &value);
+    value.flow_scope_key = scope->key;
+    return wg_element_event(step, wg_step_next_key(step), intent, &value);
+}
+
+/* They are deleted before their scope is migrated. `ret_flows` gets their targets, to be taken
+ * afterwards. */
+static wg_status delete_flows(const struct wg_migration *m, const struct wg_element *scope,
+                              uint32_t target_scope, uint8_t ret_flows[static UINT8_MAX]) {
+    for (uint32_t flow = 1, count = 0; flow < m->source.count && count < scope->row.flows; flow++) {
+        uint64_t taken = wg_taken_get(m->step->state, scope->key, flow);
+        if (taken > 0 && !can_move_flow(m, scope, flow, target_scope)) {
+            return wg_change_problem(m->step, WG_REJECT_INVALID_STATE,
+                                     "the taken sequence flow '%' cannot be migrated",
+                                     wg_model_id(&m->source, flow));
+        }
+        for (; taken > 0 && count < scope->row.flows; taken--) {
+            ret_flows[count++] = m->targets[flow];
+            WG_TRY(flow_event(m->step, scope, flow, WG_PI_SEQUENCE_FLOW_DELETED));
+        }
+    }
+    return WG_OK;
+}
+
 /* --- elements --------------------------------------------------------------------------------- */
 
 static wg_key called_by(const struct wg_element *element) {
@@ -223,6 +265,8 @@ static wg_status migrate_element(const struct wg_migration *m, wg_key key, uint3
     uint32_t target = element.row.element == 0 ? 0 : target_of(m, element.row.element);
     WG_TRY(check_element(m, &element, target, scope));
     WG_TRY(wg_migration_close_events(m, &element, target));
+    uint8_t flows[UINT8_MAX] = {0};
+    WG_TRY(delete_flows(m, &element, target, flows));
 
     element.model = m->target;
     element.row.element = (uint8_t)target;
@@ -233,12 +277,25 @@ static wg_status migrate_element(const struct wg_migration *m, wg_key key, uint3
     WG_TRY(migrate_work(step, &element));
     WG_TRY(migrate_variables(step, &element));
     WG_TRY(wg_migration_move_events(m, &element));
-    for (wg_key child = 0; wg_element_child(step->state, &element, child + 1, &child);) {
-        WG_TRY(migrate_element(m, child, target));
+    for (uint32_t i = 0; i < element.row.flows; i++) {
+        WG_TRY(flow_event(step, &element, flows[i], WG_PI_SEQUENCE_FLOW_TAKEN));
     }
     return wg_step_has_intent(step, WG_VT_PROCESS_INSTANCE, WG_PI_ANCESTOR_MIGRATED)
                ? tell_descendants(step, called_by(&element))
                : WG_OK;
+}
+
+/* The element instances that are `depth` levels below one that is migrated already. */
+static wg_status migrate_level(const struct wg_migration *m, wg_key key, uint32_t depth) {
+    struct wg_element scope = {.key = key};
+    if (!wg_element_get(m->step->state, key, &scope.row)) {
+        return WG_CORRUPT;
+    }
+    for (wg_key child = 0; wg_element_child(m->step->state, &scope, child + 1, &child);) {
+        WG_TRY(depth == 1 ? migrate_element(m, child, scope.row.element)
+                          : migrate_level(m, child, depth - 1));
+    }
+    return WG_OK;
 }
 
 static wg_status migrate(struct wg_step *step,
@@ -258,6 +315,9 @@ static wg_status migrate(struct wg_step *step,
                              &process);
     }
     WG_TRY(migrate_element(&m, process.key, 0));
+    for (uint32_t depth = 1; depth < WG_MODEL_DEPTH_MAX; depth++) {
+        WG_TRY(migrate_level(&m, process.key, depth));
+    }
     WG_TRY(wg_compensation_migrate(&m, process.key));
     return wg_step_answer(step, process.key, WG_VT_PROCESS_INSTANCE_MIGRATION, WG_MIGRATED, value);
 }
@@ -286,5 +346,21 @@ wg_status wg_apply_element_migrated(struct wg_state *state, wg_key key,
     row.process_key = value->process_definition_key;
     row.version = value->version;
     wg_element_put(state, key, &row);
+    return WG_OK;
+}
+
+wg_status wg_apply_flow_deleted(struct wg_state *state,
+                                const struct wg_value_process_instance *value) {
+    struct wg_element_row scope;
+    struct wg_model model;
+    WG_TRY(wg_model_get(state, value->process_definition_key, true, &model));
+    uint32_t flow = wg_model_find(&model, value->element_id);
+    uint64_t taken = wg_taken_get(state, value->flow_scope_key, flow);
+    if (taken == 0 || !wg_element_get(state, value->flow_scope_key, &scope)) {
+        return WG_CORRUPT;
+    }
+    scope.flows--;
+    wg_taken_set(state, value->flow_scope_key, flow, taken - 1);
+    wg_element_put(state, value->flow_scope_key, &scope);
     return WG_OK;
 }

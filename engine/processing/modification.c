@@ -41,10 +41,6 @@ static wg_status invalid(const struct modification *m, const char *format, struc
     return wg_change_problem(m->step, WG_REJECT_INVALID_ARGUMENT, format, text);
 }
 
-static bool has_flows_under_way(const struct wg_step *step, const struct wg_element *scope) {
-    return scope->row.flows > wg_flows_at_joins(step->state, &scope->model, scope->key);
-}
-
 /* --- activations ------------------------------------------------------------------------------ */
 
 struct activation {
@@ -177,7 +173,7 @@ static wg_status reuse_scope(const struct modification *m, const struct activati
                              uint32_t depth, wg_key key, struct wg_element *ret_scope) {
     WG_TRY(wg_element_load(m->step, key, ret_scope));
     if (ret_scope->row.state != WG_PI_ELEMENT_ACTIVATED || ret_scope->row.interrupted ||
-        has_flows_under_way(m->step, ret_scope)) {
+        wg_has_flows_under_way(m->step->state, ret_scope)) {
         return wg_change_problem(m->step, WG_REJECT_INVALID_STATE,
                                  "the scope '%' is beginning, ending or taking a sequence flow",
                                  ret_scope->value.element_id);
@@ -248,7 +244,7 @@ static bool is_left_empty(const struct modification *m, const struct wg_element 
         }
     }
     return scope->row.state == WG_PI_ELEMENT_ACTIVATED && !has_key(&m->scopes, scope->key) &&
-           !has_flows_under_way(m->step, scope);
+           !wg_has_flows_under_way(m->step->state, scope);
 }
 
 /* The element instance ends, and with it each scope that it leaves empty. */

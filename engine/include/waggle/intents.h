@@ -53,6 +53,7 @@ enum wg_intent_modification { WG_MODIFY = 0, WG_MODIFIED = 1 };
 enum wg_intent_migrated {
     WG_PI_ELEMENT_MIGRATED = 11,
     WG_PI_ANCESTOR_MIGRATED = 13, /* since 8.8 */
+    WG_PI_SEQUENCE_FLOW_DELETED = 15, /* since 8.8 */
     WG_JOB_MIGRATED = 19,
     WG_VARIABLE_MIGRATED = 2,
     WG_INCIDENT_MIGRATED = 3,

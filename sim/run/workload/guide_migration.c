@@ -68,8 +68,12 @@ static void leave_out(struct guide *g, struct plan *plan) {
         }
     }
     for (uint32_t i = 1; i < plan->source->count; i++) {
-        uint8_t kind = wg_model_at(plan->source, i).kind; /* a body has the ID of its activity */
-        plan->targets[i] = kind == WG_MODEL_FLOW || kind == WG_MODEL_MULTI ? 0 : plan->targets[i];
+        struct wg_model_element e = wg_model_at(plan->source, i);
+        struct wg_model_element next = wg_model_at(plan->source, e.target);
+        bool never_waits = e.kind == WG_MODEL_FLOW && !wg_model_is_join(&next);
+        if (never_waits || e.kind == WG_MODEL_MULTI) { /* a body has the ID of its activity */
+            plan->targets[i] = 0;
+        }
     }
 }
 

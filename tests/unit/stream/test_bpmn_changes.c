@@ -140,6 +140,19 @@ static void a_rejected_migration_changes_nothing(void **unused) {
     cancel(h);
 }
 
+static void a_path_at_a_join_is_migrated_since_8_8(void **unused) {
+    (void)unused;
+    struct harness *h = bpmn_started(
+        WG_ZEEBE_8_8, START("s") FLOW("s", "f") JOIN("f") FLOW("f", "a") TASK("a", "") JOIN("j")
+                          FLOW("a", "j") "<sequenceFlow id='w' sourceRef='f' targetRef='j'/>");
+    migrate(h, "aajj");
+    expect_rejection(h, WG_REJECT_INVALID_STATE);
+    migrate(h, "aajjww");
+    bpmn_expect(h, "w SEQUENCE_FLOW_DELETED; p MIGRATED; w SEQUENCE_FLOW_TAKEN; a MIGRATED");
+    done(h, "a");
+    bpmn_all_is_over(h);
+}
+
 static void a_modification_creates_and_ends_scopes(void **unused) {
     (void)unused;
     struct harness *h = bpmn_started(WG_ZEEBE_8_6, LINE);
@@ -188,6 +201,7 @@ int main(void) {
         cmocka_unit_test(a_migrated_task_keeps_its_job_incident_and_timer),
         cmocka_unit_test(an_unmapped_timer_is_replaced),
         cmocka_unit_test(a_rejected_migration_changes_nothing),
+        cmocka_unit_test(a_path_at_a_join_is_migrated_since_8_8),
         cmocka_unit_test(a_modification_creates_and_ends_scopes),
         cmocka_unit_test(a_modification_leaves_the_paths_at_a_join),
         cmocka_unit_test(a_rejected_modification_changes_nothing)};

@@ -368,7 +368,8 @@ static void element_event(struct seen *s) {
 
 static void __attribute__((noinline)) check_entry(struct sim_judges *b, wg_partition_id p,
                                                   const struct judge_entry *entry) {
-    struct seen s = {.b = b, .p = p, .own = judge_state(b, RULE_CATCH_EVENTS, p - 1), .entry = entry};
+    struct seen s = {
+        .b = b, .p = p, .own = judge_state(b, RULE_CATCH_EVENTS, p - 1), .entry = entry};
     for (uint32_t i = 0; i < entry->count; i++) {
         const struct judge_record *record = s.record = &entry->records[i];
         if (judge_follow_migration(b, &s.own->scopes, record)) {

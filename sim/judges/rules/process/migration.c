@@ -16,6 +16,7 @@ struct row {
     uint64_t held;       /* its jobs, user tasks, incidents, timers, subscriptions and variables */
     uint64_t moved;      /* those that the last migration has moved or created */
     uint64_t subscribed; /* the events that it has subscribed to */
+    uint64_t flows;      /* the targets of those that a migration has deleted and not yet taken */
     wg_position migrated;
     uint32_t opening; /* message subscriptions */
     uint8_t state;
@@ -233,11 +234,19 @@ static void element_migrated(const struct seen *s, struct row *row) {
     row->moved = row->subscribed = 0;
 }
 
-static void may_refuse(const struct seen *s, const char *element) {
-    wg_key key = judge_key_in(s->record->value, element);
-    if (key > 0 && (find(s, key) != NULL || s->record->value_type != WG_VT_PROCESS_INSTANCE)) {
-        ((struct row *)judge_scope_add(&s->own->scopes, key, sizeof(struct row)))->may_refuse =
-            true;
+static void flow_event(const struct seen *s) {
+    const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
+    struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
+    uint64_t id = judge_text_hash(flow->id);
+    if (scope == NULL) {
+        return;
+    }
+    scope->may_refuse |= flow->leads_to != NULL && flow->leads_to->entry > SIM_ENTERED_BY_ONE;
+    if (s->record->intent == WG_PI_SEQUENCE_FLOW_DELETED) {
+        demand(s, s->result != NULL, "migrated-without-command", "is part of no migration");
+        scope->flows += mappings_from(s, id).found;
+    } else if (s->result != NULL) {
+        scope->flows -= id;
     }
 }
 
@@ -245,11 +254,8 @@ static void element_event(const struct seen *s) {
     struct judge_scopes *scopes = &s->own->scopes;
     uint8_t intent = s->record->intent;
     struct row *row = find(s, s->record->key);
-    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
-        const struct sim_judge_element *to = judge_element_of(s->b, scopes, s->record)->leads_to;
-        if (to != NULL && to->entry > SIM_ENTERED_BY_ONE) {
-            may_refuse(s, "flowScopeKey");
-        }
+    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN || intent == WG_PI_SEQUENCE_FLOW_DELETED) {
+        flow_event(s);
     } else if (intent == WG_PI_ELEMENT_ACTIVATING) {
         row = judge_scope_begin(s->b, scopes, s->record, sizeof *row);
         row->instance = s->record->instance;
@@ -376,6 +382,8 @@ static void migration_ends(const struct seen *s) {
             demand(s, !has_event || row->moved == row->held, "entity-left-behind",
                    "ends a migration that has left out a job, user task, incident, timer, "
                    "subscription or variable");
+            demand(s, row->flows == 0, "flow-not-moved",
+                   "ends a migration that has not moved a taken sequence flow as planned");
             demand(s, !has_event || row->subscribed == new_events(s, row), "wrong-subscriptions",
                    "ends a migration without subscribing to exactly the new catch events");
         } else if (row->scope.key != 0 && is_called_by(s, row, s->result->key)) {
@@ -398,7 +406,12 @@ static void other_event(struct seen *s) {
         judge_map_put(&s->own->banned, (uint64_t)record->instance, 1);
     } else if ((type == WG_VT_COMPENSATION_SUBSCRIPTION && intent == WG_COMPENSATION_CREATED) ||
                type == WG_VT_MESSAGE_START_EVENT_SUBSCRIPTION) {
-        may_refuse(s, "processInstanceKey");
+        wg_key key = judge_key_in(record->value, "processInstanceKey");
+        struct row *instance =
+            key > 0 ? judge_scope_add(&s->own->scopes, key, sizeof *instance) : NULL;
+        if (instance != NULL) {
+            instance->may_refuse = true;
+        }
     } else if (record == s->result) {
         migration_ends(s);
         s->result = NULL;
@@ -447,7 +460,8 @@ const struct judge_rule judge_migration_rule = {
     .id = "migration",
     .demand =
         "A migration moves every element instance to the element that its plan names, with all of "
-        "its jobs, user tasks, incidents and variables. Timers and subscriptions of mapped events "
+        "its jobs, user tasks, incidents, variables and paths that wait at a join. Timers and "
+        "subscriptions of mapped events "
         "are migrated, the others are closed, and new events are subscribed to. Since 8.8, every "
         "element of a called instance gets ANCESTOR_MIGRATED. A migration is rejected as a whole, "
         "with the documented type, if the instance, the target or an element does not exist, a "

@@ -163,7 +163,8 @@ static void use_flows(const struct seen *s, struct row *scope, const struct sim_
     }
     demand(s,
            come >= (e->entry == SIM_ENTERED_BY_ALL ? all : 1) ||
-               judge_is_part_of(s->entry, s->record, WG_VT_PROCESS_INSTANCE_MODIFICATION), "activated-without-flows",
+               judge_is_part_of(s->entry, s->record, WG_VT_PROCESS_INSTANCE_MODIFICATION),
+           "activated-without-flows",
            "activates an element although its incoming sequence flows were not taken");
 }
 
@@ -250,12 +251,13 @@ static void ends(const struct seen *s, const struct row *row) {
 
 static void element_event(const struct seen *s) {
     uint8_t intent = s->record->intent;
-    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN) {
+    if (intent == WG_PI_SEQUENCE_FLOW_TAKEN || intent == WG_PI_SEQUENCE_FLOW_DELETED) {
         const struct sim_judge_element *flow = judge_element_of(s->b, &s->own->scopes, s->record);
         struct row *scope = find(s, judge_key_in(s->record->value, "flowScopeKey"));
         if (demand(s, scope != NULL, "flow-without-scope",
                    "takes a sequence flow outside any open scope") && flow->leads_to != NULL) {
-            move_token(s, scope, flow, 1);
+            demand(s, move_token(s, scope, flow, intent == WG_PI_SEQUENCE_FLOW_TAKEN ? 1 : -1),
+                   "flow-not-pending", "deletes a sequence flow that is not pending");
         }
         return;
     }
@@ -503,7 +505,8 @@ const struct judge_rule judge_process_flow_rule = {
     .demand =
         "An instance starts only when a client, an event or a call activity requests it. An "
         "element is activated only in an active scope, after its incoming sequence flows were "
-        "taken or a modification names it; an inclusive gateway waits for every path that can still reach it. An element "
+        "taken or a modification names it; an inclusive gateway waits for every path that can "
+        "still reach it. An element "
         "ends after its children and called instances, leaving no job, timer, "
         "subscription or incident. Whenever the engine has processed its own commands, every open "
         "element is waiting for one of those, for a compensation handler, or for an instruction if "

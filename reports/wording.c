@@ -70,6 +70,8 @@ static const struct {
     {"membership-change", "the members of a partition were changed unsafely"},
     {"message-correlation", "a message did not reach its instance exactly once"},
     {"message-starts", "a message did not start exactly the instances that it should"},
+    {"migration", "a migration did not follow its plan, or was wrongly accepted or rejected"},
+    {"modification", "a modification did not do what was requested, or was wrongly rejected"},
     {"multi-instance", "a multi-instance activity had wrong instances or results"},
     {"once", "a command took effect twice or out of order"},
     {"operator-view", "the search indices differ from the log"},

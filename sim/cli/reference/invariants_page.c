@@ -62,7 +62,8 @@ static const struct {
      "flow-control keys once record-fields refused-requests rejections "},
     {"Processes",
      " ad-hoc-sub-processes catch-events compensation element-properties job-activation listeners "
-     "message-correlation message-starts multi-instance output-collections process-flow "
+     "message-correlation message-starts migration modification "
+     "multi-instance output-collections process-flow "
      "process-variables process-versions sequence-flows signal-delivery timer-dates timers "
      "user-tasks "},
     {"Backups",

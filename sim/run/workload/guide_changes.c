@@ -1,5 +1,5 @@
 /* When clients migrate and modify instances of general processes: soon after a chosen instance
- * first waits, and sometimes again. The command is made anew for each attempt to send it. */
+ * first waits, and sometimes again. The command is made again for each attempt to send it. */
 #include "sim/judges/models/instance_changes.h"
 #include "sim/run/workload/guide.h"
 

@@ -242,6 +242,25 @@ static void judge_export_position_lets_a_deleted_exporter_return(void **state) {
     }
 }
 
+/* Since 8.8, a process holds the log for an exporter that it lacks, unless that was deleted. */
+static void export_position_expects_no_row_of_an_exporter_that_was_deleted_before(void **state) {
+    (void)state;
+    for (uint64_t holds = 0; holds < 2; holds++) {
+        struct world *w = world_new();
+        world_commands(w, 1, 3);
+        world_deliver_all(w, 0, 1, 3);
+        world_end(w, 0, SIM_END_KILL);
+        world_fact(w, SIM_FACT_BROKER_START, 0, ++w->incarnations[0], 1u << E, WG_ZEEBE_8_10, 0);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_SETTING, E, 2 + holds, 0, 0);
+        world_snapshot(w, 0, 1, 3, 3);
+        world_end(w, 0, SIM_END_KILL);
+        world_start(w, 0);
+        world_claim(w, 0, WG_CLAIM_EXPORTER_START, E, (uint64_t)-1, 300, 0);
+        assert_int_equal(world_count(w, "export-position"), holds);
+        world_free(w);
+    }
+}
+
 /* The settings' file rots while the broker is down: it cannot know that E is disabled. */
 static void judge_configuration_fidelity_knows_that_harmed_settings_are_forgotten(void **state) {
     (void)state;
@@ -681,6 +700,7 @@ int main(void) {
         cmocka_unit_test(judge_export_at_least_once_fires_when_a_copy_misses_what_was_in_flight),
         cmocka_unit_test(judge_export_at_least_once_lets_a_follower_copy_a_later_position),
         cmocka_unit_test(judge_export_position_lets_a_deleted_exporter_return),
+        cmocka_unit_test(export_position_expects_no_row_of_an_exporter_that_was_deleted_before),
         cmocka_unit_test(judge_export_at_least_once_waits_until_all_brokers_have_enabled),
         cmocka_unit_test(export_position_dates_a_snapshot_by_its_processed_position),
         cmocka_unit_test(judge_export_position_lets_an_enabled_exporter_begin_anew),

@@ -20,6 +20,7 @@
 #include "sim/judges/rule.h"
 
 enum cause { BY_ACK = 1, BY_SKIP = 2, BY_DISTRIBUTION = 3, BY_INIT = 4 };
+enum { NOT_CONFIGURED = 2 }; /* and the log is not held for it */
 
 /* The positions that a snapshot can hold for an exporter. */
 struct range {
@@ -128,7 +129,10 @@ static void check_copy(struct sim_judges *b, wg_node_id node, const struct wg_cl
 
 static void on_setting(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
     if (claim->a < b->setup->exporter_count && claim->d <= b->setup->exporter_count) {
-        row_of(b, node, claim->partition, (uint32_t)claim->a)->source = (uint32_t)claim->d;
+        struct row *row = row_of(b, node, claim->partition, (uint32_t)claim->a);
+        row->source = (uint32_t)claim->d;
+        /* As in on_started: a new process says only now that its exporter was deleted. */
+        row->live = row->live && (claim->b != NOT_CONFIGURED || row->kept);
     }
 }
 

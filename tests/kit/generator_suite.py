@@ -134,7 +134,7 @@ class Card(Bench):
 
 @functools.cache
 def classes():
-    javac(host(), SCRATCH / "picky", ROOT / "tests/kit/generator/Picky.java")
+    javac(host(), SCRATCH / "picky", *ROOT.glob("tests/kit/generator/*.java"))
     return SCRATCH / "picky"
 
 
@@ -164,13 +164,26 @@ class Java(Bench):
 
     def test_settings_are_varied_but_addresses_are_not(self):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
-        words += ["--vary-settings", "--vary", "batch-size=1"]
+        words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
         done = self.waggle(1, "plugin", "test", *picky("combination"), *words)
         self.assertRegex(done.stderr, 'output.format="PARQUET" is left out: .*not supported')
         card = json.loads(done.stdout)
         self.assertIn('output.format="CSV" output.header=true: ', card["situations"][0]["happened"])
         unvaried = ["defect", "folder", "password", "peers", "useTls"]
         self.assertEqual(card["unvaried_settings"], unvaried)
+
+    def test_settings_take_the_texts_with_which_they_are_compared(self):
+        words = [classes(), "--class", "example.Modes", "--only", "arguments", "--quick"]
+        words += ["--vary-settings", "--no-code-coverage", "--shrink", "off", "--format", "json"]
+        args = {"folder": "${run.folder}"}
+        # No run fails, but the case cannot pass either, because nothing is stored.
+        done = self.waggle(4, "plugin", "test", *words, "--args", json.dumps(args))
+        self.assertRegex(done.stderr, 'target="alias" is left out: .*needs a name')
+        unvaried = ["alias", "defect", "folder", "protocol", "target"]
+        self.assertEqual(json.loads(done.stdout)["unvaried_settings"], unvaried)
+        args["defect"] = "unchecked"
+        done = self.waggle(1, "plugin", "test", *words, "--args", json.dumps(args))
+        self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
         done = self.waggle(2, "plugin", "fuzz", *picky("none"), "--vary", "batchSise=1")

@@ -3,6 +3,7 @@
 
 #include "reports/text.h"
 #include "sim/base/text.h"
+#include "sim/kit/cases.h"
 #include "sim/kit/generator/feedback.h"
 #include "sim/os/files.h"
 #include "sim/run/run.h"
@@ -13,7 +14,9 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-enum { COMBINATIONS = 3 };
+#define SETTINGS_RUN "settings" /* Feedback.java knows this name */
+
+enum { COMBINATIONS = 3, TEXTS_MAX = 8 };
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -161,7 +164,48 @@ static int add_listed(const struct kit_target *target, const char *option, json_
     return status;
 }
 
-static int add_automatic(const struct kit_target *target, json_t *choices) {
+static void add_text(json_t *values, json_t *text) {
+    bool is_new = json_array_size(values) < TEXTS_MAX;
+    for (size_t i = 0; i < json_array_size(values); i++) {
+        is_new &= !json_equal(json_array_get(values, i), text);
+    }
+    if (is_new) {
+        json_array_append(values, text);
+    }
+}
+
+/* A setting comes before the texts with which it is compared. */
+static void add_reported(struct kit_target *target, const char *scenario) {
+    json_t *reports = kit_feedback_take(target, scenario);
+    for (size_t i = 0; i < json_array_size(reports); i++) {
+        const json_t *each = json_array_get(reports, i);
+        const char *name = kit_text_in(each, "setting");
+        json_t *values = json_object_get(target->settings, name);
+        if (values == NULL) {
+            json_object_set(target->settings, name, json_object_get(each, "others"));
+        } else if (json_is_string(json_object_get(each, "text"))) {
+            add_text(values, json_object_get(each, "text"));
+        }
+    }
+    json_decref(reports);
+}
+
+/* Most comparisons are not in `configure`. The case `steady` reports a failure of such a run. */
+static void observe_settings(struct cli_bench *bench) {
+    static const struct kit_case brief = {.workload = "rate: 2/s, until: 3s"};
+    struct kit_plan plan = {.keys = kit_case_keys(&brief, &bench->target), .seed = bench->seed};
+    struct cli_job job;
+    kit_feedback_request(&bench->target, SETTINGS_RUN);
+    if (cli_bench_job(bench, &plan, SETTINGS_RUN, false, &job)) {
+        cli_bench_run(bench, &(struct cli_sweep){.jobs = &job, .job_count = 1});
+    }
+    add_reported(&bench->target, SETTINGS_RUN);
+    cli_bench_job_done(&job, false);
+    kit_plan_done(&plan);
+}
+
+static int add_automatic(struct cli_bench *bench, json_t *choices) {
+    const struct kit_target *target = &bench->target;
     const char *name;
     json_t *values;
     if (json_object_size(target->settings) == 0) {
@@ -174,6 +218,7 @@ static int add_automatic(const struct kit_target *target, json_t *choices) {
                                "delete shared data: use --database without --disposable, or "
                                "${run.folder}");
     }
+    observe_settings(bench);
     json_object_foreach(target->settings, name, values) {
         if (key_in(target, choices, name) == NULL) {
             json_object_set(choices, name, values);
@@ -260,26 +305,17 @@ static json_t *combinations(const json_t *singles, uint64_t seed) {
     return variants;
 }
 
-static json_t *reported_settings(const struct kit_target *target) {
-    json_t *reports = kit_feedback_take(target, CLI_BENCH_TARGET), *all = sim_must(json_object());
-    for (size_t i = 0; i < json_array_size(reports); i++) {
-        const json_t *each = json_array_get(reports, i);
-        json_object_set(all, kit_text_in(each, "setting"), json_object_get(each, "others"));
-    }
-    json_decref(reports);
-    return all;
-}
-
 int kit_variants_make(struct cli_bench *bench, struct kit_plan plan) {
     struct kit_target *target = &bench->target;
     json_t *choices = sim_must(json_object());
     int status = CLI_OK;
-    target->settings = reported_settings(target);
+    target->settings = sim_must(json_object());
+    add_reported(target, CLI_BENCH_TARGET);
     for (const char **option = bench->vary; *option != NULL && status == CLI_OK; option++) {
         status = add_listed(target, *option, choices);
     }
     if (status == CLI_OK && bench->varies_settings) {
-        status = add_automatic(target, choices);
+        status = add_automatic(bench, choices);
     }
     if (status == CLI_OK && json_object_size(choices) > 0) {
         target->variants = sim_must(json_array());

@@ -119,7 +119,7 @@ final class TasksTest {
 
   @TestFactory
   DynamicNode settings() {
-    return redis().varySettings().whole().tests();
+    return redis().varySettings().vary("mode").whole().tests();
   }
 
   private static void jobsHaveTheirType(Run run) throws SQLException {

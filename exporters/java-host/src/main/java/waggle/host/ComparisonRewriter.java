@@ -1,5 +1,6 @@
 package waggle.host;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,8 @@ final class ComparisonRewriter extends ClassVisitor {
       Pattern.compile("(?i).*/(JsonNode|ObjectNode|JsonObject)\\.(get|has|opt|path|required).*");
 
   private int site; // the same in every JVM
+  // The constants with which this class compares each field or getter.
+  private final Map<String, List<String>> constantsOfMembers = new HashMap<>();
 
   private ComparisonRewriter(ClassReader reader, ClassWriter writer) {
     super(Opcodes.ASM9, writer);
@@ -68,6 +71,9 @@ final class ComparisonRewriter extends ClassVisitor {
     if (owner.startsWith("java/util/") && LOOK_UPS.contains(name)) {
       return "lookUp";
     }
+    if (owner.equals("java/lang/Enum") && name.equals("valueOf")) {
+      return "lookUpConstant";
+    }
     return JSON_LOOK_UP.matcher(owner + "." + name).matches() ? "lookUpMember" : null;
   }
 
@@ -80,6 +86,9 @@ final class ComparisonRewriter extends ClassVisitor {
   private final class Code extends MethodVisitor {
     private List<String> labels; // of the switch whose calls of equals follow, or null
     private String constant;
+    private final Map<String, List<String>> constantsOfVariables = new HashMap<>();
+    private String operand = ""; // the field, getter or local variable that was read last
+    private String unusedConstant; // since the last jump, or call with arguments
 
     Code(MethodVisitor next) {
       super(Opcodes.ASM9, next);
@@ -88,6 +97,33 @@ final class ComparisonRewriter extends ClassVisitor {
     private void callHook(String name, String descriptor) {
       super.visitLdcInsn(site++);
       super.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, name, descriptor, false);
+    }
+
+    /** Code that has found its text skips the other comparisons, so they are noted here. */
+    private void noteEquality() {
+      if (unusedConstant != null) {
+        var known = operand.contains(".") ? constantsOfMembers : constantsOfVariables;
+        var constants = known.computeIfAbsent(operand, any -> new CopyOnWriteArrayList<>());
+        constants.add(unusedConstant);
+        SettingTexts.SITES.put(site, new SettingTexts.Site(operand, unusedConstant, constants));
+      }
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+      if (!owner.startsWith("java/")) { // such as the locale for toLowerCase
+        operand = SettingTexts.member(owner, name);
+      }
+      super.visitFieldInsn(opcode, owner, name, descriptor);
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int index) {
+      operand = Integer.toString(index);
+      if (opcode == Opcodes.ASTORE) {
+        constantsOfVariables.remove(operand);
+      }
+      super.visitVarInsn(opcode, index);
     }
 
     private void followSwitch(String method) {
@@ -106,6 +142,7 @@ final class ComparisonRewriter extends ClassVisitor {
     @Override
     public void visitLdcInsn(Object value) {
       constant = value instanceof String text ? text : null;
+      unusedConstant = constant;
       super.visitLdcInsn(value);
     }
 
@@ -115,6 +152,15 @@ final class ComparisonRewriter extends ClassVisitor {
       followSwitch(owner + "." + name);
       int operands = objectOperands(opcode, descriptor);
       String hook = operands == 2 || operands == 3 ? hookOf(owner, name) : null;
+      if (hook != null && operands == 2 && EQUALITIES.contains(name)) {
+        noteEquality();
+      }
+      if (hook != null || (operands != 1 && !owner.equals(STRING))) {
+        unusedConstant = null;
+      }
+      if (!owner.equals(STRING)) { // whose methods, such as trim, keep the operand
+        operand = SettingTexts.member(owner, name) + (operands == 1 ? "" : site);
+      }
       if (hook != null) {
         if (operands == 3) { // copies the first two from below the third
           super.visitInsn(Opcodes.DUP_X2);
@@ -129,6 +175,7 @@ final class ComparisonRewriter extends ClassVisitor {
 
     @Override
     public void visitJumpInsn(int opcode, Label label) {
+      unusedConstant = null;
       if (opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ICMPLE) {
         super.visitInsn(Opcodes.DUP2);
         callHook("compareInts", "(III)V");

@@ -94,6 +94,10 @@ public final class Comparisons {
     }
   }
 
+  static boolean isFromRecord(String text) {
+    return sourceOf(text) != null;
+  }
+
   private static Source sourceOf(Object value) {
     return isActive && value instanceof String text ? SOURCES.get(text) : null;
   }
@@ -112,6 +116,7 @@ public final class Comparisons {
 
   /** Before equals and its relatives. `part` says where in `one` the other is expected. */
   public static void compare(Object one, Object other, String part, int site) {
+    SettingTexts.compare(one, other, site);
     suggest(sourceOf(one), other, part, site);
     suggest(sourceOf(other), one, "all", site);
     if (one instanceof Number left && other instanceof Number right && isOfJdk(left)
@@ -122,6 +127,7 @@ public final class Comparisons {
 
   /** Before the hashCode with which a switch begins. */
   public static void select(Object text, int site) {
+    SettingTexts.select(text, site);
     Source source = sourceOf(text);
     if (source != null) {
       LABELS.get(site).forEach(label -> suggest(source, label, "all", site));
@@ -130,6 +136,7 @@ public final class Comparisons {
 
   /** Before a look-up in a map or a collection. */
   public static void lookUp(Object container, Object key, String part, int site) {
+    SettingTexts.lookUp(container, key);
     if (!isActive || !(key instanceof String name)) {
       return;
     }
@@ -144,6 +151,11 @@ public final class Comparisons {
     }
   }
 
+  /** Before the call with which an enumeration's valueOf finds its constant. */
+  public static void lookUpConstant(Object type, Object name, String part, int site) {
+    SettingTexts.lookUpConstant((Class<?>) type, name);
+  }
+
   /** Before a look-up in the tree of a JSON library. */
   public static void lookUpMember(Object tree, Object key, String part, int site) {
     if (isActive && key instanceof String name && !PROPERTIES.contains(name)) {
@@ -156,7 +168,7 @@ public final class Comparisons {
   }
 
   /** Sorted, because some sets have another order in each JVM. Null if they are unknown. */
-  private static TreeSet<String> stringsIn(Object container) {
+  static TreeSet<String> stringsIn(Object container) {
     if (!isOfJdk(container)) {
       return null; // iterating could have effects
     }

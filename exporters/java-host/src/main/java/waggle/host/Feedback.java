@@ -25,15 +25,16 @@ final class Feedback {
     file = requested != null && requested.isFile() ? requested : null;
     WRITTEN.clear();
     Comparisons.forget();
+    SettingTexts.forget();
   }
 
   static boolean isWanted() {
     return file != null;
   }
 
-  /** That scenario only configures the exporter, with the user's own args. */
+  /** These scenarios have the user's own args. The first only configures the exporter. */
   static boolean asksForSettings() {
-    return isWanted() && file.getName().equals("target");
+    return isWanted() && (file.getName().equals("target") || file.getName().equals("settings"));
   }
 
   /** One write, so that lines of different JVMs do not mix. */

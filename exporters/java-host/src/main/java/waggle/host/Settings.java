@@ -33,24 +33,28 @@ final class Settings {
   void report(Object configuration) {
     try {
       if (Feedback.asksForSettings() && configuration != null) {
-        report(mapper.constructType(configuration.getClass()), configuration, "", 0);
+        report(mapper.constructType(configuration.getClass()), configuration, "", "", 0);
       }
     } catch (RuntimeException | LinkageError failure) {
       System.err.println("waggle: cannot list all settings of the exporter: " + failure);
     }
   }
 
-  private void report(JavaType type, Object value, String name, int depth) {
+  private void report(JavaType type, Object value, String name, String member, int depth) {
     List<BeanPropertyDefinition> properties = depth < DEEPEST ? propertiesOf(type) : List.of();
     for (BeanPropertyDefinition each : properties) {
       report(each.getPrimaryType(), valueOf(value, each.getInternalName()),
-          name + (depth == 0 ? "" : ".") + each.getName(), depth + 1);
+          name + (depth == 0 ? "" : ".") + each.getName(),
+          SettingTexts.member(type.getRawClass().getName(), each.getInternalName()), depth + 1);
     }
     if (properties.isEmpty() && depth > 0) {
       String words = name.replaceAll("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z]{2})|_", " ");
       boolean connects = CONNECTS.matcher(words.toLowerCase(Locale.ROOT)).find();
       Feedback.write(mapper.createObjectNode().put("setting", name)
           .set("others", mapper.valueToTree(connects ? List.of() : others(type, value))));
+      if (!connects && type.hasRawClass(String.class) && (value == null || isPlain(value))) {
+        SettingTexts.watch(name, member, (String) value);
+      }
     }
   }
 
@@ -110,7 +114,7 @@ final class Settings {
     return lists;
   }
 
-  private static boolean isPlain(Object item) {
+  static boolean isPlain(Object item) {
     return item instanceof Enum || item instanceof Number
         || (item instanceof String text && PLAIN_ITEM.matcher(text).matches());
   }

@@ -4,6 +4,9 @@
 #include <string.h>
 
 #define ANY ""
+#define ADD_ONCE                                                                                   \
+    "After a failed export, the broker offers the same record again. Add it to the batch only "    \
+    "once, and build each request from an empty buffer."
 #define REPORT_IT "Please send us the scenario file, the seed and the output of `waggle --version`."
 #define BACKLOG                                                                                    \
     "The load exceeds what the sinks or disks of this scenario can handle. Lower the rate, or "    \
@@ -113,6 +116,7 @@ static const struct row {
     {"plugin-contract", "close-without-open-fails", ANY,
      "Make close succeed when open was never called. The broker logs this error at every start.",
      false},
+    {"plugin-contract", "retry-grows", ANY, ADD_ONCE, true},
     {"plugin-contract", "returned-fatal", ANY,
      "Fix the cause in the message. A scheduled task must catch its errors and try again later: "
      "an exception from it stops all exporters of the partition on a real broker.",
@@ -219,6 +223,15 @@ static const struct row {
      "Use UTF-8, 64-bit integers, and `yyyy` and `HH` in dates. If the exporter changes the field "
      "on purpose, name it in `sink.contentIgnore` (--content-ignore).",
      true},
+    {"sink-state", "out-of-order", ANY,
+     "Send the records of a partition in the order of their positions. If consumers do not depend "
+     "on that, set `sink.order: any` (--order any).",
+     true},
+    {"sink-state", "split-instance", ANY,
+     "Choose a message's partition by its process instance key, or by its Zeebe partition.", true},
+    {"sink-state", "retry-grows", ANY, ADD_ONCE, true},
+    {"sink-state", "empty-messages", ANY,
+     "Check that the converter knows this kind of record. To omit it, send nothing.", true},
     {"sink-state", "assertion", ANY,
      "Correct the exporter, unless the assertion does not hold for this run's records.", true},
     {"sink-state", "differs-from-approved", ANY,

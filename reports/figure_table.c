@@ -5,6 +5,7 @@
 #include "reports/figures.h"
 #include "reports/usage.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define MILLION 1000000u
@@ -158,6 +159,25 @@ static struct wg_figure read_sink(const struct wg_run_result *run, const char *e
     return unknown;
 }
 
+static struct wg_figure read_counter(const struct wg_run_result *run, const char *name) {
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        if (strcmp(run->counters[i].name, name) == 0) {
+            return (struct wg_figure){run->counters[i].value, true};
+        }
+    }
+    return unknown;
+}
+
+enum { OUT_OF_ORDER, SPLIT_INSTANCES };
+
+static struct wg_figure read_order(const struct wg_run_result *run, const char *exporter,
+                                   uint32_t which) {
+    char name[160];
+    snprintf(name, sizeof name, "queue.%s.%s", exporter,
+             which == OUT_OF_ORDER ? "outOfOrder" : "splitInstances");
+    return read_counter(run, name);
+}
+
 enum { COMPLETED, CANCELLED, OPEN, OPEN_INCIDENTS };
 
 static struct wg_figure read_instances(const struct wg_run_result *run, const char *exporter,
@@ -165,12 +185,7 @@ static struct wg_figure read_instances(const struct wg_run_result *run, const ch
     static const char *const counters[] = {"bpmn.completed", "bpmn.terminated", "bpmn.open",
                                            "bpmn.openIncidents"};
     (void)exporter;
-    for (uint32_t i = 0; i < run->counter_count; i++) {
-        if (strcmp(run->counters[i].name, counters[which]) == 0) {
-            return (struct wg_figure){run->counters[i].value, true};
-        }
-    }
-    return unknown;
+    return read_counter(run, counters[which]);
 }
 
 static const struct wg_figure_source
@@ -183,6 +198,7 @@ static const struct wg_figure_source
     totals = {read_total, false, NULL},
     deliveries = {read_records, true, NULL},
     contents = {read_records, true, "Waggle cannot count the sink's records"},
+    queues = {read_order, true, "no stream, list or topic shows the positions of records"},
     latencies = {read_latency, true, "no record was stored, or some were lost"},
     backlogs = {read_backlog, true, "the exporter did not catch up"},
     brokers = {read_brokers, false, NULL},
@@ -219,6 +235,9 @@ const struct wg_named_figure wg_named_figures[] = {
     {"lost", WG_UNIT_COUNT, &contents, WG_FIGURE_LOST, "number of records lost"},
     {"missed", WG_UNIT_COUNT, &deliveries, WG_FIGURE_MISSED,
      "number of records missed while disabled"},
+    {"outOfOrder", WG_UNIT_COUNT, &queues, OUT_OF_ORDER, "number of records stored out of order"},
+    {"splitInstances", WG_UNIT_COUNT, &queues, SPLIT_INSTANCES,
+     "number of instances in several partitions of a topic"},
     {"timeUntilStored", WG_UNIT_NS, &latencies, LONGEST, "longest time until a record was stored"},
     {"timeUntilStoredP99", WG_UNIT_NS, &latencies, PERCENTILE_99,
      "99th percentile of the time until a record was stored"},

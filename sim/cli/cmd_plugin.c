@@ -26,6 +26,7 @@ enum option {
     STATE_IGNORE,
     CONTENT_IGNORE,
     SELECTS_BY,
+    ORDER,
     KEEP_TABLE,
     EMPTY_TABLE,
     CLEAR,
@@ -105,6 +106,10 @@ static const struct cli_option options[] = {
     [SELECTS_BY] = {"selects-by", 0, "FIELD",
                     "A field by which the exporter selects what it stores; repeatable",
                     CLI_ON_SINK},
+    [ORDER] = {"order", 0, "any|without-faults|strict",
+               "When the records in a stream, list or topic must be in order (default: "
+               "without-faults)",
+               CLI_ON_SINK},
     [KEEP_TABLE] = {"keep-table", 0, "NAME", "A table that keeps its rows in a copy; repeatable",
                     CLI_ON_SINK},
     [EMPTY_TABLE] = {"empty-table", 0, "NAME", "A table that starts empty in a copy; repeatable",
@@ -173,7 +178,8 @@ static const struct cli_option options[] = {
     [VARY] = {"vary", 0, "NAME=VALUE,...", "Also try these values of an argument; repeatable",
               CLI_ON_SELECTION, "test, fuzz"},
     [VARY_SETTINGS] = {"vary-settings", 0, NULL,
-                       "Also vary the switches, enumerations and lists of a Java exporter",
+                       "Also vary the switches, enumerations, lists and compared texts of a Java "
+                       "exporter",
                        CLI_ON_SELECTION, "test, fuzz"},
     [SCENARIO] = {"scenario", 0, "PATH",
                   "Run this scenario, BPMN file or folder of scenarios in place of the usual "
@@ -314,6 +320,12 @@ static bool take_workload(struct kit_target_words *given, const char *value) {
     return is_word || access(value, F_OK) == 0;
 }
 
+static bool take_order(struct kit_target_words *given, const char *value) {
+    bool is_default = strcmp(value, "without-faults") == 0;
+    given->order = is_default ? "withoutFaults" : value;
+    return is_default || strcmp(value, "any") == 0 || strcmp(value, "strict") == 0;
+}
+
 static bool take_value(struct cli_bench *bench, enum option option, const char *value) {
     switch (option) {
     case ZEEBE_VERSION:
@@ -329,6 +341,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
     case STATE_MATCH:
         bench->given.has_state_match = true;
         return take_either(value, "equal", "at-least", &bench->given.state_at_least);
+    case ORDER:
+        return take_order(&bench->given, value);
     case WORKLOAD:
         return take_workload(&bench->given, value);
     case VARY_SETTINGS:

@@ -89,6 +89,7 @@ static const struct wording {
     {" (--state-ignore)", ""},
     {" (--content-ignore)", ""},
     {" (--selects-by)", ""},
+    {" (--order any)", ""},
     {" (--keep-table)", ""},
     {" (--empty-table)", ""},
     {" (--class-path)", ""},

@@ -17,8 +17,8 @@ enum { USUAL_INSTANCES = 40, FEWEST_INSTANCES = 8, ENOUGH_RECORDS = 250 }; /* in
      WG_EXPORTER_CAN_STRICT_ARGS)
 
 const struct kit_case_table *const kit_case_tables[] = {
-    &kit_broker_cases, &kit_entity_cases,   &kit_sink_cases,
-    &kit_time_cases,   &kit_contract_cases, &kit_drawn_cases, &kit_baseline_cases, NULL};
+    &kit_broker_cases,   &kit_entity_cases, &kit_sink_cases,     &kit_size_cases, &kit_time_cases,
+    &kit_contract_cases, &kit_drawn_cases,  &kit_baseline_cases, NULL};
 
 uint32_t kit_case_count(void) {
     uint32_t count = 0;

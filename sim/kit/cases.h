@@ -78,6 +78,7 @@ struct kit_case {
     bool (*next_run)(struct kit_case *next, const struct kit_target *target,
                      const struct wg_run_result *run);
     uint32_t round; /* how many runs came before; 0 in the tables */
+    uint32_t instances; /* that `next_run` has chosen, for `keys`; 0 in the tables */
     /* After a failure: may find a better explanation with kit_try_variant. */
     void (*diagnose)(struct kit_test *test, const struct kit_case *failed, struct kit_mark *mark);
 };
@@ -90,7 +91,7 @@ struct kit_case_table {
 };
 extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
 extern const struct kit_case_table kit_entity_cases, kit_contract_cases, kit_drawn_cases;
-extern const struct kit_case_table kit_baseline_cases;
+extern const struct kit_case_table kit_baseline_cases, kit_size_cases;
 extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
 
 /* Over all tables. The first one has no faults. */

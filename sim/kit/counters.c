@@ -41,7 +41,7 @@ static const char *after(const char *prefix, const char *name) {
 static bool is_known(const char *name) {
     return is_among(of_run, name) || is_among(of_contract, after("exporter.", name)) ||
            is_among(of_exposure, after("exposed.", name)) ||
-           is_protocol(after("db.protocol.", name)) ||
+           sim_commits_is_counter(name) || is_protocol(after("db.protocol.", name)) ||
            sim_trigger_find(after("reached.", name)) >= 0 ||
            sim_fault_find(after("fault.fired.", name)) >= 0 ||
            sim_fault_find(after("fault.effect.", name)) >= 0;

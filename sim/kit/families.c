@@ -38,6 +38,13 @@
          .then = AFTER_HIT("1us", "db.error, error: " word ", times: 1, for: 10s")},               \
         {AT(ON_WRITE, DB_ERROR(word), SHORT), IF_POSSIBLE(WRITE, kind), THEN_CLOSE}
 
+/* A later batch may repair what a lost response has broken, so these have none behind them. */
+#define AT_LAST_COMMITS(when, what)                                                                \
+    {AT(when, what, SHORT | FULL), .last_commit_in = "export"},                                    \
+        {AT(when, what, SHORT | FULL), .last_commit_in = "timer"},                                 \
+        {AT(when, what, RESTARTED), .last_commit_in = "close"},                                    \
+        {AT(when, what, RESTARTED), .last_commit_in = "open"}
+
 #define KEEP_BATCH                                                                                 \
     "Keep a batch until the sink has confirmed it, and acknowledge only then. After a failure, "   \
     "write it again in a way that is idempotent."
@@ -127,7 +134,10 @@ const struct kit_family kit_families[] = {
      .advice = "A request without a response may have taken effect, even a commit. " KEEP_BATCH,
      .injections = {{AT("tcp.response", "tcp.responseLoss" ONCE, ALL)},
                     {AT("tcp.response", "tcp.responseLoss" ONCE, SHORT), THEN_KILL},
-                    {AT("db.newKind", "tcp.responseLoss" ONCE, RESTARTED)}}},
+                    {AT("db.newKind", "tcp.responseLoss" ONCE, RESTARTED)},
+                    AT_LAST_COMMITS(ON_COMMIT, "tcp.responseLoss" ONCE),
+                    AT_LAST_COMMITS(ON_WRITE, "tcp.responseLoss" ONCE),
+                    AT_LAST_COMMITS("tcp.response", "tcp.responseLoss" ONCE)}},
     {.name = "each-request-kill",
      .expected = "recovers from a kill at any request or response",
      .advice = "Write what belongs together in one transaction, and acknowledge after its commit.",
@@ -220,6 +230,7 @@ const struct kit_family kit_families[] = {
                     {AT("http.sent", "service.busy" CERTAIN ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.reset" CERTAIN ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.answerLoss" CERTAIN ONCE, ALL)},
+                    AT_LAST_COMMITS("http.sent", "service.answerLoss" CERTAIN ONCE),
                     {AT("http.sent", "service.refused" ONCE, SHORT)},
                     {AT("http.sent", "service.denied" ONCE, SHORT)},
                     {AT("http.sent", "service.error, status: internal" ONCE, SHORT)},

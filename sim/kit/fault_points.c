@@ -1,7 +1,9 @@
 /* Counts fault points, chooses among them, and turns one into a plan. */
 #include "sim/kit/fault_points.h"
 
+#include "sim/base/units.h"
 #include "sim/kit/marks.h"
+#include "sim/run/observers/commits.h"
 
 #include <inttypes.h>
 
@@ -116,11 +118,14 @@ bool kit_injection_may_apply(const struct kit_injection *injection, const struct
                              const struct wg_run_result *run) {
     bool needs_protocol = run != NULL && begins_with(kit_injection_fault(injection), "db.") &&
                           kit_counter(run, "reached.db.write") > 0;
-    return may_occur(injection->event, target) && fits(injection, target) &&
-           (!needs_protocol || fits_protocol(injection, run));
+    return injection->last_commit_in == NULL && may_occur(injection->event, target) &&
+           fits(injection, target) && (!needs_protocol || fits_protocol(injection, run));
 }
 
 static uint64_t points_of(const struct kit_injection *injection, uint64_t events) {
+    if (injection->last_commit_in != NULL) {
+        return 1;
+    }
     if (injection->after_backlog) {
         return KIT_COUNT(backlog_pauses_ms);
     }
@@ -130,7 +135,18 @@ static uint64_t points_of(const struct kit_injection *injection, uint64_t events
     return injection->replay == KIT_REPLAY_EACH ? events * SNAPSHOT_MOMENTS : events;
 }
 
+static uint64_t commit_counter(const struct wg_run_result *run,
+                               const struct kit_injection *injection, const char *what) {
+    char counter[SIM_COMMIT_NAME_BYTES];
+    snprintf(counter, sizeof counter, SIM_COMMIT_COUNTER, injection->last_commit_in, what);
+    return kit_counter(run, counter);
+}
+
+/* Up to the last one at which the fault is injected. */
 static uint64_t events_in(const struct wg_run_result *run, const struct kit_injection *injection) {
+    if (injection->last_commit_in != NULL) {
+        return commit_counter(run, injection, injection->event);
+    }
     char counter[64];
     snprintf(counter, sizeof counter, "reached.%s", injection->event);
     return kit_counter(run, counter);
@@ -146,7 +162,12 @@ static void add_groups(struct kit_points *points, const struct kit_family *famil
             points->groups =
                 sim_must_realloc(points->groups, (points->count + 1) * sizeof *points->groups);
             points->groups[points->count++] = (struct kit_point_group){
-                family, injection, (enum kit_log)log, events, points_of(injection, events), 0};
+                family, injection, (enum kit_log)log, events, points_of(injection, events), 0, 0};
+            if (injection->last_commit_in != NULL) {
+                points->groups[points->count - 1].last_ms =
+                    clamp(commit_counter(runs[log], injection, SIM_COMMIT_TIME), 1, UINT64_MAX);
+                return;
+            }
         }
     }
 }
@@ -246,7 +267,7 @@ static bool has_few_kinds(const struct kit_point_group *group) {
 }
 
 static uint64_t least_of(const struct kit_point_group *group, uint64_t budget, bool starts_slowly) {
-    if (budget == UINT64_MAX) {
+    if (budget == UINT64_MAX || group->injection->last_commit_in != NULL) {
         return group->points;
     }
     if (has_few_kinds(group)) {
@@ -336,6 +357,17 @@ static json_t *backlog_keys(const struct kit_target *target, const struct kit_in
     return keys;
 }
 
+/* Until then, the run stays the same. Every poll of a worker would write records too. */
+static void end_load_at(json_t *keys, uint64_t ms) {
+    for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
+        json_t *entry = kit_entry(keys, "workload", i);
+        KIT_SET(entry, "workers: { until: %" PRIu64 "ms }", ms);
+        if (sim_quantity_value(&sim_durations, kit_text_in(entry, "until")) > (wg_time)ms * WG_MS) {
+            KIT_SET(entry, "until: %" PRIu64 "ms", ms);
+        }
+    }
+}
+
 struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
                                uint64_t index, uint64_t seed) {
     const struct kit_injection *injection = group->injection;
@@ -347,6 +379,9 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
     json_t *keys = kit_log_plan(target, group->log).keys;
     if (injection->in_pairs) {
         add_pair(keys, injection, point);
+    } else if (injection->last_commit_in != NULL) {
+        add_fault(keys, injection, group->events);
+        end_load_at(keys, group->last_ms);
     } else {
         add_fault(keys, injection, point % group->events + 1);
     }

@@ -34,6 +34,9 @@ struct kit_injection {
     bool in_pairs;    /* every pair of occurrences; only where runs are cheap */
     /* Not at each occurrence, but at the first one after a backlog of several batches. */
     bool after_backlog;
+    /* Only at the last commit in this kind of call (observers/commits.h), if that is such an event.
+     * No load follows it. The first of the logs that has one is used. May be NULL. */
+    const char *last_commit_in;
     /* At a `db.*` event. The injection exists if the protocol has this fault for this request. */
     struct {
         enum sim_wire_request request;
@@ -65,7 +68,8 @@ bool kit_family_needs_database(const struct kit_family *family);
 /* Whether the exporter's kind of sink can have such fault points. Only the logs show if it does. */
 bool kit_family_may_apply(const struct kit_family *family, const struct kit_target *target);
 
-/* Likewise. `run` may be NULL; if it shows a database's protocol, that must have the fault. */
+/* Likewise, for a drawn plan. `run` may be NULL; if it shows a database's protocol, that must have
+ * the fault. */
 bool kit_injection_may_apply(const struct kit_injection *injection, const struct kit_target *target,
                              const struct wg_run_result *run);
 
@@ -76,6 +80,7 @@ struct kit_point_group {
     enum kit_log log;
     uint64_t events, points;
     uint64_t chosen; /* how many of the points are to be tried */
+    uint64_t last_ms; /* with `last_commit_in`: the time of that commit */
 };
 
 struct kit_points {

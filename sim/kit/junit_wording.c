@@ -26,6 +26,7 @@ static const struct wording {
     {"--history PATH", "history(path)"},
     {"--previous FILE", "previous(jar)"},
     {"--known-failure", "knownFailure(failure, reason)"},
+    {"--order any", "anyOrder()"},
     {"--vary-settings", "varySettings()"},
     {"--vary NAME=VALUE,...", "vary(name, values)"},
     {"--vary", "vary(name, values)"},

@@ -2,10 +2,12 @@
  * kit takes all that `exporters:` takes, with the same checks. */
 #include "sim/kit/target.h"
 
+#include "reports/figure_table.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
 #include "sim/kit/counters.h"
+#include "sim/kit/size_cases.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
 #include "sim/os/scratch.h"
@@ -132,6 +134,7 @@ static json_t *sink_of(const struct kit_target_words *given) {
                                    {"state", given->state},
                                    {"clear", given->clear},
                                    {"assert", given->assertion},
+                                   {"order", given->order},
                                    {"stateMatch", given->state_at_least ? "atLeast" : equal}};
     json_t *sink = json_object();
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
@@ -465,6 +468,9 @@ void kit_target_note_sink(struct kit_target *target, const struct wg_run_result 
         target->exporter->url != NULL ||
         (run->export_count > 0 && run->exports[0].sink != WG_SINK_SIMULATED);
     target->writes_files = kit_counter(run, "reached.file.operation") > 0;
+    target->has_queue =
+        wg_figure_read(wg_figure_named("outOfOrder"), run, target->exporter->id).known;
+    target->size_limit = kit_size_limit(target, run);
 }
 
 void kit_target_done(struct kit_target *target) {

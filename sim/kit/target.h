@@ -13,7 +13,7 @@ struct kit_target_words {
     const char **words; /* a shared object, JAR, scenario or built-in type; else a command */
     uint32_t count;
     const char *args, *contents, *class_name, *class_path, *exporter;
-    const char *database, *proxy, *state, *clear, *assertion;
+    const char *database, *proxy, *state, *clear, *assertion, *order;
     const char **state_ignore, **content_ignore; /* each ends with NULL; may be NULL */
     const char **selects_by, **keep_tables, **empty_tables; /* likewise */
     bool has_state_match, state_at_least, disposable;
@@ -55,6 +55,8 @@ struct kit_target {
     uint64_t steady_skipped;    /* records that it left out on purpose */
     uint64_t steady_unselected; /* those of them for which it did not call `skip` */
     bool has_external_storage, writes_files;
+    bool has_queue;      /* a stream, list or topic with records */
+    uint64_t size_limit; /* of a request to its sink; 0 = unknown, or too high to reach */
 };
 
 /* false after a message on stderr. To be done in both cases. */

@@ -317,6 +317,19 @@ static void fill_file_counters(const struct sim_files_report *files, struct wg_r
     }
 }
 
+static void fill_order_counters(const struct sim_cluster *c, struct wg_run_result *r) {
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        struct sim_order_counters order = sim_storage_checks_order(c->plugins.storage_checks, i);
+        char prefix[128];
+        snprintf(prefix, sizeof prefix, "queue.%s.", c->scenario->exporters[i].id);
+        if (order.records > 0) {
+            add_counter(r, prefix, "records", order.records);
+            add_counter(r, prefix, "outOfOrder", order.out_of_order);
+            add_counter(r, prefix, "splitInstances", order.split_instances);
+        }
+    }
+}
+
 static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     struct sim_storage_counters s = sim_storage_checks_counters(c->plugins.storage_checks);
     const char *const names[] = {sim_counter_documents_compared, sim_counter_large_keys_compared,
@@ -329,6 +342,7 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
                                s.history_records, s.approved_rows, s.entity_tables};
     const char *model = sim_storage_checks_model(c->plugins.storage_checks);
     r->sink_model = model == NULL ? NULL : copy_text(model);
+    fill_order_counters(c, r);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (values[i] > 0) {
             add_counter(r, "", names[i], values[i]);
@@ -367,12 +381,19 @@ static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result
     }
 }
 
+static void add_commit_counter(void *ctx, const char *name, uint64_t value) {
+    add_counter(ctx, "", name, value);
+}
+
 static void fill_exposure_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     for (uint32_t kind = 0; c->exposure != NULL && kind < SIM_EXPOSED_COUNT; kind++) {
         uint64_t count = sim_exposure_count(c->exposure, kind);
         if (count > 0) {
             add_counter(r, "exposed.", sim_exposure_name(kind), count);
         }
+    }
+    if (c->exposure != NULL) {
+        sim_commits_count(sim_exposure_commits(c->exposure), add_commit_counter, r);
     }
 }
 

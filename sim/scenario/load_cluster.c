@@ -539,6 +539,9 @@ static void read_path(struct sim_loader *loader, const struct sim_yaml_node *nod
 static const char *const state_match_names[] = {"equal", "atLeast"};
 static const struct sim_words state_matches = {state_match_names, SIM_COUNT_OF(state_match_names)};
 
+static const char *const order_names[] = {"withoutFaults", "any", "strict"};
+static const struct sim_words orders = {order_names, SIM_COUNT_OF(order_names)};
+
 static const char *const power_loss_names[] = {"any", "drop", "tear", "keep"};
 static const struct sim_words power_losses = {power_loss_names, SIM_COUNT_OF(power_loss_names)};
 static const char *const tracing_names[] = {"on", "off"};
@@ -594,6 +597,10 @@ static const struct sim_field sink_rows[] = {
     {"stateMatch", sim_read_word, EXPORTER(state_match), 0, 0, false, &state_matches,
      "`atLeast` allows lines besides those of the reference run, as in a queue.",
      "equal, except in the queues of a database", NULL, 0},
+    {"order", sim_read_word, EXPORTER(order), 0, 0, false, &orders,
+     "When the records in a stream, list or topic must be in order. With `any`, order does not "
+     "matter; `strict` requires it after faults too (docs/reference/sinks.md).",
+     "withoutFaults", NULL, 0},
     {"stateIgnore", sim_read_patterns, EXPORTER(state_ignore), 0, 0, false, NULL,
      "Regular expressions for generated values in the state; matching text is not compared.", NULL,
      NULL, SIM_SHAPE_NESTED},

@@ -168,7 +168,7 @@ static const struct sim_field workload_rows[] = {
      "Percentage of instances that are banned: processing fails unexpectedly when one of their "
      "timers is due.",
      "0%", NULL, 0},
-    {"variables", sim_read_size32, WORKLOAD(variable_bytes), 0, MIB, false, NULL,
+    {"variables", sim_read_size32, WORKLOAD(variable_bytes), 0, 2 * MIB, false, NULL,
      "Size of an initial variable; 0B means none.", "0B", NULL, 0},
     {"workers", sim_read_mapping, 0, 0, 0, false, NULL,
      "Job worker settings; if several workloads are active, those of the first apply.", NULL,

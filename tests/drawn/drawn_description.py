@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from typing import Any, TypeVar
 
 from drawn_defects import DEFECTS
+from drawn_delivery import DELIVERY_DEFECTS
 from drawn_shapes import SOURCES
 
 Json = dict[str, Any]
@@ -183,6 +184,7 @@ def draw_table(dice: Dice, exporter: Json, shape: str) -> Json:
         table["deletes"] = False
     if exporter["server"] == "redis":
         table["layout"] = draw_layout(dice, table)
+        table["push"] = dice.pick("push", ["RPUSH", "LPUSH"])
     elif shape == "records":
         table["on_conflict"] = dice.pick("on_conflict", ["ignore", "update"])
     table |= draw_encoding(dice, exporter, table)
@@ -248,6 +250,22 @@ def draw_cases(dice: Dice, defect: str, read_by: str, *, is_correct: bool) -> li
     return cases
 
 
+def draw_delivery_defect(dice: Dice, exporter: Json) -> None:
+    """Sometimes replaces the defect with one that only some sinks and tables can have."""
+    fitting = [
+        (name, index)
+        for name, defect in DELIVERY_DEFECTS.items()
+        for index, table in enumerate(exporter["tables"])
+        if defect.fits(exporter, table) and dice.one_in(name, defect.one_in)
+    ]
+    if fitting:
+        name, index = dice.pick("defect", fitting)
+        exporter["batch"] = dice.pick("batch", DELIVERY_DEFECTS[name].batches)
+        exporter["cases"] = ["steady", *DELIVERY_DEFECTS[name].cases]
+        if exporter["defect"]:
+            exporter["defect"] |= {"name": name, "table": index}
+
+
 def draw(seed: int) -> Json:
     """A correct exporter gets the cases and the settings of a defect that it does not have."""
     dice = Dice(seed)
@@ -270,4 +288,5 @@ def draw(seed: int) -> Json:
     details = {"name": defect, "table": target, "nth": dice.pick("nth", [2, 3, 5])}
     exporter["defect"] = None if is_correct else details
     exporter["cases"] = draw_cases(dice, defect, read_by, is_correct=is_correct)
+    draw_delivery_defect(dice.within("delivery"), exporter)
     return exporter

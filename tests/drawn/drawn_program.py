@@ -18,8 +18,9 @@ def create(call: Json) -> Exporter:
     kind = Exporter
     if description["defect"]:
         from drawn_defects import DEFECTS  # noqa: PLC0415
+        from drawn_delivery import DELIVERY_DEFECTS  # noqa: PLC0415
 
-        kind = DEFECTS[description["defect"]["name"]]
+        kind = (DEFECTS | DELIVERY_DEFECTS)[description["defect"]["name"]]
     return kind(description, call["args"], call["partition"])
 
 

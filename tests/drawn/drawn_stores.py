@@ -37,6 +37,7 @@ while at <= #ARGV do
   elseif name == 'SET' then redis.call('SET', unpack(words))
   elseif name == 'DEL' then redis.call('DEL', unpack(words))
   elseif name == 'RPUSH' then redis.call('RPUSH', unpack(words))
+  elseif name == 'LPUSH' then redis.call('LPUSH', unpack(words))
   elseif name == 'XADD' then redis.call('XADD', unpack(words))
   end
 end
@@ -102,7 +103,7 @@ def redis_commands(change: Change, now: int) -> list[Command]:
     document = to_json(named, table["member_order"])
     if layout == "field":
         return [("HSET", key, change.key[1], document)]
-    return [("RPUSH" if layout == "list" else "SET", key, document)]
+    return [(table["push"] if layout == "list" else "SET", key, document)]
 
 
 class RedisStore:

@@ -9,6 +9,7 @@ from pathlib import Path
 import drawn_batch
 from drawn_batch import FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, RIGHT
 from drawn_defects import DEFECTS
+from drawn_delivery import DELIVERY_DEFECTS
 from drawn_description import draw
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
@@ -48,7 +49,8 @@ class FixedDraws(unittest.TestCase):
 
 class Generator(unittest.TestCase):
     def test_each_defect_is_drawn(self):
-        self.assertEqual({defect_of(draw(seed)) for seed in range(300)}, {None, *DEFECTS})
+        drawn = {defect_of(draw(seed)) for seed in range(600)}
+        self.assertEqual(drawn, {None, *DEFECTS, *DELIVERY_DEFECTS})
 
     def test_verdicts_are_compared_with_the_witness(self):
         rows = [

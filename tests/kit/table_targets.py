@@ -106,6 +106,8 @@ TARGETS = {
     "contract": lambda defect: library(HERE.parent / "contract.c", bug=defect)
     | {"cluster": {"version": "8.10"}},
     "topic": lambda defect: service("topic", defect),
+    "small-topic": lambda defect: service("topic", defect)
+    | {"services": [{"id": "it", "type": "topic", "maxRequestSize": "256KiB"}]},
     "table": lambda defect: service("table", defect),
     "search": lambda defect: service("search", defect),
     "searching": lambda defect: service("search", defect, searches=True),

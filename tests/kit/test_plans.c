@@ -10,6 +10,8 @@
 #include "sim/kit/fault_points.h"
 #include "sim/kit/generator/draw.h"
 #include "sim/kit/marks.h"
+#include "sim/kit/size_cases.h"
+#include "sim/run/observers/commits.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 
@@ -60,6 +62,7 @@ static struct kit_target target_of(const struct sink *sink) {
     kit_target_set_folder(&target, NULL);
     target.writes_files = target.exporter->contents != NULL;
     target.has_external_storage = target.writes_files || target.exporter->proxy != NULL;
+    target.size_limit = kit_size_limit(&target, &(struct wg_run_result){0});
     memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
     return target;
 }
@@ -156,12 +159,20 @@ static struct kit_points points_of(const struct sink *sink, const struct kit_tar
         "db.protocol.postgresql",  "db.protocol.redis",    "db.protocol.mysql",
         "db.protocol.kafka",       "db.protocol.mongodb",  "reached.db.newKind",
         "reached.http.newKind"};
-    struct wg_result_counter counters[KIT_COUNT(names)];
-    for (uint32_t i = 0; i < KIT_COUNT(names); i++) {
-        bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(names[i], sink->events) != NULL);
-        counters[i] = (struct wg_result_counter){.name = names[i], .value = occurs ? EVENTS : 0};
+    static const char *const calls[] = {"open", "export", "timer", "close"};
+    static const char *const commits[] = {"db.commit", "db.write", "tcp.response", "http.sent"};
+    static char last[KIT_COUNT(calls) * KIT_COUNT(commits)][SIM_COMMIT_NAME_BYTES];
+    struct wg_result_counter counters[KIT_COUNT(names) + KIT_COUNT(last)];
+    for (uint32_t i = 0; i < KIT_COUNT(last); i++) {
+        snprintf(last[i], sizeof last[i], SIM_COMMIT_COUNTER, calls[i % KIT_COUNT(calls)],
+                 commits[i / KIT_COUNT(calls)]);
     }
-    struct wg_run_result run = {.counters = counters, .counter_count = KIT_COUNT(names)};
+    for (uint32_t i = 0; i < KIT_COUNT(counters); i++) {
+        char *name = i < KIT_COUNT(names) ? names[i] : last[i - KIT_COUNT(names)];
+        bool occurs = i < 2 || (sink->events[0] != '\0' && strstr(name, sink->events) != NULL);
+        counters[i] = (struct wg_result_counter){.name = name, .value = occurs ? EVENTS : 0};
+    }
+    struct wg_run_result run = {.counters = counters, .counter_count = KIT_COUNT(counters)};
     return kit_points_of(target, (const struct wg_run_result *[]){&run, &run, &run, &run, &run});
 }
 

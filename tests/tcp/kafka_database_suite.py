@@ -67,6 +67,15 @@ def only_the_listed_topics_are_emptied_and_only_with_consent():
 
 
 @case
+def each_partition_of_a_topic_has_its_own_order():
+    done = run(broker().new_topic()).passes()
+    assert done.count("queue.mine.records") > 50 and done.count("queue.mine.outOfOrder") == 0, done
+    assert done.count("queue.mine.splitInstances") > 1, done
+    first = run(broker().new_topic(), order="strict").finds("sink-state").violations[0]
+    assert first["reason"] == "split-instance", first
+
+
+@case
 def committed_records_are_read_behind_an_open_transaction():
     topic = broker().new_topic()
     unfinished = b'{"partitionId": 1, "position": 1000000}'

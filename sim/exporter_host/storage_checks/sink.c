@@ -15,6 +15,7 @@ struct reading {
     struct sim_row_head head; /* of the current row */
     json_t *capped;           /* a set of tables */
     struct text kind;
+    const struct sim_db_reader *observer; /* may be NULL */
 };
 
 /* The documents of several exporters could not be told apart. */
@@ -168,6 +169,9 @@ static void add_batched(void *ctx, struct sim_row_record record) {
 
 static void take_row(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count) {
     struct reading *r = ctx;
+    if (r->observer != NULL) {
+        r->observer->row(r->observer->ctx, table, cells, count);
+    }
     struct sim_table_model model = sim_model_table(r->subject->model, table, cells, count);
     r->head = (struct sim_row_head){.table = table,
                                     .kind = sim_row_table(table, cells, count, &r->kind),
@@ -213,14 +217,24 @@ static void read_documents(struct reading *r) {
 
 bool sim_sink_read(const struct sim_subject *subject, struct sim_run_names names,
                    struct sim_rowset *ret_rows, char *message, size_t size) {
-    struct reading r = {subject, names, ret_rows, .capped = sim_must(json_object())};
+    return sim_sink_read_observed(subject, names, NULL, ret_rows, message, size);
+}
+
+bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_names names,
+                            const struct sim_db_reader *observer, struct sim_rowset *ret_rows,
+                            char *message, size_t size) {
+    struct reading r = {subject, names, ret_rows, .capped = sim_must(json_object()),
+                        .observer = observer};
     bool good = true;
     *ret_rows = (struct sim_rowset){.left_out = sim_must(json_object())};
     if (subject->sink.source == SIM_SOURCE_DATABASE) {
         struct sim_db_reader reader = {.ctx = &r, .row = take_row};
+        reader.topic_partition = observer != NULL ? observer->topic_partition : NULL;
         good = scan_database(subject, &reader, message, size);
     } else if (subject->sink.source == SIM_SOURCE_COMMAND) {
-        good = read_lines(&r, false, message, size);
+        good = read_lines(&r, false, message, size) &&
+               (observer == NULL || subject->hosted->database == NULL ||
+                scan_database(subject, observer, message, size));
     } else {
         read_documents(&r);
     }

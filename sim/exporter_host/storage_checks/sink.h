@@ -32,6 +32,10 @@ struct sim_sink sim_sink_of(const struct sim_scenario *scenario, uint32_t export
  * run's folder and id are replaced by their references. false: `message` says what has failed. */
 bool sim_sink_read(const struct sim_subject *subject, struct sim_run_names names,
                    struct sim_rowset *ret_rows, char *message, size_t size);
+/* The same. `observer` also gets the rows of a database, unchanged and in their order. */
+bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_names names,
+                            const struct sim_db_reader *observer, struct sim_rowset *ret_rows,
+                            char *message, size_t size);
 /* For the model: every row of a database, or a command's lines in tables by their length. */
 bool sim_sink_scan(const struct sim_subject *subject, struct sim_run_names names,
                    const struct sim_db_reader *reader, char *message, size_t size);

@@ -3,7 +3,9 @@
 
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/early_acks.h"
+#include "sim/exporter_host/storage_checks/empty_messages.h"
 #include "sim/exporter_host/storage_checks/entities.h"
+#include "sim/exporter_host/storage_checks/queues.h"
 #include "sim/exporter_host/storage_checks/rewritten_copies.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
@@ -182,6 +184,7 @@ static void check_against_log(struct comparison *c, bool is_brief) {
     if (!is_brief) {
         sim_check_timestamp_order(&c->study);
     }
+    sim_check_empty_messages(c->subject, c->check->settled, &c->study.state);
     sim_check_entities(c->subject, c->check->settled, &c->study.state);
     sim_check_early_acks(c->subject, c->check->settled, &c->study.state);
     sim_check_rewritten_copies(c->subject, c->check->offered, &c->study.state);
@@ -262,7 +265,9 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
     struct comparison c = {{subject, check->settled, .mask = sim_mask_new(subject->model)},
                            subject, check, NULL};
     struct sim_state_study *study = &c.study;
-    if (!sim_sink_read(subject, subject->run, &study->state, message, size)) {
+    struct sim_queues *queues = sim_queues_new(subject);
+    struct sim_db_reader observer = sim_queues_reader(queues);
+    if (!sim_sink_read_observed(subject, subject->run, &observer, &study->state, message, size)) {
         c.absence = message;
     }
     if (subject->sink.source == SIM_SOURCE_DATABASE) {
@@ -275,6 +280,8 @@ bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *
          !sim_check_upgrade(check->old_build, subject, check->settled, &study->state))) {
         compare(&c);
     }
+    sim_queues_check(queues, check->judges);
+    sim_queues_free(queues);
     sim_rows_free(&study->state);
     sim_mask_done(&study->mask);
     if (study->error != NULL) {

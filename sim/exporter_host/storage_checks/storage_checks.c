@@ -10,6 +10,7 @@
 #include "sim/exporter_host/storage_checks/early_acks.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/learning.h"
+#include "sim/exporter_host/storage_checks/queues.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
 #include "sim/exporter_host/storage_checks/variants.h"
@@ -33,6 +34,7 @@ struct sim_storage_checks {
     struct sim_services *services; /* at the end; may be NULL */
     struct sim_subject *subjects; /* by exporter */
     bool *state_compared;         /* by exporter */
+    struct sim_order_counters *order; /* by exporter */
     struct sim_findings findings;
     struct sim_findings changes; /* between the documents that a service got for one record */
     uint32_t change_count;
@@ -61,6 +63,7 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
     checks->options = *options;
     checks->subjects = sim_must_zeros(scenario->exporter_count * sizeof *checks->subjects);
     checks->state_compared = sim_must_zeros(scenario->exporter_count * sizeof(bool));
+    checks->order = sim_must_zeros(scenario->exporter_count * sizeof *checks->order);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
         struct sim_subject *subject = &checks->subjects[i];
@@ -99,6 +102,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
     text_free(&checks->json);
     text_free(&checks->description);
     free(checks->state_compared);
+    free(checks->order);
     free(checks->subjects);
     free(checks);
 }
@@ -417,6 +421,7 @@ static bool check_all(struct sim_storage_checks *checks, const struct sim_judges
         if (!check_storage(checks, subject, judges, message, size)) {
             return false;
         }
+        sim_check_simulated_topic(subject, checks->services, judges);
         if (subject->lacks_partition_ids) {
             find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_SENDER_UNKNOWN,
                  "a document has no partitionId, and the service cannot tell which of the "
@@ -442,10 +447,15 @@ static enum sim_unchecked code_of(const struct sim_finding *f) {
                                                             : SIM_UNCHECKED_STATE_NOT_COMPARED;
 }
 
-static void count(struct sim_storage_counters *counters, const struct sim_finding *f) {
+static void count(struct sim_storage_checks *checks, const struct sim_finding *f) {
+    struct sim_storage_counters *counters = &checks->counters;
+    struct sim_order_counters *order = &checks->order[f->exporter];
     uint64_t *const by_kind[] = {[SIM_FOUND_TABLES_CHECKED] = &counters->tables_checked,
                                  [SIM_FOUND_ENTITY_TABLES] = &counters->entity_tables,
                                  [SIM_FOUND_QUEUE] = &counters->queues,
+                                 [SIM_FOUND_QUEUED_RECORDS] = &order->records,
+                                 [SIM_FOUND_OUT_OF_ORDER] = &order->out_of_order,
+                                 [SIM_FOUND_SPLIT_INSTANCES] = &order->split_instances,
                                  [SIM_FOUND_ASSERTED] = &counters->assertions_run,
                                  [SIM_FOUND_HISTORY_RECORDS] = &counters->history_records,
                                  [SIM_FOUND_APPROVED_ROWS] = &counters->approved_rows};
@@ -520,7 +530,7 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         checks->has_doubt = false;
         break;
     default:
-        count(&checks->counters, f);
+        count(checks, f);
         break;
     }
 }
@@ -564,6 +574,11 @@ bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_jud
 
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks) {
     return checks->counters;
+}
+
+struct sim_order_counters sim_storage_checks_order(const struct sim_storage_checks *checks,
+                                                   uint32_t exporter) {
+    return checks->order[exporter];
 }
 
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter) {

@@ -60,6 +60,12 @@ struct sim_storage_counters {
     uint64_t tables_checked, entity_tables, queues, assertions_run, history_records, approved_rows;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
+/* Of the records in one exporter's streams, lists and topics. */
+struct sim_order_counters {
+    uint64_t records, out_of_order, split_instances;
+};
+struct sim_order_counters sim_storage_checks_order(const struct sim_storage_checks *checks,
+                                                   uint32_t exporter);
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
 /* A line for each table of the sinks' models, or NULL. */
 const char *sim_storage_checks_model(struct sim_storage_checks *checks);

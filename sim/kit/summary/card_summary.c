@@ -1,6 +1,7 @@
 /* Builds the summary of a report card: its verdict, each finding once, and its limits. */
 #include "sim/kit/summary/card_summary.h"
 
+#include "reports/figure_table.h"
 #include "reports/figures.h"
 #include "sim/base/junit_caller.h"
 #include "sim/kit/summary/card_limits.h"
@@ -167,6 +168,26 @@ static void add_stored_twice(struct wg_overview *summary, const struct kit_card 
     }
 }
 
+/* Nor does a figure of the order in queues, unless the user asks for that. */
+static void add_order(struct wg_overview *summary, const struct kit_card *card, const char *figure,
+                      const char *noun, const char *words) {
+    const char *name = NULL;
+    uint64_t most = 0;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        struct wg_figure found =
+            wg_figure_read(wg_figure_named(figure), &mark->job.result, card->naming.id);
+        if (mark->verdict == WG_PASSED && found.value > most) {
+            most = found.value;
+            name = mark->name;
+        }
+    }
+    if (name != NULL) {
+        wg_overview_add(summary, WG_ROW_FIGURE, "order", "up to %s %s (%s), which fails no case",
+                        wg_counted(most, noun).text, words, name)
+            ->priority = ALWAYS;
+    }
+}
+
 /* --- the whole card --------------------------------------------------------------------------- */
 
 /* Explains the last number of the closing line. */
@@ -200,6 +221,8 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     } else {
         describe_outcome(&summary, card, totals);
         add_stored_twice(&summary, card);
+        add_order(&summary, card, "outOfOrder", "record", "out of order in one run");
+        add_order(&summary, card, "splitInstances", "instance", "in several partitions of a topic");
         add_model(&summary, card);
     }
     if (card->unchecked_sink != NULL) {

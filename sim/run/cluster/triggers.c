@@ -38,6 +38,10 @@ void sim_cluster_trigger(struct sim_cluster *c, uint32_t event, int32_t exporter
     if (exporter >= 0) {
         c->triggers.reached_by[(size_t)exporter * SIM_TRIGGER_COUNT + event]++;
     }
+    if (exporter == 0 && c->exposure != NULL) {
+        uint64_t ms = (uint64_t)((c->now - c->t0) / WG_MS) + 1;
+        sim_exposure_event(c->exposure, event, c->triggers.reached[event], ms, node, partition);
+    }
     if (c->hooks->wants_trigger(c, event)) {
         queue_hit(c, (struct sim_trigger_hit){event, exporter, node, partition});
     }

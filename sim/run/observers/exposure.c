@@ -19,6 +19,8 @@ struct instance {
     uint64_t life;             /* numbers the opens of the run */
     int64_t offered_ms;        /* timestamp of the record in the latest call */
     bool is_offered_unusual;
+    uint32_t offered_bytes;
+    uint64_t batch_bytes; /* accepted since its last acknowledgement */
 };
 
 struct partition {
@@ -39,6 +41,7 @@ struct sim_exposure {
     struct instance *instances; /* [broker * partition_count + partition - 1] */
     struct partition *partitions;
     uint64_t opens;
+    struct sim_commits commits;
     uint32_t faults, outages; /* that are active */
     uint64_t refusals;        /* by the default sink */
     bool has_fault_ended, has_outage_hit, is_recovering, has_ever_batched;
@@ -85,6 +88,16 @@ static void note_timestamp(struct sim_exposure *e, struct partition *partition, 
     partition->last_ms = ms;
 }
 
+static void note_bytes(struct sim_exposure *e, struct instance *instance) {
+    e->counts[SIM_EXPOSED_BYTES] += instance->offered_bytes;
+    if (instance->last > instance->acknowledged) {
+        instance->batch_bytes += instance->offered_bytes;
+    }
+    if (instance->batch_bytes > e->counts[SIM_EXPOSED_BATCH_BYTES]) {
+        e->counts[SIM_EXPOSED_BATCH_BYTES] = instance->batch_bytes;
+    }
+}
+
 static void note_record(struct sim_exposure *e, struct partition *partition,
                         struct instance *instance, const struct sim_fact *fact) {
     wg_position position = (wg_position)fact->d;
@@ -106,6 +119,7 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
         e->counts[SIM_EXPOSED_SHARED_STARTS] += position == partition->previous_start;
     }
     instance->last = position;
+    note_bytes(e, instance);
     if (position > instance->acknowledged) {
         partition->has_batch = e->has_ever_batched = true;
         partition->has_ended_quiet = false;
@@ -114,6 +128,10 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
 
 static void note_acknowledgement(struct sim_exposure *e, struct partition *partition,
                                  struct instance *instance, wg_position position) {
+    if (position > instance->acknowledged) {
+        instance->batch_bytes = 0;
+        sim_commits_note_acknowledgement(&e->commits);
+    }
     instance->acknowledged = position > instance->acknowledged ? position : instance->acknowledged;
     if (position > partition->acknowledged) {
         partition->acknowledged = position;
@@ -136,6 +154,7 @@ static void note_call(struct sim_exposure *e, const struct partition *partition,
     } else if (fact->c == WG_PLUGIN_EXPORT) {
         const struct wg_record *record = fact->ptr;
         instance->offered_ms = record->timestamp_ms;
+        instance->offered_bytes = record->value.len;
         instance->is_offered_unusual = is_unusual(record);
         e->counts[SIM_EXPOSED_ACKED_AGAIN] += (wg_position)fact->d <= partition->acknowledged;
     }
@@ -168,6 +187,14 @@ static void note_plugin_fact(struct sim_exposure *e, const struct sim_fact *fact
         note_return(e, partition, instance, fact);
     } else {
         note_acknowledgement(e, partition, instance, (wg_position)fact->c);
+    }
+}
+
+void sim_exposure_event(struct sim_exposure *exposure, uint32_t event, uint64_t nth, uint64_t ms,
+                        wg_node_id node, wg_partition_id partition) {
+    if (node < exposure->broker_count && partition > 0 && partition <= exposure->partition_count) {
+        size_t index = (size_t)node * exposure->partition_count + partition - 1;
+        sim_commits_note_event(&exposure->commits, exposure->instances[index].call, event, nth, ms);
     }
 }
 
@@ -240,6 +267,10 @@ static uint64_t quiet_ends(const struct sim_exposure *e) {
 
 uint64_t sim_exposure_count(const struct sim_exposure *exposure, enum sim_exposure_kind kind) {
     return kind == SIM_EXPOSED_QUIET_ENDS ? quiet_ends(exposure) : exposure->counts[kind];
+}
+
+const struct sim_commits *sim_exposure_commits(const struct sim_exposure *exposure) {
+    return &exposure->commits;
 }
 
 const char *sim_exposure_name(enum sim_exposure_kind kind) {

@@ -4,11 +4,14 @@
 #define SIM_OBSERVERS_EXPOSURE_H
 
 #include "sim/base/facts.h"
+#include "sim/run/observers/commits.h"
 
 /* X(constant, name in results). A record counts once the exporter has accepted it. */
 #define SIM_EXPOSURE_MAP(X)                                                                        \
     X(PARTITIONS, "partitions")             /* with records */                                     \
     X(BURST, "recordsInOneSecond")          /* the most, by their timestamps */                    \
+    X(BYTES, "recordBytes")                 /* of their values */                                  \
+    X(BATCH_BYTES, "batchBytes")            /* the most of those between two acknowledgements */   \
     X(GAPS, "gaps")                         /* between the positions that one instance got */      \
     X(CLOCK_BACK, "clockJumpsBack")         /* by over 30 minutes, between two records */          \
     X(CLOCK_AHEAD, "clockJumpsAhead")       /* the same forward */                                 \
@@ -43,6 +46,10 @@ void sim_exposure_free(struct sim_exposure *exposure);
 void sim_exposure_fact(struct sim_exposure *exposure, const struct sim_fact *fact);
 /* A fault has hit an operation on the sink of that exporter. */
 void sim_exposure_hit(struct sim_exposure *exposure, uint32_t exporter);
+/* The first exporter has caused the run's `nth` event of that kind (trigger_table.h). */
+void sim_exposure_event(struct sim_exposure *exposure, uint32_t event, uint64_t nth, uint64_t ms,
+                        wg_node_id node, wg_partition_id partition);
+const struct sim_commits *sim_exposure_commits(const struct sim_exposure *exposure);
 /* Before a fault ends: how many operations the default sink has rejected so far. */
 void sim_exposure_refusals(struct sim_exposure *exposure, uint64_t refusals);
 uint64_t sim_exposure_count(const struct sim_exposure *exposure, enum sim_exposure_kind kind);

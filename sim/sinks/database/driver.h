@@ -31,6 +31,7 @@ struct sim_db_reader {
     uint32_t most_rows; /* more rows of one table need not be read; 0 = all are needed */
     void (*row)(void *ctx, const char *table, const struct sim_db_cell *cells, size_t count);
     const struct sim_db_names *skipped; /* tables that need not be read; may be NULL */
+    int32_t *topic_partition; /* if not NULL, it is set before each message of a topic */
 };
 
 struct sim_db_names {

@@ -34,7 +34,9 @@ const struct sim_db_new_rows *sim_database_rows(const struct sim_database *datab
 
 bool sim_database_read_new(struct sim_database *database, const struct sim_db_reader *reader,
                            struct text *error) {
-    struct sim_db_reader filter = {.ctx = &database->rows, .row = sim_db_new_rows_filter};
+    struct sim_db_reader filter = {.ctx = &database->rows,
+                                   .row = sim_db_new_rows_filter,
+                                   .topic_partition = reader->topic_partition};
     sim_db_new_rows_begin(&database->rows, reader);
     bool good = sim_database_read_all(database, &filter, error);
     sim_db_new_rows_end(&database->rows);

@@ -62,6 +62,12 @@ static char *path_of(char *url) {
     return url;
 }
 
+static uint64_t kind_of(const struct sim_exchange *x) {
+    const char *path = path_of(x->request.url);
+    uint64_t kind = sim_operation_kind(x->caller.exporter, text_of(x->request.method));
+    return sim_operation_kind(kind, text_between(path, path + strcspn(path, "?")));
+}
+
 static struct sim_outgoing_request outgoing_of(const struct sim_exchange *x) {
     const char *path = path_of(x->request.url);
     return (struct sim_outgoing_request){.node = x->caller.node,
@@ -222,6 +228,8 @@ static void end(struct sim_exchange *x) {
         uint32_t status = response.status == 200 && x->failed_items > 0 ? x->item_status
                                                                         : response.status;
         sim_failed_calls_note_response(x->service->all, &caller, status, x->hits[0] != NULL);
+        sim_retry_growth_note_request(x->service, &caller, kind_of(x), x->request.body_bytes,
+                                      status == 0 || status >= 300);
         if (x->service->type != NULL && x->service->type->ended != NULL) {
             struct sim_outgoing_request outgoing = outgoing_of(x);
             x->service->type->ended(x->service->self, &outgoing, status);
@@ -346,9 +354,10 @@ static wg_time throttle(const struct sim_exchange *x) {
     if (x->response.status != 413 || x->request.body_bytes <= THROTTLED_BYTES ||
         x->hits[0] != NULL ||
         !sim_service_scenario(x->service)->exporters[x->caller.exporter].isolated) {
-        writer->throttle = 0;
+        writer->throttle = kind_of(x) == writer->throttled_kind ? 0 : writer->throttle;
         return 0;
     }
+    writer->throttled_kind = kind_of(x);
     wg_time delay = writer->throttle, longest = x->request.timeout / 2;
     writer->throttle = delay == 0 ? 10 * WG_MS : delay < longest / 2 ? 2 * delay : longest;
     return delay < longest ? delay : longest;
@@ -403,12 +412,6 @@ static bool is_swallowed(struct sim_exchange *x, bool outwards) {
     }
     x->is_silenced = sim_service_suffers(x->service, SIM_TROUBLE_BLACK_HOLE);
     return x->is_silenced;
-}
-
-static uint64_t kind_of(const struct sim_exchange *x) {
-    const char *path = path_of(x->request.url);
-    uint64_t kind = sim_operation_kind(x->caller.exporter, text_of(x->request.method));
-    return sim_operation_kind(kind, text_between(path, path + strcspn(path, "?")));
 }
 
 bool sim_services_sent_new_kind(const struct sim_services *services) {

@@ -56,7 +56,21 @@ struct sim_writer {
     uint64_t has_cause; /* bits by broker: a request of the current call met a fault or a limit */
     char unexplained[SIM_REASON_MAX + 96]; /* the first failure without a cause */
     bool is_reported;
+    /* retry_growth.c */
+    struct sim_retried_request {
+        uint64_t kind;
+        size_t first_bytes, bytes; /* before it began to grow, and now; 0 = there is none */
+        uint64_t records;          /* `new_records` at that time */
+        uint32_t growths;
+    } retried;
+    struct sim_request_kinds {
+        uint64_t largest, last;
+        size_t most_bytes; /* 0 = there was no request */
+    } succeeded, delivering; /* since the last acknowledgement, and before it */
+    wg_position offered;  /* in the latest export call */
+    uint64_t new_records; /* such calls without retries; on partition 1, for the whole exporter */
     wg_time throttle; /* by which its next oversized request is delayed */
+    uint64_t throttled_kind; /* of the last such request; other kinds do not end the delays */
     char refusal[SIM_REASON_MAX + 32];
     char not_simulated[SIM_REASON_MAX]; /* on partition 1, for the exporter as a whole */
     bool found_full;                    /* likewise */
@@ -104,6 +118,13 @@ void sim_failed_calls_note_response(struct sim_services *services,
                                     bool was_hit);
 /* Handler of PLUGIN_RETURN. */
 void sim_failed_calls_note_return(struct sim_services *services, const struct sim_fact *fact);
+/* Handler of the PLUGIN_CALL that exports a record. */
+void sim_retry_growth_note_export(struct sim_services *services, const struct sim_fact *fact);
+void sim_retry_growth_note_acknowledgement(struct sim_writer *writer);
+/* At the end of an exchange. `kind` is equal for requests with the same method and path. */
+void sim_retry_growth_note_request(struct sim_service *service,
+                                   const struct sim_exchange_caller *caller, uint64_t kind,
+                                   size_t bytes, bool has_failed);
 /* Handler of RESTORED. */
 void sim_services_restored(struct sim_services *services);
 void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);

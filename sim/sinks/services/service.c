@@ -126,6 +126,7 @@ static void note_acknowledgement(struct sim_services *services, const struct sim
     struct sim_writer *writer = sim_writer_of(services, exporter, fact->partition);
     writer->acknowledged = position > writer->acknowledged ? position : writer->acknowledged;
     sim_numbering_acknowledged(writer, fact->node, position);
+    sim_retry_growth_note_acknowledgement(writer);
     if (service->type != NULL && service->type->acknowledged != NULL) {
         service->type->acknowledged(service->self, exporter, fact->partition, position,
                                     (text_view){fact->ptr, fact->len});
@@ -173,6 +174,7 @@ void sim_services_fact(struct sim_services *services, const struct sim_fact *fac
         sim_services_restored(services);
     } else if (fact->kind == SIM_FACT_PLUGIN_CALL && fact->c == WG_PLUGIN_EXPORT) {
         const struct sim_service *service = sim_service_of(services, exporter);
+        sim_retry_growth_note_export(services, fact);
         if (service->type != NULL && service->type->witness != NULL) {
             service->type->witness(service->self, exporter, fact->partition, fact->ptr);
         }

@@ -157,6 +157,11 @@ bool sim_services_compare(struct sim_services *services, uint32_t exporter, uint
  * ID and source, each followed by a NUL. False if another run cannot be expected to have the same.
  */
 bool sim_services_list(const struct sim_services *services, uint32_t exporter, struct text *out);
+/* If the exporter's service is a topic, passes on its records there, from the oldest. */
+void sim_services_read_topic(const struct sim_services *services, uint32_t exporter,
+                             void (*take)(void *ctx, wg_partition_id partition,
+                                          wg_position position),
+                             void *ctx);
 
 /* --- relational databases; `services` may be NULL if the scenario has none -------------------- */
 

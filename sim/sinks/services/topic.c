@@ -3,6 +3,7 @@
  * the first time behind a later one would never be consumed. */
 #include "sim/base/memory.h"
 #include "sim/judges/lookup.h"
+#include "sim/sinks/services/internal.h"
 #include "sim/sinks/services/record_list.h"
 
 #include <stdlib.h>
@@ -111,6 +112,20 @@ static void finish(void *self) {
     struct topic *topic = self;
     sim_service_figure(topic->list.service, "messages", topic->list.entries.count);
     sim_service_figure(topic->list.service, "reordered", topic->reordered);
+}
+
+void sim_services_read_topic(const struct sim_services *services, uint32_t exporter,
+                             void (*take)(void *ctx, wg_partition_id partition,
+                                          wg_position position),
+                             void *ctx) {
+    const struct sim_service *service = sim_service_of(services, exporter);
+    const struct sim_record_list *list = service->self;
+    for (uint32_t i = 0; service->type == &sim_topic_service && i < list->entries.count; i++) {
+        const struct sim_held_record *record = &sim_list_entry(list, i)->record;
+        if (record->exporter == exporter && record->position > 0 && record->partition > 0) {
+            take(ctx, record->partition, record->position);
+        }
+    }
 }
 
 const struct sim_service_type sim_topic_service = {.create = create,

@@ -210,6 +210,7 @@ enum sim_contract_check {
 };
 
 enum sim_state_match { SIM_STATE_EQUAL, SIM_STATE_AT_LEAST };
+enum sim_queue_order { SIM_ORDER_WITHOUT_FAULTS, SIM_ORDER_ANY, SIM_ORDER_STRICT };
 
 /* POSIX extended regular expressions. */
 struct sim_patterns {
@@ -240,6 +241,7 @@ struct sim_exporter_options {
     char *approved;    /* folder with an approved state, absolute, or NULL */
     char *history;     /* file with records that it must be able to export, absolute, or NULL */
     uint32_t state_match;               /* enum sim_state_match */
+    uint32_t order;                     /* enum sim_queue_order */
     struct sim_patterns state_ignore;   /* text in the state that is not compared */
     struct sim_patterns content_ignore; /* properties of stored documents that are not compared */
     struct sim_patterns selects_by;     /* fields by which it omits records on purpose */

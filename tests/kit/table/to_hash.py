@@ -54,7 +54,15 @@ class Hashes(Batching):
             self.disconnect()
             raise
 
+    def timer(self, call):
+        if self.defect == "retry-waits-for-record" and self.failures:
+            call.do("schedule", timer=1, delayNs=host.SECOND)
+        else:
+            super().timer(call)
+
     def export(self, call):
+        if self.defect == "retry-waits-for-record":
+            self.failures = 0
         try:
             super().export(call)
         except TimeoutError:
@@ -63,7 +71,8 @@ class Hashes(Batching):
 
     def connect(self):
         self.saved = 0
-        if self.defect in ("saves-position-first", "resumes-only-in-open"):
+        resuming = ("saves-position-first", "resumes-only-in-open", "ignores-stored-records")
+        if self.defect in resuming:
             self.saved = self.command("INCRBY", f"position:{self.partition}", "0")
 
     def is_new(self, record):

@@ -19,6 +19,15 @@ class StatusError(OSError):
 
 class Poster(Batching):
     connection = None
+    rejected = ()
+
+    def export(self, call):
+        try:
+            super().export(call)
+        except OSError:
+            if self.defect == "adds-retried-record":
+                self.rejected = [*self.rejected, *list(self.pending.values())[-1:]]
+            raise
 
     def disconnect(self):
         if self.connection:
@@ -61,7 +70,8 @@ class Poster(Batching):
             if self.defect != "sent-means-stored":
                 raise
         except StatusError as error:
-            if error.status == 413 and len(records) > 1 and not self.is_permanent(413):
+            splits = self.defect != "never-splits" and not self.is_permanent(413)
+            if error.status == 413 and len(records) > 1 and splits:
                 half = len(records) // 2
                 self.store(records[:half])
                 self.store(records[-half if self.defect == "split-loses-middle" else half :])
@@ -70,7 +80,12 @@ class Poster(Batching):
 
     def send(self, records):
         plain = sys.argv[1] == "topic" or self.defect == "plain-insert"
-        self.request("POST", "/" if plain else "/?onConflict=ignore", records)
+        if self.defect == "sends-newest-first":
+            records = records[::-1]
+        if self.defect == "keeps-body-after-failure":
+            records = self.body = [*(self.body if self.failures else []), *records]
+        self.request("POST", "/" if plain else "/?onConflict=ignore", [*records, *self.rejected])
+        self.rejected = ()
 
 
 class Indexer(Poster):

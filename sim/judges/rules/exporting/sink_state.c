@@ -89,7 +89,11 @@ void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim
         {"dropped-by-upgrade", "stores less after its upgrade:"},
         {"fails-without-faults", "got the records of this run in one go and without faults, but"},
         {"fails-without-faults", "got the sample log without faults, but"},
-        {"acked-entity-lost", "acknowledged a record while its sink had"}};
+        {"acked-entity-lost", "acknowledged a record while its sink had"},
+        {"out-of-order", "stored records out of order:"},
+        {"split-instance", "spread a process instance over several partitions of a topic:"},
+        {"retry-grows", "added a record to its batch again with each retry:"},
+        {"empty-messages", "stored empty messages in place of records:"}};
     judge_violate(b, RULE_SINK_STATE, sim_reason(words[how][0]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter),
                   words[how][1], evidence);
@@ -109,7 +113,8 @@ const struct judge_rule judge_sink_state_rule = {
               "without faults. It does not depend on whether partitions use the same positions. "
               "The exporter does not fail in such a run, and its tables agree with a sample log "
               "(docs/reference/sinks.md). It passes "
-              "`sink.assert`, `sink.approved` and `sink.history`, and loses nothing in an upgrade.",
+              "`sink.assert`, `sink.approved` and `sink.history`, and loses nothing in an upgrade. "
+              "Its queues have no empty messages, and are in the order that `sink.order` requires.",
     .scope =
         "Exporters whose sink shows its state, and is cleared or belongs to one run. Queues, and "
         "all tables with `stateMatch: atLeast`, may have extra rows. Not checked after a restore, "

@@ -190,12 +190,15 @@ static void *connect_to(const struct sim_db_url *url, struct text *error) {
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* Which partition of a topic holds a message is left out: producers may choose it at random. */
+/* The partition of the topic is no cell, because producers may choose it at random. */
 static void pass_on(const struct sim_db_reader *reader, const char *topic,
                     const rd_kafka_message_t *message) {
     const struct sim_db_cell cells[] = {
         {.name = "value", .value = {message->payload, message->len}, .flags = SIM_CELL_IN_QUEUE},
         {.name = "key", .value = {message->key, message->key_len}}};
+    if (reader->topic_partition != NULL) {
+        *reader->topic_partition = message->partition;
+    }
     reader->row(reader->ctx, topic, cells, sizeof cells / sizeof cells[0]);
 }
 

@@ -69,7 +69,7 @@ public final class Card {
     return add(ofChecks, "--vary", name + "=" + list.substring(1, list.length() - 1));
   }
 
-  /** Also varies the switches, enumerations and lists of the exporter's configuration class. */
+  /** Also varies the switches, enumerations, lists and compared texts of its configuration. */
   public Card varySettings() {
     return add(ofChecks, "--vary-settings");
   }
@@ -104,6 +104,16 @@ public final class Card {
   public Card check(ThrowingConsumer<Run> assertions) {
     checks.add(assertions);
     return this;
+  }
+
+  /** Declares that the order of records in the sink's streams, lists and topics does not matter. */
+  public Card anyOrder() {
+    return options("--order", "any");
+  }
+
+  /** Requires that order after faults too, and one partition of a topic for each instance. */
+  public Card strictOrder() {
+    return options("--order", "strict");
   }
 
   /** Uses the processes of a BPMN file, or the workload of a scenario, as the load. */

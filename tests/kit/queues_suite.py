@@ -1,0 +1,126 @@
+"""The order in queues, empty messages, growing retries, and lost responses to the last commits."""
+
+import json
+
+import table_targets as targets
+
+from bench import Bench, cases, full_tier
+
+LOAD = {
+    "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": 2},
+    "workload": [{"process": "one-task", "rate": "2/s", "until": "4s", "variables": "16B"}],
+    "verify": "brief",
+}
+OUTAGE = [{"at": "1500ms", "fault": "sink.down", "for": "12s"}]
+ERRORS = [{"at": "1500ms", "fault": "service.error", "for": "30s"}]
+
+
+def topic(defect, **sink):
+    keys = targets.scenario("topic", defect) | LOAD
+    keys["exporters"][0]["sink"] |= sink
+    return keys
+
+
+def redis(defect, command="XADD", order="withoutFaults", **args):
+    sink = {"database": f"redis://{targets.sink_servers.redis().address}", "order": order}
+    args |= {"host": "${sink.host}", "port": "${sink.port}", "command": command, "defect": defect}
+    keys = targets.program(targets.HERE / "to_queue.py", sink=sink, **args)
+    keys["exporters"][0]["id"] = "mine"
+    return {"apiVersion": "waggle/v1alpha1", "name": "queue", **keys, **LOAD}
+
+
+class Runs(Bench):
+    def write(self, keys):
+        (self.folder / "s.yaml").write_text(json.dumps(keys))
+        return "s.yaml"
+
+    def result(self, code, keys):
+        return self.json(code, "run", self.write(keys), "--seed", 1, "--repeat", 0)["runs"][0]
+
+    def passes(self, keys):
+        """Returns the number of records that are out of order."""
+        counters = self.result(0, keys)["counters"]
+        self.assertGreater(counters["queue.mine.records"], 50)
+        return counters["queue.mine.outOfOrder"]
+
+    def fails(self, keys, reason, message):
+        first = self.result(1, keys)["violations"][0]
+        self.assertEqual(first["reason"], reason, first)
+        self.assertRegex(first["message"], message)
+
+
+class SimulatedTopic(Runs):
+    def test_a_reversed_batch_fails_unless_order_does_not_matter(self):
+        self.assertEqual(self.passes(topic("none")), 0)
+        self.fails(topic("sends-newest-first"), "out-of-order", r"in `it`, position \d+ of")
+        self.assertGreater(self.passes(topic("sends-newest-first", order="any")), 50)
+
+    def test_after_a_fault_the_order_is_a_figure_with_a_limit(self):
+        keys = topic("sends-newest-first") | {"faults": ERRORS}
+        self.assertGreater(self.passes(keys), 50)
+        keys["expect"] = [{"that": "figure", "name": "outOfOrder", "max": 0}]
+        self.assertIn("out of order", self.waggle(1, "run", self.write(keys), "--seed", 1).stdout)
+        strict = topic("sends-newest-first", order="strict") | {"faults": ERRORS}
+        self.fails(strict, "out-of-order", "follows position")
+
+    def test_the_card_has_an_option_for_the_order(self):
+        words = ["plugin", "test", self.write(topic("sends-newest-first")), "--only", "quiet-log"]
+        done = self.waggle(0, *words, "--order", "any")
+        self.assertRegex(done.stdout, r"order +up to \d+ records out of order in one run")
+        self.waggle(2, *words, "--order", "sometimes")
+
+    def test_a_retry_must_not_grow(self):
+        self.assertEqual(self.passes(topic("none") | {"faults": ERRORS}), 0)
+        keys = topic("keeps-body-after-failure") | {"faults": ERRORS}
+        self.fails(keys, "retry-grows", "grew in 6 retries")
+
+
+@full_tier
+class Redis(Runs):
+    def test_streams_and_both_ends_of_a_list_have_an_order(self):
+        for command in ("XADD", "RPUSH", "LPUSH"):
+            with self.subTest(command):
+                self.assertEqual(self.passes(redis("none", command)), 0)
+                self.fails(redis("sends-newest-first", command), "out-of-order", "in `events`")
+
+    def test_copies_are_in_order_but_a_reversed_retry_is_not(self):
+        kill = [{"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}]
+        self.assertEqual(self.passes(redis("none", "LPUSH", "strict") | {"faults": kill}), 0)
+        self.assertGreater(self.passes(redis("retries-newest-first") | {"faults": OUTAGE}), 0)
+
+    def test_an_empty_message_is_no_filter(self):
+        for defect, example in (("empty-message", "record= "), ("empty-envelope", '"data": {}')):
+            with self.subTest(defect):
+                self.fails(redis(defect), "empty-messages", f"{example}.* of the type VARIABLE")
+        self.fails(redis("all-empty", "RPUSH"), "empty-messages", "such as")
+
+    def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):
+        self.passes(redis("none", "RPUSH", signals=True))
+
+    def test_copies_must_not_pile_up_during_an_outage(self):
+        self.passes(redis("none") | {"faults": OUTAGE})
+        keys = redis("keeps-body-after-failure") | {"faults": OUTAGE}
+        self.fails(keys, "retry-grows", r"has \d+ copies of position")
+
+
+@full_tier
+class LastCommits(Runs):
+    def mark(self, code, defect):
+        words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "--format", "json"]
+        target = self.write(targets.scenario("redis", defect))
+        done = self.waggle(code, "plugin", "test", target, *words)
+        return json.loads(done.stdout)["situations"][-1]
+
+    def test_a_timer_must_recover_without_a_further_record(self):
+        self.assertEqual(self.mark(0, "none")["verdict"], "passed")
+        mark = self.mark(1, "retry-waits-for-record")
+        self.assertIn("liveness (blame: plugin)", mark["happened"])
+        self.assertEqual([hit["call"] for hit in mark["fault_hits"]], ["timer"])
+
+    def test_an_instance_must_acknowledge_what_its_predecessor_stored_in_close(self):
+        mark = self.mark(1, "ignores-stored-records")
+        self.assertIn("liveness (blame: plugin)", mark["happened"])
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -1,0 +1,54 @@
+"""Appends records to a stream or a list of Redis, in one transaction for each batch."""
+
+import json
+import socket
+
+from batching import Batching, host
+
+
+class Queue(Batching):
+    """`command` is XADD, RPUSH or LPUSH. With `signals`, each batch also adds an empty message."""
+
+    unsent = ()
+
+    def message(self, record):
+        is_unknown = record["valueType"] == "VARIABLE"
+        if self.defect == "empty-envelope":
+            return json.dumps({"source": "zeebe", "data": {} if is_unknown else record})
+        if self.defect == "all-empty" or (self.defect == "empty-message" and is_unknown):
+            return ""
+        return json.dumps(record)
+
+    def commands(self, records):
+        name = self.args["command"]
+        head = [name, "events", "*", "record"] if name == "XADD" else [name, "events"]
+        if self.args.get("signals"):
+            records = [record for record in records if record["valueType"] != "VARIABLE"]
+            yield ["RPUSH", "signals", ""]
+        if self.defect == "sends-newest-first":
+            records = records[::-1]
+        for record in records:
+            yield [*head, self.message(record)]
+
+    def store(self, records):
+        commands = list(self.commands(records))
+        if self.defect == "keeps-body-after-failure":
+            commands = self.unsent = [*self.unsent, *commands]
+        if self.defect == "retries-newest-first" and self.failures:
+            commands.reverse()
+        self.send([["MULTI"], *commands, ["EXEC"], ["QUIT"]])
+        self.unsent = ()
+
+    def send(self, commands):
+        parts = []
+        for words in commands:
+            parts.append(f"*{len(words)}\r\n")
+            parts += [f"${len(word)}\r\n{word}\r\n" for word in words]
+        with socket.create_connection((self.args["host"], int(self.args["port"])), 2) as server:
+            server.sendall("".join(parts).encode())
+            replies = server.makefile("rb").read()
+        if b"\n-" in replies or not replies.endswith(b"\n+OK\r\n"):
+            raise ConnectionError("the transaction has failed")
+
+
+host.serve(Queue)

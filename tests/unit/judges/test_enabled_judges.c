@@ -247,6 +247,7 @@ static void export_position_expects_no_row_of_an_exporter_that_was_deleted_befor
     (void)state;
     for (uint64_t holds = 0; holds < 2; holds++) {
         struct world *w = world_new();
+        w->setup.versions = wg_zeebe_traits;
         world_commands(w, 1, 3);
         world_deliver_all(w, 0, 1, 3);
         world_end(w, 0, SIM_END_KILL);

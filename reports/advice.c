@@ -219,6 +219,8 @@ static const struct row {
      "Use UTF-8, 64-bit integers, and `yyyy` and `HH` in dates. If the exporter changes the field "
      "on purpose, name it in `sink.contentIgnore` (--content-ignore).",
      true},
+    {"sink-state", "left-open", ANY,
+     "Handle every intent that ends an entity, such as CANCELED and ELEMENT_TERMINATED.", true},
     {"sink-state", "assertion", ANY,
      "Correct the exporter, unless the assertion does not hold for this run's records.", true},
     {"sink-state", "differs-from-approved", ANY,

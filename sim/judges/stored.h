@@ -23,6 +23,7 @@ enum sim_contradiction {
     SIM_CONTRADICTS_VALUES,
     SIM_CONTRADICTS_RUN, /* it lacks an entity of the run's own log */
     SIM_CONTRADICTS_REWRITE, /* it has changed a value of that log */
+    SIM_CONTRADICTS_END,     /* it shows an entity of that log as open, which has ended */
     SIM_CONTRADICTION_COUNT
 };
 

@@ -17,6 +17,7 @@ static struct kit_fit if_state_is_visible(const struct kit_target *target) {
 static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test,
                               const struct kit_target *target) {
     const char *excuse = kit_excuse(&mark->job.result, SIM_UNCHECKED_NO_MODEL);
+    mark->claims_no_storage = false; /* the summary names the columns that were not checked */
     if (excuse != NULL) {
         kit_mark_not_tested(mark, excuse, NULL);
     } else if (kit_mark_meets_conditions(mark, test, target)) {
@@ -37,7 +38,8 @@ static const struct kit_case rows[] = {
     {.name = "sample-log",
      .rank = 75,
      .expected = "stores the same for equal instances, and copies unusual values unchanged",
-     .limits = "The case applies all [relations](sinks.md#the-model) to the sample log.",
+     .limits = "The case applies all [relations](sinks.md#the-model) to the sample log, and names "
+               "the columns that the model cannot predict.",
      .advice = "This needs no fault.",
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: sampleLog\n",

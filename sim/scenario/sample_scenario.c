@@ -6,19 +6,22 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/storage.h"
 
-/* Three instances, one after the other: a plain one, one with incidents and an updated variable,
- * and one that is cancelled. The last step is never reached, but makes every job set `result`. */
+/* Three instances, one after the other: a plain one; one with incidents, a user task, a timer, an
+ * updated variable and a call; and one that is cancelled with its job, user task and timer. */
 static const char instances[] =
     "processes:\n"
-    "  - { id: two-tasks, steps: [{ task: first }, { task: second }] }\n"
-    "  - id: cancelled\n"
-    "    steps: [{ user: review }, { timer: wait, after: 30s },\n"
-    "            { task: each, forEach: items, item: item, output: results, result: result }]\n"
+    "  - bpmn: builtin:sample-caller\n"
+    "    answers: [{ for: Invoice, variables: { amount: 120, result: open } },\n"
+    "              { for: prepare, incident: true },\n"
+    "              { for: Approve, variables: { result: approved } }]\n"
+    "  - { bpmn: \"builtin:sample-called\", answers: [{ for: Charge, incident: true }] }\n"
+    "  - bpmn: builtin:sample-cancelled\n"
+    "    answers: [{ for: inspect, never: true }, { for: review, never: true }]\n"
     "workload:\n"
     "  - { process: one-task, until: 1500ms, burst: { size: 1, every: 1s }, variables: 16B,\n"
     "      workers: { timeout: 1s } }\n"
-    "  - { process: two-tasks, from: 4s, until: 11s, burst: { size: 1, every: 4s },\n"
-    "      failures: 100%, variables: 16B, workers: { timeout: 1s } }\n"
+    "  - { process: Invoice, from: 4s, until: 5500ms, burst: { size: 1, every: 1s },\n"
+    "      variables: 16B, workers: { timeout: 30s } }\n"
     "  - { process: cancelled, from: 20s, until: 21500ms, burst: { size: 1, every: 1s },\n"
     "      cancels: 100%, workers: { timeout: 1s } }\n";
 

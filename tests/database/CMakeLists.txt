@@ -25,6 +25,7 @@ wg_suite(database_revert revert_suite.py ${waggle} PART postgresql ONLY extended
 wg_suite(sink_model_basics model_suite.py ${waggle} correct_projection dropped_entities PART postgresql ONLY extended)
 wg_suite(sink_model model_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
 wg_suite(sink_dates date_suite.py ${waggle} PART postgresql ONLY extended full)
+wg_suite(sink_predictions prediction_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
 wg_suite(any_sink any_sink_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
 wg_suite(database_safety_basics safety_suite.py ${waggle} stop_the_run one_database PART postgresql ONLY extended)
 wg_suite(database_safety safety_suite.py ${waggle} PART postgresql ONLY full SANITIZED TIMEOUT 1800)

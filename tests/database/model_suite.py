@@ -17,10 +17,11 @@ from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore
 case = harness.case
 LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
 LINE = (
-    "jobs: one row for each JOB key; key <- key; process_instance_key <- value.processInstanceKey; "
-    "element_instance_key <- value.elementInstanceKey; worker <- value.worker; "
-    "assignee always null; trace generated. Checked against the sample log, which has only the "
-    "events CREATED, COMPLETED, FAILED, RETRIES_UPDATED"
+    "jobs: one row for each JOB key. Checked against the log: key <- key; "
+    "process_instance_key <- value.processInstanceKey; "
+    "element_instance_key <- value.elementInstanceKey; state <- a word for the last intent; "
+    "worker <- value.worker (last). Not checked against the log: assignee always null; "
+    "trace generated"
 )
 
 
@@ -91,7 +92,7 @@ def assertions_and_an_approved_state_use_the_database_of_the_run():
 def dropped_entities_fail_unless_the_filter_is_declared():
     violates(run(exporter(defect="drops-by-key")), "incomplete", "has no row for JOB").replays()
     done = run(exporter({"selectsBy": ["JOB.key"]}, defect="drops-by-key"), **LONG).passes()
-    assert "Checked only against a reference run" in done.result["sink_model"], done.result
+    assert "exist is checked only against a reference run" in done.result["sink_model"], done.result
 
 
 @case

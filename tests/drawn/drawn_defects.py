@@ -21,6 +21,7 @@ class Defect(Exporter):
     cases: tuple[str, ...] = ()
     shows_in_steady = False
     needs_counter = False  # the table must be an aggregate, and there is a table of positions
+    source = ""  # the table must have this one, and a model
     batches: tuple[int, ...] = ()  # the batch sizes with which it acts, if not all
 
     def __init_subclass__(cls, name: str = "") -> None:
@@ -340,6 +341,38 @@ class NeverFlushesPartialBatch(Defect, name="stall/partial-batch"):
     def timer(self, call: Json) -> None:
         if self.pending:
             self.witness("damage", "the timer does not flush")
+
+
+# --- Storing the same wrong result in every run
+
+
+class IgnoresCancellation(OnChange, name="always/ignores-cancellation"):
+    cases = ("sample-log",)
+    source = "jobs"
+
+    def act(self, change: Change) -> None:
+        if change.row["state"] == "CANCELED":
+            self.lose(change)
+
+
+class RoundsIntegers(OnChange, name="always/rounds-integers"):
+    cases = ("sample-log",)
+    source = "variables"
+
+    def act(self, change: Change) -> None:
+        value = change.row["value"]
+        if value.isdigit() and (rounded := str(int(float(value)))) != value:
+            self.witness("damage", f"rounded the variable at position {change.position}")
+            change.row["value"] = rounded
+
+
+class DropsLongVariables(OnChange, name="always/drops-long-variables"):
+    cases = ("chaos",)
+    source = "variables"
+
+    def act(self, change: Change) -> None:
+        if change.row["name"] == "payload" and len(change.row["value"]) > 100:
+            self.lose(change)
 
 
 # --- Failing only sometimes

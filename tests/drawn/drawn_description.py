@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import Any, TypeVar
 
 from drawn_defects import DEFECTS
-from drawn_shapes import SOURCES
+from drawn_shapes import CONVERSIONS, SOURCES
 
 Json = dict[str, Any]
 T = TypeVar("T")
@@ -169,8 +169,9 @@ def draw_extras(dice: Dice, exporter: Json, table: Json) -> tuple[Json, list[str
     return settings, roles
 
 
-def draw_table(dice: Dice, exporter: Json, shape: str) -> Json:
-    source = dice.pick("source", [name for name, parts in SOURCES.items() if parts[0] == shape])
+def draw_table(dice: Dice, exporter: Json, shape: str, required_source: str) -> Json:
+    sources = [name for name, parts in SOURCES.items() if parts[0] == shape]
+    source = required_source or dice.pick("source", sources)
     _, key, data = SOURCES[source]
     table: Json = {"name": draw_table_name(dice, exporter, [source.replace("-", "_")])}
     table |= {"shape": shape, "source": source}
@@ -186,6 +187,9 @@ def draw_table(dice: Dice, exporter: Json, shape: str) -> Json:
     elif shape == "records":
         table["on_conflict"] = dice.pick("on_conflict", ["ignore", "update"])
     table |= draw_encoding(dice, exporter, table)
+    if required_source and table["encoding"] == "binary":  # the manual calls it opaque
+        table["encoding"] = "columns"
+    table["conversions"] = [name for name in CONVERSIONS if dice.one_in(name, 4)]
     settings, extras = draw_extras(dice, exporter, table)
     if shape not in ("records", "queue") and not is_document(table) and dice.one_in("guard", 2):
         extras.append("last_position")
@@ -221,7 +225,9 @@ def draw_defect(dice: Dice, read_by: str) -> str:
             return False
         return DEFECTS[name].shows_in_steady or bool(deciding_cases(name, read_by))
 
-    return dice.pick("defect", [name for name in DEFECTS if is_decidable(name)])
+    needs_model = read_by in ("database", "rows") and dice.one_in("needs_model", 6)
+    names = [name for name in DEFECTS if bool(DEFECTS[name].source) == needs_model]
+    return dice.pick("defect", [name for name in names if is_decidable(name)])
 
 
 def draw_behaviour(dice: Dice, server: str, read_by: str) -> Json:
@@ -262,9 +268,12 @@ def draw(seed: int) -> Json:
     target = dice.pick("target", range(len(shapes)))
     if needs_counter:
         shapes[target] = "aggregates"
+    if source := DEFECTS[defect].source:
+        shapes[target] = SOURCES[source][0]
     exporter["tables"] = []
     for index, shape in enumerate(shapes):
-        exporter["tables"].append(draw_table(dice.within(index), exporter, shape))
+        required = source if index == target else ""
+        exporter["tables"].append(draw_table(dice.within(index), exporter, shape, required))
     is_needed = needs_counter and not is_correct
     exporter["positions"] = draw_positions(dice.within("positions"), exporter, is_needed=is_needed)
     details = {"name": defect, "table": target, "nth": dice.pick("nth", [2, 3, 5])}

@@ -4,6 +4,7 @@ A row maps roles to values. The table's description maps the roles to the names 
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import struct
@@ -12,6 +13,7 @@ import zlib
 
 TYPE_CHECKING = False  # importing `typing` would slow down each start
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from typing import Any
 
     Json = dict[str, Any]
@@ -34,6 +36,15 @@ ENDS = {"COMPLETED", "CANCELED", "ELEMENT_COMPLETED", "ELEMENT_TERMINATED"}
 STARTS = {"CREATED", "ELEMENT_ACTIVATING"}
 TICKS_PER_SECOND = {"s": 1, "ms": 10**3, "us": 10**6}
 ORDER_OF_THIS_PROCESS = os.urandom(4)
+STATE_WORDS = {"CREATED": "open", "COMPLETED": "done", "CANCELED": "gone"}
+# What correct exporters do to a role that is no part of the key, in this order.
+CONVERSIONS: dict[str, tuple[str, Callable[[str], str]]] = {
+    "state-words": ("state", lambda intent: STATE_WORDS.get(intent, intent)),
+    "lower-case-state": ("state", str.lower),
+    "upper-case-type": ("type", str.upper),
+    "normalised-json": ("value", lambda text: text and json.dumps(json.loads(text), indent=1)),
+    "truncated-value": ("value", lambda text: text[:60] + "..." * (len(text) > 60)),
+}
 
 
 class Change:
@@ -137,6 +148,10 @@ def cells(change: Change, broker_ms: int) -> Json:
     """By role, in the order of the columns. The server fills in those that are missing."""
     table = change.table
     row = change.row | {"last_position": change.position, "constant": table.get("constant")}
+    for role, convert in map(CONVERSIONS.__getitem__, table["conversions"]):
+        if role not in table["key"]:
+            with contextlib.suppress(ValueError):  # a generated record need not hold JSON
+                row[role] = convert(row[role])
     if table["shape"] in ("records", "queue") and table["encoding"] in ("columns", "binary"):
         row["value"] = json.dumps(row["record"]["value"])
     if "payload" in table["columns"]:

@@ -30,7 +30,9 @@ enum sim_finding_kind {
     SIM_FOUND_ASSERTED,
     SIM_FOUND_HISTORY_RECORDS, /* `number` of a stored history were accepted and acknowledged */
     SIM_FOUND_APPROVED_ROWS,   /* `number` of them were compared */
-    SIM_FOUND_ENTITY_TABLES    /* `number` of them have a row for each entity of their kinds */
+    SIM_FOUND_ENTITY_TABLES,   /* `number` of them have a row for each entity of their kinds */
+    SIM_FOUND_UNKNOWN_COLUMNS,
+    SIM_FOUND_UNCONFIRMED_MISS /* a wrong prediction */
 };
 
 struct sim_finding {

@@ -5,6 +5,7 @@
 
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/experiment.h"
+#include "sim/exporter_host/storage_checks/predictions.h"
 #include "sim/judges/stored.h"
 #include "sim/os/real_time.h"
 #include "sim/os/shared_values.h"
@@ -16,7 +17,7 @@
 #include <stdlib.h>
 
 #define STORES_NOTHING "the exporter stores none of its records"
-enum { LARGE_KEYS_PARTITION = 4, CLOCK_TICK_MS = 1100 };
+enum { LARGE_KEYS_PARTITION = 4, CLOCK_TICK_MS = 1100, COLUMNS_NAMED = 5 };
 
 struct learning {
     const struct sim_subject *subject;
@@ -24,6 +25,7 @@ struct learning {
     struct sim_sample sample, unusual_sample;
     struct sim_experiment first, second, unusual;
     wg_partition_id unserved; /* of which the exporter stores nothing, or 0 */
+    bool rejects_distant_dates;
 };
 
 static bool wants_all_relations(const struct sim_subject *subject) {
@@ -77,6 +79,25 @@ static bool run_unusual(struct learning *l, wg_partition_id partition) {
     return run_unusual(l, usual);
 }
 
+/* A table with partitions for the present rejects every distant date, not just an unusual one. */
+static bool run_with_unusual_date(struct learning *l) {
+    if (run_unusual(l, LARGE_KEYS_PARTITION)) {
+        return true;
+    }
+    if (l->options.present_ms == 0 || l->unusual.outcome.has_crashed) {
+        return false;
+    }
+    struct sim_reference at_turn_of_year = l->unusual.outcome;
+    l->options.date = SIM_SAMPLE_DISTANT;
+    if (run_unusual(l, LARGE_KEYS_PARTITION)) {
+        l->unusual.outcome = at_turn_of_year;
+        return false;
+    }
+    l->options.date = SIM_SAMPLE_TODAY;
+    l->rejects_distant_dates = run_unusual(l, LARGE_KEYS_PARTITION);
+    return l->rejects_distant_dates;
+}
+
 /* NULL if all have worked. The second gets another try after what may have been a slow start. */
 static const struct sim_experiment *run_all(struct learning *l) {
     if (!run_first(l)) {
@@ -98,7 +119,7 @@ static const struct sim_experiment *run_all(struct learning *l) {
                                             : STORES_NOTHING);
         return &l->first;
     }
-    bool is_done = !wants_all_relations(l->subject) || run_unusual(l, LARGE_KEYS_PARTITION);
+    bool is_done = !wants_all_relations(l->subject) || run_with_unusual_date(l);
     return is_done ? NULL : &l->unusual;
 }
 
@@ -174,6 +195,7 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_offered
     l.unusual.seen.sample = &l.unusual_sample;
     json_t *model = conclude(&l, run_all(&l));
     json_object_set_new(model, "ignored", json_boolean(!has_instances(model, &l)));
+    json_object_set_new(model, "onlyPresent", json_boolean(l.rejects_distant_dates));
     json_object_set_new(model, "unserved", json_integer(l.unserved));
     if (subject->hosted->database != NULL) {
         sim_database_share_emptied(subject->hosted->database,
@@ -252,6 +274,24 @@ static void report_unserved(const struct sim_subject *subject) {
     text_free(&text);
 }
 
+static void report_unchecked_columns(const struct sim_subject *subject) {
+    const json_t *names = json_object_get(subject->model, "unchecked");
+    size_t count = json_array_size(names);
+    struct text text = {0};
+    if (count == 0 || !wants_all_relations(subject) || subject->options->assertion != NULL) {
+        return;
+    }
+    for (size_t i = 0; i < count && i < COLUMNS_NAMED; i++) {
+        text_format(&text, "%s%s", i > 0 ? ", " : "", json_string_value(json_array_get(names, i)));
+    }
+    if (count > COLUMNS_NAMED) {
+        text_format(&text, " and %zu more", count - COLUMNS_NAMED);
+    }
+    text_add(&text, " (unknown or never varied); state what you expect in sink.assert (--assert)");
+    sim_subject_find(subject, SIM_FOUND_UNKNOWN_COLUMNS, 0, text_terminate(&text));
+    text_free(&text);
+}
+
 static void add_findings(const struct sim_subject *subject) {
     const json_t *model = subject->model, *lines = json_object_get(model, "lines");
     const char *problem = json_string_value(json_object_get(model, "problem"));
@@ -260,6 +300,12 @@ static void add_findings(const struct sim_subject *subject) {
     }
     add_violations(subject);
     report_unserved(subject);
+    report_unchecked_columns(subject);
+    if (json_is_true(json_object_get(model, "onlyPresent"))) {
+        sim_subject_doubt(subject, SIM_UNCHECKED_CELLS,
+                          "the exporter fails for all distant dates, so the sample log had no turn "
+                          "of a year");
+    }
     if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");
     }
@@ -301,6 +347,13 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     }
     add_findings(subject);
     bool is_outdated = database != NULL && sim_database_use_model(database, subject->model);
+    if (wants_all_relations(subject) && sim_model_doubts_ending(subject->model)) {
+        struct sim_feed feed = sim_feed_of(originals);
+        sim_check_predictions(subject, &feed,
+                              sim_reference_run(subject, &feed, SIM_REFERENCE_PLAIN, NULL));
+        free(feed.records);
+        was_used = true;
+    }
     return !(was_used || is_outdated) || sim_database_is_shared(database) ||
            sim_sink_reset_database(subject, message, size);
 }

@@ -6,8 +6,6 @@
 #include "sim/sinks/database/driver.h"
 #include "sim/world/spec/scenario.h"
 
-#define SIM_IGNORED "<ignored>" /* in place of what `stateIgnore` matches */
-
 struct sim_subject;
 
 /* What tells the sink of a run or a reference run from those of others. */

@@ -4,7 +4,7 @@
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/early_acks.h"
 #include "sim/exporter_host/storage_checks/entities.h"
-#include "sim/exporter_host/storage_checks/rewritten_copies.h"
+#include "sim/exporter_host/storage_checks/predictions.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/exporter_host/storage_checks/upgrade_check.h"
@@ -184,7 +184,7 @@ static void check_against_log(struct comparison *c, bool is_brief) {
     }
     sim_check_entities(c->subject, c->check->settled, &c->study.state);
     sim_check_early_acks(c->subject, c->check->settled, &c->study.state);
-    sim_check_rewritten_copies(c->subject, c->check->offered, &c->study.state);
+    sim_check_predictions(c->subject, c->check->settled, c->study.plain);
 }
 
 static void compare_settled(struct comparison *c, bool is_match) {

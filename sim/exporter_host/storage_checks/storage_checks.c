@@ -519,6 +519,12 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
             (int32_t)f->exporter, text, (uint64_t)f->number);
         checks->has_doubt = false;
         break;
+    case SIM_FOUND_UNKNOWN_COLUMNS:
+    case SIM_FOUND_UNCONFIRMED_MISS:
+        sim_judges_not_checked(
+            judges, f->kind == SIM_FOUND_UNKNOWN_COLUMNS ? "sink-columns" : "sink-prediction",
+            (int32_t)f->exporter, text, 1);
+        break;
     default:
         count(&checks->counters, f);
         break;

@@ -252,7 +252,7 @@ void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run
             text_add(&evidence, "it has no row for ");
             sim_trace_describe(sim_trace_find(sample, number), &evidence);
             text_add(&evidence,
-                     ", but has one if keys are smaller, texts are ASCII without quotes, "
+                     ", but has one if numbers are smaller, texts are ASCII without quotes, "
                      "and the date is not at the turn of a year");
             sim_add_violation(found, "", &evidence);
         }

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-enum { TYPES_NAMED = 4, COPIES_NAMED = 16, VALUE_WIDTH = 24 };
+enum { TYPES_NAMED = 4 };
 
 /* The fields by which a selection is explained, from the most general. */
 static const char *const selectors[] = {"recordType",      "intent",     "value.bpmnElementType",
@@ -128,85 +128,53 @@ static void put_subject(const struct sim_table *table, struct text *out) {
     json_decref(selection.types);
 }
 
-/* --- columns ---------------------------------------------------------------------------------- */
+/* --- called instances ------------------------------------------------------------------------- */
 
-static void put_constant(const struct sim_seen_table *seen, const char *column, struct text *out) {
-    const json_t *first = json_object_get(seen->rows[0].values, column);
-    SIM_FOR_ROWS(row, seen) {
-        if (!json_equal(first, json_object_get(row->values, column))) {
-            return;
+static bool mentions(const struct sim_seen_row *row, const char *key) {
+    const char *column;
+    json_t *values;
+    bool has = false;
+    json_object_foreach(row->values, column, values) {
+        for (size_t i = 0; i < json_array_size(values); i++) {
+            has |= strstr(json_string_value(json_array_get(values, i)), key) != NULL;
         }
     }
-    text_format(out, "; %s always %s", column, json_array_size(first) == 0 ? "null" : "`");
-    if (json_array_size(first) > 0) {
-        sim_put_printable(out, sim_view(json_array_get(first, 0)), VALUE_WIDTH);
-        text_add(out, "`");
-    }
+    return has;
 }
 
-/* A document with the record's own names has too many copies to name. */
-static bool repeats(const char *column, const char *field) {
-    return strstr(column, strchr(field, '.') != NULL ? strrchr(field, '.') : field) != NULL;
-}
-
-static void put_column(const struct sim_table *table, const char *column, size_t *named,
-                       size_t *unnamed, struct text *out) {
-    const struct sim_seen_table *seen = table->runs[0].table;
-    const char *reason = json_string_value(json_object_get(table->generated, column));
-    const char *field = sim_copied_field(table, column);
-    bool is_nested = sim_set_has(seen->nested, column);
-    if (reason != NULL) {
-        text_format(out, "; %s generated%s%s", column, *reason != '\0' ? " as " : "", reason);
-    } else if (sim_set_has(table->counters, column) && field == NULL) {
-        text_format(out, "; %s counts", column);
-    } else if (field != NULL && sim_misnamed_after(table, column) != NULL) {
-        text_format(out, "; %s <- %s (note: not %s)", column, field,
-                    sim_misnamed_after(table, column));
-    } else if (field != NULL && is_nested && (*named >= COPIES_NAMED || repeats(column, field))) {
-        ++*unnamed;
-    } else if (field != NULL) {
-        ++*named;
-        text_format(out, "; %s <- %s", column, field);
-    } else if (!is_nested && seen->count > 1) {
-        put_constant(seen, column, out);
+/* Whether the calling instance should be shown as blocked is the user's decision. */
+static void put_called_incident(const struct sim_table *table, struct text *out) {
+    struct sim_table_run run = table->runs[0];
+    const struct sim_sample *sample = run.seen->sample;
+    const struct sim_sample_record *incident = NULL;
+    const char *caller = NULL;
+    for (size_t i = 0; incident == NULL && i < sample->count; i++) {
+        const struct sim_sample_record *each = &sample->records[i];
+        const char *parent = first_value(each, "value.parentProcessInstanceKey");
+        caller = parent != NULL && sim_is_key(text_of(parent)) ? parent : caller;
+        incident = caller != NULL && each->record.value_type == WG_VT_INCIDENT ? each : NULL;
     }
-}
-
-/* The model says nothing about the intents that the sample log lacks. */
-static void put_checked_records(const struct sim_table *table, struct text *out) {
-    const struct sim_sample *sample = table->runs[0].seen->sample;
-    json_t *intents = sim_must(json_object()), *unused;
-    struct selection selection = {0};
-    const char *intent, *separator = "";
-    if (table->identity.column != NULL) {
-        selection = selection_of(table);
-    }
-    for (size_t i = 0; json_object_size(selection.types) == 1 && i < sample->count; i++) {
-        const struct sim_sample_record *record = &sample->records[i];
-        if (sim_set_has(selection.types, first_value(record, "valueType")) &&
-            strcmp(first_value(record, "recordType"), "EVENT") == 0) {
-            sim_set_add(intents, first_value(record, "intent"));
+    size_t rows = 0, of_caller = 0;
+    SIM_FOR_ROWS(row, run.table) {
+        if (incident != NULL && (row->steps & SIM_STEP(2 * incident->instance)) != 0 &&
+            mentions(row, first_value(incident, "key"))) {
+            rows++;
+            of_caller += mentions(row, caller);
         }
     }
-    text_add(out, ". Checked against the sample log");
-    text_add(out, json_object_size(intents) > 0 ? ", which has only the events " : "");
-    json_object_foreach(intents, intent, unused) {
-        text_format(out, "%s%s", separator, intent);
-        separator = ", ";
+    if (rows > 0 && table->kind == SIM_TABLE_ENTITIES) {
+        text_format(out, "; an incident in a called instance is in %zu row%s, ", rows,
+                    rows > 1 ? "s" : "");
+        text_format(out, "%zu of them with the caller's key", of_caller);
     }
-    json_decref(intents);
-    json_decref(selection.types);
-    free(selection.is_stored);
 }
 
 void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out) {
     const struct sim_seen_table *seen = table->runs[0].table;
-    size_t named = 0, unnamed = 0;
-    const char *column;
-    json_t *unused;
     text_format(out, "%s: %s", seen->name, table->is_queue ? "a queue; " : "");
     if (table->identity.column != NULL) {
         put_subject(table, out);
+        put_called_incident(table, out);
     } else if (table->kind == SIM_TABLE_POSITIONS) {
         text_format(out, "the exporter's position; %s is not compared", table->position.column);
     } else {
@@ -214,15 +182,8 @@ void sim_table_describe(const struct sim_table *table, bool is_checked, struct t
                           ? "an aggregate"
                           : "rows without a key or a position");
     }
-    json_object_foreach(seen->columns, column, unused) {
-        put_column(table, column, &named, &unnamed, out);
-    }
-    if (unnamed > 0) {
-        text_format(out, "; %zu nested values copy fields", unnamed);
-    }
-    if (is_checked) {
-        put_checked_records(table, out);
-    } else if (table->kind != SIM_TABLE_POSITIONS) {
-        text_add(out, ". Checked only against a reference run");
+    sim_describe_columns(table, is_checked, out);
+    if (!is_checked && table->kind != SIM_TABLE_POSITIONS) {
+        text_add(out, ". Which rows exist is checked only against a reference run");
     }
 }

@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #define SIM_GENERATED "<generated>" /* in place of a value or a name that is left out */
+#define SIM_IGNORED "<ignored>"     /* in place of what `stateIgnore` matches */
 /* A name such as `job-17` holds data. It is a value in the column `job-*` with this suffix. */
 #define SIM_NAME_SUFFIX " (name)"
 

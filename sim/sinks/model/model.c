@@ -17,11 +17,11 @@ static const struct relation {
     {sim_check_same_rows, SIM_MODEL_INCOMPLETE, true},
 };
 
-enum { DEFINITIONS = 3 }; /* in the sample log */
+enum { DEFINITIONS = 4 }; /* in the sample log */
 
 struct learner {
     const struct sim_model_input *input;
-    json_t *tables, *lines, *violations;
+    json_t *tables, *lines, *violations, *unchecked;
     json_int_t checked, entities, filled, listed, queues;
     bool removes;
 };
@@ -31,6 +31,13 @@ void sim_add_violation(json_t *found, const char *name, struct text *evidence) {
         json_object_set_new_nocheck(found, name, json_string(text_terminate(evidence)));
     }
     text_free(evidence);
+}
+
+void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log) {
+    for (size_t i = 0; i < sample->count; i++) {
+        const struct sim_sample_record *each = &sample->records[i];
+        sim_log_add(log, &each->record, each->partition, each->fields);
+    }
 }
 
 /* --- declared filters ------------------------------------------------------------------------- */
@@ -111,8 +118,7 @@ static bool apply(struct learner *learner, const struct relation *relation,
     }
     json_object_foreach(found, name, evidence) {
         if (relation->uses_unusual_values
-                ? !input->may_change(input->ctx,
-                                     name + strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_."))
+                ? !input->may_change(input->ctx, name)
                 : sim_set_has(again, name)) {
             json_t *text = json_sprintf("%s: %s", table_name, json_string_value(evidence));
             json_array_append_new(learner->violations,
@@ -169,13 +175,16 @@ static void add_table(struct learner *learner, const struct sim_table *table, bo
     text_free(&line);
 }
 
-static struct sim_table learn_table(const struct sim_model_input *input, const char *name) {
+static struct sim_table learn_table(const struct sim_model_input *input, const char *name,
+                                    struct sim_log *log) {
     struct sim_table table = {.runs = {run_of(input->first, name), run_of(input->second, name)}};
     sim_find_sources(&table);
     sim_find_counters(&table);
     sim_find_generated(&table);
     sim_find_kind(&table);
+    sim_find_columns(&table, log);
     sim_find_copies(&table);
+    sim_find_lifetimes(&table, log);
     return table;
 }
 
@@ -189,26 +198,36 @@ static void finish_table(struct learner *learner, struct sim_table *table,
     table->lists_records &= !sim_is_archived(table, all, input->first->count);
     if (!is_exempt) {
         check(learner, table, may_omit);
+        const char *name = table->runs[0].table->name;
+        sim_list_unchecked_columns(
+            table, input->unusual != NULL ? run_of(input->unusual, name).table : NULL,
+            learner->unchecked);
+    } else {
+        json_array_clear(table->sources);
     }
     add_table(learner, table, !is_exempt && !may_omit && has_repetitions(table));
     json_decref(table->generated);
     json_decref(table->counters);
+    json_decref(table->sources);
     json_decref(table->copies);
 }
 
 json_t *sim_model_learn(const struct sim_model_input *input) {
     struct learner learner = {
-        .input = input, .tables = json_object(), .lines = json_array(), .violations = json_array()};
+        .input = input, .tables = json_object(), .lines = json_array(), .violations = json_array(), .unchecked = json_array()};
+    struct sim_log log = {0};
+    sim_log_of_sample(input->first->sample, &log);
     struct sim_table *all = sim_must_zeros(input->first->count * sizeof *all);
     for (size_t i = 0; i < input->first->count; i++) {
-        all[i] = learn_table(input, input->first->tables[i].name);
+        all[i] = learn_table(input, input->first->tables[i].name, &log);
     }
     for (size_t i = 0; i < input->first->count; i++) {
         finish_table(&learner, &all[i], all);
     }
     free(all);
-    return sim_must(json_pack("{so so so sI sI sI sb sb}", "tables", learner.tables, "lines",
-                              learner.lines, "violations", learner.violations, "checked",
+    sim_log_done(&log);
+    return sim_must(json_pack("{so so so so sI sI sI sb sb}", "tables", learner.tables, "lines",
+                              learner.lines, "violations", learner.violations, "unchecked", learner.unchecked, "checked",
                               learner.checked, "entities", learner.entities, "filled",
                               learner.filled, "removes", learner.removes,
                               "queues", learner.listed > 0 && learner.queues == learner.listed));

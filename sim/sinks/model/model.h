@@ -33,6 +33,7 @@ struct sim_model_input {
  *   tables      for sim_model_table
  *   lines       the description for users, one for each table
  *   violations  each with its `kind` and `evidence`
+ *   unchecked   the names of the columns that are unknown, or have never varied
  *   checked     the number of tables that were checked against the log
  *   entities    the number of those with a row for each entity of their kinds
  *   filled      the number of tables with more than definitions or the position
@@ -54,6 +55,9 @@ struct sim_table_model {
  * read like a known table of records with the same columns, if there is one. */
 struct sim_table_model sim_model_table(const json_t *model, const char *table,
                                        const struct sim_db_cell *cells, size_t count);
+
+/* Whether the sample log has left the row of some entity open, although others were closed. */
+bool sim_model_doubts_ending(const json_t *model);
 
 /* Whether `declared`, such as `VARIABLE.name` or `key`, applies to records of that type. Returns
  * the field's name without the type, or NULL. */

@@ -4,10 +4,9 @@
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
 #include "sim/base/fatal.h"
-#include "sim/os/host_env.h"
+#include "sim/sinks/model/log.h"
 #include "sim/sinks/model/sample_values.h"
 #include "waggle/base/bytes.h"
-#include "waggle/codec/record_json.h"
 
 #include <stdlib.h>
 
@@ -19,6 +18,7 @@ enum { POSITIONS_APART = 1000000, KEYS_APART = 101 };
 _Static_assert(SIM_SAMPLE_STEPS == 2 * INSTANCES + 1, "two steps for each instance");
 
 #define TURN_OF_YEAR_MS INT64_C(1735572000000) /* 2024-12-30 15:20, in week 1 of 2025 */
+#define BEFORE_32_BITS ((INT64_C(1) << 31) - 300)
 
 struct builder {
     struct sim_sample *sample;
@@ -26,7 +26,7 @@ struct builder {
     size_t starts[KINDS + 1]; /* of the original instances; deployments precede them */
     wg_key last_deployed;
     wg_position last_position[2]; /* of partition 1 and of the other */
-    int64_t turn_of_year_ms;
+    int64_t start_ms;
 };
 
 static bool is_from_client(const struct wg_record *record, uint8_t value_type) {
@@ -50,17 +50,6 @@ static void find_instances(struct builder *b) {
     }
 }
 
-static json_t *fields_of(const struct wg_record *record, wg_partition_id partition) {
-    struct wg_env env = cli_host_env();
-    struct wg_text json = {.env = &env};
-    json_t *fields = sim_must(json_object());
-    if (wg_record_json(record, partition, &json) == WG_OK) {
-        sim_leaves_visit("", (text_view){json.ptr, json.len}, sim_values_add, fields);
-    }
-    wg_text_free(&json);
-    return fields;
-}
-
 /* Workers poll all the time. The event follows its command. */
 static bool is_empty_poll(const struct builder *b, size_t index) {
     const struct wg_record *const *originals = b->options->originals;
@@ -71,7 +60,7 @@ static bool is_empty_poll(const struct builder *b, size_t index) {
                                              originals[index]->value_type != WG_VT_JOB_BATCH)) {
         index++;
     }
-    json_t *fields = fields_of(originals[index], 1);
+    json_t *fields = sim_record_fields(originals[index], 1);
     bool is_empty = !sim_set_has(fields, "value.jobKeys");
     json_decref(fields);
     return is_empty;
@@ -92,8 +81,11 @@ static int64_t usual_start_ms(int64_t present_ms) {
     return present_ms == 0 ? SIM_EPOCH_MS : present_ms - SIM_LEAD_MS;
 }
 
-static int64_t start_ms(const struct builder *b) {
-    return b->options->is_unusual ? b->turn_of_year_ms : b->sample->clock_ms;
+static int64_t unusual_start_ms(const struct sim_sample_options *options) {
+    int64_t turn_ms = sim_next_anniversary(TURN_OF_YEAR_MS, options->present_ms);
+    return options->date == SIM_SAMPLE_TODAY     ? usual_start_ms(options->present_ms)
+           : options->date == SIM_SAMPLE_DISTANT ? turn_ms + 100 * SIM_DAY_MS
+                                                 : turn_ms;
 }
 
 /* Records are one millisecond apart, so that all fall into the same period of any statistics. */
@@ -103,10 +95,10 @@ static void add(struct builder *b, struct sim_sample_record next,
     next.partition = repetition->partition;
     next.record.source_position = source_of(b, &next.record);
     next.record.position = ++b->last_position[next.partition != 1];
-    next.record.timestamp_ms = start_ms(b) + (int64_t)sample->count + 1;
+    next.record.timestamp_ms = b->start_ms + (int64_t)sample->count + 1;
     next.record.key = sim_repeat_number(repetition, next.record.key);
     next.record.value = sim_repeat_value(repetition, next.record.value);
-    next.fields = fields_of(&next.record, next.partition);
+    next.fields = sim_record_fields(&next.record, next.partition);
     sample->records =
         sim_must_grow(sample->records, &sample->capacity, sample->count + 1, sizeof next);
     sample->records[sample->count++] = next;
@@ -132,7 +124,7 @@ static struct sim_repetition repetition_of(const struct builder *b, uint32_t ins
         .partition = instance < IN_FIRST_PARTITION ? 1 : b->options->other_partition,
         .last_deployed = b->last_deployed,
         .key_offset = (int64_t)instance * ((int64_t)b->options->count * KEYS_APART + instance / 2),
-        .time_offset = start_ms(b) - SIM_EPOCH_MS + instance,
+        .time_offset = b->start_ms - SIM_EPOCH_MS + instance,
         .process_id = b->options->process_id,
         .is_unusual = b->options->is_unusual};
 }
@@ -193,9 +185,9 @@ void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_opti
     struct builder b = {.sample = ret_sample, .options = options};
     *ret_sample = (struct sim_sample){.clock_ms = usual_start_ms(options->present_ms),
                                       .is_of_today = options->present_ms != 0};
-    b.turn_of_year_ms = sim_next_anniversary(TURN_OF_YEAR_MS, options->present_ms);
-    b.last_position[0] = SIM_FIRST_POSITION;
-    b.last_position[1] = SIM_FIRST_POSITION + POSITIONS_APART;
+    b.start_ms = options->is_unusual ? unusual_start_ms(options) : ret_sample->clock_ms;
+    b.last_position[0] = options->is_unusual ? BEFORE_32_BITS : SIM_FIRST_POSITION;
+    b.last_position[1] = (options->is_unusual ? 2 : 1) * b.last_position[0] + POSITIONS_APART;
     find_instances(&b);
     for (uint32_t i = 0; i < INSTANCES; i++) {
         add_instance(&b, i);

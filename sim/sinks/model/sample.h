@@ -51,13 +51,16 @@ struct sim_sample {
     bool is_of_today; /* its times are close to the real one */
 };
 
+enum sim_sample_date { SIM_SAMPLE_TURN_OF_YEAR, SIM_SAMPLE_DISTANT, SIM_SAMPLE_TODAY };
+
 struct sim_sample_options {
     const struct wg_record *const *originals; /* the log of the scenario's `sample` */
     size_t count;
     wg_partition_id other_partition; /* gets some of the instances; may be 1 */
-    bool is_unusual; /* texts with quotes and non-ASCII letters, at the turn of a year */
+    bool is_unusual; /* quotes, non-ASCII letters, large numbers, and `date` */
     const char *process_id; /* replaces those of the originals; may be NULL */
     int64_t present_ms;     /* of the scenario's cluster */
+    enum sim_sample_date date;
 };
 
 void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_options *options);

@@ -12,6 +12,7 @@
 
 #define FIRST_KEY (INT64_C(1) << 51)
 #define UNUSED_KEYS INT64_C(700000000) /* so that no earlier export has the same */
+#define ODD_ABOVE_DOUBLES INT64_C(12345678900000001)
 enum { TEXT_BYTES = 32 };
 
 int64_t sim_repeat_number(const struct sim_repetition *repetition, int64_t number) {
@@ -25,15 +26,24 @@ int64_t sim_repeat_number(const struct sim_repetition *repetition, int64_t numbe
     return number + UNUSED_KEYS + (number > repetition->last_deployed ? offset : 0);
 }
 
+static int64_t unique_number(const struct sim_repetition *repetition, struct wg_bytes original) {
+    return SIM_FIRST_TEXT_NUMBER + (int64_t)repetition->number * SIM_TEXTS_APART +
+           (int64_t)(wg_hash_bytes(original.ptr, original.len, 0) % SIM_TEXTS_APART);
+}
+
 /* Both kinds have the same number of bytes, in case long values are shortened or hashed. */
 static void write_text(const struct sim_repetition *repetition, struct wg_bytes original,
                        struct wg_writer *out) {
     char text[TEXT_BYTES];
-    int64_t number = SIM_FIRST_TEXT_NUMBER + (int64_t)repetition->number * SIM_TEXTS_APART +
-                     (int64_t)(wg_hash_bytes(original.ptr, original.len, 0) % SIM_TEXTS_APART);
-    snprintf(text, sizeof text, "V%lld%s", (long long)number,
+    snprintf(text, sizeof text, "V%lld%s", (long long)unique_number(repetition, original),
              repetition->is_unusual ? "\xC3\xBC'\xE2\x82\xAC" : "sample");
     wg_mp_write_str(out, wg_bytes_str(text));
+}
+
+static void write_variable(const struct sim_repetition *repetition, struct wg_bytes original,
+                           struct wg_writer *out) {
+    int64_t number = unique_number(repetition, original);
+    wg_mp_write_int(out, repetition->is_unusual ? ODD_ABOVE_DOUBLES + 2 * number : number);
 }
 
 static bool holds_free_text(struct wg_bytes name) {
@@ -64,7 +74,9 @@ static void copy_next(const struct sim_repetition *repetition, struct wg_reader 
     if (!wg_mp_read(in, &token)) {
         return;
     }
-    if (token.kind == WG_MP_INT) {
+    if (is_free && token.kind == WG_MP_INT) {
+        write_variable(repetition, wg_bytes_of(start, (size_t)(in->at - start)), out);
+    } else if (token.kind == WG_MP_INT) {
         wg_mp_write_int(out, sim_repeat_number(repetition, token.number));
     } else if (is_free && token.kind == WG_MP_STR && token.bytes.len > 0) {
         write_text(repetition, token.bytes, out);

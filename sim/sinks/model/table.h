@@ -2,6 +2,7 @@
 #ifndef SIM_MODEL_TABLE_H
 #define SIM_MODEL_TABLE_H
 
+#include "sim/sinks/model/log.h"
 #include "sim/sinks/model/model.h"
 
 enum sim_table_kind { SIM_TABLE_OTHER, SIM_TABLE_RECORDS, SIM_TABLE_ENTITIES, SIM_TABLE_POSITIONS };
@@ -25,6 +26,7 @@ struct sim_table {
     bool keeps_finished; /* for a while at least */
     json_t *generated;   /* the reason for each such column */
     json_t *counters;    /* for each such column, whether it only rises */
+    json_t *sources;     /* see rules.h */
     json_t *copies;      /* for each such column, the set of the fields that it may copy */
 };
 
@@ -44,14 +46,23 @@ size_t sim_count_distinct(struct sim_table_run run, struct sim_source source, ui
 /* Sets `position`, `partition` and `key`. */
 void sim_find_sources(struct sim_table *table);
 
-/* --- kinds.c, generated.c, counters.c and copies.c: each sets its members of the table --- */
+/* --- kinds.c, generated.c, counters.c, columns.c, copies.c and lifetimes.c: each adds to the table --- */
 
 void sim_find_kind(struct sim_table *table);
 /* It keeps a row for every entity of some kinds, whatever else happens in the instance. */
 bool sim_has_all_entities(const struct sim_table *table);
 void sim_find_generated(struct sim_table *table);
 void sim_find_counters(struct sim_table *table);
+void sim_find_columns(struct sim_table *table, struct sim_log *log);
+/* The first rule for the column, or NULL. `ret_source` may be NULL. */
+const json_t *sim_column_rule(const struct sim_table *table, const char *column,
+                              const json_t **ret_source);
 void sim_find_copies(struct sim_table *table);
+void sim_find_lifetimes(const struct sim_table *table, struct sim_log *log);
+/* How many different values the column has, up to `limit`. Unset ones do not count. */
+size_t sim_count_values(const struct sim_seen_table *table, const char *column, size_t limit);
+/* Whether the column is named like the field, as `element` and `job_element_id` are. */
+bool sim_resembles(const char *column, const char *field);
 /* Of the fields that the column may copy, the one to name; NULL if it is no copy. */
 const char *sim_copied_field(const struct sim_table *table, const char *column);
 /* The field after which the column is named, if it copies another one; otherwise NULL. */
@@ -71,11 +82,19 @@ typedef void sim_relation(const struct sim_table *table, struct sim_table_run ru
 sim_relation sim_check_completeness, sim_check_counters, sim_check_swaps, sim_check_commands;
 /* For the run with unusual values. The names are those of fields, or empty. */
 sim_relation sim_check_copies, sim_check_same_rows;
+/* Appends a sample's records. */
+void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log);
 /* Takes `evidence` over. */
 void sim_add_violation(json_t *found, const char *name, struct text *evidence);
 
-/* --- description.c and table_model.c --- */
+/* --- description.c, column_text.c and table_model.c --- */
 
+/* Appends what is checked against the log, and what is not. */
+void sim_describe_columns(const struct sim_table *table, bool counts_are_checked, struct text *out);
+/* Adds `TABLE.COLUMN` to `names` for each column that is unknown, or has never varied. `unusual` may
+ * be NULL. */
+void sim_list_unchecked_columns(const struct sim_table *table, const struct sim_seen_table *unusual,
+                                json_t *names);
 void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out);
 json_t *sim_table_pack(const struct sim_table *table, bool is_checked);
 

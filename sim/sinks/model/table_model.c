@@ -17,25 +17,6 @@ static void set_if(json_t *entry, const char *name, bool is_true) {
     }
 }
 
-/* A column that could be the copy of several fields in the sample log is left out. */
-static json_t *pack_copies(const struct sim_table *table) {
-    json_t *copies = sim_must(json_object()), *fields, *unused;
-    const char *column, *other;
-    json_object_foreach(table->copies, column, fields) {
-        const char *field = sim_copied_field(table, column);
-        const char *name = field != NULL ? strrchr(field, '.') : NULL;
-        bool is_certain = name != NULL;
-        json_object_foreach(fields, other, unused) {
-            const char *last = strrchr(other, '.');
-            is_certain = is_certain && last != NULL && strcmp(last, name) == 0;
-        }
-        if (is_certain) {
-            json_object_set_new(copies, column, json_string(field));
-        }
-    }
-    return copies;
-}
-
 /* A stored position depends on the ignored records at the end of the last batch. A server that
  * reports trimming does so in each run, which is more exact than the model. */
 json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
@@ -61,7 +42,9 @@ json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
     set_if(entry, "batches", table->has_batches);
     set_if(entry, "records", table->lists_records);
     set_if(entry, "entities", is_checked && sim_has_all_entities(table));
-    json_object_set_new(entry, "copies", is_checked ? pack_copies(table) : json_object());
+    json_object_set(entry, "sources", table->sources);
+    json_t *times = json_object_get(table->runs[0].seen->sample->records[0].fields, "timestamp");
+    json_object_set(entry, "time", json_array_get(times, 0));
     return entry;
 }
 
@@ -99,4 +82,18 @@ struct sim_table_model sim_model_table(const json_t *model, const char *table,
         .partition = unpack_source(entry, "partition"),
         .key = unpack_source(entry, "key"),
         .left_out = json_object_get(entry, "leftOut")};
+}
+
+bool sim_model_doubts_ending(const json_t *model) {
+    const char *name;
+    json_t *entry;
+    bool doubts = false;
+    json_object_foreach(json_object_get(model, "tables"), name, entry) {
+        const json_t *sources = json_object_get(entry, "sources");
+        for (size_t i = 0; i < json_array_size(sources); i++) {
+            const json_t *source = json_array_get(sources, i);
+            doubts |= sim_set_has(source, "doubtful") && sim_set_has(source, "closing");
+        }
+    }
+    return doubts;
 }

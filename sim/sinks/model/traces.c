@@ -102,7 +102,7 @@ void sim_trace_describe(const struct sim_trace *trace, struct text *out) {
         return;
     }
     if (trace->kind == SIM_TRACE_TEXT) {
-        text_format(out, "the text V%lld... of ", (long long)trace->number);
+        text_format(out, "the value with %lld of ", (long long)trace->number);
     }
     text_format(out, "%s %s at position %lld", type, intent, (long long)record->position);
 }

@@ -98,20 +98,25 @@ static json_t *normalised(json_t *value) {
     return value;
 }
 
-void sim_values_add(void *values, const struct sim_leaf *leaf) {
-    if (json_object_get(values, leaf->column) == NULL) {
-        json_object_set_new(values, leaf->column, json_array());
-    }
-    if (leaf->value.ptr == NULL) {
-        return;
-    }
+static json_t *normal_form(const struct sim_leaf *leaf) {
     json_t *value = normalised(unescaped(leaf));
     int64_t ms;
     if (parse_date(json_string_value(value), &ms)) {
         json_decref(value);
         value = json_sprintf("%lld", (long long)ms);
     }
-    json_array_append_new(json_object_get(values, leaf->column), value);
+    return value;
+}
+
+json_t *sim_normal_value(text_view text) { return normal_form(&(struct sim_leaf){.value = text}); }
+
+void sim_values_add(void *values, const struct sim_leaf *leaf) {
+    if (json_object_get(values, leaf->column) == NULL) {
+        json_object_set_new(values, leaf->column, json_array());
+    }
+    if (leaf->value.ptr != NULL) {
+        json_array_append_new(json_object_get(values, leaf->column), normal_form(leaf));
+    }
 }
 
 json_t *sim_member(json_t *object, const char *name) {

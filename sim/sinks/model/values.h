@@ -23,6 +23,14 @@ static inline text_view sim_view(const json_t *string) {
     return (text_view){json_string_value(string), json_string_length(string)};
 }
 
+/* `ptr` is NULL unless the column has exactly one value, which then ends with a NUL. */
+static inline text_view sim_only_value(const json_t *values, const char *column) {
+    const json_t *all = json_object_get(values, column);
+    return json_array_size(all) == 1 ? sim_view(json_array_get(all, 0)) : TEXT_NONE;
+}
+/* A new string with the text in that form. */
+json_t *sim_normal_value(text_view text);
+
 /* The member with that name, which is first added as an empty object if it is missing. */
 json_t *sim_member(json_t *object, const char *name);
 /* For objects that serve as sets. */

@@ -69,9 +69,10 @@ void sim_judges_state_contradicts(struct sim_judges *b, uint32_t exporter,
                                   enum sim_contradiction how, const char *evidence) {
     static const char *const reasons[SIM_CONTRADICTION_COUNT] = {
         "incomplete", "swapped-columns", "changed-by-command", "wrong-copy", "incomplete",
-        "wrong-copy"};
+        "wrong-copy", "left-open"};
     const char *setting = how == SIM_CONTRADICTS_RUN       ? "omits an entity even without faults:"
                           : how == SIM_CONTRADICTS_REWRITE ? "changes a value in"
+                          : how == SIM_CONTRADICTS_END     ? "misses the end of an entity in"
                                                    : "got the sample log without faults, but in";
     judge_violate(b, RULE_SINK_STATE, sim_reason(reasons[how]), SIM_BLAME_PLUGIN, 0,
                   (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter), setting,

@@ -1,0 +1,283 @@
+/* See changed_feed.h. */
+#include "sim/exporter_host/storage_checks/changed_feed.h"
+
+#include "exporters/common/json_scan.h"
+#include "reports/import/import_record.h"
+#include "sim/exporter_host/isolation/lenient_json.h"
+#include "sim/exporter_host/storage_checks/document_compare.h"
+#include "sim/sinks/model/functions.h"
+#include "sim/sinks/model/model.h"
+#include "sim/world/spec/rewrite.h"
+
+#include <ctype.h>
+
+#define PLAIN_TEXT "plain"
+#define TWO_DAYS_MS INT64_C(172800000)
+#define UNUSED_KEY ((INT64_C(1) << 51) + 999999999)
+enum { PLAIN_NUMBER = 7, LONGEST_WORD = 24, NUMBER_BYTES = 24 };
+
+/* --- replacing values in the events of an entity ---------------------------------------------- */
+
+/* Returns the new value of that member of a record's value, or NULL if it stays. */
+typedef json_t *replacer(const struct sim_change *change, const char *name, json_t *value);
+
+static json_t *parse_event(const struct sim_change *change, size_t index) {
+    struct text json = {0};
+    sim_offered_json(change->feed->records[index], &json);
+    json_t *record = sim_json_lenient(text_all(&json), JSON_ALLOW_NUL);
+    text_free(&json);
+    return record;
+}
+
+static bool add_replaced(struct sim_change *change, size_t index, replacer *replace) {
+    const struct sim_offered_record *each = change->feed->records[index];
+    json_t *json = parse_event(change, index), *members = json_object_get(json, "value"), *value;
+    struct wg_record record = each->record;
+    struct wg_imported imported = {0};
+    char why[WG_IMPORT_WHY_BYTES];
+    const char *name;
+    bool is_changed = false;
+    json_object_foreach(members, name, value) {
+        json_t *replaced = replace(change, name, value);
+        is_changed |= replaced != NULL && json_object_set_new(members, name, replaced) == 0;
+    }
+    is_changed = is_changed && wg_import_record(json, &imported, why);
+    record.value = is_changed ? imported.record.value : record.value;
+    sim_offered_add(&change->records, each->partition, &record);
+    wg_imported_free(&imported);
+    json_decref(json);
+    return is_changed;
+}
+
+static bool replace_in_entity(struct sim_change *change, replacer *replace) {
+    const json_t *events = change->miss->subject;
+    bool is_changed = false;
+    for (size_t i = 0, next = 0; i < change->feed->count; i++) {
+        const struct sim_offered_record *each = change->feed->records[i];
+        if (next < json_array_size(events) && sim_subject_event(events, next) == i) {
+            is_changed |= add_replaced(change, i, replace);
+            next++;
+        } else {
+            sim_offered_add(&change->records, each->partition, &each->record);
+        }
+    }
+    return is_changed;
+}
+
+/* --- the value of a cell ---------------------------------------------------------------------- */
+
+static int64_t sample_time(const struct sim_change *change) {
+    return scan_int_or(sim_view(json_object_get(change->prediction->table, "time")), 0);
+}
+
+/* A value of the same type. That of a variable is JSON in a string. */
+static json_t *ordinary(const struct sim_change *change, const char *name, const json_t *value) {
+    text_view text = sim_view(value);
+    if (json_is_string(value) && strcmp(name, "value") == 0) {
+        return scan_begins(text, '"') ? json_string("\"" PLAIN_TEXT "\"")
+                                      : json_sprintf("%d", PLAIN_NUMBER);
+    }
+    if (!json_is_integer(value)) {
+        return json_string(PLAIN_TEXT);
+    }
+    char digits[NUMBER_BYTES];
+    snprintf(digits, sizeof digits, "%lld", (long long)json_integer_value(value));
+    return json_integer(sim_is_key(text_of(digits))    ? UNUSED_KEY
+                        : sim_is_time(text_of(digits)) ? sample_time(change)
+                                                       : PLAIN_NUMBER);
+}
+
+static bool is_expected(const struct sim_change *change, const json_t *value) {
+    if (!json_is_string(value)) {
+        return json_is_integer(value) && sim_is_integer(change->miss->expected) &&
+               json_integer_value(value) == scan_int_or(change->miss->expected, 0);
+    }
+    json_t *normal = sim_normal_value(sim_view(value));
+    bool is_same = text_equal(sim_view(normal), change->miss->expected);
+    json_decref(normal);
+    return is_same;
+}
+
+/* In every field that has it, because the column may copy any of them. */
+static json_t *replace_expected(const struct sim_change *change, const char *name, json_t *value) {
+    bool is_changed = false;
+    const char *member;
+    json_t *inner;
+    json_object_foreach(value, member, inner) {
+        json_t *replaced = replace_expected(change, "", inner);
+        is_changed |= replaced != NULL && json_object_set_new(value, member, replaced) == 0;
+    }
+    return is_changed ? json_incref(value)
+           : is_expected(change, value) ? ordinary(change, name, value)
+                                        : NULL;
+}
+
+/* Like those of the sample log. The user's own names may have a meaning for the exporter. */
+static bool is_ordinary(text_view value) {
+    if (sim_is_integer(value)) {
+        int64_t number = scan_int_or(value, 0);
+        return number <= INT8_MAX || (sim_is_key(value) && number <= SIM_EXACT_IN_DOUBLE);
+    }
+    value = scan_text(value);
+    bool is_word = value.len <= LONGEST_WORD;
+    for (size_t i = 0; is_word && i < value.len; i++) {
+        is_word = isalnum((unsigned char)value.ptr[i]) || value.ptr[i] == '-';
+    }
+    return is_word;
+}
+
+static bool add_shifted(struct sim_change *change, int64_t ms, int64_t positions) {
+    for (size_t i = 0; i < change->feed->count; i++) {
+        struct wg_record record = change->feed->records[i]->record;
+        record.timestamp_ms += ms;
+        record.position -= positions;
+        sim_offered_add(&change->records, change->feed->records[i]->partition, &record);
+    }
+    return true;
+}
+
+static int64_t lowest_position(const struct sim_feed *feed) {
+    int64_t lowest = INT64_MAX;
+    for (size_t i = 0; i < feed->count; i++) {
+        int64_t position = feed->records[i]->record.position;
+        lowest = position < lowest ? position : lowest;
+    }
+    return lowest;
+}
+
+bool sim_change_value(struct sim_change *change) {
+    const struct sim_miss *miss = change->miss;
+    const struct sim_scenario *scenario = change->subject->scenario;
+    int64_t number = scan_int_or(miss->expected, 0);
+    if (sim_is_time(miss->expected) && llabs(number - sample_time(change)) < TWO_DAYS_MS) {
+        return false;
+    }
+    if (strcmp(miss->field, "timestamp") == 0) {
+        text_add(&change->words, "on another day");
+        return sim_is_time(miss->expected) && add_shifted(change, sample_time(change) - number, 0);
+    }
+    if (strcmp(miss->field, "position") == 0) {
+        text_add(&change->words, "with lower positions");
+        return number > INT32_MAX && add_shifted(change, 0, lowest_position(change->feed) - 1);
+    }
+    text_add(&change->words, "with an ordinary value in its place");
+    return (scenario->rewrites != NULL || scenario->stand_in_count > 0 ||
+            !is_ordinary(miss->expected)) &&
+           replace_in_entity(change, replace_expected);
+}
+
+/* --- drawn values ----------------------------------------------------------------------------- */
+
+static bool is_drawn(const struct sim_rewrites *all, const char *name, const json_t *value) {
+    json_t *parsed = strcmp(name, "value") == 0 && json_is_string(value)
+                         ? sim_json_lenient(sim_view(value), JSON_ALLOW_NUL)
+                         : NULL;
+    bool any = false;
+    for (const struct sim_rewrite *each = all->items; each < all->items + all->count; each++) {
+        if (each->kind == SIM_REWRITE_TEXT || each->kind == SIM_REWRITE_VARIABLE) {
+            json_t *given = sim_json_lenient(text_of(each->json), JSON_ALLOW_NUL);
+            any |= each->kind == SIM_REWRITE_TEXT ? json_equal(given, value) != 0
+                                                  : json_equal(given, parsed) != 0;
+            json_decref(given);
+        }
+    }
+    json_decref(parsed);
+    return any;
+}
+
+static bool is_declared(const struct sim_change *change, const char *name) {
+    const struct sim_patterns *declared = &change->subject->options->selects_by;
+    const char *type = sim_log_type(change->prediction->log, change->miss->event);
+    bool any = false;
+    for (uint32_t i = 0; i < declared->count; i++) {
+        const char *field = sim_declared_field(declared->items[i], type);
+        any |= field != NULL && strcmp(field, name) == 0;
+    }
+    return any;
+}
+
+static json_t *replace_drawn(const struct sim_change *change, const char *name, json_t *value) {
+    return is_drawn(change->subject->scenario->rewrites, name, value) && !is_declared(change, name)
+               ? ordinary(change, name, value)
+               : NULL;
+}
+
+static void name_drawn_fields(struct sim_change *change) {
+    json_t *json = parse_event(change, change->miss->event), *value;
+    const char *name, *separator = " in ";
+    json_object_foreach(json_object_get(json, "value"), name, value) {
+        json_t *replaced = replace_drawn(change, name, value);
+        if (replaced != NULL) {
+            text_format(&change->words, "%s%s.%s", separator,
+                        sim_log_type(change->prediction->log, change->miss->event), name);
+            separator = ", ";
+        }
+        json_decref(replaced);
+    }
+    json_decref(json);
+}
+
+bool sim_change_drawn_values(struct sim_change *change) {
+    if (change->subject->scenario->rewrites == NULL || !replace_in_entity(change, replace_drawn)) {
+        return false;
+    }
+    text_add(&change->words, "with ordinary values");
+    name_drawn_fields(change);
+    return true;
+}
+
+/* --- the history ------------------------------------------------------------------------------ */
+
+bool sim_change_ending(struct sim_change *change) {
+    struct wg_record ending = change->feed->records[change->miss->event]->record;
+    const json_t *closing = json_object_get(change->miss->source, "closing");
+    uint8_t own = ending.intent;
+    for (ending.intent = 0; ending.intent < UINT8_MAX; ending.intent++) {
+        const char *intent = wg_intent_name(ending.value_type, ending.intent);
+        if (ending.intent != own && sim_set_has(closing, intent)) {
+            text_format(&change->words, "if it ends with %s", intent);
+            for (size_t i = 0; i < change->feed->count; i++) {
+                const struct sim_offered_record *each = change->feed->records[i];
+                sim_offered_add(&change->records, each->partition,
+                                i == change->miss->event ? &ending : &each->record);
+            }
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The key of the outermost instance; not positive if the record belongs to none. */
+static int64_t root_of(struct sim_log *log, size_t index) {
+    int64_t key = scan_int_or(sim_log_value(log, index, "value.processInstanceKey"), 0);
+    for (int64_t parent = key; parent > 0 && parent <= key;) { /* a caller is older */
+        const json_t *events =
+            json_array_get(sim_log_linked(log, "PROCESS_INSTANCE", "key", parent), 0);
+        key = parent;
+        parent = events == NULL ? 0
+                                : scan_int_or(sim_log_value(log, sim_subject_event(events, 0),
+                                                            "value.parentProcessInstanceKey"),
+                                              0);
+        parent = parent == key ? 0 : parent;
+    }
+    return key;
+}
+
+bool sim_change_neighbours(struct sim_change *change) {
+    struct sim_log *log = change->prediction->log;
+    int64_t own = root_of(log, change->miss->event);
+    bool is_changed = false;
+    if (own <= 0 || change->subject->scenario->stand_in_count > 0) {
+        return false;
+    }
+    for (size_t i = 0; i < change->feed->count; i++) {
+        const struct sim_offered_record *each = change->feed->records[i];
+        int64_t root = root_of(log, i);
+        if (root <= 0 || root == own) {
+            sim_offered_add(&change->records, each->partition, &each->record);
+        }
+        is_changed |= root > 0 && root != own;
+    }
+    text_add(&change->words, "without the records of other instances");
+    return is_changed;
+}

@@ -1,0 +1,306 @@
+/* Learns what each column is, as the `sources` of rules.h (table.h). */
+#include "sim/sinks/model/rules.h"
+#include "sim/sinks/model/table.h"
+
+#include <stdlib.h>
+
+enum { MANY_VALUES = 4 };
+
+/* A row at a moment at which it has changed, or should have. */
+struct sighting {
+    const json_t *row;
+    const struct sim_trace *trace;
+    size_t end;             /* of the records that were exported */
+    const json_t *subjects; /* of the current source; NULL if it has none */
+};
+
+struct study {
+    struct sim_table *table;
+    struct sim_log *log;
+    struct sighting *sightings;
+    size_t count, capacity;
+    bool is_related; /* the current source has other entities than the row's own */
+};
+
+#define FOR_SIGHTINGS(each, study)                                                                 \
+    for (struct sighting *each = (study)->sightings; each != (study)->sightings + (study)->count;  \
+         each++)
+
+static void collect_sightings(struct study *study) {
+    struct sim_table_run run = study->table->runs[0];
+    SIM_FOR_ROWS(row, run.table) {
+        const struct sim_trace *trace = sim_row_identity(run, row, study->table->identity);
+        uint64_t steps = row->steps & run.seen->settled;
+        for (uint32_t i = 0; trace != NULL && i < SIM_SAMPLE_STEPS; i++) {
+            const struct sim_sample_step *step = &run.seen->sample->steps[i];
+            bool is_new = (steps & (SIM_STEP(i) - 1)) == 0;
+            bool is_due = trace->kind == SIM_TRACE_KEY && step->instance == trace->record->instance;
+            if ((steps & SIM_STEP(i)) != 0 && (is_new || is_due)) {
+                struct sighting next = {row->values, trace, step->end, NULL};
+                study->sightings = sim_must_grow(study->sightings, &study->capacity,
+                                                 study->count + 1, sizeof next);
+                study->sightings[study->count++] = next;
+            }
+        }
+    }
+}
+
+/* --- copies of fields ------------------------------------------------------------------------- */
+
+/* All events so far, of all its subjects. */
+#define FOR_EVENTS(event, sighting)                                                                \
+    for (size_t s_ = 0; s_ < json_array_size((sighting)->subjects); s_++)                          \
+        for (size_t e_ = 0, event;                                                                 \
+             e_ < json_array_size(json_array_get((sighting)->subjects, s_)) &&                     \
+             (event = sim_subject_event(json_array_get((sighting)->subjects, s_), e_)) <           \
+                 (sighting)->end;                                                                  \
+             e_++)
+
+static json_t *propose_fields(const struct study *study, const struct sighting *sighting,
+                              text_view cell) {
+    json_t *fields = sim_must(json_object()), *unused;
+    const char *field;
+    FOR_EVENTS(event, sighting) {
+        json_object_foreach(sim_log_fields(study->log, event), field, unused) {
+            if (sim_functions_between(sim_log_value(study->log, event, field), cell) == 0) {
+                continue;
+            }
+            json_t *rule = sim_member(fields, field), *at = sim_member(rule, "at");
+            json_object_set_new(rule, "functions", json_integer(UINT8_MAX));
+            if (sighting->trace->kind == SIM_TRACE_KEY) {
+                sim_set_add(at, "first");
+                sim_set_add(at, "last");
+                sim_set_add(at, sim_log_intent(study->log, event));
+            }
+        }
+    }
+    return fields;
+}
+
+static bool holds_at(const struct study *study, const struct sighting *sighting, const char *field,
+                     const char *at, text_view cell) {
+    bool holds = false;
+    for (size_t i = 0; !holds && i < json_array_size(sighting->subjects); i++) {
+        const json_t *subject = json_array_get(sighting->subjects, i);
+        size_t event =
+            sim_event_at(study->log, subject, sim_subject_count(subject, sighting->end), at);
+        holds = event != SIM_NO_EVENT &&
+                sim_functions_between(sim_log_value(study->log, event, field), cell) != 0;
+    }
+    return holds;
+}
+
+/* Keeps the fields, functions and events that also explain this cell. */
+static void narrow(const struct study *study, const struct sighting *sighting, text_view cell,
+                   json_t *fields) {
+    const char *field, *at;
+    json_t *rule, *unused;
+    void *next, *next_at;
+    json_object_foreach_safe(fields, next, field, rule) {
+        uint32_t functions = 0;
+        FOR_EVENTS(event, sighting) {
+            functions |= sim_functions_between(sim_log_value(study->log, event, field), cell);
+        }
+        functions &= sim_rule_functions(rule);
+        json_integer_set(json_object_get(rule, "functions"), functions);
+        json_object_foreach_safe(json_object_get(rule, "at"), next_at, at, unused) {
+            if (!holds_at(study, sighting, field, at, cell)) {
+                json_object_del(json_object_get(rule, "at"), at);
+            }
+        }
+        if (functions == 0) {
+            json_object_del(fields, field);
+        }
+    }
+}
+
+/* Whether the cell is unset, and not because an event is. */
+static bool is_withheld(const struct study *study, const struct sighting *sighting,
+                        const char *column, json_t *fields) {
+    text_view cell = sim_only_value(sighting->row, column);
+    bool has_value = false, has_cell = !sim_is_unset(cell);
+    const char *field;
+    json_t *unused;
+    json_object_foreach(fields, field, unused) {
+        FOR_EVENTS(event, sighting) {
+            text_view value = sim_log_value(study->log, event, field);
+            has_value |= !sim_is_unset(value);
+            has_cell |= cell.len > 0 && text_equal(value, cell);
+        }
+    }
+    return has_value && !has_cell;
+}
+
+/* A constant, such as a flag of 1, equals some field by chance. Among the many events of related
+ * entities, so does a small number. */
+static void drop_coincidences(const struct study *study, const char *column, json_t *fields) {
+    size_t values = sim_count_values(study->table->runs[0].table, column, MANY_VALUES);
+    const char *field;
+    json_t *rule;
+    void *next;
+    json_object_foreach_safe(fields, next, field, rule) {
+        bool is_time = (sim_rule_functions(rule) & (SIM_FUNCTION_TIME | SIM_FUNCTION_DATE)) != 0;
+        bool is_named = sim_resembles(column, field);
+        if (study->is_related ? values < (is_named ? 2 : MANY_VALUES)
+                              : values < 2 && !is_named && !is_time) {
+            json_object_del(fields, field);
+        }
+    }
+}
+
+static json_t *learn_copy(const struct study *study, const char *column) {
+    json_t *fields = NULL;
+    FOR_SIGHTINGS(each, study) {
+        text_view cell = sim_only_value(each->row, column);
+        if (!sim_is_unset(cell) && (each->subjects != NULL || study->is_related)) {
+            fields = fields != NULL ? fields : propose_fields(study, each, cell);
+            narrow(study, each, cell, fields);
+        }
+    }
+    if (json_object_size(fields) > 0) {
+        drop_coincidences(study, column, fields);
+    }
+    if (json_object_size(fields) == 0) {
+        json_decref(fields);
+        return NULL;
+    }
+    json_t *rule = sim_must(json_pack("{so}", "fields", fields));
+    FOR_SIGHTINGS(each, study) {
+        if (sim_is_unset(sim_only_value(each->row, column)) &&
+            is_withheld(study, each, column, fields)) {
+            sim_set_add(rule, "optional");
+        }
+    }
+    return rule;
+}
+
+/* --- words for intents ------------------------------------------------------------------------ */
+
+static json_t *learn_words(const struct study *study, const char *column) {
+    json_t *words = sim_must(json_object());
+    const char *first = NULL;
+    bool is_function = true, varies = false;
+    FOR_SIGHTINGS(each, study) {
+        const json_t *subject = json_array_get(each->subjects, 0);
+        size_t last = sim_event_at(study->log, subject, sim_subject_count(subject, each->end), "last");
+        if (last == SIM_NO_EVENT) {
+            continue;
+        }
+        const char *intent = sim_log_intent(study->log, last);
+        const char *word = sim_cell_class(each->row, column);
+        if (!sim_set_has(words, intent)) {
+            json_object_set_new(words, intent, json_string(word));
+        }
+        first = first != NULL ? first : word;
+        varies |= strcmp(first, word) != 0;
+        is_function &= strcmp(sim_text_member(words, intent), word) == 0 &&
+                       strcmp(word, SIM_CLASS_OF_DATA) != 0;
+    }
+    json_t *rule = is_function && varies ? sim_must(json_pack("{sO}", "words", words)) : NULL;
+    json_decref(words);
+    return rule;
+}
+
+/* --- sources ---------------------------------------------------------------------------------- */
+
+static bool is_explained(const struct sim_table *table, const char *column) {
+    return sim_column_rule(table, column, NULL) != NULL;
+}
+
+static void add_source(struct study *study, const char *type, const char *link) {
+    struct sim_table *table = study->table;
+    json_t *columns = sim_must(json_object()), *unused;
+    const char *column;
+    study->is_related = strchr(link, '.') != NULL;
+    FOR_SIGHTINGS(each, study) {
+        each->subjects = sim_log_linked(study->log, type, link, each->trace->number);
+    }
+    json_object_foreach(table->runs[0].table->columns, column, unused) {
+        if (sim_set_has(table->generated, column) ||
+            (study->is_related && is_explained(table, column))) {
+            continue;
+        }
+        json_t *rule = learn_copy(study, column);
+        bool is_count = sim_set_has(table->counters, column);
+        rule = rule != NULL || study->is_related || is_count ? rule : learn_words(study, column);
+        if (rule != NULL) {
+            json_object_set_new(columns, column, rule);
+        }
+    }
+    if (!study->is_related || json_object_size(columns) > 0) {
+        json_array_append_new(table->sources, json_pack("{ss ss sO}", "type", type, "link", link,
+                                                        "columns", columns));
+    }
+    json_decref(columns);
+}
+
+/* For each value type, the set of the fields in which its events name the key of some row. */
+static json_t *find_links(const struct study *study) {
+    json_t *links = sim_must(json_object()), *keys = sim_must(json_object()), *unused;
+    struct text key = {0};
+    const char *field;
+    FOR_SIGHTINGS(each, study) {
+        key.len = 0;
+        text_int(&key, each->trace->number);
+        sim_set_add(keys, text_terminate(&key));
+    }
+    for (size_t i = 0; i < study->log->count; i++) {
+        json_object_foreach(sim_log_fields(study->log, i), field, unused) {
+            text_view value = sim_log_value(study->log, i, field);
+            if (study->log->records[i].record->record_type == WG_EVENT && value.ptr != NULL &&
+                strchr(field, '.') != NULL && sim_set_has(keys, value.ptr)) {
+                sim_set_add(sim_member(links, sim_log_type(study->log, i)), field);
+            }
+        }
+    }
+    text_free(&key);
+    json_decref(keys);
+    return links;
+}
+
+static void add_related_sources(struct study *study) {
+    json_t *links = find_links(study), *fields, *unused;
+    const char *type, *link;
+    json_object_foreach(links, type, fields) {
+        json_object_foreach(fields, link, unused) {
+            add_source(study, type, link);
+        }
+    }
+    json_decref(links);
+}
+
+void sim_find_columns(struct sim_table *table, struct sim_log *log) {
+    struct study study = {.table = table, .log = log};
+    json_t *types = sim_must(json_object()), *unused;
+    const char *type;
+    table->sources = sim_must(json_array());
+    if (!table->has_batches) {
+        collect_sightings(&study);
+    }
+    FOR_SIGHTINGS(each, &study) {
+        sim_set_add(types, wg_value_type_name(each->trace->record->record.value_type));
+    }
+    json_object_foreach(types, type, unused) {
+        add_source(&study, type, table->kind == SIM_TABLE_RECORDS ? "position" : "key");
+    }
+    if (table->kind == SIM_TABLE_ENTITIES) {
+        add_related_sources(&study);
+    }
+    json_decref(types);
+    free(study.sightings);
+}
+
+const json_t *sim_column_rule(const struct sim_table *table, const char *column,
+                              const json_t **ret_source) {
+    for (size_t i = 0; i < json_array_size(table->sources); i++) {
+        const json_t *source = json_array_get(table->sources, i);
+        const json_t *rule = json_object_get(json_object_get(source, "columns"), column);
+        if (rule != NULL && ret_source != NULL) {
+            *ret_source = source;
+        }
+        if (rule != NULL) {
+            return rule;
+        }
+    }
+    return NULL;
+}

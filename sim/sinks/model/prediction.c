@@ -1,0 +1,200 @@
+/* Links rows with their subjects, and checks their cells, states and existence (prediction.h). */
+#include "sim/sinks/model/rules.h"
+
+#include "exporters/common/json_scan.h"
+
+#include <stdlib.h>
+
+struct walk {
+    const struct sim_prediction *prediction;
+    sim_miss_visitor *visit;
+    void *ctx;
+    bool is_over;
+};
+
+static void report(struct walk *walk, const struct sim_miss *miss) {
+    walk->is_over = walk->is_over || !walk->visit(walk->ctx, miss);
+}
+
+/* `name` is that of a source in the table's entry, as in table_model.c. 0 = the row has none. */
+static int64_t number_in(const json_t *table, const char *name, const json_t *row) {
+    const json_t *pair = json_object_get(table, name);
+    const char *column = json_string_value(json_array_get(pair, 0));
+    return column == NULL ? 0
+                          : sim_nth_number(sim_only_value(row, column),
+                                           (size_t)json_integer_value(json_array_get(pair, 1)));
+}
+
+static bool is_by_position(const json_t *source) {
+    return strcmp(sim_text_member(source, "link"), "position") == 0;
+}
+
+static json_t *linked(const struct sim_prediction *prediction, const json_t *source,
+                      const json_t *row) {
+    int64_t number = number_in(prediction->table, is_by_position(source) ? "position" : "key", row);
+    return sim_log_linked(prediction->log, sim_text_member(source, "type"),
+                          sim_text_member(source, "link"), number);
+}
+
+/* Several partitions use the same positions. */
+static bool may_be_record(const struct sim_prediction *prediction, const json_t *row,
+                          size_t index) {
+    const struct sim_log *log = prediction->log;
+    int64_t partition = number_in(prediction->table, "partition", row);
+    if (partition != 0) {
+        return partition == log->records[index].partition;
+    }
+    return prediction->is_sample ||
+           log->records[0].partition == log->records[log->count - 1].partition ||
+           number_in(prediction->table, "key", row) == log->records[index].record->key;
+}
+
+/* The subjects for which the row may stand. The caller frees the array, which may be NULL. */
+static json_t *subjects_of(const struct sim_prediction *prediction, const json_t *source,
+                           const json_t *row) {
+    json_t *all = linked(prediction, source, row);
+    if (all == NULL || !is_by_position(source)) {
+        return json_incref(all);
+    }
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        if (may_be_record(prediction, row, sim_subject_event(json_array_get(all, i), 0))) {
+            return sim_must(json_pack("[O]", json_array_get(all, i)));
+        }
+    }
+    return NULL;
+}
+
+static size_t last_of(const json_t *subject) {
+    return sim_subject_event(subject, json_array_size(subject) - 1);
+}
+
+/* --- rows ------------------------------------------------------------------------------------- */
+
+/* An exporter may close the rows of an instance only when it sees the end of that. */
+static bool has_ended(struct sim_log *log, const json_t *subject) {
+    size_t last = last_of(subject);
+    if (!sim_ends_entity(log->records[last].record)) {
+        return false;
+    }
+    int64_t key = scan_int_or(sim_log_value(log, last, "value.processInstanceKey"), 0);
+    const json_t *instance = json_array_get(sim_log_linked(log, "PROCESS_INSTANCE", "key", key), 0);
+    return instance == NULL || sim_ends_entity(log->records[last_of(instance)].record);
+}
+
+static void check_row(struct walk *walk, json_t *source, json_t *row, const json_t *subjects) {
+    const struct sim_prediction *prediction = walk->prediction;
+    json_t *subject = json_array_get(subjects, 0), *unused;
+    const char *column;
+    if (!prediction->is_sample && json_object_size(json_object_get(source, "closing")) > 0 &&
+        sim_row_is_open(source, row) && has_ended(prediction->log, subject)) {
+        report(walk, &(struct sim_miss){SIM_MISS_OPEN, source, subject, row, last_of(subject),
+                                        .column = ""});
+    }
+    json_object_foreach(json_object_get(source, "columns"), column, unused) {
+        struct sim_miss miss = {.source = source, .row = row, .column = column};
+        if (sim_cell_is_wrong(prediction, subjects, &miss)) {
+            report(walk, &miss);
+        }
+    }
+}
+
+/* `has_row` is indexed by the first event of each subject. */
+static void mark_stored(const struct sim_prediction *prediction, const json_t *source,
+                        const json_t *row, const json_t *subjects, bool *has_row) {
+    for (size_t i = 0; i < json_array_size(subjects); i++) {
+        const json_t *subject = json_array_get(subjects, i);
+        bool *is_stored = &has_row[sim_subject_event(subject, 0)];
+        *is_stored = *is_stored || sim_row_names(prediction->log, source, row, subject, "");
+    }
+}
+
+static void check_existence(struct walk *walk, json_t *source, const bool *has_row) {
+    struct sim_log *log = walk->prediction->log;
+    const json_t *stored = json_object_get(source, "stored");
+    json_t *all = sim_log_subjects(log, sim_text_member(source, "type"),
+                                   sim_text_member(source, "link")),
+           *subjects;
+    struct text kind = {0};
+    const char *number;
+    json_object_foreach(all, number, subjects) {
+        for (size_t i = 0; stored != NULL && i < json_array_size(subjects); i++) {
+            json_t *subject = json_array_get(subjects, i);
+            size_t first = sim_subject_event(subject, 0), count = json_array_size(subject);
+            if (!has_row[first] &&
+                json_is_true(json_object_get(stored, sim_subject_kind(log, subject, count, &kind)))) {
+                report(walk, &(struct sim_miss){SIM_MISS_ROW, source, subject, NULL, first,
+                                                .column = ""});
+            }
+        }
+    }
+    text_free(&kind);
+}
+
+static void check_source(struct walk *walk, json_t *source) {
+    const struct sim_prediction *prediction = walk->prediction;
+    bool *has_row = sim_must_zeros(prediction->log->count * sizeof *has_row);
+    for (size_t i = 0; !walk->is_over && i < json_array_size(prediction->rows); i++) {
+        json_t *row = json_array_get(prediction->rows, i);
+        json_t *subjects = subjects_of(prediction, source, row);
+        if (subjects != NULL) {
+            check_row(walk, source, row, subjects);
+            mark_stored(prediction, source, row, subjects, has_row);
+        }
+        json_decref(subjects);
+    }
+    if (!prediction->is_sample && !walk->is_over) {
+        check_existence(walk, source, has_row);
+    }
+    free(has_row);
+}
+
+void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visit, void *ctx) {
+    const json_t *sources = json_object_get(prediction->table, "sources");
+    struct walk walk = {prediction, visit, ctx, false};
+    for (size_t i = 0; !walk.is_over && i < json_array_size(sources); i++) {
+        check_source(&walk, json_array_get(sources, i));
+    }
+}
+
+/* --- after an experiment ---------------------------------------------------------------------- */
+
+static bool belongs_to(const struct sim_prediction *prediction, const json_t *row,
+                       const struct sim_miss *miss) {
+    json_t *subjects = subjects_of(prediction, miss->source, row);
+    bool is_linked = false;
+    for (size_t i = 0; i < json_array_size(subjects); i++) {
+        is_linked |= json_equal(json_array_get(subjects, i), miss->subject) != 0;
+    }
+    json_decref(subjects);
+    return is_linked && sim_row_names(prediction->log, miss->source, row, miss->subject, "");
+}
+
+static bool is_right(const struct sim_prediction *prediction, const json_t *row,
+                     const struct sim_miss *miss) {
+    text_view cell = sim_only_value(row, miss->column);
+    switch (miss->kind) {
+    case SIM_MISS_ROW:
+        return true;
+    case SIM_MISS_OPEN:
+        return !sim_row_is_open(miss->source, row);
+    case SIM_MISS_WORD:
+        return text_equal(cell, miss->expected);
+    default:
+        return sim_functions_between(sim_log_value(prediction->log, miss->event, miss->field),
+                                     cell) != 0;
+    }
+}
+
+bool sim_prediction_holds(const struct sim_prediction *prediction, const struct sim_miss *miss) {
+    bool has_row = false;
+    for (size_t i = 0; i < json_array_size(prediction->rows); i++) {
+        const json_t *row = json_array_get(prediction->rows, i);
+        if (belongs_to(prediction, row, miss)) {
+            if (is_right(prediction, row, miss)) {
+                return true;
+            }
+            has_row = true;
+        }
+    }
+    return miss->kind == SIM_MISS_OPEN && !has_row && sim_set_has(miss->source, "deletes");
+}

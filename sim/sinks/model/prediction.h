@@ -1,0 +1,48 @@
+/* Predicts the rows of a table from a log, by the rules of its model (rules.h). */
+#ifndef SIM_MODEL_PREDICTION_H
+#define SIM_MODEL_PREDICTION_H
+
+#include "sim/sinks/model/log.h"
+
+struct sim_prediction {
+    const json_t *table; /* its entry in the model */
+    struct sim_log *log;
+    const json_t *rows; /* an array; see values.h */
+    bool is_sample;     /* rows are from any time, and values no longer than when it was learned */
+};
+
+enum sim_miss_kind {
+    SIM_MISS_VALUE,   /* no event has the cell's value */
+    SIM_MISS_STALE,   /* another event has it than the one that the rule names */
+    SIM_MISS_IGNORED, /* a rule allows it, but the last event has another value */
+    SIM_MISS_WORD,    /* it is not the word for the last intent */
+    SIM_MISS_OPEN,    /* the entity has ended, and the row is that of an open one */
+    SIM_MISS_ROW      /* there is none */
+};
+
+/* A wrong prediction. It points into the model, the log and the rows. */
+struct sim_miss {
+    enum sim_miss_kind kind;
+    json_t *source; /* the rules */
+    json_t *subject, *row;
+    size_t event; /* the index of the one on which the prediction rests */
+    const char *column, *field;
+    text_view expected, cell;
+};
+
+/* Returns whether to go on. */
+typedef bool sim_miss_visitor(void *ctx, const struct sim_miss *miss);
+void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visit, void *ctx);
+
+/* For the rows of an experiment, whose log has the same indexes as that of `miss`: whether what
+ * went wrong is now right. */
+bool sim_prediction_holds(const struct sim_prediction *prediction, const struct sim_miss *miss);
+
+/* --- miss_text.c --- */
+
+/* Appends a sentence with the record, the row and the cell. `put` appends a value. */
+void sim_miss_describe(const struct sim_prediction *prediction, const struct sim_miss *miss,
+                       void (*put)(const void *ctx, text_view value, struct text *out),
+                       const void *ctx, struct text *out);
+
+#endif

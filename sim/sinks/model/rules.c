@@ -1,0 +1,86 @@
+/* What learning and predicting have in common (rules.h). */
+#include "sim/sinks/model/rules.h"
+
+enum { LONGEST_WORD = 32, LONGEST_NUMBER = 2 };
+
+size_t sim_event_at(const struct sim_log *log, const json_t *subject, size_t count,
+                    const char *at) {
+    bool is_last = strcmp(at, "last") == 0;
+    if (count > 0 && strcmp(at, "first") == 0) {
+        return sim_subject_event(subject, 0);
+    }
+    while (count-- > 0) {
+        size_t event = sim_subject_event(subject, count);
+        if (is_last || strcmp(sim_log_intent(log, event), at) == 0) {
+            return event;
+        }
+    }
+    return SIM_NO_EVENT;
+}
+
+const char *sim_subject_kind(struct sim_log *log, const json_t *subject, size_t count,
+                             struct text *kind) {
+    size_t last = sim_subject_event(subject, count - 1);
+    kind->len = 0;
+    sim_put_printable(kind, sim_log_value(log, last, "value.bpmnElementType"), SIZE_MAX);
+    text_format(kind, " %s", sim_log_intent(log, last));
+    return text_terminate(kind);
+}
+
+static bool may_have(struct sim_log *log, const json_t *subject, const char *field,
+                     text_view cell) {
+    bool has = false;
+    for (size_t i = 0; !has && i < json_array_size(subject); i++) {
+        text_view value = sim_log_value(log, sim_subject_event(subject, i), field);
+        has = sim_functions_between(value, cell) != 0 || sim_may_alter(field, value, cell, false);
+    }
+    return has;
+}
+
+/* These fields tell the children of one parent apart. */
+bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
+                   const json_t *subject, const char *except) {
+    static const char *const names[] = {"value.name", "value.elementId", "value.type"};
+    const char *column;
+    json_t *rule;
+    if (strchr(sim_text_member(source, "link"), '.') == NULL) {
+        return true;
+    }
+    json_object_foreach(json_object_get(source, "columns"), column, rule) {
+        text_view cell = sim_only_value(row, column);
+        bool is_name = false, is_own = cell.ptr == NULL || strcmp(column, except) == 0;
+        for (size_t i = 0; !is_own && i < sizeof names / sizeof names[0]; i++) {
+            if (sim_set_has(json_object_get(rule, "fields"), names[i])) {
+                is_name = true;
+                is_own = may_have(log, subject, names[i], cell);
+            }
+        }
+        if (is_name && !is_own) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const char *sim_cell_class(const json_t *row, const char *column) {
+    const json_t *values = json_object_get(row, column);
+    text_view cell = sim_only_value(row, column);
+    bool is_word = cell.len <= (sim_has_digit(cell) ? LONGEST_NUMBER : LONGEST_WORD);
+    for (size_t i = 0; is_word && i < cell.len; i++) {
+        is_word = cell.ptr[i] >= ' ' && cell.ptr[i] <= '~';
+    }
+    return json_array_size(values) == 0    ? ""
+           : is_word && cell.ptr != NULL ? cell.ptr
+                                           : SIM_CLASS_OF_DATA;
+}
+
+bool sim_row_is_open(const json_t *source, const json_t *row) {
+    const char *column;
+    json_t *classes;
+    json_object_foreach(json_object_get(source, "open"), column, classes) {
+        if (!sim_set_has(classes, sim_cell_class(row, column))) {
+            return false;
+        }
+    }
+    return sim_set_has(source, "open");
+}

@@ -1,0 +1,145 @@
+#!/usr/bin/env python3
+"""The model predicts cells and rows in every run, and fails only what an experiment confirms."""
+
+import json
+
+from model_suite import card, exporter, harness, run, violates
+
+case = harness.case
+JOBS = (
+    "jobs: one row for each JOB key. Checked against the log: key <- key; "
+    "process <- value.bpmnProcessId; type <- value.type in lower case; element <- value.elementId; "
+    "retries <- value.retries (last); state <- intent in lower case (last)"
+)
+TWO_PROCESSES = {
+    "processes": [{"id": "slow", "steps": [{"timer": "wait", "after": "700ms"}, {"task": "pack"}]}],
+    "workload": [{"process": name, "rate": "2/s", "until": "3s"} for name in ("slow", "one-task")],
+}
+# A boundary event cancels each job, because the workers are too slow.
+CANCELLED_JOBS = {
+    "processes": [
+        {
+            "id": "hasty",
+            "steps": [{"task": "pack", "boundary": [{"timer": "late", "after": "1ms", "steps": []}]}],
+        }
+    ],
+    "workload": [{"process": "hasty", "rate": "2/s", "until": "2s"}],
+}
+VARIABLES = {"workload": [{"process": "one-task", "rate": "2/s", "until": "2s", "variables": "9B"}]}
+
+
+def predicted(defect=None, *designs, **sink):
+    return exporter(sink, program="predicted.py", defect=defect, designs=designs)
+
+
+def change(kind, name, value):
+    return {"change": kind, "name": name, "json": json.dumps(value)}
+
+
+def rewritten(mine, *changes):
+    return run(mine, rewrite=list(changes), **VARIABLES)
+
+
+def notes(done, check):
+    return [each["reason"] for each in done.result["not_checked"] if each["check"] == check]
+
+
+@case
+def the_card_says_which_columns_are_checked():
+    done, _ = card(predicted(None, "orders"), "steady,sample-log", "--format", "json")
+    summary = json.loads(done.stdout)
+    lines = "\n".join(summary["sink_model"])
+    assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done
+    assert "name <- VARIABLE.value.name" in lines, lines
+    advice = str(summary["summary"]["rows"])
+    assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
+
+
+@case
+def unusual_values_show_wrong_copies_and_functions():
+    for defect, evidence in (
+        ("int-position", "`seen` copies position, but has"),
+        ("week-year", "`day` copies timestamp, but has"),
+        ("rounds", "`value` copies value.value, but has `12345680"),
+    ):
+        violates(run(predicted(defect), contract="sampleLog"), "wrong-copy", evidence)
+
+
+@case
+def columns_with_short_names_may_be_swapped():
+    violates(run(predicted("swaps")), "swapped-columns", "`type` holds value.elementId")
+
+
+@case
+def a_wrong_cell_fails_with_its_record_and_the_experiment():
+    done = rewritten(predicted("csv"), change("text", "worker", "null"))
+    violates(done, "wrong-copy", "has null instead of `null` in the row of JOB 22517").replays()
+    done = rewritten(predicted("byte"), change("number", "retries", 300))
+    violates(done, "wrong-copy", "`47` instead of `303`")
+    done = rewritten(predicted("rounds-members"), change("variable", "payload", {"id": 2**53 + 1}))
+    violates(done, "wrong-copy", "it is right with an ordinary value in its place")
+
+
+@case
+def a_value_of_another_instance_fails():
+    done = run(predicted("last-process"), **TWO_PROCESSES)
+    violates(done, "wrong-copy", "it is right without the records of other instances")
+    assert not notes(run(predicted(), **TWO_PROCESSES).passes(), "sink-prediction")
+
+
+@case
+def deliberate_changes_of_values_pass():
+    for changes in (
+        [change("text", "worker", "a\0b"), change("text", "work", "PRÜFUNG")],
+        [change("variable", "payload", {"b": [1.50, "é"], "a": 2**53 + 1})],
+        [change("variable", "payload", 2**53 + 1), change("number", "retries", 70000)],
+        [change("text", "failed on purpose", "x" * 31), change("text", "worker", "")],
+    ):
+        load = [VARIABLES["workload"][0] | {"failures": "100%"}]
+        done = run(predicted(), rewrite=changes, workload=load).passes()
+        assert not notes(done, "sink-prediction"), done.result["not_checked"]
+
+
+@case
+def a_prediction_that_no_experiment_confirms_is_a_note():
+    done = rewritten(predicted(None, "redacts"), change("text", "payload", "secret")).passes()
+    assert "has `***`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+
+
+@case
+def an_ignored_event_that_ends_nothing_is_a_note():
+    workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
+    load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]
+    done = run(predicted(None, "ignores-timeouts"), workload=load).passes()
+    assert "may ignore that event" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+
+
+@case
+def an_entity_that_has_ended_may_not_stay_open():
+    for designs in ((), ("deletes",)):
+        done = run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)
+        violates(done, "left-open", "`state` = `created`; the row changes if it ends with COMPLETED")
+        run(predicted(None, *designs), **CANCELLED_JOBS).passes()
+    violates(run(predicted("ignores-cancellation"), contract="sampleLog"), "left-open", "CANCELED")
+    done = rewritten(predicted("misses-completion"), change("text", "worker", "now!"))
+    violates(done, "left-open", "with ordinary values in JOB.worker")
+
+
+@case
+def a_state_that_the_end_does_not_change_is_no_open_entity():
+    done = run(predicted(None, "orders"), contract="sampleLog").passes()
+    assert "`work` = `pending`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
+
+
+@case
+def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
+    renamed = change("text", "payload", "tmp_a")
+    violates(rewritten(predicted("drops-prefix"), renamed), "incomplete", "in VARIABLE.name")
+    rewritten(predicted("drops-prefix", selectsBy=["VARIABLE.name"]), renamed).passes()
+    rewritten(predicted(None, "knows-names"), renamed).passes()
+    large = change("variable", "payload", "x" * 200)
+    rewritten(predicted(None, "moves-large-values"), large).passes()
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -5,6 +5,7 @@ import json
 
 from model_suite import card, exporter, harness, run, violates
 
+harness.CASES.clear()  # those of the imported suite
 case = harness.case
 JOBS = (
     "jobs: one row for each JOB key. Checked against the log: key <- key; "

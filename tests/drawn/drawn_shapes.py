@@ -89,6 +89,8 @@ def change_for(table: Json, record: Json) -> Change | None:
     ends = record["intent"] in ENDS
     if source in ("instances", "open-instances") and not is_process:
         return None
+    if source == "variables" and record["intent"] == "MIGRATED":  # it has no value
+        return None
     row = fields(record)
     if source == "elements" and is_process:
         return Change(table, "delete", row, final=True) if ends and table["deletes"] else None

@@ -107,7 +107,7 @@ static json_t *replace_expected(const struct sim_change *change, const char *nam
         json_t *replaced = replace_expected(change, "", inner);
         is_changed |= replaced != NULL && json_object_set_new(value, member, replaced) == 0;
     }
-    return is_changed ? json_incref(value)
+    return is_changed                   ? json_incref(value)
            : is_expected(change, value) ? ordinary(change, name, value)
                                         : NULL;
 }

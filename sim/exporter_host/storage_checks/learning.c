@@ -185,7 +185,8 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_offered
     const struct wg_record **records = sim_must_zeros(log->count * sizeof(void *));
     int64_t present_ms = subject->scenario->cluster.present_ms;
     struct learning l = {.subject = subject,
-                         .options = {records, log->count, 2, false, process_id, present_ms}};
+                         .options = {records, log->count, 2, false, process_id, present_ms,
+                                     SIM_SAMPLE_TURN_OF_YEAR}};
     for (size_t i = 0; i < log->count; i++) {
         records[i] = &log->records[i]->record;
     }

@@ -100,7 +100,8 @@ static bool is_confirmed(struct check *check, const struct sim_miss *miss, struc
         return try_change(check, miss, sim_change_value, words) ||
                (is_borrowed(check, miss) && try_change(check, miss, sim_change_neighbours, words));
     case SIM_MISS_STALE:
-        return (!sim_is_number(miss->expected) && try_change(check, miss, sim_change_value, words)) ||
+        return (!sim_is_number(miss->expected) &&
+                try_change(check, miss, sim_change_value, words)) ||
                try_change(check, miss, sim_change_neighbours, words);
     case SIM_MISS_WORD:
         return try_change(check, miss, sim_change_neighbours, words);
@@ -177,7 +178,8 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
     const char *column;
     json_t *unused;
     if (miss->kind != SIM_MISS_OPEN) {
-        return miss->field != NULL && sim_matchers_find(&check->subject->content_ignore, miss->field);
+        return miss->field != NULL &&
+               sim_matchers_find(&check->subject->content_ignore, miss->field);
     }
     json_object_foreach(json_object_get(miss->source, "open"), column, unused) {
         is_hidden |= sim_set_has(generated, column) || sim_set_has(left_out, column);
@@ -213,7 +215,8 @@ void sim_check_predictions(struct sim_subject *subject, const struct sim_feed *f
         return;
     }
     struct sim_log log = {0};
-    struct check check = {subject, feed, &plain->state, .prediction.log = &log, .tried = sim_must(json_object())};
+    struct check check = {subject, feed, &plain->state, .prediction.log = &log,
+                          .tried = sim_must(json_object())};
     json_t *table;
     log_of(feed, &log);
     json_object_foreach(json_object_get(subject->model, "tables"), check.table, table) {

@@ -100,9 +100,9 @@ static bool may_alter_text(text_view text, text_view cell, bool is_short) {
 /* A variable may go to a column of its own type, and other JSON has many notations. */
 static bool may_alter_variable(const char *field, text_view value, text_view cell, bool is_short) {
     bool is_json = strcmp(field, "value.value") == 0;
-    bool is_string = is_json ? scan_begins(value, '"')
-                             : !sim_is_number(value) && !text_is(value, "true") &&
-                                   !text_is(value, "false");
+    bool is_string =
+        is_json ? scan_begins(value, '"')
+                : !sim_is_number(value) && !text_is(value, "true") && !text_is(value, "false");
     if (!is_string || sim_is_unset(cell)) {
         return true;
     }

@@ -32,8 +32,8 @@ static text_view changed_integer(const json_t *row, const char *column, text_vie
     sim_leaves_visit(column, document, sim_values_add, wanted);
     json_object_foreach(wanted, name, values) {
         const json_t *cells = json_object_get(row, name);
-        for (size_t i = 0; json_array_size(cells) == json_array_size(values) &&
-                           i < json_array_size(values);
+        for (size_t i = 0;
+             json_array_size(cells) == json_array_size(values) && i < json_array_size(values);
              i++) {
             text_view value = sim_view(json_array_get(values, i));
             if (sim_is_integer(value) && !has_integer(cells, value)) {
@@ -142,6 +142,14 @@ static bool ignores_last_event(const struct check *check, const json_t *subjects
            miss->event == sim_subject_event(miss->subject, json_array_size(miss->subject) - 1);
 }
 
+/* The sample log does not show whether the exporter handles such an event at all. */
+static bool rests_on_new_intent(const struct check *check) {
+    const struct sim_miss *miss = check->miss;
+    return miss->event != sim_subject_event(miss->subject, 0) &&
+           !sim_set_has(json_object_get(miss->source, "observed"),
+                        sim_log_intent(check->prediction->log, miss->event));
+}
+
 static bool is_wrong_word(const struct sim_prediction *prediction, const json_t *words,
                           json_t *subject, struct sim_miss *miss) {
     size_t last = sim_subject_event(subject, json_array_size(subject) - 1);
@@ -173,8 +181,11 @@ bool sim_cell_is_wrong(const struct sim_prediction *prediction, const json_t *su
             }
         }
     }
-    miss->kind = check.is_allowed   ? SIM_MISS_IGNORED
-                 : check.has_source ? SIM_MISS_STALE
-                                    : SIM_MISS_VALUE;
-    return check.is_wrong && (!check.is_allowed || ignores_last_event(&check, subjects));
+    if (!check.is_wrong) {
+        return false;
+    }
+    miss->kind = !check.has_source && !check.is_allowed            ? SIM_MISS_VALUE
+                 : check.is_allowed || rests_on_new_intent(&check) ? SIM_MISS_IGNORED
+                                                                   : SIM_MISS_STALE;
+    return !check.is_allowed || ignores_last_event(&check, subjects);
 }

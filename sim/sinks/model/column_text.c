@@ -20,12 +20,12 @@ static bool is_source(struct sim_source source, const char *column) {
 }
 
 static enum status status_of(const struct sim_table *table, const char *column) {
-    return sim_set_has(table->generated, column)           ? GENERATED
-           : is_constant(table->runs[0].table, column)     ? CONSTANT
-           : sim_column_rule(table, column, NULL) != NULL  ? PREDICTED
-           : is_source(table->identity, column)            ? IDENTITY
+    return sim_set_has(table->generated, column)                    ? GENERATED
+           : is_constant(table->runs[0].table, column)              ? CONSTANT
+           : sim_column_rule(table, column, NULL) != NULL           ? PREDICTED
+           : is_source(table->identity, column)                     ? IDENTITY
            : json_is_true(json_object_get(table->counters, column)) ? COUNTER
-                                                           : UNKNOWN;
+                                                                    : UNKNOWN;
 }
 
 /* --- one column ------------------------------------------------------------------------------- */
@@ -38,8 +38,8 @@ static const json_t *rule_of(const struct sim_table *table, const char *column, 
 
 static void put_copy(const struct sim_table *table, const char *column, const char *field,
                      struct text *out) {
-    static const char *const notations[] = {"", " in lower case", " in upper case", "", "",
-                                            " as a date"};
+    static const char *const notations[] = {"", " in lower case", " in upper case", "",
+                                            "", " as a date"};
     const json_t *rule = rule_of(table, column, field);
     json_t *at = json_object_get(rule, "at");
     bool is_first = sim_set_has(at, "first"), is_last = sim_set_has(at, "last");
@@ -134,8 +134,8 @@ void sim_describe_columns(const struct sim_table *table, bool counts_are_checked
     json_t *unused;
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         enum status status = status_of(table, column);
-        bool is_checked =
-            status == PREDICTED || (counts_are_checked && (status == IDENTITY || status == COUNTER));
+        bool is_checked = status == PREDICTED ||
+                          (counts_are_checked && (status == IDENTITY || status == COUNTER));
         struct list *list = is_checked ? &checked : &unchecked;
         if (status != GENERATED && table->kind == SIM_TABLE_POSITIONS) {
             continue;
@@ -170,7 +170,8 @@ void sim_list_unchecked_columns(const struct sim_table *table, const struct sim_
     }
     json_object_foreach(seen->columns, column, unused) {
         enum status status = status_of(table, column);
-        if ((status == UNKNOWN || (status == CONSTANT && !varies_with_values(table, unusual, column))) &&
+        if ((status == UNKNOWN ||
+             (status == CONSTANT && !varies_with_values(table, unusual, column))) &&
             !is_one_of_many(table, column, 0)) {
             json_array_append_new(names, json_sprintf("%s.%s", seen->name, column));
         }

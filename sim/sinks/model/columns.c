@@ -176,13 +176,17 @@ static json_t *learn_copy(const struct study *study, const char *column) {
 
 /* --- words for intents ------------------------------------------------------------------------ */
 
+static size_t last_event(const struct study *study, const struct sighting *sighting, size_t nth) {
+    const json_t *subject = json_array_get(sighting->subjects, nth);
+    return sim_event_at(study->log, subject, sim_subject_count(subject, sighting->end), "last");
+}
+
 static json_t *learn_words(const struct study *study, const char *column) {
     json_t *words = sim_must(json_object());
     const char *first = NULL;
     bool is_function = true, varies = false;
     FOR_SIGHTINGS(each, study) {
-        const json_t *subject = json_array_get(each->subjects, 0);
-        size_t last = sim_event_at(study->log, subject, sim_subject_count(subject, each->end), "last");
+        size_t last = last_event(study, each, 0);
         if (last == SIM_NO_EVENT) {
             continue;
         }
@@ -207,6 +211,19 @@ static bool is_explained(const struct sim_table *table, const char *column) {
     return sim_column_rule(table, column, NULL) != NULL;
 }
 
+static json_t *observed_intents(const struct study *study) {
+    json_t *intents = sim_must(json_object());
+    FOR_SIGHTINGS(each, study) {
+        for (size_t i = 0; i < json_array_size(each->subjects); i++) {
+            size_t last = last_event(study, each, i);
+            if (last != SIM_NO_EVENT) {
+                sim_set_add(intents, sim_log_intent(study->log, last));
+            }
+        }
+    }
+    return intents;
+}
+
 static void add_source(struct study *study, const char *type, const char *link) {
     struct sim_table *table = study->table;
     json_t *columns = sim_must(json_object()), *unused;
@@ -228,8 +245,9 @@ static void add_source(struct study *study, const char *type, const char *link) 
         }
     }
     if (!study->is_related || json_object_size(columns) > 0) {
-        json_array_append_new(table->sources, json_pack("{ss ss sO}", "type", type, "link", link,
-                                                        "columns", columns));
+        json_array_append_new(table->sources,
+                              json_pack("{ss ss sO so}", "type", type, "link", link, "columns",
+                                        columns, "observed", observed_intents(study)));
     }
     json_decref(columns);
 }

@@ -88,7 +88,8 @@ static bool is_date_of(int64_t ms, text_view cell) {
     bool is_same = false;
     for (size_t i = 0; cell.len <= strlen(pattern) && i < sizeof offsets / sizeof *offsets; i++) {
         date.len = 0;
-        is_same |= date_format(&date, pattern, ms + offsets[i]) && text_equal(text_all(&date), cell);
+        is_same |=
+            date_format(&date, pattern, ms + offsets[i]) && text_equal(text_all(&date), cell);
     }
     text_free(&date);
     return is_same;

@@ -14,8 +14,8 @@ struct study {
 /* An entity after a step of its own instance. */
 struct moment {
     const json_t *subject;
-    size_t count, last;  /* of its events so far */
-    const json_t *row;   /* may be NULL */
+    size_t count, last; /* of its events so far */
+    const json_t *row;  /* may be NULL */
     bool has_had_row;
 };
 

@@ -138,8 +138,8 @@ bool sim_ends_entity(const struct wg_record *event) {
     const char *intent = wg_intent_name(event->value_type, event->intent);
     bool ends = false;
     for (size_t i = 0; intent != NULL && i < sizeof endings / sizeof endings[0]; i++) {
-        ends |= endings[i].value_type == event->value_type &&
-                strcmp(endings[i].intent, intent) == 0;
+        ends |=
+            endings[i].value_type == event->value_type && strcmp(endings[i].intent, intent) == 0;
     }
     return ends;
 }

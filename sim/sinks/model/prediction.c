@@ -120,8 +120,8 @@ static void check_existence(struct walk *walk, json_t *source, const bool *has_r
         for (size_t i = 0; stored != NULL && i < json_array_size(subjects); i++) {
             json_t *subject = json_array_get(subjects, i);
             size_t first = sim_subject_event(subject, 0), count = json_array_size(subject);
-            if (!has_row[first] &&
-                json_is_true(json_object_get(stored, sim_subject_kind(log, subject, count, &kind)))) {
+            if (!has_row[first] && json_is_true(json_object_get(
+                                       stored, sim_subject_kind(log, subject, count, &kind)))) {
                 report(walk, &(struct sim_miss){SIM_MISS_ROW, source, subject, NULL, first,
                                                 .column = ""});
             }

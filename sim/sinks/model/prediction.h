@@ -14,7 +14,7 @@ struct sim_prediction {
 enum sim_miss_kind {
     SIM_MISS_VALUE,   /* no event has the cell's value */
     SIM_MISS_STALE,   /* another event has it than the one that the rule names */
-    SIM_MISS_IGNORED, /* a rule allows it, but the last event has another value */
+    SIM_MISS_IGNORED, /* the same, but the sample has not shown that this event counts */
     SIM_MISS_WORD,    /* it is not the word for the last intent */
     SIM_MISS_OPEN,    /* the entity has ended, and the row is that of an open one */
     SIM_MISS_ROW      /* there is none */

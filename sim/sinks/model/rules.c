@@ -69,9 +69,9 @@ const char *sim_cell_class(const json_t *row, const char *column) {
     for (size_t i = 0; is_word && i < cell.len; i++) {
         is_word = cell.ptr[i] >= ' ' && cell.ptr[i] <= '~';
     }
-    return json_array_size(values) == 0    ? ""
+    return json_array_size(values) == 0  ? ""
            : is_word && cell.ptr != NULL ? cell.ptr
-                                           : SIM_CLASS_OF_DATA;
+                                         : SIM_CLASS_OF_DATA;
 }
 
 bool sim_row_is_open(const json_t *source, const json_t *row) {

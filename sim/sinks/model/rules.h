@@ -6,6 +6,7 @@
  *   columns     for each column either `words`, a word for the last intent, or `fields`: all that
  *               it may copy, each with its `functions` and the events `at` which it does so. These
  *               are `first`, `last` or an intent; none means any. With `optional`, it may be unset
+ *   observed    the set of the intents after which a row was read
  *   stored      for each sim_subject_kind, whether all such subjects have had a row
  *   open        for each column that can show a state, the set of its classes in open entities
  *   closing     the set of the intents that have ended an entity, and changed or deleted its row

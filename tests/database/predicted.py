@@ -85,7 +85,7 @@ class Tables(to_database.Postgres):
         }
         updated = ["retries", "state", "worker", "seen", *["error"] * (intent == "FAILED")]
         done = f"UPDATE orders SET work = 'done' WHERE key = {job['processInstanceKey']}"
-        return upsert("jobs", row, updated) + done * (intent == "COMPLETED")
+        return upsert("jobs", row, updated) + done * (intent == "COMPLETED" and job["type"] == "work")
 
     def variable(self, record, variable):
         name, text = variable["name"], variable["value"]

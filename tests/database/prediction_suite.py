@@ -42,7 +42,7 @@ def rewritten(mine, *changes):
 
 
 def notes(done, check):
-    return [each["reason"] for each in done.result["not_checked"] if each["check"] == check]
+    return [each["reason"] for each in done.result.get("not_checked", []) if each["check"] == check]
 
 
 @case

@@ -57,7 +57,8 @@ static bool is_named_after(const char *column, const char *field) {
 }
 
 static bool ends_with(text_view text, text_view end) {
-    return text.len >= end.len && text_equal((text_view){text.ptr + text.len - end.len, end.len}, end);
+    return text.len >= end.len &&
+           text_equal((text_view){text.ptr + text.len - end.len, end.len}, end);
 }
 
 bool sim_resembles(const char *column, const char *field) {
@@ -66,8 +67,9 @@ bool sim_resembles(const char *column, const char *field) {
     simplified(field, &other);
     text_view name = text_all(&one), whole = text_all(&other), stem = whole;
     stem.len -= ends_with(whole, text_of("id")) ? strlen("id") : 0;
-    bool resembles = text_equal(name, whole) || (whole.len > strlen("key") &&
-                                                 (ends_with(name, whole) || text_equal(name, stem)));
+    bool resembles =
+        text_equal(name, whole) ||
+        (whole.len > strlen("key") && (ends_with(name, whole) || text_equal(name, stem)));
     text_free(&one);
     text_free(&other);
     return resembles;
@@ -146,7 +148,8 @@ void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, js
     const char *one, *other;
     json_t *in_one, *in_other;
     json_object_foreach(table->copies, one, in_one) {
-        const char *expected = sim_count_values(run.table, one, 2) > 1 ? similar_field(table, one) : NULL;
+        const char *expected =
+            sim_count_values(run.table, one, 2) > 1 ? similar_field(table, one) : NULL;
         json_object_foreach(table->copies, other, in_other) {
             if (expected != NULL && sim_set_has(in_other, expected) &&
                 sim_set_has(in_one, similar_field(table, other))) {

@@ -9,6 +9,7 @@ struct study {
     struct sim_log *log;
     json_t *source;
     const struct sim_trace **identities; /* by row */
+    json_t *classes; /* for each column and original event, the set of those in open rows */
 };
 
 /* An entity after a step of its own instance. */
@@ -93,13 +94,32 @@ static void note_open_row(const struct study *study, const struct moment *moment
         return;
     }
     json_t *open = sim_member(study->source, "open");
+    struct text original = {0};
+    text_int(&original, table->runs[0].seen->sample->records[moment->last].original);
+    text_terminate(&original);
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         const char *class = sim_cell_class(moment->row, column);
         if (may_show_state(table, column) &&
             (!sim_set_has(table->generated, column) || *class == '\0')) {
             sim_set_add(sim_member(open, column), class);
+            sim_set_add(sim_member(sim_member(study->classes, column), original.ptr), class);
         }
     }
+    text_free(&original);
+}
+
+/* Repetitions of an entity are in the same state, so what tells them apart shows none. */
+static void drop_other_columns(const struct study *study) {
+    const char *column, *original;
+    json_t *originals, *classes;
+    json_object_foreach(study->classes, column, originals) {
+        json_object_foreach(originals, original, classes) {
+            if (json_object_size(classes) > 1) {
+                json_object_del(json_object_get(study->source, "open"), column);
+            }
+        }
+    }
+    json_object_clear(study->classes);
 }
 
 static void note_ending(const struct study *study, const struct moment *moment) {
@@ -121,7 +141,8 @@ void sim_find_lifetimes(const struct sim_table *table, struct sim_log *log) {
     if (table->kind != SIM_TABLE_ENTITIES || table->is_queue) {
         return;
     }
-    struct study study = {table, log, NULL, sim_must_zeros(run.table->count * sizeof(void *))};
+    struct study study = {table, log, NULL, sim_must_zeros(run.table->count * sizeof(void *)),
+                          sim_must(json_object())};
     for (size_t i = 0; i < run.table->count; i++) {
         study.identities[i] = sim_row_identity(run, &run.table->rows[i], table->key);
     }
@@ -130,10 +151,12 @@ void sim_find_lifetimes(const struct sim_table *table, struct sim_log *log) {
         visit_moments(&study, note_existence);
         if (!table->has_parts && strcmp(sim_text_member(study.source, "link"), "key") == 0) {
             visit_moments(&study, note_open_row);
+            drop_other_columns(&study);
         }
         if (sim_set_has(study.source, "open")) {
             visit_moments(&study, note_ending);
         }
     }
+    json_decref(study.classes);
     free(study.identities);
 }

@@ -117,9 +117,8 @@ static bool apply(struct learner *learner, const struct relation *relation,
         relation->check(table, table->runs[1], again);
     }
     json_object_foreach(found, name, evidence) {
-        if (relation->uses_unusual_values
-                ? !input->may_change(input->ctx, name)
-                : sim_set_has(again, name)) {
+        if (relation->uses_unusual_values ? !input->may_change(input->ctx, name)
+                                          : sim_set_has(again, name)) {
             json_t *text = json_sprintf("%s: %s", table_name, json_string_value(evidence));
             json_array_append_new(learner->violations,
                                   json_pack("{siso}", "kind", relation->kind, "evidence", text));
@@ -213,8 +212,11 @@ static void finish_table(struct learner *learner, struct sim_table *table,
 }
 
 json_t *sim_model_learn(const struct sim_model_input *input) {
-    struct learner learner = {
-        .input = input, .tables = json_object(), .lines = json_array(), .violations = json_array(), .unchecked = json_array()};
+    struct learner learner = {.input = input,
+                              .tables = json_object(),
+                              .lines = json_array(),
+                              .violations = json_array(),
+                              .unchecked = json_array()};
     struct sim_log log = {0};
     sim_log_of_sample(input->first->sample, &log);
     struct sim_table *all = sim_must_zeros(input->first->count * sizeof *all);
@@ -226,9 +228,9 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
     }
     free(all);
     sim_log_done(&log);
-    return sim_must(json_pack("{so so so so sI sI sI sb sb}", "tables", learner.tables, "lines",
-                              learner.lines, "violations", learner.violations, "unchecked", learner.unchecked, "checked",
-                              learner.checked, "entities", learner.entities, "filled",
-                              learner.filled, "removes", learner.removes,
-                              "queues", learner.listed > 0 && learner.queues == learner.listed));
+    return sim_must(json_pack(
+        "{so so so so sI sI sI sb sb}", "tables", learner.tables, "lines", learner.lines,
+        "violations", learner.violations, "unchecked", learner.unchecked, "checked",
+        learner.checked, "entities", learner.entities, "filled", learner.filled, "removes",
+        learner.removes, "queues", learner.listed > 0 && learner.queues == learner.listed));
 }

@@ -57,7 +57,7 @@ struct sim_sample_options {
     const struct wg_record *const *originals; /* the log of the scenario's `sample` */
     size_t count;
     wg_partition_id other_partition; /* gets some of the instances; may be 1 */
-    bool is_unusual; /* quotes, non-ASCII letters, large numbers, and `date` */
+    bool is_unusual;                 /* quotes, non-ASCII letters, large numbers, and `date` */
     const char *process_id; /* replaces those of the originals; may be NULL */
     int64_t present_ms;     /* of the scenario's cluster */
     enum sim_sample_date date;

@@ -46,7 +46,7 @@ size_t sim_count_distinct(struct sim_table_run run, struct sim_source source, ui
 /* Sets `position`, `partition` and `key`. */
 void sim_find_sources(struct sim_table *table);
 
-/* --- kinds.c, generated.c, counters.c, columns.c, copies.c and lifetimes.c: each adds to the table --- */
+/* --- The files that are named after these functions. Each adds its part to the table. --- */
 
 void sim_find_kind(struct sim_table *table);
 /* It keeps a row for every entity of some kinds, whatever else happens in the instance. */
@@ -91,8 +91,8 @@ void sim_add_violation(json_t *found, const char *name, struct text *evidence);
 
 /* Appends what is checked against the log, and what is not. */
 void sim_describe_columns(const struct sim_table *table, bool counts_are_checked, struct text *out);
-/* Adds `TABLE.COLUMN` to `names` for each column that is unknown, or has never varied. `unusual` may
- * be NULL. */
+/* Adds `TABLE.COLUMN` to `names` for each column that is unknown, or has never varied. `unusual`
+ * may be NULL. */
 void sim_list_unchecked_columns(const struct sim_table *table, const struct sim_seen_table *unusual,
                                 json_t *names);
 void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out);

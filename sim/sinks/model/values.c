@@ -108,7 +108,9 @@ static json_t *normal_form(const struct sim_leaf *leaf) {
     return value;
 }
 
-json_t *sim_normal_value(text_view text) { return normal_form(&(struct sim_leaf){.value = text}); }
+json_t *sim_normal_value(text_view text) {
+    return normal_form(&(struct sim_leaf){.value = text});
+}
 
 void sim_values_add(void *values, const struct sim_leaf *leaf) {
     if (json_object_get(values, leaf->column) == NULL) {

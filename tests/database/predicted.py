@@ -64,7 +64,7 @@ class Tables(to_database.Postgres):
         if (
             (intent == "CANCELED" and self.has("ignores-cancellation"))
             or (intent == "TIMED_OUT" and self.has("ignores-timeouts"))
-            or (intent == "COMPLETED" and "!" in job["worker"] and self.has("misses-completion"))
+            or (intent in ENDS and "!" in job["worker"] and self.has("misses-end"))
         ):
             return ""
         if intent in ENDS and self.has("deletes"):
@@ -92,7 +92,7 @@ class Tables(to_database.Postgres):
         if record["intent"] not in ("CREATED", "UPDATED"):
             return ""
         if (name.startswith("tmp_") and self.has("drops-prefix")) or (
-            name not in ("payload", "amount", "result") and self.has("knows-names")
+            name not in ("payload", "amount", "result", "limit") and self.has("knows-names")
         ):
             return ""
         value = json.loads(text)

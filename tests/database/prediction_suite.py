@@ -122,7 +122,7 @@ def an_entity_that_has_ended_may_not_stay_open():
         violates(done, "left-open", "`state` = `created`; the row changes if it ends with COMPLETED")
         run(predicted(None, *designs), **CANCELLED_JOBS).passes()
     violates(run(predicted("ignores-cancellation"), contract="sampleLog"), "left-open", "CANCELED")
-    done = rewritten(predicted("misses-completion"), change("text", "worker", "now!"))
+    done = rewritten(predicted("misses-end"), change("text", "worker", "now!"))
     violates(done, "left-open", "with ordinary values in JOB.worker")
 
 

@@ -58,7 +58,8 @@ static bool is_repaired(struct check *check, const struct sim_feed *feed,
         log_of(feed, &log);
         changed.log = &log;
     }
-    bool holds = run->problem[0] == '\0' && sim_prediction_holds(&changed, miss) &&
+    bool holds = run->problem[0] == '\0' &&
+                 sim_miss_is_repaired(&check->prediction, &changed, miss) &&
                  (miss->kind != SIM_MISS_ROW || run->state.count > check->state->count);
     sim_log_done(&log);
     json_decref(rows);

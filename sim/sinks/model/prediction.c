@@ -158,13 +158,18 @@ void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visi
 
 /* --- after an experiment ---------------------------------------------------------------------- */
 
+static bool has_subject(const json_t *subjects, const json_t *subject) {
+    bool has = false;
+    for (size_t i = 0; i < json_array_size(subjects); i++) {
+        has |= json_equal(json_array_get(subjects, i), subject) != 0;
+    }
+    return has;
+}
+
 static bool belongs_to(const struct sim_prediction *prediction, const json_t *row,
                        const struct sim_miss *miss) {
     json_t *subjects = subjects_of(prediction, miss->source, row);
-    bool is_linked = false;
-    for (size_t i = 0; i < json_array_size(subjects); i++) {
-        is_linked |= json_equal(json_array_get(subjects, i), miss->subject) != 0;
-    }
+    bool is_linked = has_subject(subjects, miss->subject);
     json_decref(subjects);
     return is_linked && sim_row_names(prediction->log, miss->source, row, miss->subject, "");
 }
@@ -185,13 +190,32 @@ static bool is_right(const struct sim_prediction *prediction, const json_t *row,
     }
 }
 
-bool sim_prediction_holds(const struct sim_prediction *prediction, const struct sim_miss *miss) {
-    bool has_row = false;
+/* Among all rows that are linked with its subject. */
+static size_t count_wrong_cells(const struct sim_prediction *prediction,
+                                const struct sim_miss *miss) {
+    size_t count = 0;
     for (size_t i = 0; i < json_array_size(prediction->rows); i++) {
-        const json_t *row = json_array_get(prediction->rows, i);
-        if (belongs_to(prediction, row, miss)) {
-            if (is_right(prediction, row, miss)) {
-                return true;
+        struct sim_miss other = {.source = miss->source,
+                                 .row = json_array_get(prediction->rows, i),
+                                 .column = miss->column};
+        json_t *subjects = subjects_of(prediction, miss->source, other.row);
+        count += has_subject(subjects, miss->subject) &&
+                 sim_cell_is_wrong(prediction, subjects, &other) && other.kind != SIM_MISS_IGNORED;
+        json_decref(subjects);
+    }
+    return count;
+}
+
+/* The wrong cell may be that of a sibling, and then remains beside the right one. */
+bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_prediction *after,
+                          const struct sim_miss *miss) {
+    bool has_row = false;
+    for (size_t i = 0; i < json_array_size(after->rows); i++) {
+        const json_t *row = json_array_get(after->rows, i);
+        if (belongs_to(after, row, miss)) {
+            if (is_right(after, row, miss)) {
+                return miss->field == NULL ||
+                       count_wrong_cells(after, miss) < count_wrong_cells(before, miss);
             }
             has_row = true;
         }

@@ -34,9 +34,9 @@ struct sim_miss {
 typedef bool sim_miss_visitor(void *ctx, const struct sim_miss *miss);
 void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visit, void *ctx);
 
-/* For the rows of an experiment, whose log has the same indexes as that of `miss`: whether what
- * went wrong is now right. */
-bool sim_prediction_holds(const struct sim_prediction *prediction, const struct sim_miss *miss);
+/* Whether what went wrong is right `after` an experiment. Both logs have the same indexes. */
+bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_prediction *after,
+                          const struct sim_miss *miss);
 
 /* --- miss_text.c --- */
 

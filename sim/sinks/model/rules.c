@@ -78,7 +78,10 @@ bool sim_row_is_open(const json_t *source, const json_t *row) {
     const char *column;
     json_t *classes;
     json_object_foreach(json_object_get(source, "open"), column, classes) {
-        if (!sim_set_has(classes, sim_cell_class(row, column))) {
+        const char *class = sim_cell_class(row, column);
+        bool is_number = sim_has_digit(text_of(class)); /* such as one of the first positions */
+        if (!sim_set_has(classes, class) &&
+            !(is_number && sim_set_has(classes, SIM_CLASS_OF_DATA))) {
             return false;
         }
     }

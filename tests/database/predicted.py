@@ -70,6 +70,7 @@ class Tables(to_database.Postgres):
         if intent in ENDS and self.has("deletes"):
             return f"DELETE FROM jobs WHERE key = {key}"
         pattern = "%G-%m-%d" if self.has("week-year") else "%Y-%m-%d"
+        nulls = ("", "null") if self.has("csv") else ("",)
         row = {
             "key": key,
             "process": self.last_process if self.has("last-process") else job["bpmnProcessId"],
@@ -77,7 +78,7 @@ class Tables(to_database.Postgres):
             "element": job["type"] if self.has("swaps") else job["elementId"],
             "retries": job["retries"] % 256 if self.has("byte") else min(job["retries"], 32767),
             "state": intent.lower(),
-            "worker": None if job["worker"] == "null" and self.has("csv") else job["worker"] or None,
+            "worker": None if job["worker"] in nulls else job["worker"],
             "error": job["errorMessage"][:30] + "..." * (len(job["errorMessage"]) > 30),
             "day": time.strftime(pattern, time.gmtime(record["timestamp"] / 1000)),
             "seen": record["position"] % 2**31 if self.has("int-position") else record["position"],
@@ -85,7 +86,8 @@ class Tables(to_database.Postgres):
         }
         updated = ["retries", "state", "worker", "seen", *["error"] * (intent == "FAILED")]
         done = f"UPDATE orders SET work = 'done' WHERE key = {job['processInstanceKey']}"
-        return upsert("jobs", row, updated) + done * (intent == "COMPLETED" and job["type"] == "work")
+        is_done = intent == "COMPLETED" and job["type"] == "work"
+        return upsert("jobs", row, updated) + done * is_done
 
     def variable(self, record, variable):
         name, text = variable["name"], variable["value"]

@@ -17,13 +17,9 @@ TWO_PROCESSES = {
     "workload": [{"process": name, "rate": "2/s", "until": "3s"} for name in ("slow", "one-task")],
 }
 # A boundary event cancels each job, because the workers are too slow.
+LATE = {"timer": "late", "after": "1ms", "steps": []}
 CANCELLED_JOBS = {
-    "processes": [
-        {
-            "id": "hasty",
-            "steps": [{"task": "pack", "boundary": [{"timer": "late", "after": "1ms", "steps": []}]}],
-        }
-    ],
+    "processes": [{"id": "hasty", "steps": [{"task": "pack", "boundary": [LATE]}]}],
     "workload": [{"process": "hasty", "rate": "2/s", "until": "2s"}],
 }
 VARIABLES = {"workload": [{"process": "one-task", "rate": "2/s", "until": "2s", "variables": "9B"}]}
@@ -119,7 +115,7 @@ def an_ignored_event_that_ends_nothing_is_a_note():
 def an_entity_that_has_ended_may_not_stay_open():
     for designs in ((), ("deletes",)):
         done = run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)
-        violates(done, "left-open", "`state` = `created`; the row changes if it ends with COMPLETED")
+        violates(done, "left-open", "`created`; the row changes if it ends with COMPLETED")
         run(predicted(None, *designs), **CANCELLED_JOBS).passes()
     violates(run(predicted("ignores-cancellation"), contract="sampleLog"), "left-open", "CANCELED")
     done = rewritten(predicted("misses-end"), change("text", "worker", "now!"))

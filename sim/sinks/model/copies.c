@@ -6,7 +6,7 @@ enum { VALUE_WIDTH = 60 };
 
 /* A field of another entity than the row's own has its value type in front. */
 static void add_copies(struct sim_table *table, const json_t *source) {
-    bool is_related = strchr(sim_text_member(source, "link"), '.') != NULL;
+    bool is_related = sim_is_related(source);
     const char *column, *field;
     json_t *rule, *unused;
     struct text name = {0};

@@ -1,4 +1,5 @@
 /* One line for users about a table (table.h). */
+#include "sim/sinks/model/rules.h"
 #include "sim/sinks/model/table.h"
 
 #include <stdlib.h>
@@ -105,6 +106,17 @@ static void put_omissions(const struct selection *selection, struct text *out) {
     free(is_explained);
 }
 
+/* The value type of the entities that the rows of one key stand for, or NULL. */
+static const char *type_of_children(const struct sim_table *table) {
+    for (size_t i = 0; table->has_parts && i < json_array_size(table->sources); i++) {
+        const json_t *source = json_array_get(table->sources, i);
+        if (sim_is_related(source)) {
+            return sim_text_member(source, "type");
+        }
+    }
+    return NULL;
+}
+
 static void put_subject(const struct sim_table *table, struct text *out) {
     struct selection selection = selection_of(table);
     text_add(out, table->has_batches ? "batches with each "
@@ -121,6 +133,8 @@ static void put_subject(const struct sim_table *table, struct text *out) {
     if (table->removes_rows) {
         text_add(out, table->keeps_finished ? "; older ones are removed"
                                             : "; finished ones are removed");
+    } else if (type_of_children(table) != NULL) {
+        text_format(out, ", from its %s events", type_of_children(table));
     } else {
         put_omissions(&selection, out);
     }

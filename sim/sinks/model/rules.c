@@ -43,7 +43,7 @@ bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
     static const char *const names[] = {"value.name", "value.elementId", "value.type"};
     const char *column;
     json_t *rule;
-    if (strchr(sim_text_member(source, "link"), '.') == NULL) {
+    if (!sim_is_related(source)) {
         return true;
     }
     json_object_foreach(json_object_get(source, "columns"), column, rule) {

@@ -25,6 +25,11 @@ static inline const char *sim_text_member(const json_t *object, const char *name
     return json_string_value(json_object_get(object, name));
 }
 
+/* Whether its subjects are other entities than the one with the row's key. */
+static inline bool sim_is_related(const json_t *source) {
+    return strchr(sim_text_member(source, "link"), '.') != NULL;
+}
+
 static inline uint32_t sim_rule_functions(const json_t *field_rule) {
     return (uint32_t)json_integer_value(json_object_get(field_rule, "functions"));
 }

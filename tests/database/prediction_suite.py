@@ -138,5 +138,14 @@ def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
     rewritten(predicted(None, "moves-large-values"), large).passes()
 
 
+@case
+def only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
+    at = "to_timestamp({timestamp} / 1000.0)"
+    done = run(exporter(also=f"SELECT 1 / ({at} < now() + '9 days')::int"), contract="sampleLog")
+    assert "all distant dates" in notes(done.passes(), "sink-model")[0], done.result
+    mine = exporter(also=f"SELECT 1 / (extract(doy FROM {at}) < 364)::int")
+    violates(run(mine, contract="sampleLog"), "fails-without-faults", "division by zero")
+
+
 if __name__ == "__main__":
     harness.main()

@@ -139,7 +139,7 @@ static void use_name(const struct use *use, json_t *name, bool is_member, struct
     json_decref(value);
 }
 
-static void use_length(const struct use *use, size_t length, size_t of_variable) {
+static void use_length(const struct use *use, size_t length) {
     static const char *const names[] = {"failed on purpose", "worker", "work", "task", KIT_PAYLOAD};
     size_t count = length > LONGEST_NAME ? 1 : use->draw->target->workload != NULL ? 2 : 5;
     for (size_t i = 0; i < count; i++) {
@@ -149,26 +149,24 @@ static void use_length(const struct use *use, size_t length, size_t of_variable)
                              kit_repeated_text(letter, length));
         }
     }
+    const json_t *last = kit_find_change(use->rewrite, SIM_REWRITE_VARIABLE, NULL);
+    if (length > 2 && !json_is_object(json_object_get(last, "value"))) {
+        /* In the first instance, the JSON with its quotes has that length. */
+        kit_add_change(use->rewrite, SIM_REWRITE_VARIABLE, KIT_PAYLOAD,
+                       kit_repeated_text("y", length - 2), SIM_EXCEPT_NONE);
+    }
     json_t *text = kit_repeated_text("x", length);
-    json_t *variable = kit_repeated_text("x", of_variable);
     set_header(use, NULL, text);
-    set_variable(use, variable);
-    json_decref(variable);
+    set_variable(use, text);
     json_decref(text);
 }
 
-/* The number and its neighbours, as values and as lengths. The JSON of a variable is two quotes
- * longer than its text, and a hint that another has led to begins with exactly that length. */
+/* The number and its neighbours, as values and as lengths. */
 static void use_number(const struct use *use, json_int_t number) {
-    static const json_int_t offsets[] = {0, -2, 1};
-    json_int_t of_variable =
-        number > 2 && number <= LONGEST_TEXT
-            ? number + offsets[(use->round / 2 + (json_array_size(use->rewrite) > 0)) % 3]
-            : 1;
     number += use->round / 2 % 3 == 2 ? -1 : (json_int_t)(use->round / 2 % 3);
     if (use->round % 2 == 1 && number > 0 && number <= LONGEST_TEXT &&
         kit_may_draw(use->draw, "long-texts")) {
-        use_length(use, (size_t)number, (size_t)of_variable);
+        use_length(use, (size_t)number);
         return;
     }
     json_t *value = json_integer(number);

@@ -26,14 +26,6 @@ static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test
     }
 }
 
-/* A filter that accepts nothing here leaves the acknowledgements to the broker. */
-static void decide_ignored(struct kit_mark *mark, const struct kit_case *test,
-                           const struct kit_target *target) {
-    if (kit_mark_meets_conditions(mark, test, target)) {
-        kit_mark_conclude(mark, test, target, NULL);
-    }
-}
-
 static const struct kit_case rows[] = {
     {.name = "sample-log",
      .rank = 75,
@@ -75,7 +67,7 @@ static const struct kit_case rows[] = {
              "steps: [{ at: 12s, do: takeSnapshot }]\n"
              "faults: [{ at: 13s, fault: broker.stop, target: all, for: 1s }]\n",
      .may_store_nothing = true,
-     .decide = decide_ignored,
+     .decide = kit_decide_by_conditions,
      .conditions = {KIT_ONLY_IF("exposed.closes", KIT_NO_RECORDS)},
      .claim = KIT_CLAIM_CALLS},
 };

@@ -184,6 +184,13 @@ void kit_decide(struct kit_mark *mark, const struct kit_case *test,
     }
 }
 
+void kit_decide_by_conditions(struct kit_mark *mark, const struct kit_case *test,
+                              const struct kit_target *target) {
+    if (kit_mark_meets_conditions(mark, test, target)) {
+        kit_mark_conclude(mark, test, target, NULL);
+    }
+}
+
 void kit_mark_case(struct kit_mark *mark, const struct kit_case *test,
                    const struct kit_target *target) {
     const struct wg_run_result *run = &mark->job.result;

@@ -23,6 +23,7 @@ static const struct history {
     [SIM_HISTORY_CALLS] = {"calls", WG_ZEEBE_8_6, 1000, ""},
     [SIM_HISTORY_PURCHASE] = {"purchase", WG_ZEEBE_8_6, 1500, ""},
     [SIM_HISTORY_EVENTS] = {"events", WG_ZEEBE_8_6, 3000, ""},
+    [SIM_HISTORY_MIGRATION] = {"migration", WG_ZEEBE_8_6, 1000, ""},
     [SIM_HISTORY_APPROVAL] = {"approval", WG_ZEEBE_8_8, 1000, ""},
     [SIM_HISTORY_AD_HOC] = {"ad-hoc", WG_ZEEBE_8_7, 500, ""},
     [SIM_HISTORY_AGENT] = {"agent", WG_ZEEBE_8_8, 1000, ""},
@@ -104,8 +105,8 @@ uint32_t sim_histories_write(uint32_t set, uint32_t version, struct text *yaml) 
             text_format(yaml,
                         "  - { process: %s, from: %ums, until: %ums,\n"
                         "      burst: { size: 1, every: %ums }%s, " WORKERS " }\n",
-                        history->name, time_ms, time_ms + 2 * FIRST_INSTANCE_MS - 1, FIRST_INSTANCE_MS,
-                        history->keys);
+                        history->name, time_ms, time_ms + 2 * FIRST_INSTANCE_MS - 1,
+                        FIRST_INSTANCE_MS, history->keys);
         }
         time_ms += history->length_ms;
     }

@@ -1,5 +1,5 @@
-/* The built-in histories (docs/reference/histories.md). Together they have every kind of record that
- * the engine writes. Their clients follow a script, so every seed gives the same kinds. */
+/* The built-in histories (docs/reference/histories.md). Together they have every kind of record
+ * that the engine writes. Their clients follow a script, so every seed gives the same kinds. */
 #ifndef SIM_SCENARIO_HISTORIES_H
 #define SIM_SCENARIO_HISTORIES_H
 
@@ -12,6 +12,7 @@ enum sim_history {
     SIM_HISTORY_CALLS,
     SIM_HISTORY_PURCHASE,
     SIM_HISTORY_EVENTS,
+    SIM_HISTORY_MIGRATION,
     SIM_HISTORY_APPROVAL,
     SIM_HISTORY_AD_HOC,
     SIM_HISTORY_AGENT,
@@ -31,7 +32,7 @@ uint32_t sim_histories_of_version(uint32_t version);
 /* Appends the keys `processes` and `workload` for those of the set that the version can run, one
  * after the other. Returns the time at which the last one has ended, in milliseconds; NEW_YEAR
  * goes on after the load, when clocks jump to its timer. */
-uint32_t sim_histories_write(uint32_t histories, uint32_t version, struct text *yaml);
+uint32_t sim_histories_write(uint32_t set, uint32_t version, struct text *yaml);
 
 /* A copy of the file that `builtin:NAME` stands for; NULL for any other path. */
 char *sim_history_bpmn(const char *path, size_t *ret_len);

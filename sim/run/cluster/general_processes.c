@@ -125,6 +125,7 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
         struct sim_judge_element *row = &rows[i];
         row->process = wg_model_id(model, 0);
         row->id = wg_model_id(model, i);
+        row->type = (uint32_t)e.kind << 8 | (uint32_t)e.guise << 4 | e.event;
         row->body = e.kind == WG_MODEL_MULTI;
         row->entry = e.in_count == 0 || (e.flags & WG_MODEL_ATTACHED) ? SIM_ENTERED_BY_EVENT
                      : !wg_model_is_join(&e)                          ? SIM_ENTERED_BY_ONE
@@ -150,6 +151,15 @@ static void add_elements(const struct wg_model *model, struct sim_judge_element 
     }
 }
 
+static bool sends_changes(const struct sim_process *process) {
+    bool any = false;
+    for (uint32_t i = 0; i < process->command_count; i++) {
+        any |= process->commands[i].value_type == WG_VT_PROCESS_INSTANCE_MIGRATION ||
+               process->commands[i].value_type == WG_VT_PROCESS_INSTANCE_MODIFICATION;
+    }
+    return any;
+}
+
 static void committed(void *ctx, wg_partition_id partition, const struct wg_record *event) {
     struct sim_cluster *c = ctx;
     sim_workload_committed(c->workload, partition, event, c->now);
@@ -173,6 +183,14 @@ void sim_general_setup(struct sim_cluster *c, struct sim_judge_setup *setup) {
         add_elements(&model, setup->elements + at);
         sim_model_routes(&model, setup->elements + at);
         at += model.count;
+    }
+    for (uint32_t i = 0; i < c->scenario->workload_count; i++) {
+        const struct sim_workload_options *load = &c->scenario->workloads[i];
+        setup->changes_instances |=
+            load->migration_per_million > 0 || load->modification_per_million > 0;
+    }
+    for (uint32_t i = 0; i < c->scenario->process_count; i++) {
+        setup->changes_instances |= sends_changes(&c->scenario->processes[i]);
     }
     setup->only_one_task = false;
     setup->committed = committed;

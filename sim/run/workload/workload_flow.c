@@ -120,6 +120,10 @@ bool workload_send_flow(struct sim_workload *w, uint32_t slot, wg_time now) {
         return workload_guide_send(w, slot, now);
     case PURPOSE_SCRIPTED:
         return workload_send_scripted(w, slot, now);
+    case PURPOSE_MIGRATE:
+        return guide_send_migration(w, slot, now);
+    case PURPOSE_MODIFY:
+        return guide_send_modification(w, slot, now);
     case PURPOSE_TIME_OUT:
         return send_time_out(w, slot, now);
     default:

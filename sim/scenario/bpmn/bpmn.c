@@ -222,6 +222,10 @@ static void read_document(struct bpmn_reader *r, const xmlNode *root, const char
         bpmn_add(r, process, WG_MODEL_PROCESS);
     }
     if (r->model->count > 0) {
+        const char *tag = sim_bpmn_attribute(sim_bpmn_extension(process, "versionTag"), "value");
+        if (*tag != '\0' && strlen(tag) <= WG_MODEL_GENERAL_NAME_MAX) {
+            wg_model_add_property(r->model, 0, WG_PROP_VERSION_TAG, wg_bytes_str(tag));
+        }
         bpmn_read_container(r, 0);
         bpmn_check_circles(r);
     }

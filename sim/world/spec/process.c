@@ -140,6 +140,7 @@ void sim_process_done(struct sim_process *process) {
         free(command->send);
         free(command->where);
         free(command->json);
+        free(command->migrate_to);
         free((void *)(uintptr_t)command->condition.ptr);
         free((void *)(uintptr_t)command->value.ptr);
     }

@@ -96,6 +96,7 @@ enum sim_command_target {
 struct sim_command {
     char *when, *send;    /* VALUE_TYPE.INTENT */
     char *where, *json;   /* objects; NULL = empty */
+    char *migrate_to;     /* the ID of a process, or NULL */
     uint32_t nth, target; /* enum sim_command_target */
     wg_time after;
     /* The same, compiled. The bytes are owned MessagePack maps. */
@@ -115,6 +116,7 @@ struct sim_process {
     bool messages; /* it waits for some, or knows signals */
     bool general;  /* see codec/process_model.h */
     bool stand_in; /* for one that is called and not given; it has a form and no file */
+    bool is_copy;  /* of a BPMN process, as a target for migrations; it has a form and no file */
     char *pick;    /* its id, if the file has several processes or the scenario says it */
     struct sim_answer *answers;
     uint32_t answer_count;

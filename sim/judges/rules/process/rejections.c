@@ -86,6 +86,7 @@ static void job_event(struct rejections *r, const struct judge_record *record) {
     case WG_JOB_FAILED:
         becomes(r, WG_VT_JOB, record->key, waits ? FAILED : THERE);
         break;
+    case WG_JOB_MIGRATED:
     case WG_JOB_RETRIES_UPDATED:
         break;
     default: /* it can be worked on (again) */
@@ -244,7 +245,7 @@ static void take_in(const struct sim_judges *b, struct rejections *r,
         if (b->has_listeners && record->job <= 0) {
             note_stalled(r, record);
         }
-    } else if (record->value_type == WG_VT_USER_TASK) {
+    } else if (record->value_type == WG_VT_USER_TASK && record->intent != WG_USER_TASK_MIGRATED) {
         bool over = record->intent == WG_USER_TASK_COMPLETED ||
                     record->intent == WG_USER_TASK_CANCELED;
         enum judge_task_step step = judge_task_event(record->intent).step;
@@ -452,10 +453,10 @@ static void check_by_value(struct sim_judges *b, wg_partition_id p, const struct
     uint32_t due = due_by_value(b, r, command->value_type, target);
     if (!is_allowed(due, record)) {
         char text[JUDGE_KIND_TEXT];
-        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-result", record), SIM_BLAME_ENGINE,
-                      p, -1, "command %lld resulted in %s, although %s", (long long)record->source,
+        judge_violate(b, RULE_REJECTIONS, judge_reason("wrong-result", record), SIM_BLAME_ENGINE, p,
+                      -1, "command %lld resulted in %s, although %s", (long long)record->source,
                       judge_kind_name(b, kind_of(record), text),
-                      (due & DONE) != 0                        ? "it is valid"
+                      (due & DONE) != 0                       ? "it is valid"
                       : target == INCOMPLETE                  ? "it is incomplete"
                       : due == KIND(WG_REJECT_ALREADY_EXISTS) ? "a message with its ID exists"
                                                               : "its target does not exist");

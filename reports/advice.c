@@ -223,6 +223,8 @@ static const struct row {
      "Use UTF-8, 64-bit integers, and `yyyy` and `HH` in dates. If the exporter changes the field "
      "on purpose, name it in `sink.contentIgnore` (--content-ignore).",
      true},
+    {"sink-state", "left-open", ANY,
+     "Handle every intent that ends an entity, such as CANCELED and ELEMENT_TERMINATED.", true},
     {"sink-state", "out-of-order", ANY,
      "Send the records of a partition in the order of their positions. If consumers do not depend "
      "on that, set `sink.order: any` (--order any).",

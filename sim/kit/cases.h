@@ -93,7 +93,7 @@ struct kit_case_table {
 };
 extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
 extern const struct kit_case_table kit_entity_cases, kit_contract_cases, kit_drawn_cases;
-extern const struct kit_case_table kit_baseline_cases, kit_size_cases, kit_history_cases;
+extern const struct kit_case_table kit_baseline_cases, kit_history_cases, kit_size_cases;
 extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
 
 /* Over all tables. The first one has no faults. */

@@ -149,6 +149,12 @@ static void use_length(const struct use *use, size_t length) {
                              kit_repeated_text(letter, length));
         }
     }
+    const json_t *last = kit_find_change(use->rewrite, SIM_REWRITE_VARIABLE, NULL);
+    if (length > 2 && !json_is_object(json_object_get(last, "value"))) {
+        /* In the first instance, the JSON with its quotes has that length. */
+        kit_add_change(use->rewrite, SIM_REWRITE_VARIABLE, KIT_PAYLOAD,
+                       kit_repeated_text("y", length - 2), SIM_EXCEPT_NONE);
+    }
     json_t *text = kit_repeated_text("x", length);
     set_header(use, NULL, text);
     set_variable(use, text);

@@ -54,6 +54,9 @@ def a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
     jump = {"at": "2s", "fault": "clock.jump", "by": "25h", "target": "all", "for": "2s"}
     done = run(expiring(HOUR_MS // 12), jump).passes()
     assert done.count("fault.fired.clock.jump") == 1 and done.result["figures"]["lost"] == 0, done
+    done, out = card(expiring(HOUR_MS // 12), "new-year")
+    assert done.returncode == 0 and "1 passed" in done.stdout, done
+    assert "change: date" in (out / "new-year.yaml").read_text()
 
 
 @case

@@ -45,14 +45,15 @@ def hasty(is_hasty):
 
 def fails_alike(exporter, name, compares=True):
     exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
-    verdicts = []
+    verdicts, seen = [], []
     for reuse in "10" if compares else "1":
         with mock.patch.dict(os.environ, WAGGLE_REUSE=reuse):
             options = ["--shrink", "off", "--no-code-coverage", "-j", 1]
             marks = card(exporter, *options, only=["steady", name])
         assert "(blame: plugin)" in marks[name]["happened"], marks[name]
         verdicts.append({key: (one["verdict"], one.get("invariant")) for key, one in marks.items()})
-    assert verdicts[0] == verdicts[-1], verdicts
+        seen.append(marks["steady"]["happened"])
+    assert verdicts[0] == verdicts[-1], (verdicts, seen)
     assert [verdicts[0][each][0] for each in ("steady", name)] == ["passed", "failed"], verdicts
 
 

@@ -16,6 +16,7 @@ CREATE TABLE IF NOT EXISTS jobs (key bigint PRIMARY KEY, process text, type text
 CREATE TABLE IF NOT EXISTS variables (id text PRIMARY KEY, instance bigint, name text, value text,
     number float8);
 CREATE TABLE IF NOT EXISTS blobs (id text PRIMARY KEY, value text);
+CREATE TABLE IF NOT EXISTS latest (process text PRIMARY KEY, instance bigint);
 CREATE TABLE IF NOT EXISTS orders (key bigint PRIMARY KEY, work text, today date)"""
 ENDS = ("COMPLETED", "CANCELED")
 
@@ -56,6 +57,9 @@ class Tables(to_database.Postgres):
         if element["bpmnElementType"] != "PROCESS" or record["intent"] != "ELEMENT_ACTIVATED":
             return ""
         self.last_process = element["bpmnProcessId"]
+        if self.has("keeps-latest"):
+            latest = {"process": self.last_process, "instance": record["key"]}
+            return upsert("latest", latest, ["instance"])
         order = f"INSERT INTO orders VALUES ({record['key']}, 'pending', current_date);"
         return order if self.has("orders") else ""
 

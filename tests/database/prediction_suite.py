@@ -139,6 +139,11 @@ def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
 
 
 @case
+def a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
+    rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
+
+
+@case
 def only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
     at = "to_timestamp({timestamp} / 1000.0)"
     done = run(exporter(also=f"SELECT 1 / ({at} < now() + '9 days')::int"), contract="sampleLog")

@@ -48,6 +48,7 @@ static json_t *rows_of(const struct sim_rowset *state, const char *table) {
 /* A row that was missing only from this table may have been in another one. */
 static bool is_repaired(struct check *check, const struct sim_feed *feed,
                         const struct sim_miss *miss) {
+    bool must_grow = miss->kind == SIM_MISS_ROW && feed->count == check->feed->count;
     const struct sim_reference *run =
         sim_reference_run(check->subject, feed, SIM_REFERENCE_PLAIN, NULL);
     struct sim_log log = {0};
@@ -60,7 +61,7 @@ static bool is_repaired(struct check *check, const struct sim_feed *feed,
     }
     bool holds = run->problem[0] == '\0' &&
                  sim_miss_is_repaired(&check->prediction, &changed, miss) &&
-                 (miss->kind != SIM_MISS_ROW || run->state.count > check->state->count);
+                 (!must_grow || run->state.count > check->state->count);
     sim_log_done(&log);
     json_decref(rows);
     return holds;
@@ -93,6 +94,16 @@ static bool is_borrowed(const struct check *check, const struct sim_miss *miss) 
     return is_found;
 }
 
+/* A table may keep only the latest entity with some value. Another value then brings the row back,
+ * but so does the absence of other instances. */
+static bool is_displaced(struct check *check, const struct sim_miss *miss) {
+    struct text unused = {0};
+    check->experiments--; /* the limit must not leave a failure without this control */
+    bool is_so = try_change(check, miss, sim_change_neighbours, &unused);
+    text_free(&unused);
+    return is_so;
+}
+
 /* A number or a time of another event may be a maximum. A row that is gone may have been filtered
  * by its new values. */
 static bool is_confirmed(struct check *check, const struct sim_miss *miss, struct text *words) {
@@ -112,7 +123,8 @@ static bool is_confirmed(struct check *check, const struct sim_miss *miss, struc
                 try_change(check, miss, sim_change_drawn_values, words)) ||
                try_change(check, miss, sim_change_neighbours, words);
     case SIM_MISS_ROW:
-        return try_change(check, miss, sim_change_drawn_values, words);
+        return try_change(check, miss, sim_change_drawn_values, words) &&
+               !is_displaced(check, miss);
     default:
         return false;
     }

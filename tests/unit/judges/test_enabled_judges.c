@@ -245,9 +245,11 @@ static void judge_export_position_lets_a_deleted_exporter_return(void **state) {
 /* Since 8.8, a process holds the log for an exporter that it lacks, unless that was deleted. */
 static void export_position_expects_no_row_of_an_exporter_that_was_deleted_before(void **state) {
     (void)state;
+    static const struct wg_zeebe_traits versions[] = {
+        [WG_ZEEBE_8_10] = {.removed_exporter_holds_log = true}};
     for (uint64_t holds = 0; holds < 2; holds++) {
         struct world *w = world_new();
-        w->setup.versions = wg_zeebe_traits;
+        w->setup.versions = versions;
         world_commands(w, 1, 3);
         world_deliver_all(w, 0, 1, 3);
         world_end(w, 0, SIM_END_KILL);

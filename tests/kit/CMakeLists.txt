@@ -7,10 +7,11 @@ wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
 
 set(card PROCESSORS 2 TIMEOUT 1800 ENVIRONMENT WAGGLE=${waggle} PYTHONDONTWRITEBYTECODE=1)
 foreach(suite concurrency conditions contract evidence fuzz gateway histories order outcome real_time
-              confirmation findings generator protocol queues storage time tutorial)
+              confirmation findings generator queues storage time tutorial)
   wg_suite(kit_${suite} ${suite}_suite.py PART card ${card})
 endforeach()
 wg_suite(kit_summary card_summary_suite.py PART card ${card})
+wg_suite(kit_protocol record_kinds_suite.py PART card ${card})
 wg_suite(kit_own_scenarios own_scenarios_suite.py PART card ${card})
 wg_suite(kit_verdict verdict_suite.py PART card SANITIZED ${card})
 wg_suite(kit_baselines baselines_suite.py PART card SANITIZED ${card})

@@ -452,6 +452,8 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
     struct sim_order_counters *order = &checks->order[f->exporter];
     uint64_t *const by_kind[] = {[SIM_FOUND_TABLES_CHECKED] = &counters->tables_checked,
                                  [SIM_FOUND_ENTITY_TABLES] = &counters->entity_tables,
+                                 [SIM_FOUND_LARGE_KEYS_COMPARED] = &counters->large_keys_compared,
+                                 [SIM_FOUND_REFERENCE_RUNS] = &counters->reference_runs,
                                  [SIM_FOUND_QUEUE] = &counters->queues,
                                  [SIM_FOUND_QUEUED_RECORDS] = &order->records,
                                  [SIM_FOUND_OUT_OF_ORDER] = &order->out_of_order,
@@ -471,14 +473,8 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         checks->counters.documents_compared += (uint64_t)f->number;
         sim_judges_documents_compared(judges, (uint64_t)f->number);
         break;
-    case SIM_FOUND_LARGE_KEYS_COMPARED:
-        checks->counters.large_keys_compared += (uint64_t)f->number;
-        break;
     case SIM_FOUND_WRONG_CONTENT:
         sim_judges_wrong_content(judges, f->exporter, f->partition, f->number, text);
-        break;
-    case SIM_FOUND_REFERENCE_RUNS:
-        checks->counters.reference_runs += (uint64_t)f->number;
         break;
     case SIM_FOUND_STATE_COMPARED:
         checks->counters.states_compared++;

@@ -236,6 +236,22 @@ static void mark_records(const struct sim_table *table, struct sim_table_run run
     }
 }
 
+/* Within a longer text, the escapes of unusual characters add numbers in front of the row's own. */
+static void mark_mentioned(const struct sim_table *table, struct sim_table_run run, uint8_t bit,
+                           uint8_t *marks) {
+    const struct sim_sample *sample = run.seen->sample;
+    enum sim_trace_kind kind =
+        table->kind == SIM_TABLE_RECORDS ? SIM_TRACE_POSITION : SIM_TRACE_KEY;
+    SIM_FOR_ROWS(row, run.table) {
+        text_view rest = sim_only_value(row->values, table->identity.column);
+        const struct sim_trace *trace = sim_row_identity(run, row, table->identity);
+        bool has_moved = table->identity.index > 0 && (trace == NULL || trace->kind != kind);
+        while (has_moved && (trace = sim_trace_next(sample, &rest)) != NULL) {
+            marks[trace->record - sample->records] |= trace->kind == kind ? bit : 0;
+        }
+    }
+}
+
 void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run, json_t *found) {
     enum { FIRST = 1, SECOND = 2, UNUSUAL = 4 };
     const struct sim_sample *sample = run.seen->sample;
@@ -243,6 +259,7 @@ void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run
     mark_records(table, table->runs[0], FIRST, marks);
     mark_records(table, table->runs[1], SECOND, marks);
     mark_records(table, run, UNUSUAL, marks);
+    mark_mentioned(table, run, UNUSUAL, marks);
     for (size_t i = 0; i < sample->count && run.seen->settled == table->runs[0].seen->settled;
          i++) {
         const struct wg_record *record = &sample->records[i].record;

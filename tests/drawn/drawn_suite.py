@@ -46,6 +46,10 @@ class FixedDraws(unittest.TestCase):
     def test_variables_under_the_key_of_their_instance_show_an_early_acknowledgement(self):
         self.check(10556, "redis", "early/one-table", r"no row for instance \d+ of VARIABLE")
 
+    @full_tier
+    def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
+        self.check(7029, "sqlite", None, "^passed")
+
 
 class Generator(unittest.TestCase):
     def test_each_defect_is_drawn(self):

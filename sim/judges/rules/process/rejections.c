@@ -417,9 +417,11 @@ static void note_target(const struct sim_judges *b, struct rejections *r,
     uint8_t type = command->value_type;
     bool by_key = type == WG_VT_VARIABLE_DOCUMENT || type == WG_VT_RESOURCE_DELETION ||
                   (type == WG_VT_PROCESS_INSTANCE_CREATION && command->target >= 0);
+    bool has_own_checker =
+        type == WG_VT_PROCESS_INSTANCE_MIGRATION || type == WG_VT_PROCESS_INSTANCE_MODIFICATION;
     if (is_incomplete(b, command)) {
         judge_map_put(&r->targets, (uint64_t)command->position, INCOMPLETE);
-    } else if (command->key < 0 && type != WG_VT_CHECKPOINT) {
+    } else if (command->key < 0 && type != WG_VT_CHECKPOINT && !has_own_checker) {
         judge_map_put(&r->targets, (uint64_t)command->position,
                       by_key ? (uint64_t)command->target : NAMED | name_of(command));
     }

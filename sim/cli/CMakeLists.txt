@@ -14,6 +14,11 @@ foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
   string(REGEX REPLACE "^([a-z]+)/(.*)$" "\\1:\\2:exporters/template/${file}" entry ${file})
   list(APPEND projects ${entry})
 endforeach()
+foreach(file pom.xml src/main/java/example/MyExporter.java src/main/java/example/Store.java
+             src/main/resources/schema.sql src/test/java/example/ReportCardTest.java
+             .devcontainer/devcontainer.json)
+  list(APPEND projects java-postgresql:${file}:exporters/template/java-postgresql/${file})
+endforeach()
 wg_embed_files(sim_cli cli_project_file sim/cli/project_files.h ${projects})
 
 add_executable(waggle main.c)

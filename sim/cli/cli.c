@@ -45,6 +45,7 @@ static const struct {
     {&cli_command_call, NULL},
     {&cli_command_exporters, NULL},
     {&cli_command_pages, NULL},
+    {&cli_command_server, NULL},
 };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 

@@ -46,7 +46,7 @@ extern const struct cli_command cli_command_run, cli_command_replay, cli_command
     cli_command_list, cli_command_explain, cli_command_schema, cli_command_init, cli_command_diff,
     cli_command_doctor, cli_command_record, cli_command_journal, cli_command_backup,
     cli_command_restore, cli_command_live_api, cli_command_version, cli_command_worker,
-    cli_command_exporters, cli_command_pages, cli_command_call,
+    cli_command_exporters, cli_command_pages, cli_command_call, cli_command_server,
     cli_command_plugin, cli_command_libfuzzer, cli_command_report, cli_command_audit;
 extern const struct cli_command cli_command_shrink, cli_command_merge, cli_command_completion,
     cli_command_capacity, cli_command_swarm;

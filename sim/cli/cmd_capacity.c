@@ -213,7 +213,7 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
         status = cli_validate_exporters(selection, 1, 20 * WG_SECOND, true);
     }
     if (status == CLI_OK) {
-        status = give_answer(arguments, &answer);
+        status = cli_start_private_servers(scenario) ? give_answer(arguments, &answer) : CLI_USAGE;
     }
     free(path);
     return status;

@@ -4,6 +4,7 @@
 #include "sim/cli/cli.h"
 #include "sim/os/child_process.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/database/private/recipes.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -157,6 +158,20 @@ static void check_java(struct doctor *doctor) {
     }
 }
 
+static void report_database(struct doctor *doctor, const struct sim_db_server *server) {
+    const struct sim_recipe *recipe = sim_recipe_named(server->schemes[0]);
+    struct text line = {0};
+    text_add(&line, server->driver->library->file);
+    if (recipe != NULL) {
+        text_add(&line, "; private server: ");
+        char *program = sim_recipe_program(recipe, recipe->serve, &line);
+        text_add(&line, program != NULL ? program : "");
+        free(program);
+    }
+    say(doctor, OK, server->name, "%s", text_terminate(&line));
+    text_free(&line);
+}
+
 /* Only `sink.database` needs these, so nothing here fails. */
 static void check_database_clients(struct doctor *doctor) {
     for (size_t i = 0; i < sim_db_server_count; i++) {
@@ -165,7 +180,7 @@ static void check_database_clients(struct doctor *doctor) {
         if (server->driver == NULL) {
             say(doctor, WARN, server->name, "sink.database needs a build with %s", server->headers);
         } else if (sim_db_library_load(server->driver->library, &error)) {
-            say(doctor, OK, server->name, "%s", server->driver->library->file);
+            report_database(doctor, server);
         } else {
             say(doctor, WARN, server->name, "for sink.database: %s", text_terminate(&error));
         }

@@ -48,10 +48,12 @@ static const char starter[] =
     "  - { that: logBytes, at: end, max: 8MiB }\n\n"
     "seeds: { demo: 3, ci: 50, nightly: 5000 }\n";
 
-enum { LANGUAGE, VERSION, FROM, RATE, VARIABLES };
+enum { LANGUAGE, SINK, VERSION, FROM, RATE, VARIABLES };
 static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
+    [SINK] = {"sink", 0, "files|postgresql",
+              "With --language java: where the exporter writes (default: files)"},
     [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                  "Version of Zeebe (default: the newest, or that of --from)"},
     [FROM] = {"from", 0, "FILE",
@@ -62,7 +64,7 @@ static const struct cli_option options[] = {
 };
 
 struct arguments {
-    const char *path, *language;
+    const char *path, *language, *sink;
     struct cli_deployment_options deployment;
 };
 
@@ -75,7 +77,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         cli_usage_error("init takes one path; repeat --from for several files");
         return false;
     }
-    *(option == NULL ? &arguments->path : &arguments->language) = value;
+    *(option == NULL             ? &arguments->path
+      : option == &options[SINK] ? &arguments->sink
+                                 : &arguments->language) = value;
     return true;
 }
 
@@ -134,6 +138,10 @@ static int run(const struct cli *cli, int argc, char **argv) {
         return cli_usage_error("the path is empty or contains a line break");
     }
     const struct cli_deployment_options *given = &arguments.deployment;
+    if (arguments.sink != NULL &&
+        (arguments.language == NULL || strcmp(arguments.language, "java") != 0)) {
+        return cli_usage_error("--sink needs --language java");
+    }
     if (given->file_count > 0) {
         return arguments.language != NULL
                    ? cli_usage_error("--from and --language cannot be combined")
@@ -145,7 +153,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
     const char *version =
         given->version != NULL ? given->version : wg_zeebe_version_names[WG_ZEEBE_NEWEST];
     if (arguments.language != NULL) {
-        return cli_init_project(arguments.language, path == NULL ? "." : path, version);
+        return cli_init_project(arguments.language, arguments.sink, path == NULL ? "." : path,
+                                version);
     }
     return write_starter(path == NULL ? "scenario.yaml" : path, version);
 }

@@ -18,6 +18,7 @@
 enum option {
     ARGS,
     DATABASE,
+    SCHEMA,
     DISPOSABLE,
     CONTENTS,
     STATE,
@@ -31,6 +32,7 @@ enum option {
     EMPTY_TABLE,
     CLEAR,
     PROXY,
+    PROXY_PORT,
     ASSERT,
     APPROVED,
     HISTORY,
@@ -83,9 +85,11 @@ static const struct cli_option options[] = {
               "The exporter's args, such as '{ batch: 10 }'; '${env.NAME}' reads all of them from "
               "a variable",
               CLI_ON_EXPORTER},
-    [DATABASE] = {"database", 0, "URL",
-                  "The exporter's database; implies --proxy, --contents, --state and an empty sink",
+    [DATABASE] = {"database", 0, "NAME|URL",
+                  "A private postgresql, redis, mariadb or mongodb, or your own database; implies "
+                  "--proxy, --contents, --state and an empty sink",
                   CLI_ON_SINK},
+    [SCHEMA] = {"schema", 0, "FILE", "SQL that prepares the private database", CLI_ON_SINK},
     [DISPOSABLE] = {"disposable", 0, NULL,
                     "Use that database itself, and delete its data before each run", CLI_ON_SINK},
     [CONTENTS] = {"contents", 0, "COMMAND", "Command that lists the stored records", CLI_ON_SINK},
@@ -118,6 +122,9 @@ static const struct cli_option options[] = {
     [PROXY] = {"proxy", 0, "HOST:PORT",
                "Inject faults in front of this server; connect to ${sink.host}:${sink.port}",
                CLI_ON_SINK},
+    [PROXY_PORT] = {"proxy-port", 0, "PORT",
+                    "A fixed port for the proxy, for an exporter that cannot use ${sink.port}",
+                    CLI_ON_SINK},
     [ASSERT] = {"assert", 0, "COMMAND",
                 "Command that checks the sink after each run, and prints FAIL lines",
                 CLI_ON_VERDICT},
@@ -231,7 +238,7 @@ static const struct verb {
 
 struct arguments {
     const struct verb *verb;
-    uint64_t options;
+    bool has[KIT_COUNT(options)];
     struct cli_bench bench;
 };
 
@@ -252,6 +259,8 @@ static bool append(const char **list, const char *value) {
 static bool take_text(struct cli_bench *bench, enum option option, const char *value) {
     const char **texts[] = {[ARGS] = &bench->given.args,
                             [DATABASE] = &bench->given.database,
+                            [SCHEMA] = &bench->given.schema,
+                            [PROXY_PORT] = &bench->given.proxy_port,
                             [CONTENTS] = &bench->given.contents,
                             [STATE] = &bench->given.state,
                             [ROWS] = &bench->given.rows,
@@ -414,7 +423,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     if (option == NULL) {
         return take_word(arguments, value);
     }
-    arguments->options |= UINT64_C(1) << (option - options);
+    arguments->has[option - options] = true;
     if (take_value(&arguments->bench, (enum option)(option - options), value)) {
         return true;
     }
@@ -447,7 +456,7 @@ static int run_in_scratch(const struct verb *verb, struct cli_bench *bench) {
 }
 
 static bool has_option(const struct arguments *arguments, enum option option) {
-    return (arguments->options >> option & 1) != 0;
+    return arguments->has[option];
 }
 
 static int choose_coverage(struct arguments *arguments) {
@@ -475,7 +484,7 @@ static int run_verb(struct arguments *arguments) {
                                "a .jar, a scenario, a built-in type, or -- and a command");
     }
     for (uint32_t i = 0; i < KIT_COUNT(options); i++) {
-        if ((arguments->options >> i & 1) != 0 && !cli_option_applies(&options[i], verb->name)) {
+        if (arguments->has[i] && !cli_option_applies(&options[i], verb->name)) {
             return cli_usage_error("plugin %s has no option %s%s", verb->name, dashes(&options[i]),
                                    options[i].name);
         }

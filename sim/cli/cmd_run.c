@@ -218,6 +218,7 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     }
     *(strcmp(option->name, "args") == 0       ? &line->overlay.args
       : strcmp(option->name, "database") == 0 ? &line->overlay.database
+      : strcmp(option->name, "schema") == 0   ? &line->overlay.schema
                                               : &line->overlay.exporter) = value;
     return true;
 }

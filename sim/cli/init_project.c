@@ -1,6 +1,7 @@
 /* See init_project.h. */
 #include "sim/cli/init_project.h"
 
+#include "sim/base/references.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/project_files.h"
 #include "sim/os/files.h"
@@ -47,12 +48,18 @@ static bool is_free(const char *language, const char *folder) {
     return !is_taken;
 }
 
-static bool write_file(const char *path, const char *text, const char *zeebe_version) {
+/* A project names the version in its scenario, or else in its test. To be freed. */
+static char *with_version(const char *text, const char *zeebe_version) {
     const char *cluster = strstr(text, CLUSTER_LINE);
-    int head = cluster == NULL ? 0 : (int)(cluster - text + (ptrdiff_t)strlen(CLUSTER_LINE));
-    char *whole = cluster == NULL ? cli_text("%s", text)
-                                  : cli_text("%.*sversion: \"%s\", %s", head, text, zeebe_version,
-                                             text + head);
+    if (cluster == NULL) {
+        return wg_references_replace(text, "${init.zeebeVersion}", zeebe_version);
+    }
+    int head = (int)(cluster - text + (ptrdiff_t)strlen(CLUSTER_LINE));
+    return cli_text("%.*sversion: \"%s\", %s", head, text, zeebe_version, text + head);
+}
+
+static bool write_file(const char *path, const char *text, const char *zeebe_version) {
+    char *whole = with_version(text, zeebe_version);
     bool is_written = cli_make_parent_folders(path) && cli_replace_file(path, whole, strlen(whole));
     if (!is_written) {
         cli_usage_error("cannot write %s: %s", path, strerror(errno));
@@ -71,10 +78,16 @@ static void remove_first(size_t count, const char *language, const char *folder)
     }
 }
 
-int cli_init_project(const char *language, const char *folder, const char *zeebe_version) {
+int cli_init_project(const char *language, const char *sink, const char *folder,
+                     const char *zeebe_version) {
     const char *next = next_command(language);
     if (next == NULL) {
         return cli_usage_error("--language takes one of " CLI_PROJECT_LANGUAGES);
+    }
+    if (sink != NULL && strcmp(sink, "postgresql") == 0) {
+        language = "java-postgresql";
+    } else if (sink != NULL && strcmp(sink, "files") != 0) {
+        return cli_usage_error("--sink takes files or postgresql, not '%s'", sink);
     }
     if (!is_free(language, folder)) {
         return CLI_USAGE;

@@ -5,6 +5,7 @@
 #define CLI_PROJECT_LANGUAGES "java|python|go|javascript|c"
 
 /* Writes all files or none, and replaces none. Returns the exit code. */
-int cli_init_project(const char *language, const char *folder, const char *zeebe_version);
+int cli_init_project(const char *language, const char *sink, const char *folder,
+                     const char *zeebe_version);
 
 #endif

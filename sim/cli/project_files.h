@@ -5,7 +5,7 @@
 #include <stddef.h>
 
 struct cli_project_file {
-    const char *language;
+    const char *language; /* or LANGUAGE-SINK */
     const char *name; /* in the project */
     const char *text;
 };

@@ -26,8 +26,9 @@ const struct cli_option cli_run_options[] = {
      "Use the number of seeds that each scenario sets for this profile (default: demo)",
      CLI_ON_SELECTION},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
-    {"database", 0, "URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
-    {"exporter", 0, "ID", "Which exporter --args and --database change", CLI_ON_EXPORTER},
+    {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
+    {"schema", 0, "FILE", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
+    {"exporter", 0, "ID", "Which exporter these options change", CLI_ON_EXPORTER},
     /* From here on, also of swarm. */
     {"seed", 0, "S", "Run each scenario once with this seed", CLI_ON_SELECTION},
     {"seeds", 0, "A..B|N", "Run the Ath to Bth seed of each scenario, or its first N seeds",

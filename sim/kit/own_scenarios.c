@@ -8,6 +8,7 @@
 #include "sim/kit/counters.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
 
 #include <inttypes.h>
@@ -58,7 +59,7 @@ static bool load_file(void *ctx, const char *path) {
     }
     all->items = sim_must_realloc(all->items, (all->count + 1) * sizeof own);
     all->items[all->count++] = own;
-    return is_new;
+    return is_new && cli_start_private_servers(own.scenario);
 }
 
 /* The options may also serve the whole card, so its cases are allowed too. */

@@ -124,12 +124,25 @@ static void set_list(json_t *sink, const char *key, const char *const *words) {
     }
 }
 
+/* A path on the command line is not relative to the scenario. NULL for NULL. */
+static json_t *absolute_path(const char *given) {
+    if (given == NULL) {
+        return NULL;
+    }
+    char *here = sim_must(getcwd(NULL, 0)), *path = sim_path_join(here, given);
+    json_t *scalar = quoted(path);
+    free(path);
+    free(here);
+    return scalar;
+}
+
 static json_t *sink_of(const struct kit_target_words *given) {
     const char *equal = insists_on_equal(given) ? "equal" : NULL;
     const char *const keys[][2] = {{"contents", given->contents},
                                    {"database", given->database},
                                    {"disposable", given->disposable ? "true" : NULL},
                                    {"proxy", given->proxy},
+                                   {"proxyPort", given->proxy_port},
                                    {"rows", given->rows},
                                    {"state", given->state},
                                    {"clear", given->clear},
@@ -140,6 +153,7 @@ static json_t *sink_of(const struct kit_target_words *given) {
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         json_object_set_new(sink, keys[i][0], quoted(keys[i][1]));
     }
+    json_object_set_new(sink, "schema", absolute_path(given->schema));
     set_list(sink, "stateIgnore", given->state_ignore);
     set_list(sink, "contentIgnore", given->content_ignore);
     set_list(sink, "selectsBy", given->selects_by);
@@ -413,7 +427,7 @@ bool kit_target_load(const struct kit_target_words *given, struct kit_target *re
     if (!kit_target_overlay(given, &options)) {
         return false;
     }
-    struct sim_overlay overlay = {.yaml = options};
+    struct sim_overlay overlay = {.yaml = options, .is_target = true};
     const uint32_t *version = imposed_version(given, &overlay);
     bool is_loaded = load_source(given, version, &overlay, &ret_target->source);
     if (is_loaded && options != NULL) { /* the scenario's file does not have them */

@@ -18,7 +18,7 @@ struct kit_target_words {
     const char **selects_by, **keep_tables, **empty_tables; /* likewise */
     bool has_state_match, state_at_least, disposable;
     bool log_only, own_workload;
-    const char *rows, *workload_file;
+    const char *rows, *workload_file, *schema, *proxy_port;
     uint64_t max_backlog;
     uint32_t version; /* enum wg_zeebe_version, if has_version */
     bool has_version;

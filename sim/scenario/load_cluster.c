@@ -558,8 +558,12 @@ static const struct sim_field sink_rows[] = {
      "the environment.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"database", sim_read_database, EXPORTER(database), 0, 0, false, NULL,
-     "The URL of the exporter's database. It stands for `proxy`, `contents` and `state`, and gives "
-     "each run an empty sink (docs/reference/sinks.md).",
+     "The exporter's database: `postgresql`, `redis`, `mariadb` or `mongodb` for a private server, "
+     "or the URL of your own. It stands for `proxy`, `contents` and `state`, and gives each run an "
+     "empty sink (docs/reference/sinks.md).",
+     NULL, NULL, SIM_SHAPE_TEXT},
+    {"schema", sim_read_sink_path, EXPORTER(schema), 0, 0, false, NULL,
+     "A file of SQL that prepares the database of a private PostgreSQL or MariaDB.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"disposable", sim_read_word, EXPORTER(disposable), 0, 0, false, &flags,
      "`true`: all runs use `database` itself, and Waggle deletes its data before each of them.",
@@ -569,8 +573,8 @@ static const struct sim_field sink_rows[] = {
      "and `${sink.port}` (docs/reference/tcp-faults.md). Such an exporter is isolated.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"proxyPort", sim_read_count, EXPORTER(proxy_port), 1, 65535, false, NULL,
-     "A fixed port for the proxy, for servers that advertise their address. Without it, a free "
-     "port is used.",
+     "A fixed port for the proxy, if the exporter's port cannot be configured or the server "
+     "advertises it. Without it, a free port is used.",
      NULL, NULL, 0},
     {"stallLimit", sim_read_duration, EXPORTER(stall_limit), NS(WG_MS), NS(HOUR), false, NULL,
      "With `proxy`, `service` or `url`: the real time within which the exporter's own client must "

@@ -3,6 +3,7 @@
 
 #include "sim/scenario/scenario_errors.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/world/spec/storage.h"
 
 SIM_READER(sim_read_database) {
@@ -14,7 +15,7 @@ SIM_READER(sim_read_database) {
         return;
     }
     const char *problem = sim_db_url_parse(text, &url);
-    if (problem != NULL && strstr(text, "${") == NULL) {
+    if (problem != NULL && strstr(text, "${") == NULL && sim_recipe_named(text) == NULL) {
         struct sim_diagnostic *entry = sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
                                                       "the URL is not valid: %s", problem);
         sim_diagnostic_help(entry, "as in postgresql://USER@localhost/NAME or \"${env.NAME}\"");
@@ -26,7 +27,8 @@ SIM_READER(sim_read_database) {
 
 static void reject_references(struct sim_loader *loader, const struct sim_yaml_node *node,
                               const struct sim_exporter_options *exporter) {
-    static const char *const names[] = {SIM_SINK_DATABASE, SIM_SINK_USER, SIM_SINK_PASSWORD};
+    static const char *const names[] = {SIM_SINK_DATABASE, SIM_SINK_USER, SIM_SINK_PASSWORD,
+                                        SIM_JDBC_URL};
     const char *const texts[] = {exporter->args_json, exporter->program_json, exporter->contents,
                                  exporter->state, exporter->clear, exporter->assertion};
     for (size_t i = 0; i < SIM_COUNT_OF(names); i++) {
@@ -79,6 +81,14 @@ static void complete_rows(struct sim_loader *loader, const struct sim_yaml_node 
     }
 }
 
+static void check_schema(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                         const char *database) {
+    const struct sim_recipe *recipe = sim_recipe_named(database);
+    if (strstr(database, "${") == NULL && (recipe == NULL || recipe->apply_schema == NULL)) {
+        sim_load_error(loader, sim_find_key(sink, "schema"), SIM_WG_CONFLICT, SIM_SCHEMA_NEEDS);
+    }
+}
+
 void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
                            struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
@@ -86,6 +96,9 @@ void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node
         (exporter->database == NULL || exporter->disposable != 0)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "`keepTables` and `emptyTables` need `database` without `disposable`");
+    }
+    if (exporter->schema != NULL) {
+        check_schema(loader, sink, exporter->database != NULL ? exporter->database : "");
     }
     if (exporter->rows != NULL) {
         complete_rows(loader, node, exporter);

@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <ctype.h>
@@ -124,6 +125,11 @@ void sim_load_outside_secrets(struct sim_scenario *scenario) {
         if (exporter->from_file && exporter->bound_args_json != NULL) {
             struct collector collector = {scenario->secrets, exporter->id, false};
             collect_json(&collector, exporter->bound_args_json);
+        }
+        if (sim_private_server_recipe(exporter->database) != NULL) {
+            const char *password = sim_private_server_password();
+            sim_secrets_add(scenario->secrets, "env." SIM_SERVER_PASSWORD_VARIABLE, password,
+                            strlen(password), false);
         }
         reaches_outside = reaches_outside || exporter->path != NULL || exporter->url != NULL;
     }

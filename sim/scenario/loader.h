@@ -19,6 +19,7 @@ struct sim_loader {
     char path[SIM_PATH_MAX]; /* where we are: "faults[0].for" */
     const uint32_t *args_version; /* see sim_scenario_load_for_version; NULL = cluster.version */
     bool in_builtin_args; /* where 1,000 is a number, and not a string */
+    bool is_target;       /* see struct sim_overlay */
 };
 
 struct sim_field;

@@ -55,6 +55,7 @@ static void visit_exporter(const struct sim_yaml_node *exporter,
     struct sim_yaml_node *nodes[] = {value_of(exporter, "path"), value_of(exporter, "jarPath"),
                                      value_of(exporter, "directory"),
                                      value_of(value_of(exporter, "sink"), "approved"),
+                                     value_of(value_of(exporter, "sink"), "schema"),
                                      value_of(value_of(exporter, "sink"), "history"),
                                      value_of(value_of(exporter, "sink"), "directory")};
     for (size_t i = 0; i < SIM_COUNT_OF(nodes); i++) {

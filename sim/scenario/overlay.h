@@ -12,6 +12,7 @@ struct sim_overlay {
      * code, it replaces the scenario's exporter, or is added; otherwise its `id`, if any, selects
      * one. `services` and `cluster` apply where the scenario has none. */
     const char *yaml;
+    bool is_target;    /* the scenario only has to describe an exporter, so it needs no load */
     uint32_t exporter; /* the result: the index of the entry */
 };
 

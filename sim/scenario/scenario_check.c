@@ -137,7 +137,8 @@ static void check_exporter_ids(struct sim_loader *loader, const struct sim_yaml_
 
 static void check_something_happens(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_scenario *scenario = loader->scenario;
-    if (scenario->workload_count == 0 && scenario->duration == 0 && scenario->fault_count == 0) {
+    if (scenario->workload_count == 0 && scenario->duration == 0 && scenario->fault_count == 0 &&
+        !loader->is_target) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, root, SIM_WG_MISSING, "the scenario does nothing");
         sim_diagnostic_help(entry, "add a `workload` or at least a `duration`");

@@ -272,12 +272,13 @@ static bool sink_key(struct sim_writer *writer, const struct sim_field *field, c
     const char *path = is(field, "directory")  ? exporter->place
                        : is(field, "approved") ? exporter->approved
                        : is(field, "history")  ? exporter->history
+                       : is(field, "schema")   ? exporter->schema
                                                : NULL;
     if (path != NULL) {
         sim_copy_write_path(writer->copy, path, sim_write_key(writer, field->key));
     }
     return is(field, "directory") || is(field, "approved") || is(field, "history") ||
-           (is(field, "latency") && exporter->service != 0) ||
+           is(field, "schema") || (is(field, "latency") && exporter->service != 0) ||
            (is(field, "reconnectLimit") && exporter->proxy == NULL) ||
            (is(field, "database") && exporter->rows != NULL) ||
            (is(field, "proxy") && sim_is_implied(exporter->proxy)) ||

@@ -268,6 +268,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
     if (sim_yaml_parse(diagnostics, &tree) && sim_overlay_apply(overlay, &tree, diagnostics)) {
         loader.root = tree.root;
+        loader.is_target = overlay->is_target;
         sim_load_origin(&loader);
         sim_load_secrets(&loader);
         if (tree.root->kind == SIM_YAML_MAPPING && sim_find_key(tree.root, "cluster") == NULL) {

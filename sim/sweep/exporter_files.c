@@ -193,10 +193,10 @@ static void add_contents_command(struct search *search, const char *folder, cons
     }
 }
 
-static void add_stored_histories(struct search *search,
-                                 const struct sim_exporter_options *exporter) {
+static void add_sink_files(struct search *search, const struct sim_exporter_options *exporter) {
     const char *folder = exporter->approved;
     char *paths[] = {exporter->history == NULL ? NULL : cli_text("%s", exporter->history),
+                     exporter->schema == NULL ? NULL : cli_text("%s", exporter->schema),
                      folder == NULL ? NULL : cli_text(SIM_APPROVED_RECORDS, folder),
                      folder == NULL ? NULL : cli_text(SIM_APPROVED_STATE, folder)};
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
@@ -217,7 +217,7 @@ void cli_exporter_files(const struct sim_scenario *scenario,
         } else if (exporter->path != NULL) {
             add_with_modules(&search, exporter->path);
         }
-        add_stored_histories(&search, exporter);
+        add_sink_files(&search, exporter);
         const char *const commands[] = {exporter->contents, exporter->state, exporter->clear,
                                         exporter->assertion, exporter->rows};
         for (size_t k = 0; k < sizeof commands / sizeof commands[0]; k++) {

@@ -1,4 +1,5 @@
 /* What `run` and `replay` share. */
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/sweep/outcome.h"
 #include "reports/overview.h"
 #include "sim/base/junit_caller.h"
@@ -91,7 +92,8 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             announce_command(scenario, exporter,
                              refuse ? "`sink.rows` is rejected" : "command that lists the rows",
                              exporter->rows);
-            if (!refuse && exporter->database != NULL) {
+            if (!refuse && exporter->database != NULL &&
+                sim_private_server_recipe(exporter->database) == NULL) {
                 sim_database_clean_up_at_exit(exporter->database);
             }
             warn_about_variables(scenario, exporter);
@@ -127,10 +129,29 @@ static int explain(const struct cli_job *job) {
     }
 }
 
+bool cli_start_private_servers(const struct sim_scenario *scenario) {
+    struct text error = {0};
+    bool good = true;
+    for (uint32_t i = 0; good && i < scenario->exporter_count; i++) {
+        const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        good = sim_private_server_start(exporter->database, exporter->schema, &error);
+        if (!good) {
+            fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id, text_terminate(&error));
+        }
+    }
+    text_free(&error);
+    return good;
+}
+
 int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
                            int64_t run_timeout_ns, bool only_built_in) {
     if (!only_built_in && !cli_prepare_java_host(selection)) {
         return CLI_FOREIGN;
+    }
+    for (uint32_t i = 0; !only_built_in && i < selection->count; i++) {
+        if (!cli_start_private_servers(selection->scenarios[i])) {
+            return CLI_USAGE;
+        }
     }
     struct cli_sweep sweep = {.job_count = selection->count,
                               .workers = workers,

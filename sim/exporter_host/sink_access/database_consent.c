@@ -25,8 +25,9 @@ struct observation {
     bool has_connected;
 };
 
-static bool note_connection(void *self, const struct sockaddr_storage *address) {
+static bool note_connection(void *self, const void *owner, struct sockaddr_storage *address) {
     struct observation *seen = self;
+    (void)owner;
     seen->has_connected |= sim_database_is_address_of(&seen->url, address);
     return false;
 }
@@ -117,6 +118,7 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
                                            const struct sim_secrets *secrets, struct text *error) {
     struct sim_database_options options = {
         .url = exporter->database,
+        .schema = exporter->schema,
         .is_shared = exporter->disposable != 0,
         .exporter = exporter->id,
         .secrets = secrets,
@@ -135,7 +137,7 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
     if (options.is_shared || !sim_shares_database(exporter)) {
         return sim_database_open(&options, error);
     }
-    if (sim_database_resolve(exporter->database, &seen.url, error) &&
+    if (sim_database_resolve(&options, &seen.url, error) &&
         observe_clear(exporter, &seen, error)) { /* first, so that a copy has its effects */
         database = open_copy(exporter, &options, error);
     }

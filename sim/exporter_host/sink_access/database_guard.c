@@ -1,16 +1,18 @@
 /* See database_guard.h.
  *
  * There are two ways to the server. The proxy forwards only what it has sent to the run's database,
- * and the tracer makes every other connection to the server fail before it is opened. */
+ * and the tracer leads every other connection to the server into the proxy, or makes it fail. */
 #include "sim/exporter_host/sink_access/database_guard.h"
 
 #include "sim/base/references.h"
 #include "sim/exporter_host/sink_access/proxy_internal.h"
+#include "sim/os/files.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/world/spec/storage.h"
 
+#include <arpa/inet.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +20,7 @@
 
 #define USE_PROXY                                                                                  \
     "Its args must make it connect to " SIM_SINK_HOST " and " SIM_SINK_PORT                        \
-    ", or to " SIM_DATABASE_URL
+    ", or to " SIM_DATABASE_URL " or " SIM_JDBC_URL
 
 static void insert(char **json, const char *reference, const char *value) {
     char *escaped = sim_encode(value, SIM_ENCODING_JSON);
@@ -28,6 +30,18 @@ static void insert(char **json, const char *reference, const char *value) {
     *json = replaced;
 }
 
+/* The user may append `?NAME=VALUE`, whether or not the URL has parameters. */
+static void insert_url(char **json, const char *reference, struct text *url) {
+    if (strchr(text_terminate(url), '?') != NULL) {
+        char *first = cli_text("%s?", reference), *further = cli_text("%s&", reference);
+        insert(json, first, further);
+        free(first);
+        free(further);
+    }
+    insert(json, reference, url->ptr);
+    text_free(url);
+}
+
 void sim_database_insert(const struct sim_plugin_exporter *exporter, uint16_t proxy_port,
                          char **json) {
     if (exporter->database == NULL || *json == NULL) {
@@ -35,19 +49,21 @@ void sim_database_insert(const struct sim_plugin_exporter *exporter, uint16_t pr
     }
     const struct sim_db_url *url = sim_database_url(exporter->database);
     const char *name = sim_database_name(exporter->database);
-    struct text written = {0};
-    sim_db_url_write(url, &(struct sim_tcp_address){SIM_WIRE_PROXY_HOST, proxy_port}, name,
-                     &written);
-    insert(json, SIM_DATABASE_URL, text_terminate(&written));
+    const struct sim_tcp_address proxy = {SIM_WIRE_PROXY_HOST, proxy_port};
+    struct text plain = {0}, jdbc = {0};
+    sim_db_url_write(url, &proxy, name, &plain);
+    sim_db_url_write_jdbc(url, &proxy, name, &jdbc);
+    insert_url(json, SIM_DATABASE_URL, &plain);
+    insert_url(json, SIM_JDBC_URL, &jdbc);
     insert(json, SIM_SINK_DATABASE, name);
     insert(json, SIM_SINK_USER, url->user);
     insert(json, SIM_SINK_PASSWORD, url->password);
-    text_free(&written);
 }
 
 static bool names_proxy(const char *json) {
     return json != NULL &&
-           (strstr(json, SIM_SINK_PORT) != NULL || strstr(json, SIM_DATABASE_URL) != NULL);
+           (strstr(json, SIM_SINK_PORT) != NULL || strstr(json, SIM_DATABASE_URL) != NULL ||
+            strstr(json, SIM_JDBC_URL) != NULL);
 }
 
 bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char *why, size_t size) {
@@ -57,7 +73,7 @@ bool sim_database_can_be_found(const struct sim_plugin_exporter *exporter, char 
     }
     snprintf(why, size,
              "nothing leads it to the run's database. " USE_PROXY
-             "; if its port is fixed, set sink.proxyPort");
+             "; if its port is fixed, set sink.proxyPort (--proxy-port)");
     return false;
 }
 
@@ -120,8 +136,60 @@ static bool leads_to_server(const struct sim_plugin_proxy *proxy,
             (is_lost && number == url->server->default_port));
 }
 
-bool sim_database_forbids(void *self, const struct sockaddr_storage *address) {
-    const struct sim_plugin_port *port = self;
+/* 0 if the broker of those programs is gone. */
+static uint16_t proxy_port_of(const struct sim_plugin_port *port, const void *programs,
+                              uint32_t exporter) {
+    for (wg_node_id i = 0; i < port->broker_count; i++) {
+        const struct sim_plugin_broker *broker = &port->brokers[i];
+        if (broker->process != NULL && broker->doors != NULL &&
+            sim_plugin_process_programs(broker->process) == programs) {
+            return broker->doors[exporter].proxy_port;
+        }
+    }
+    return 0;
+}
+
+static void set_proxy_address(struct sockaddr_storage *address, uint16_t number) {
+    struct sockaddr_in *v4 = (struct sockaddr_in *)address;
+    struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)address;
+    if (address->ss_family == AF_INET) {
+        v4->sin_port = htons(number);
+        inet_pton(AF_INET, SIM_WIRE_PROXY_HOST, &v4->sin_addr);
+    } else {
+        *v6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = htons(number)};
+        inet_pton(AF_INET6, "::ffff:" SIM_WIRE_PROXY_HOST, &v6->sin6_addr);
+    }
+}
+
+/* An exporter that has never used the proxy cannot have the address from the server. */
+static bool may_be_advertised(const struct sim_plugin_proxy *proxy,
+                              const struct sockaddr_storage *address) {
+    return port_of(address) != 0 && proxy->tcp != NULL && sim_tcp_proxy_accepted(proxy->tcp) > 0 &&
+           leads_to_server(proxy, address);
+}
+
+bool sim_database_redirect(const struct sim_plugin_port *port, const void *programs,
+                           uint32_t exporter, struct sockaddr_storage *address) {
+    uint32_t matches = 0; /* shared objects have one process, so their connections look alike */
+    uint16_t number = 0;
+    for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
+        const struct sim_plugin_exporter *each = &port->options.exporters[i];
+        bool is_in_process = exporter == (each->program_json != NULL ? i : SIM_SHARED_OBJECTS);
+        if (is_in_process && each->database != NULL &&
+            may_be_advertised(&port->proxies[i], address)) {
+            number = proxy_port_of(port, programs, i);
+            matches++;
+        }
+    }
+    if (matches != 1 || number == 0) {
+        return false;
+    }
+    set_proxy_address(address, number);
+    return true;
+}
+
+bool sim_database_forbids(const struct sim_plugin_port *port,
+                          const struct sockaddr_storage *address) {
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
         if (port->options.exporters[i].database != NULL &&
             leads_to_server(&port->proxies[i], address)) {

@@ -21,9 +21,13 @@ bool sim_database_is_behind(const struct sim_plugin_exporter *exporter,
 /* Whether `address` has the port of the URL, or is a Unix socket of that kind of server. */
 bool sim_database_is_address_of(const struct sim_db_url *url,
                                 const struct sockaddr_storage *address);
-/* Whether a traced exporter must not connect to that address. If so, the run has been stopped.
- * `port` is a struct sim_plugin_port. */
-bool sim_database_forbids(void *port, const struct sockaddr_storage *address);
+/* Replaces an address that the server may have advertised with that of the proxy, and returns
+ * whether it has. `programs` and `exporter` identify the process, as in sim_traced_files_start. */
+bool sim_database_redirect(const struct sim_plugin_port *port, const void *programs,
+                           uint32_t exporter, struct sockaddr_storage *address);
+/* Whether a traced exporter must not connect to that address. If so, the run has been stopped. */
+bool sim_database_forbids(const struct sim_plugin_port *port,
+                          const struct sockaddr_storage *address);
 /* Call it if a process cannot be traced. True: nothing would keep it from the user's own database,
  * and the run has been stopped. */
 bool sim_database_forbids_untraced(const struct sim_plugin_port *port);

@@ -34,6 +34,14 @@ struct sim_held_stop {
 
 /* --- operations ------------------------------------------------------------------------------- */
 
+static bool forbids(void *port, const void *process, struct sockaddr_storage *address) {
+    const struct sim_file_owner *owner = process;
+    if (owner != NULL && sim_database_redirect(port, owner->programs, owner->exporter, address)) {
+        return false;
+    }
+    return sim_database_forbids(port, address);
+}
+
 static bool is_callers(const struct sim_file_owner *owner, const struct wg_exporter_ctx *caller) {
     if (owner == NULL || caller == NULL || caller->process == NULL ||
         sim_plugin_process_programs(caller->process) != owner->programs) {
@@ -160,7 +168,7 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     files->report.keeps_all = power_loss == SIM_POWER_LOSS_KEEP;
     if (files->is_live) {
         sim_tracer_init(&files->tracer, options->folder);
-        files->tracer.forbids = sim_database_forbids;
+        files->tracer.forbids = forbids;
         files->tracer.ctx = port;
         files->watcher = (struct sim_watcher){
             .fd = files->tracer.fd, .timeout_ms = timeout_ms, .serve = serve, .self = files};

@@ -1,4 +1,4 @@
-wg_folder_library(sim_database DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
+wg_folder_library(sim_database SUBFOLDERS private DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
 
 # wg_database_driver(name package): builds drivers/NAME*.c if pkg-config finds the headers of the client library,
 # which is loaded when first needed (library.h).

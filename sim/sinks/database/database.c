@@ -6,6 +6,7 @@
 #include "sim/sinks/database/cleanup.h"
 #include "sim/sinks/database/database_internal.h"
 #include "sim/sinks/database/listed_rows.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "waggle/base/hash.h"
 
 #include <inttypes.h>
@@ -20,7 +21,7 @@ enum { MOST_REVERTS = 100 }; /* dead rows pile up in the server's catalog */
 static struct {
     bool is_on;
     struct sim_database *idle; /* may be NULL */
-    char *url;                 /* of `idle`, as it was written */
+    char *url;                 /* of `idle`, expanded */
 } reuse;
 
 void sim_database_enable_reuse(void) { reuse.is_on = true; }
@@ -53,16 +54,26 @@ static bool is_made_up(const char *name) {
 
 /* --- opening and closing ---------------------------------------------------------------------- */
 
-bool sim_database_resolve(const char *written, struct sim_db_url *ret_url, struct text *error) {
+static char *expanded_url(const struct sim_database_options *options) {
+    char *url = sim_private_server_recipe(options->url) != NULL
+                    ? sim_private_server_url(options->url, options->schema)
+                    : NULL;
+    return url != NULL ? url : sim_env_expand(options->url, SIM_ENV_PLAIN);
+}
+
+bool sim_database_resolve(const struct sim_database_options *options, struct sim_db_url *ret_url,
+                          struct text *error) {
     char variable[SIM_SECRET_NAME_BYTES];
-    char *expanded = sim_env_expand(written, SIM_ENV_PLAIN);
+    char *expanded = expanded_url(options);
     const char *problem = sim_db_url_parse(expanded, ret_url);
     free(expanded);
-    if (sim_env_find_unset(written, variable)) {
+    if (sim_env_find_unset(options->url, variable)) {
         text_format(error, "the environment variable %s is not set", variable);
         return false;
     }
-    if (problem != NULL) {
+    if (problem != NULL && sim_private_server_recipe(options->url) != NULL) {
+        text_add(error, "this command has started no such private server");
+    } else if (problem != NULL) {
         text_format(error, "the URL is not valid: %s", problem);
     }
     return problem == NULL;
@@ -70,19 +81,14 @@ bool sim_database_resolve(const char *written, struct sim_db_url *ret_url, struc
 
 static bool connect_to(struct sim_database *database, struct text *error) {
     const struct sim_db_url *url = &database->url;
-    if (!sim_database_resolve(database->options.url, &database->url, error)) {
+    if (!sim_database_resolve(&database->options, &database->url, error)) {
         return false;
     }
     database->driver = url->server->driver;
-    if (database->driver == NULL) {
-        text_format(error, "this build does not support %s; install %s and build Waggle again",
-                    url->server->name, url->server->headers);
-        return false;
-    }
     size_t before = error->len;
     text_format(error, "cannot connect to %s at %s:%u: ", url->server->name, url->address.host,
                 url->address.port);
-    if (sim_db_library_load(database->driver->library, error)) {
+    if (sim_db_server_load(url->server, error)) {
         database->link = database->driver->connect(url, error);
         sim_database_clean_up_first();
     }
@@ -155,9 +161,15 @@ static bool share(struct sim_database *database, struct text *error) {
 static void describe_copy(struct sim_database *database) {
     const struct sim_db_url *url = &database->url;
     const struct sim_omissions *omissions = sim_database_omissions(database);
-    sim_db_note(&database->notes, "each run gets %s `%s` in %s at %s:%u",
-                database->driver->starts_empty ? "an unused database in place of" : "a copy of",
-                url->database, url->server->name, url->address.host, url->address.port);
+    const struct sim_recipe *recipe = sim_private_server_recipe(database->options.url);
+    if (recipe != NULL) {
+        sim_db_note(&database->notes, "each run gets its own database in a private %s",
+                    recipe->title);
+    } else {
+        sim_db_note(&database->notes, "each run gets %s `%s` in %s at %s:%u",
+                    database->driver->starts_empty ? "an unused database in place of" : "a copy of",
+                    url->database, url->server->name, url->address.host, url->address.port);
+    }
     for (size_t i = 0; omissions != NULL && i < omissions->count; i++) {
         sim_db_note(&database->notes, "the copy lacks %s", omissions->items[i].description);
     }
@@ -217,7 +229,10 @@ static bool provide(struct sim_database *database, struct text *error) {
 
 static struct sim_database *take_idle(const struct sim_database_options *options) {
     struct sim_database *database = reuse.idle;
-    if (database == NULL || options->is_shared || strcmp(reuse.url, options->url) != 0) {
+    char *url = expanded_url(options);
+    bool fits = database != NULL && !options->is_shared && strcmp(reuse.url, url) == 0;
+    free(url);
+    if (!fits) {
         return NULL;
     }
     free(reuse.url);
@@ -263,7 +278,7 @@ void sim_database_close(struct sim_database *database) {
     forget_run(database);
     if (database->reverts_left > 0 && reuse.idle == NULL) {
         reuse.idle = database;
-        reuse.url = sim_must_copy(database->options.url);
+        reuse.url = expanded_url(&database->options);
         return;
     }
     if (database->name[0] != '\0') {

@@ -22,7 +22,8 @@ struct sim_database;
 
 /* Everything is borrowed. */
 struct sim_database_options {
-    const char *url;      /* may contain ${env.NAME} */
+    const char *url;      /* or the name of a private server; may contain ${env.NAME} */
+    const char *schema;   /* of a private server, or NULL */
     bool is_shared;       /* the user has consented to the use of the URL's own database */
     const char *exporter; /* its id, for notes */
     const struct sim_secrets *secrets; /* masked in notes */
@@ -36,7 +37,8 @@ struct sim_database_options {
 };
 
 /* Expands and parses the URL, which the caller frees in any case. */
-bool sim_database_resolve(const char *written, struct sim_db_url *ret_url, struct text *error);
+bool sim_database_resolve(const struct sim_database_options *options, struct sim_db_url *ret_url,
+                          struct text *error);
 /* Connects and, unless it is shared, creates the database. NULL after a failure. */
 struct sim_database *sim_database_open(const struct sim_database_options *options,
                                        struct text *error);

@@ -62,6 +62,9 @@ struct sim_db_driver {
      * does not name. May be NULL. */
     bool (*may_share)(void *link, struct text *error);
 
+    /* Creates the URL's user on a new private server whose recipe cannot. May be NULL. */
+    bool (*initialise)(const struct sim_db_url *url, struct text *error);
+
     bool only_appends; /* no write replaces a row, so `stateMatch` is `atLeast` by default */
 
     /* --- A database for each run. All four are NULL if the server cannot provide that. Otherwise
@@ -104,5 +107,8 @@ struct sim_db_driver {
     /* Returns to that copy. The proxy has closed the exporter's connections. */
     bool (*restore)(void *link, const char *database, struct text *error);
 };
+
+/* Loads the client library of the server's driver. */
+bool sim_db_server_load(const struct sim_db_server *server, struct text *error);
 
 #endif

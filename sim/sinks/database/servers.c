@@ -21,3 +21,12 @@ const struct sim_db_server sim_db_servers[] = {
     {"Kafka", {"kafka"}, 9092, NULL, "librdkafka-dev", DRIVER(kafka)},
 };
 const size_t sim_db_server_count = sizeof sim_db_servers / sizeof sim_db_servers[0];
+
+bool sim_db_server_load(const struct sim_db_server *server, struct text *error) {
+    if (server->driver == NULL) {
+        text_format(error, "this build does not support %s; install %s and build Waggle again",
+                    server->name, server->headers);
+        return false;
+    }
+    return sim_db_library_load(server->driver->library, error);
+}

@@ -1,6 +1,7 @@
 /* Parses and writes the URLs of databases (url.h). */
 #include "sim/sinks/database/url.h"
 
+#include "sim/sinks/database/private/recipes.h"
 #include "sim/sinks/database/url_parameters.h"
 
 #include <ctype.h>
@@ -179,7 +180,7 @@ static const char *problem_of_scheme(const char *text) {
         }
     }
     return "it must start with postgresql://, redis://, mysql://, mariadb://, mongodb:// or "
-           "kafka://";
+           "kafka://, or be just " SIM_RECIPE_NAMES;
 }
 
 const char *sim_db_url_parse(const char *text, struct sim_db_url *ret_url) {
@@ -236,17 +237,47 @@ static void put_encoded(struct text *out, const char *text, const char *also_pla
     }
 }
 
+static void put_location(const struct sim_db_url *url, const struct sim_tcp_address *address,
+                         const char *database, struct text *out) {
+    bool is_v6 = strpbrk(address->host, ":%") != NULL;
+    text_format(out, "%s%s%s:%u/", is_v6 ? "[" : "", address->host, is_v6 ? "]" : "",
+                address->port);
+    put_encoded(out, database, ",");
+    text_format(out, "%s%s", url->query[0] != '\0' ? "?" : "", url->query);
+}
+
 void sim_db_url_write(const struct sim_db_url *url, const struct sim_tcp_address *address,
                       const char *database, struct text *out) {
-    bool is_v6 = strpbrk(address->host, ":%") != NULL;
     text_format(out, "%s://", url->scheme);
     put_encoded(out, url->user, "");
     bool has_colon = url->password[0] != '\0' || (url->user[0] != '\0' && has_password_first(url));
     text_add(out, has_colon ? ":" : "");
     put_encoded(out, url->password, "");
     text_add(out, url->user[0] != '\0' || url->password[0] != '\0' ? "@" : "");
-    text_format(out, "%s%s%s:%u/", is_v6 ? "[" : "", address->host, is_v6 ? "]" : "",
-                address->port);
-    put_encoded(out, database, ",");
-    text_format(out, "%s%s", url->query[0] != '\0' ? "?" : "", url->query);
+    put_location(url, address, database, out);
+}
+
+/* MariaDB's driver does not decode parameters. */
+static void put_jdbc_value(const struct sim_db_url *url, const char *value, struct text *out) {
+    if (strcmp(url->scheme, "mariadb") == 0) {
+        text_add(out, value);
+    } else {
+        put_encoded(out, value, "");
+    }
+}
+
+void sim_db_url_write_jdbc(const struct sim_db_url *url, const struct sim_tcp_address *address,
+                           const char *database, struct text *out) {
+    const char *const login[][2] = {{"user", url->user}, {"password", url->password}};
+    char separator = url->query[0] != '\0' ? '&' : '?';
+    const char *scheme = strcmp(url->scheme, "postgres") == 0 ? "postgresql" : url->scheme;
+    text_format(out, "jdbc:%s://", scheme);
+    put_location(url, address, database, out);
+    for (size_t i = 0; i < sizeof login / sizeof login[0]; i++) {
+        if (login[i][1][0] != '\0') {
+            text_format(out, "%c%s=", separator, login[i][0]);
+            put_jdbc_value(url, login[i][1], out);
+            separator = '&';
+        }
+    }
 }

@@ -25,5 +25,8 @@ char *sim_db_url_parameter(const struct sim_db_url *url, const char *name);
 /* Appends the URL, with its credentials and without `jdbc:`, for another address and database. */
 void sim_db_url_write(const struct sim_db_url *url, const struct sim_tcp_address *address,
                       const char *database, struct text *out);
+/* The same for a JDBC driver, which takes the credentials as parameters. */
+void sim_db_url_write_jdbc(const struct sim_db_url *url, const struct sim_tcp_address *address,
+                           const char *database, struct text *out);
 
 #endif

@@ -97,6 +97,18 @@ bool sim_tracee_read(pid_t tid, uint64_t address, void *bytes, size_t len) {
            peek(tid, address, bytes, len);
 }
 
+bool sim_tracee_write(pid_t tid, uint64_t address, const void *bytes, size_t len) {
+    char path[LINK_BYTES];
+    snprintf(path, sizeof path, "/proc/%d/mem", tid);
+    int memory = open(path, O_WRONLY | O_CLOEXEC);
+    if (memory < 0) {
+        return false;
+    }
+    bool is_written = pwrite(memory, bytes, len, (off_t)address) == (ssize_t)len;
+    close(memory);
+    return is_written;
+}
+
 /* In aligned pieces, because the page behind the text may not be mapped. */
 static bool read_text(pid_t tid, uint64_t address, char text[static PATH_MAX]) {
     for (size_t len = 0, step; len < PATH_MAX; len += step) {

@@ -390,6 +390,14 @@ static void note_peer(const struct sim_task *task, const struct sockaddr_storage
     }
 }
 
+static bool may_connect(const struct sim_tracer *tracer, const struct sim_task *task,
+                        const struct sockaddr_storage *address, size_t len) {
+    struct sockaddr_storage chosen = *address;
+    return !tracer->forbids(tracer->ctx, task->owner, &chosen) &&
+           (memcmp(&chosen, address, len) == 0 ||
+            sim_tracee_write(task->tid, task->call.args[1], &chosen, len));
+}
+
 static void on_connect(const struct sim_tracer *tracer, const struct sim_task *task) {
     struct sockaddr_storage address = {0};
     size_t len = (socklen_t)task->call.args[2];
@@ -398,7 +406,7 @@ static void on_connect(const struct sim_tracer *tracer, const struct sim_task *t
     } else if (len <= sizeof address &&
                sim_tracee_read(task->tid, task->call.args[1], &address, len)) {
         note_peer(task, &address);
-        if (tracer->forbids != NULL && tracer->forbids(tracer->ctx, &address)) {
+        if (tracer->forbids != NULL && !may_connect(tracer, task, &address, len)) {
             sim_tracee_skip(task->tid, -EACCES);
         }
     }

@@ -32,8 +32,9 @@ struct sim_tracer {
     bool swaps_outside;  /* a name was exchanged with one outside the folder */
     bool has_more;       /* there may be work although `fd` is not readable */
     bool blocked_signal; /* SIGCHLD, which is unblocked at the end */
-    /* Set by the user, or NULL: whether a connection to that address fails with EACCES. */
-    bool (*forbids)(void *ctx, const struct sockaddr_storage *address);
+    /* Set by the user, or NULL: whether a connection to that address fails with EACCES. It may
+     * instead change the address within its family; the process's memory then keeps the new one. */
+    bool (*forbids)(void *ctx, const void *owner, struct sockaddr_storage *address);
     void *ctx;
 };
 

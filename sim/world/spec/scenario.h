@@ -223,6 +223,7 @@ struct sim_exporter_options {
     char *url;        /* or a real address, or NULL */
     char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */
     char *database;   /* URL of that server's database, as written, or NULL */
+    char *schema;     /* SQL file, absolute, if `database` names a private server; or NULL */
     uint32_t disposable; /* Waggle may empty that database */
     uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */
     wg_time stall_limit, reconnect_limit; /* real time, with a proxy */

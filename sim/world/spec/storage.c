@@ -62,6 +62,7 @@ uint64_t sim_storage_hash(const struct sim_exporter_options *exporter) {
     const struct sim_patterns lists[] = {e->state_ignore, e->content_ignore, filters,
                                          e->keep_tables, e->empty_tables};
     uint64_t hash = mix_text(e->disposable, e->rows);
+    hash = e->schema != NULL ? mix_text(hash, e->schema) : hash;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         hash = mix_text(hash, texts[i]);
     }

@@ -15,6 +15,7 @@
 /* References to `sink.database`, besides the proxy's host and port. */
 #define SIM_SINK_DATABASE "${sink.database}"
 #define SIM_DATABASE_URL "${sink.url}"
+#define SIM_JDBC_URL "${sink.jdbcUrl}"
 #define SIM_SINK_USER "${sink.user}"
 #define SIM_SINK_PASSWORD "${sink.password}"
 /* The values of the keys that `sink.database` stands for, unless they are given. */

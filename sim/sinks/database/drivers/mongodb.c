@@ -99,8 +99,8 @@ static void close_client(struct sim_mongodb_client *client) {
     free(client);
 }
 
-static struct sim_mongodb_client *open_client(const struct sim_db_url *url,
-                                              const char *application, struct text *error) {
+static struct sim_mongodb_client *new_client(const struct sim_db_url *url,
+                                             const char *application) {
     struct sim_mongodb_client *client = sim_must_zeros(sizeof *client);
     snprintf(client->application, sizeof client->application, "%s", application);
     mongoc.mongoc_init();
@@ -109,6 +109,12 @@ static struct sim_mongodb_client *open_client(const struct sim_db_url *url,
     client->client = uri == NULL ? NULL : mongoc.mongoc_client_new_from_uri(uri);
     client->options = mongoc.bson_new();
     mongoc.mongoc_uri_destroy(uri);
+    return client;
+}
+
+static struct sim_mongodb_client *open_client(const struct sim_db_url *url,
+                                              const char *application, struct text *error) {
+    struct sim_mongodb_client *client = new_client(url, application);
     if (client->client == NULL) { /* the library's message may quote the password */
         text_add(error, "libmongoc does not accept the URL; check its options");
     } else if (start_session(client, error)) {
@@ -399,12 +405,53 @@ static bool restore(void *self, const char *database, struct text *error) {
     return is_restored;
 }
 
+/* --- a new private server --------------------------------------------------------------------- */
+
+static bool start_replica_set(struct sim_mongodb_client *client, struct text *error) {
+    enum { POLL_MS = 20 };
+    struct text command = sim_mongodb_command("replSetInitiate", NULL);
+    if (!sim_mongodb_run(client, "admin", &command, NULL, error)) {
+        return false;
+    }
+    size_t before = error->len;
+    for (int waited = 0; !is_primary(client, error); waited += POLL_MS) {
+        if (waited > SIM_DB_TIMEOUT_S * 1000) {
+            return false;
+        }
+        error->len = before;
+        poll(NULL, 0, POLL_MS);
+    }
+    return true;
+}
+
+static bool create_user(struct sim_mongodb_client *client, const struct sim_db_url *url,
+                        struct text *error) {
+    struct text command = sim_mongodb_command("createUser", url->user);
+    sim_bson_put_string(&command, "pwd", text_of(url->password));
+    size_t roles = sim_bson_begin_field(&command, SIM_BSON_ARRAY, "roles");
+    sim_bson_put_string(&command, "0", text_of("root"));
+    sim_bson_end(&command, roles);
+    return sim_mongodb_run(client, "admin", &command, NULL, error);
+}
+
+/* A server without users allows both steps on loopback. */
+static bool initialise(const struct sim_db_url *url, struct text *error) {
+    char none[] = "";
+    struct sim_db_url anonymous = *url;
+    anonymous.user = anonymous.password = anonymous.query = none;
+    struct sim_mongodb_client *client = new_client(&anonymous, "waggle");
+    bool is_good = start_replica_set(client, error) && create_user(client, url, error);
+    close_client(client);
+    return is_good;
+}
+
 const struct sim_db_driver sim_db_mongodb = {.library = &mongoc_library,
                                              .connect = connect_link,
                                              .disconnect = disconnect_link,
                                              .read = read_all,
                                              .empty = empty,
                                              .may_share = may_share,
+                                             .initialise = initialise,
                                              .create = create,
                                              .drop = drop,
                                              .list = list,

@@ -74,14 +74,17 @@ public final class Card {
     return add(ofChecks, "--vary-settings");
   }
 
-  /** The server to which the exporter writes. A JDBC URL works too. */
+  /**
+   * The server to which the exporter writes. For "postgresql", "redis", "mariadb" or "mongodb",
+   * Waggle starts a private one. A URL, also for JDBC, names your own.
+   */
   public Card database(String url) {
     database = Objects.requireNonNull(url, "the database URL is null");
     return this;
   }
 
   /**
-   * The same from the three values that a container of Testcontainers gives. They replace a login
+   * Your own server, from the three values that Testcontainers gives. They replace a login
    * in the URL. Null stands for no user, or no password.
    */
   public Card database(String url, String user, String password) {
@@ -89,6 +92,11 @@ public final class Card {
     String login = "user=" + encoded(user) + "&password=" + encoded(password);
     Objects.requireNonNull(url, "the database URL is null");
     return database(url + (url.contains("?") ? "&" : "?") + login);
+  }
+
+  /** A file of SQL that prepares the database of a private PostgreSQL or MariaDB. */
+  public Card schema(Path file) {
+    return options("--schema", file.toAbsolutePath().toString());
   }
 
   /** Any other server to which the exporter writes. */

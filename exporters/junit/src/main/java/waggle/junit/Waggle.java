@@ -13,8 +13,8 @@ import org.junit.jupiter.api.TestFactory;
  * @TestFactory
  * DynamicNode card() {
  *   return Waggle.card(MyExporter.class)
- *       .arg("url", "jdbc:postgresql://${sink.host}:${sink.port}/test?user=me&socketTimeout=60")
- *       .database("postgresql://postgres@localhost/test")
+ *       .database("postgresql")
+ *       .arg("url", "${sink.jdbcUrl}?socketTimeout=60")
  *       .tests();
  * }
  * }</pre>

@@ -1,0 +1,14 @@
+/* The process that owns one private server and its folder. Its standard input and output are one
+ * socket, whose other end the command holds. The kernel closes that however the command ends.
+ *
+ * The supervisor replies once, with SIM_SUPERVISOR_READY and the URL, or with an error. */
+#ifndef SIM_DATABASE_PRIVATE_SUPERVISOR_H
+#define SIM_DATABASE_PRIVATE_SUPERVISOR_H
+
+#define SIM_SUPERVISOR_COMMAND "__server"
+#define SIM_SUPERVISOR_READY "ready "
+
+/* `name` has a recipe, and `schema` may be NULL. Returns once the server and its folder are gone. */
+void sim_supervise(const char *name, const char *schema);
+
+#endif

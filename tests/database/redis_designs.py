@@ -1,0 +1,82 @@
+#!/usr/bin/env python3
+"""Stores each event in Redis at once. Args: `url`, `design`, and optionally:
+
+advertised  a host; after a failure, it tries the port that the server advertises on that host
+always      it writes only to that address
+swallows    a defect: it ignores a failure of that attempt"""
+
+import json
+import re
+import sys
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlparse
+
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("kit", "lib")]
+import host  # type: ignore
+from redis_client import Connection, command  # type: ignore
+
+
+def write_for(design: str, record: dict[str, Any]) -> list[str]:
+    if design == "colliding":  # a defect: partitions overwrite each other
+        return ["HSET", "steps", str(record["position"]), f"{record['key']} {record['intent']}"]
+    if design == "streams":
+        short = {name[:3]: record[name] for name in ("partitionId", "position", "key", "value")}
+        return ["XADD", f"events:{record['valueType']}", "*", "record", json.dumps(short)]
+    return ["HSET", "events", f"{record['partitionId']}-{record['position']}", json.dumps(record)]
+
+
+class Client:
+    def __init__(self, address: tuple[str, int], password: str) -> None:
+        self.address, self.password = address, password
+        self.connection: Any = None
+
+    def ask(self, *words: str) -> str:
+        try:
+            if self.connection is None:
+                self.connection = Connection(self.address, 2)
+                self.ask("AUTH", self.password)
+            self.connection.socket.sendall(command(*words))
+            reply = self.connection.read()
+        except OSError as error:
+            reply = f"-{error}"
+        if not isinstance(reply, str) or reply.startswith("-"):
+            self.connection = None
+            raise ConnectionError(reply)
+        return reply
+
+
+class Exporter:
+    def configure(self, call: Any) -> None:
+        self.args = call.given["args"]
+        print("connecting to", self.args["url"])
+
+    def open(self, _: Any) -> None:
+        url = urlparse(self.args["url"])
+        self.first = self.second = Client((url.hostname, url.port), url.password)
+        if "advertised" in self.args:
+            (port,) = re.findall(r"tcp_port:(\d+)", self.first.ask("INFO", "server"))
+            self.second = Client((self.args["advertised"], int(port)), url.password)
+
+    def export(self, call: Any) -> None:
+        record = call.given["record"]
+        if record["recordType"] == "EVENT":
+            self.store(write_for(self.args.get("design"), record))
+        call.do("ack", position=record["position"])
+
+    def store(self, words: list[str]) -> None:
+        try:
+            (self.second if self.args.get("always") else self.first).ask(*words)
+        except OSError:
+            try:
+                self.second.ask(*words)
+            except OSError:
+                if not self.args.get("swallows"):
+                    raise
+
+    def close(self, _: Any) -> None:
+        pass
+
+
+if __name__ == "__main__":
+    host.serve(Exporter)

@@ -113,7 +113,7 @@ static bool is_one_of_many(const struct sim_table *table, const char *column, si
 
 struct list {
     struct text text;
-    size_t named, unnamed;
+    size_t named, unnamed, particular;
 };
 
 static void put_list(struct list *list, const char *heading, struct text *out) {
@@ -121,30 +121,78 @@ static void put_list(struct list *list, const char *heading, struct text *out) {
         text_format(&list->text, "%s%zu nested value%s", list->named > 0 ? "; " : "", list->unnamed,
                     list->unnamed > 1 ? "s" : "");
     }
+    if (list->particular > 0) {
+        text_format(&list->text, "%s%zu value%s of single queues", list->text.len > 0 ? "; " : "",
+                    list->particular, list->particular > 1 ? "s" : "");
+    }
     if (list->text.len > 0) {
         text_format(out, ". %s: %s", heading, text_terminate(&list->text));
     }
     text_free(&list->text);
 }
 
-void sim_describe_columns(const struct sim_table *table, bool counts_are_checked,
-                          struct text *out) {
+static bool is_checked(const struct sim_table *table, const char *column) {
+    enum status status = status_of(table, column);
+    return status == PREDICTED || (table->is_checked && (status == IDENTITY || status == COUNTER));
+}
+
+static bool has_same_text(const struct sim_table *one, const struct sim_table *other,
+                          const char *column) {
+    struct text first = {0}, second = {0};
+    put_column(one, column, &first);
+    put_column(other, column, &second);
+    bool is_same = text_equal(text_all(&first), text_all(&second));
+    text_free(&first);
+    text_free(&second);
+    return is_same;
+}
+
+/* Whether the same can be said about the column in all tables of the line. */
+static bool is_common(const struct sim_table *first, const char *column) {
+    bool is_same = sim_set_has(first->runs[0].table->columns, column);
+    SIM_FOR_ALIKE(each, first->next_alike) {
+        is_same = is_same && sim_set_has(each->runs[0].table->columns, column) &&
+                  is_checked(each, column) == is_checked(first, column) &&
+                  has_same_text(first, each, column);
+    }
+    return is_same;
+}
+
+static void add_common(struct list *list, const struct sim_table *table, const char *column) {
+    if (table->kind == SIM_TABLE_POSITIONS && status_of(table, column) != GENERATED) {
+        return;
+    }
+    if (is_one_of_many(table, column, list->named)) {
+        list->unnamed++;
+    } else {
+        list->named++;
+        put_column(table, column, &list->text);
+    }
+}
+
+/* A misleading name may be a bug, so it is always shown. */
+static void add_particular(struct list *list, const struct sim_table *table, const char *column) {
+    if (sim_misnamed_after(table, column) == NULL) {
+        list->particular++;
+    } else {
+        list->named++;
+        put_column(table, column, &list->text);
+        text_format(&list->text, " in %s", table->runs[0].table->name);
+    }
+}
+
+void sim_describe_columns(const struct sim_table *table, struct text *out) {
     struct list checked = {0}, unchecked = {0};
     const char *column;
     json_t *unused;
-    json_object_foreach(table->runs[0].table->columns, column, unused) {
-        enum status status = status_of(table, column);
-        bool is_checked = status == PREDICTED ||
-                          (counts_are_checked && (status == IDENTITY || status == COUNTER));
-        struct list *list = is_checked ? &checked : &unchecked;
-        if (status != GENERATED && table->kind == SIM_TABLE_POSITIONS) {
-            continue;
-        }
-        if (is_one_of_many(table, column, list->named)) {
-            list->unnamed++;
-        } else {
-            list->named++;
-            put_column(table, column, &list->text);
+    SIM_FOR_ALIKE(each, table) {
+        json_object_foreach(each->runs[0].table->columns, column, unused) {
+            struct list *list = is_checked(each, column) ? &checked : &unchecked;
+            if (!is_common(table, column)) {
+                add_particular(list, each, column);
+            } else if (each == table) {
+                add_common(list, table, column);
+            }
         }
     }
     put_list(&checked, "Checked against the log", out);

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-enum { TYPES_NAMED = 4 };
+enum { TYPES_NAMED = 4, TABLES_NAMED = 4 };
 
 /* The fields by which a selection is explained, from the most general. */
 static const char *const selectors[] = {"recordType",      "intent",     "value.bpmnElementType",
@@ -26,18 +26,24 @@ static const char *field_of(const struct sim_trace *trace, const char *field) {
     return first_value(trace->record, field);
 }
 
-static struct selection selection_of(const struct sim_table *table) {
+static void add_stored(struct selection *selection, const struct sim_table *table) {
     struct sim_table_run run = table->runs[0];
-    const struct sim_sample *sample = run.seen->sample;
-    struct selection selection = {
-        sample, table->kind == SIM_TABLE_RECORDS ? SIM_TRACE_POSITION : SIM_TRACE_KEY,
-        sim_must_zeros(sample->trace_count * sizeof(bool)), sim_must(json_object())};
     SIM_FOR_ROWS(row, run.table) {
         const struct sim_trace *trace;
         for (size_t i = 0; (trace = sim_row_trace(run, row, table->identity, i)) != NULL; i++) {
-            selection.is_stored[trace - sample->traces] = true;
-            sim_set_add(selection.types, field_of(trace, "valueType"));
+            selection->is_stored[trace - selection->sample->traces] = true;
+            sim_set_add(selection->types, field_of(trace, "valueType"));
         }
+    }
+}
+
+static struct selection selection_of(const struct sim_table *table) {
+    const struct sim_sample *sample = table->runs[0].seen->sample;
+    struct selection selection = {
+        sample, table->kind == SIM_TABLE_RECORDS ? SIM_TRACE_POSITION : SIM_TRACE_KEY,
+        sim_must_zeros(sample->trace_count * sizeof(bool)), sim_must(json_object())};
+    SIM_FOR_ALIKE(each, table) {
+        add_stored(&selection, each);
     }
     return selection;
 }
@@ -183,9 +189,37 @@ static void put_called_incident(const struct sim_table *table, struct text *out)
     }
 }
 
-void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out) {
+/* --- the line --------------------------------------------------------------------------------- */
+
+/* Returns how many there are. */
+static size_t put_names(const struct sim_table *table, bool only_unchecked, struct text *out) {
+    size_t count = 0;
+    SIM_FOR_ALIKE(each, table) {
+        if (!(only_unchecked && each->is_checked) && count++ < TABLES_NAMED) {
+            text_format(out, "%s%s", count > 1 ? ", " : "", each->runs[0].table->name);
+        }
+    }
+    if (count > TABLES_NAMED) {
+        text_format(out, " and %zu more", count - TABLES_NAMED);
+    }
+    return count;
+}
+
+static void put_unchecked_rows(const struct sim_table *table, size_t tables, struct text *out) {
+    struct text where = {0};
+    text_add(&where, " in ");
+    size_t count = put_names(table, true, &where);
+    if (count > 0 && table->kind != SIM_TABLE_POSITIONS) {
+        text_format(out, ". Which rows exist%s is checked only against a reference run",
+                    count < tables ? text_terminate(&where) : "");
+    }
+    text_free(&where);
+}
+
+void sim_table_describe(const struct sim_table *table, struct text *out) {
     const struct sim_seen_table *seen = table->runs[0].table;
-    text_format(out, "%s: %s", seen->name, table->is_queue ? "a queue; " : "");
+    size_t tables = put_names(table, false, out);
+    text_add(out, tables > 1 ? ": queues of one layout; " : table->is_queue ? ": a queue; " : ": ");
     if (table->identity.column != NULL) {
         put_subject(table, out);
         put_called_incident(table, out);
@@ -196,8 +230,6 @@ void sim_table_describe(const struct sim_table *table, bool is_checked, struct t
                           ? "an aggregate"
                           : "rows without a key or a position");
     }
-    sim_describe_columns(table, is_checked, out);
-    if (!is_checked && table->kind != SIM_TABLE_POSITIONS) {
-        text_add(out, ". Which rows exist is checked only against a reference run");
-    }
+    sim_describe_columns(table, out);
+    put_unchecked_rows(table, tables, out);
 }

@@ -159,9 +159,6 @@ static void check(struct learner *learner, const struct sim_table *table, bool m
 /* --- the result ------------------------------------------------------------------------------- */
 
 static void add_table(struct learner *learner, const struct sim_table *table, bool is_checked) {
-    struct text line = {0};
-    sim_table_describe(table, is_checked, &line);
-    json_array_append_new(learner->lines, json_string(text_terminate(&line)));
     json_object_set_new(learner->tables, table->runs[0].table->name,
                         sim_table_pack(table, is_checked));
     learner->checked += is_checked;
@@ -171,6 +168,12 @@ static void add_table(struct learner *learner, const struct sim_table *table, bo
     learner->listed += table->lists_records;
     learner->queues += table->lists_records && table->is_queue;
     learner->removes |= table->removes_rows;
+}
+
+static void add_line(struct learner *learner, const struct sim_table *table) {
+    struct text line = {0};
+    sim_table_describe(table, &line);
+    json_array_append_new(learner->lines, json_string(text_terminate(&line)));
     text_free(&line);
 }
 
@@ -204,7 +207,11 @@ static void finish_table(struct learner *learner, struct sim_table *table,
     } else {
         json_array_clear(table->sources);
     }
-    add_table(learner, table, !is_exempt && !may_omit && has_repetitions(table));
+    table->is_checked = !is_exempt && !may_omit && has_repetitions(table);
+    add_table(learner, table, table->is_checked);
+}
+
+static void free_table(struct sim_table *table) {
     json_decref(table->generated);
     json_decref(table->counters);
     json_decref(table->sources);
@@ -225,6 +232,13 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
     }
     for (size_t i = 0; i < input->first->count; i++) {
         finish_table(&learner, &all[i], all);
+    }
+    sim_group_queues(all, input->first->count);
+    for (size_t i = 0; i < input->first->count; i++) {
+        if (!all[i].has_earlier_alike) {
+            add_line(&learner, &all[i]);
+        }
+        free_table(&all[i]);
     }
     free(all);
     sim_log_done(&log);

@@ -58,3 +58,27 @@ bool sim_is_archived(const struct sim_table *table, const struct sim_table *all,
     }
     return false;
 }
+
+static bool is_queue_of_records(const struct sim_table *table) {
+    return table->is_queue && table->kind == SIM_TABLE_RECORDS && table->identity.column != NULL;
+}
+
+static bool are_alike(const struct sim_table *one, const struct sim_table *other) {
+    return is_queue_of_records(one) && is_queue_of_records(other) &&
+           one->runs[0].table->layout == other->runs[0].table->layout &&
+           strcmp(one->identity.column, other->identity.column) == 0 &&
+           one->has_batches == other->has_batches && one->has_parts == other->has_parts &&
+           one->removes_rows == other->removes_rows &&
+           (!one->removes_rows || one->keeps_finished == other->keeps_finished);
+}
+
+void sim_group_queues(struct sim_table *all, size_t count) {
+    for (size_t i = 0; i < count; i++) {
+        for (size_t k = i + 1; k < count && all[i].next_alike == NULL; k++) {
+            if (are_alike(&all[i], &all[k])) {
+                all[i].next_alike = &all[k];
+                all[k].has_earlier_alike = true;
+            }
+        }
+    }
+}

@@ -22,13 +22,19 @@ struct sim_table {
     bool has_parts;             /* several rows have the same identity */
     bool has_batches;           /* a row has several identities */
     bool is_queue;
+    bool is_checked; /* which rows exist is checked against the log */
     bool removes_rows;
     bool keeps_finished; /* for a while at least */
     json_t *generated;   /* the reason for each such column */
     json_t *counters;    /* for each such column, whether it only rises */
     json_t *sources;     /* see rules.h */
     json_t *copies;      /* for each such column, the set of the fields that it may copy */
+    const struct sim_table *next_alike; /* the next queue that has the same line for users */
+    bool has_earlier_alike;
 };
+
+#define SIM_FOR_ALIKE(each, first)                                                                 \
+    for (const struct sim_table *each = (first); each != NULL; each = each->next_alike)
 
 #define SIM_FOR_ROWS(row, of)                                                                      \
     for (const struct sim_seen_row *row = (of)->rows; row != (of)->rows + (of)->count; row++)
@@ -74,6 +80,8 @@ const char *sim_misnamed_after(const struct sim_table *table, const char *column
 bool sim_is_shard(const struct sim_table *table, const struct sim_table *all, size_t count);
 /* It is a queue, and another table keeps all of its records. */
 bool sim_is_archived(const struct sim_table *table, const struct sim_table *all, size_t count);
+/* Sets `next_alike` and `has_earlier_alike`. */
+void sim_group_queues(struct sim_table *all, size_t count);
 
 /* --- The relations. Each adds its violations in that run to `found`: a sentence with the evidence,
  * under a name that is the same in both runs. --- */
@@ -90,12 +98,13 @@ void sim_add_violation(json_t *found, const char *name, struct text *evidence);
 /* --- description.c, column_text.c and table_model.c --- */
 
 /* Appends what is checked against the log, and what is not. */
-void sim_describe_columns(const struct sim_table *table, bool counts_are_checked, struct text *out);
+void sim_describe_columns(const struct sim_table *table, struct text *out);
 /* Adds `TABLE.COLUMN` to `names` for each column that is unknown, or has never varied. `unusual`
  * may be NULL. */
 void sim_list_unchecked_columns(const struct sim_table *table, const struct sim_seen_table *unusual,
                                 json_t *names);
-void sim_table_describe(const struct sim_table *table, bool is_checked, struct text *out);
+/* Together with the tables that follow it through `next_alike`. */
+void sim_table_describe(const struct sim_table *table, struct text *out);
 json_t *sim_table_pack(const struct sim_table *table, bool is_checked);
 
 #endif

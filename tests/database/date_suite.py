@@ -4,7 +4,7 @@
 import datetime
 import re
 
-from model_suite import Run, card, exporter, harness, scenario, sink_servers, violates
+from model_suite import Run, card, exporter, harness, private_servers, scenario, violates
 
 harness.CASES.clear()  # those of the imported suite
 case = harness.case
@@ -21,7 +21,7 @@ def run(mine, *faults, **keys):
 
 
 def expiring(keep_ms):
-    sink = {"database": f"redis://{sink_servers.redis().address}"}
+    sink = {"database": private_servers.named("redis")}
     return exporter(sink, program="expiring.py", keepMs=keep_ms)
 
 

@@ -14,6 +14,9 @@ HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "tcp"))
 from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
+# isort: split
+import private_servers  # type: ignore  # noqa: E402
+
 case = harness.case
 LONG = {"workload": [{"process": "one-task", "rate": "10/s", "until": "6s"}]}
 LINE = (
@@ -126,7 +129,7 @@ def a_filter_for_the_users_process_gets_a_model():
 
 @case
 def a_cap_above_the_size_of_the_sample_is_no_loss():
-    redis = {"database": f"redis://{sink_servers.redis().address}"}
+    redis = {"database": private_servers.named("redis")}
     for sink, rule in ((redis, "capped queue"), (None, "which it removes again")):
         done = run(exporter(sink, program="to_database.py", cap=1000), **LONG).passes()
         assert rule in str(done.result["not_checked"]), done.result["not_checked"]
@@ -222,7 +225,7 @@ def rows_that_wait_in_the_metadata_are_not_lost():
 def approved_in_redis(layout, generated):
     """The exporter, its state file, and the file's text with the header of format 1."""
     folder = harness.new_folder()
-    sink = {"database": f"redis://{sink_servers.redis().address}", "approved": str(folder / "a")}
+    sink = {"database": private_servers.named("redis"), "approved": str(folder / "a")}
     mine = exporter(sink, program="to_database.py", layout=layout)
     done = harness.execute(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder)
     state = folder / "a/state.txt"

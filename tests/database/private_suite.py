@@ -223,7 +223,8 @@ def a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> N
     (repeat,) = set(re.findall(r"waggle (replay .*--answers.*)", first.stdout))
     no_server = {"WAGGLE_SERVER_PATH": str(folder)}
     replayed = waggle(*shlex.split(repeat), cwd=folder, variables=no_server)
-    again = waggle(*shlex.split(repeat.partition(" --answers")[0]), cwd=folder)
+    copy = next(folder.rglob("*.yaml"))
+    again = waggle("run", copy, "--seed", 1, "--shrink", "off", "--repeat", 0, cwd=folder)
     texts = [path.read_text(errors="replace") for path in folder.rglob("*") if path.is_file()]
     for done in first, replayed, again:
         assert done.returncode == 1 and "ack-soundness" in done.stdout, done
@@ -240,8 +241,9 @@ def the_options_reach_the_command_that_repeats_a_case() -> None:
     mine = exporter(private("postgresql"), first="TABLE kinds", defect="loses-one")
     sink = ["--database", "postgresql", "--schema", "schema.sql"]
     options = [*sink, "--args", json.dumps(mine["args"]), "--only", "steady", "--shrink", "off"]
-    done = waggle("test", *options, "--", *mine["command"], cwd=folder)
-    repeat = shlex.split(re.findall(r"waggle (replay .*)", done.stdout)[0].split(" --answers")[0])
+    brief = {"WAGGLE_VERBOSE": "0"}
+    done = waggle("test", *options, "--", *mine["command"], cwd=folder, variables=brief)
+    repeat = shlex.split(re.findall(r"waggle (run .*)", done.stdout)[0])
     ran = ["run", scenario(mine | {"sink": {}}), *sink, "--seed", 1, "--shrink", "off"]
     for each in done, waggle(*repeat, cwd=folder), waggle(*ran, "--repeat", 0, cwd=folder):
         assert each.returncode == 1 and "ack-soundness" in each.stdout, each

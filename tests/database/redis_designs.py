@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Stores each event in Redis at once. Args: `url`, `design`, and optionally:
+"""Stores each record in Redis at once. Args: `url`, and optionally:
 
+design      another layout, for events only: streams or colliding
 advertised  a host; after a failure, it tries the port that the server advertises on that host
 always      it writes only to that address
 swallows    a defect: it ignores a failure of that attempt"""
@@ -60,7 +61,7 @@ class Exporter:
 
     def export(self, call: Any) -> None:
         record = call.given["record"]
-        if record["recordType"] == "EVENT":
+        if record["recordType"] == "EVENT" or "design" not in self.args:
             self.store(write_for(self.args.get("design"), record))
         call.do("ack", position=record["position"])
 

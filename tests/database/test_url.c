@@ -166,9 +166,28 @@ static void any_bytes_survive_writing_and_parsing(void **state) {
     }
 }
 
+static void a_jdbc_url_has_the_login_in_its_parameters(void **state) {
+    (void)state;
+    static const char *const cases[][2] = {
+        {"postgres://me:p%40ss@h/a?x=1", "jdbc:postgresql://proxy:7/b?x=1&user=me&password=p%40ss"},
+        {"mariadb://me:p%40ss@h/a", "jdbc:mariadb://proxy:7/b?user=me&password=p@ss"},
+        {"jdbc:mysql://h/a?user=me", "jdbc:mysql://proxy:7/b?user=me"},
+        {"postgresql://h/a", "jdbc:postgresql://proxy:7/b"}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct sim_db_url url;
+        struct text written = {0};
+        assert_null(sim_db_url_parse(cases[i][0], &url));
+        sim_db_url_write_jdbc(&url, &(struct sim_tcp_address){"proxy", 7}, "b", &written);
+        assert_string_equal(text_terminate(&written), cases[i][1]);
+        sim_db_url_free(&url);
+        text_free(&written);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {cmocka_unit_test(parts_are_decoded_or_defaulted),
                                        cmocka_unit_test(mistakes_are_named),
+                                       cmocka_unit_test(a_jdbc_url_has_the_login_in_its_parameters),
                                        cmocka_unit_test(other_locations_and_tls_are_rejected),
                                        cmocka_unit_test(harmless_parameters_reach_the_exporter),
                                        cmocka_unit_test(the_last_value_of_a_parameter_is_decoded),

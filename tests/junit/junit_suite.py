@@ -122,7 +122,7 @@ def the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
     variables["PATH"] = f"{commands}:{variables['PATH']}"
     clean = {name: variables[name] for name in variables if not re.match("WAGGLE|XDG", name)}
     page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
-    page = page.replace("5432", str(sink_servers.postgres().port))
+    sink_servers.postgres_program("postgres")  # skips the test if it is missing
     folder = harness.new_folder()
     assert manual_pages.follow(page, folder, clean, lambda line: "whole" not in line) == 4
     assert (home / ".cache/waggle/java-host/host.jar").exists()

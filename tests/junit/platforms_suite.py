@@ -101,12 +101,19 @@ def the_java_tutorial_works_in_a_minimal_debian():
     Maven(template(), "test", "-Dwaggle.options=--only steady")  # these fill the Maven repository
     get = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:get"
     harness.must("mvn", "-B", get, "-Dartifact=org.postgresql:postgresql:42.7.8")
-    root, port = minimal_debian(), sink_servers.postgres().port
+    root, server = minimal_debian(), sink_servers.postgres()
     assert not list(root.glob("usr/lib/*/libpq.so*")) and not (root / "usr/bin/cc").exists()
     page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
     environment = os.environ | {"PATH": f"{commands_inside(root)}:{os.environ['PATH']}"}
-    page = page.replace("5432", str(port))
-    assert manual_pages.follow(page, harness.new_folder(), environment) == 5
+    folder, (start, rest) = harness.new_folder(), page.split("\n## 2.")
+    assert manual_pages.follow(start, folder, environment) == 1
+    done = harness.execute("mvn", "-B", "test", cwd=folder, variables=environment)
+    assert done.returncode == 1 and "install the package postgresql" in done.stdout, done.stdout
+    server.query((folder / "src/main/resources/schema.sql").read_text())
+    test = folder / "src/test/java/example/ReportCardTest.java"
+    replace(test, '"postgresql"', f'"postgresql://postgres@{server.address}/postgres"')
+    replace(test, ".schema(", "// .schema(")
+    assert manual_pages.follow(rest, folder, environment) == 4
 
 
 REDIS_TEST = """package example;

@@ -6,7 +6,6 @@
 
 #include "sim/base/references.h"
 #include "sim/exporter_host/sink_access/proxy_internal.h"
-#include "sim/os/files.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/database/driver.h"
@@ -32,11 +31,12 @@ static void insert(char **json, const char *reference, const char *value) {
 
 /* The user may append `?NAME=VALUE`, whether or not the URL has parameters. */
 static void insert_url(char **json, const char *reference, struct text *url) {
-    if (strchr(text_terminate(url), '?') != NULL) {
-        char *first = cli_text("%s?", reference), *further = cli_text("%s&", reference);
-        insert(json, first, further);
-        free(first);
-        free(further);
+    bool has_query = strchr(text_terminate(url), '?') != NULL;
+    for (char *at = *json; has_query && (at = strstr(at, reference)) != NULL;) {
+        at += strlen(reference);
+        if (*at == '?') {
+            *at = '&';
+        }
     }
     insert(json, reference, url->ptr);
     text_free(url);

@@ -40,7 +40,7 @@ set(top ${PROJECT_SOURCE_DIR})
 install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
 # Each language beside the template in C, so that `cp FOLDER/* .` copies one.
 install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
-        REGEX "/template/(python|javascript|go|java|c)$" EXCLUDE)
+        REGEX "/template/(python|javascript|go|java|java-postgresql|c)$" EXCLUDE)
 foreach(language python javascript go)
   install(DIRECTORY ${top}/exporters/template/${language} DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 endforeach()

@@ -83,17 +83,24 @@ def redis_starts_by_name() -> None:
 
 
 @case
-def postgresql_starts_by_name_with_a_schema_in_the_form_of_a_dump() -> None:
-    sql = schema("CREATE TABLE kinds (name text);\nCOPY kinds FROM stdin;\njob\n\\.\n")
+def postgresql_starts_by_name_with_a_dump_as_its_schema() -> None:
+    own = sink_servers.postgres()
+    own.query("CREATE TABLE kinds AS SELECT 'job' AS name")
+    dump = [sink_servers.postgres_program("pg_dump"), "--no-owner", "--no-privileges"]
+    sql = schema(harness.must(*dump, f"postgresql://postgres@{own.address}/postgres"))
     needs_row = "SELECT 1 / count(*) FROM kinds"
     passes_and_leaves_nothing(exporter(private("postgresql"), {"schema": sql}, first=needs_row))
 
 
-@case
-def mariadb_starts_by_name_with_a_schema() -> None:
+def in_mariadb(sink: Json) -> Json:
     columns = "partition_id int, position bigint, value_type text"
     sql = schema(f"CREATE TABLE records ({columns}, PRIMARY KEY (partition_id, position));")
-    passes_and_leaves_nothing(mysql_exporters.pymysql(private("mariadb"), {"schema": sql}))
+    return dict(mysql_exporters.pymysql(private("mariadb"), {"schema": sql, **sink}))
+
+
+@case
+def mariadb_starts_by_name_with_a_schema() -> None:
+    passes_and_leaves_nothing(in_mariadb({}))
 
 
 @case
@@ -176,6 +183,13 @@ def a_wrong_password_is_rejected() -> None:
         mine["args"]["url"] = name + "://${sink.user}:guess@${sink.host}:${sink.port}/0"
         done = run(mine)
         assert done.code != 0 and words in done.errors, done
+
+
+@case
+def mariadb_has_no_account_without_a_password() -> None:
+    client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
+    check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
+    assert run(in_mariadb({"assert": check})).passes().count("sink.assertionsRun") == 1
 
 
 @case
@@ -262,7 +276,7 @@ def a_saved_finding_gets_a_new_server() -> None:
 @case
 def an_advertised_address_meets_the_same_faults() -> None:
     verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
-    direct = {"advertised": "127.0.0.1", "always": True}
+    direct: Json = {"advertised": "127.0.0.1", "always": True}
     assert verified(run(in_redis(**direct), OUTAGE, brokers=3)).hits
     run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
 

@@ -8,7 +8,7 @@
 #define SIM_SUPERVISOR_COMMAND "__server"
 #define SIM_SUPERVISOR_READY "ready "
 
-/* `name` has a recipe, and `schema` may be NULL. Returns once the server and its folder are gone. */
+/* `name` has a recipe; `schema` may be NULL. Returns once the server and its folder are gone. */
 void sim_supervise(const char *name, const char *schema);
 
 #endif

@@ -314,7 +314,7 @@ def colliding_partitions_are_one_finding() -> None:
 def streams_of_one_layout_have_one_line() -> None:
     model = run(in_redis(design="streams")).passes().result["sink_model"]
     assert len(model.splitlines()) == 1, model
-    assert "events:JOB" in model and "pos <- position" in model, model
+    assert " more: queues of one layout" in model and "pos <- position" in model, model
 
 
 @case

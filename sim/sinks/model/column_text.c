@@ -122,7 +122,7 @@ static void put_list(struct list *list, const char *heading, struct text *out) {
                     list->unnamed > 1 ? "s" : "");
     }
     if (list->particular > 0) {
-        text_format(&list->text, "%s%zu value%s of single queues", list->text.len > 0 ? "; " : "",
+        text_format(&list->text, "%s%zu queue-specific value%s", list->text.len > 0 ? "; " : "",
                     list->particular, list->particular > 1 ? "s" : "");
     }
     if (list->text.len > 0) {

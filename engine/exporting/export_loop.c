@@ -170,10 +170,10 @@ static void take_record(struct wg_director *director, const struct wg_record *re
     visit(director);
 }
 
-/* The reader may have gone back for a copy that has been disabled since. Nothing holds the log
- * before the remaining exporters' positions, and none of them needs it. */
+/* The reader may have started, or gone back, for an exporter that has been disabled since. Nothing
+ * holds the log before the remaining exporters' positions, and none of them needs it. */
 __attribute__((noinline)) static bool skip_unneeded(struct wg_director *director) {
-    wg_position lowest = director->rereads_to;
+    wg_position lowest = WG_POSITION_MAX;
     for (uint32_t i = 0; i < director->count; i++) {
         wg_position position = visited(director, i)->position;
         lowest = position < lowest ? position : lowest;

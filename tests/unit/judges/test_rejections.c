@@ -213,6 +213,19 @@ static void no_creating_listener_may_correct_a_modelled_assignee(void **state) {
     }
 }
 
+static void a_migration_that_names_no_instance_may_be_rejected(void **state) {
+    (void)state;
+    struct world *w = with_clients();
+    struct world_record record = {.record_type = WG_COMMAND, .key = -1, .request_id = 1,
+                                  .value_type = WG_VT_PROCESS_INSTANCE_MIGRATION,
+                                  .intent = WG_MIGRATE};
+    record.source = world_entry(w, 1, &record, 1);
+    record.record_type = WG_REJECTION;
+    record.rejection = WG_REJECT_NOT_FOUND;
+    world_entry(w, 1, &record, 1);
+    expect(w, false);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_rejections_stays_silent_on_jobs),
@@ -223,6 +236,7 @@ int main(void) {
         cmocka_unit_test(judge_rejections_fires_when_the_job_of_another_is_taken),
         cmocka_unit_test(a_second_creating_listener_may_correct_the_assignee),
         cmocka_unit_test(no_creating_listener_may_correct_a_modelled_assignee),
+        cmocka_unit_test(a_migration_that_names_no_instance_may_be_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

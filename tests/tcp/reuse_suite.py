@@ -43,23 +43,24 @@ def hasty(is_hasty):
     return with_bodies("HastyExporter", hasty=is_hasty, journal=str(journal)), journal
 
 
-def fails_alike(exporter, name, compares=True):
+def fails_alike(exporter, name, compares=True, passing=("steady",)):
     exporter["sink"] = exporter["sink"] | {"reconnectLimit": "1s"}
-    verdicts, seen = [], []
+    names, verdicts, seen = [*passing, name], [], []
     for reuse in "10" if compares else "1":
         with mock.patch.dict(os.environ, WAGGLE_REUSE=reuse):
             options = ["--shrink", "off", "--no-code-coverage", "-j", 1]
-            marks = card(exporter, *options, only=["steady", name])
+            marks = card(exporter, *options, only=names)
         assert "(blame: plugin)" in marks[name]["happened"], marks[name]
-        verdicts.append({key: (one["verdict"], one.get("invariant")) for key, one in marks.items()})
-        seen.append(marks["steady"]["happened"])
+        verdicts.append([(marks[key]["verdict"], marks[key].get("invariant")) for key in names])
+        seen.append([marks[key]["happened"] for key in passing])
     assert verdicts[0] == verdicts[-1], (verdicts, seen)
-    assert [verdicts[0][each][0] for each in ("steady", name)] == ["passed", "failed"], verdicts
+    assert [each for each, _ in verdicts[0]] == ["passed"] * len(passing) + ["failed"], verdicts
 
 
 @harness.case
 def an_imitated_kill_loses_what_is_in_memory():
-    fails_alike(hasty(True)[0], "failover")
+    # If its thread is slow, `steady` too ends with acknowledged records that are not stored.
+    fails_alike(hasty(True)[0], "failover", passing=())
 
 
 @harness.case

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from unittest import SkipTest
 
+import drawn_settings
 import drawn_sinks
 from drawn_description import draw
 
@@ -72,19 +73,29 @@ def card_command(
     elif description["read_by"] in ("database", "rows"):
         command.append("--require-complete")
     command += [*options, "--args", json.dumps(args | {"draw": str(folder)})]
+    if "order" in description:
+        command += ["--order", description["order"]]
+    if "setting" in description:
+        with drawn_sinks.STARTING:
+            return command + drawn_settings.compiled(description, folder)
     return [*command, "--", sys.executable, str(HERE / "drawn_program.py")]
+
+
+def environment_of(description: Json, folder: Path) -> dict[str, str]:
+    # The exporter starts often, so its modules are compiled once.
+    environment = os.environ | {"PYTHONPYCACHEPREFIX": str(folder.parent / "bytecode")}
+    environment.pop("PYTHONDONTWRITEBYTECODE", None)
+    return environment | ({"WAGGLE_TODAY": description["today"]} if "today" in description else {})
 
 
 def run_draw(waggle: str, description: Json, folder: Path) -> Outcome:
     """`folder` must be absolute and new."""
     folder.mkdir(parents=True)
     (folder / "description.json").write_text(json.dumps(description, indent=1) + "\n")
-    # The exporter starts often, so its modules are compiled once.
-    environment = os.environ | {"PYTHONPYCACHEPREFIX": str(folder.parent / "bytecode")}
-    environment.pop("PYTHONDONTWRITEBYTECODE", None)
     with drawn_sinks.prepared(description) as sink, (folder / "log").open("w") as log:
         command = card_command(waggle, description, folder, sink)
         print(shlex.join(command), file=log, flush=True)
+        environment = environment_of(description, folder)
         done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, stderr=log)
     (folder / "card.json").write_bytes(done.stdout)
     witness = folder / "witness"

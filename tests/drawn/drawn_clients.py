@@ -66,6 +66,7 @@ class MariaDB(Connection):
     # A database, the current protocol, a challenge, several statements and results.
     CAPABILITIES = 1 << 3 | 1 << 9 | 1 << 15 | 3 << 16
     UTF8MB4 = 45
+    PACKET_BYTES = 2**24 - 1
     MORE_RESULTS = 1 << 3
 
     def log_in(self, args: Json) -> None:
@@ -82,7 +83,9 @@ class MariaDB(Connection):
         self.packet()
 
     def send(self, body: bytes, sequence: int) -> None:
-        self.socket.sendall(struct.pack("<I", len(body) | sequence << 24) + body)
+        for number, start in enumerate(range(0, len(body) + 1, self.PACKET_BYTES), sequence):
+            part = body[start : start + self.PACKET_BYTES]
+            self.socket.sendall(struct.pack("<I", len(part) | number << 24) + part)
 
     def packet(self) -> bytes:
         body = self.read(int.from_bytes(self.read(4)[:3], "little"))

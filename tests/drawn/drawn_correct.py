@@ -56,11 +56,19 @@ class Exporter:
         self.reset()
 
     def is_full(self) -> bool:
-        return bool(self.unacknowledged >= self.description["batch"])
+        return bool(self.unacknowledged >= self.description["batch"]) or self.is_large()
+
+    def is_large(self) -> bool:
+        limit = self.description.get("batch_bytes")
+        return bool(limit and sum(len(change.row["value"]) for change in self.pending) >= limit)
 
     def changes_for(self, record: Json) -> list[Change]:
-        changes = (change_for(table, record) for table in self.description["tables"])
-        return [change for change in changes if change]
+        candidates = (change_for(table, record) for table in self.description["tables"])
+        changes = [change for change in candidates if change]
+        if self.description.get("stores_seconds"):
+            for change in changes:
+                change.row["time"] //= 1000
+        return changes
 
     def receive(self, record: Json) -> None:
         changes = self.changes_for(record)
@@ -100,6 +108,8 @@ class Exporter:
         if not (changes := self.unstored()):
             return
         position = max(self.stored, changes[-1].position)
+        if self.description.get("order") == "any":
+            changes.sort(key=lambda each: -each.position if each.table["shape"] == "queue" else 0)
         for change in changes:
             change.was_sent = True
         try:

@@ -1,8 +1,8 @@
-"""Defects in the order and content of messages, and in retries. See drawn_defects.py."""
+"""Defects that only some sinks and tables can have. See drawn_defects.py."""
 
 from __future__ import annotations
 
-from drawn_defects import Defect, OnFailure
+from drawn_defects import Defect, OnChange, OnFailure
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 class DeliveryDefect(Defect):
     one_in = 2  # of the draws that it fits
     batches: tuple[int, ...] = (10, 25, 100)
+    settings: tuple[tuple[str, object], ...] = ()  # of the description, also without the defect
 
     @staticmethod
     def fits(exporter: Json, table: Json) -> bool:
@@ -24,12 +25,28 @@ class ReversesBatch(DeliveryDefect):
 
     cases = ("burst",)
 
+    def reverses(self) -> bool:
+        return True
+
     def unstored(self) -> list[Change]:
         changes = super().unstored()
-        own = self.final(changes[:-1])
+        own = self.final(changes[:-1]) if self.reverses() else []
         if len(own) > 1:
             self.witness("damage", f"sent position {own[-1].position} before {own[0].position}")
         return own[::-1] + [change for change in changes if change not in own]
+
+
+class ReversesRetry(ReversesBatch, OnFailure):
+    """Its user requires the order after faults too."""
+
+    cases = ("sink-down",)
+    settings = (("order", "strict"),)
+
+    def act(self) -> None:
+        self.is_broken = True
+
+    def reverses(self) -> bool:
+        return self.is_broken
 
 
 class SendsEmptyMessages(DeliveryDefect):
@@ -95,9 +112,54 @@ class RetriesOnlyWithRecord(DeliveryDefect, OnFailure):
             self.witness("damage", "has waited for a record for a minute")
 
 
+class HasNoByteLimit(DeliveryDefect, OnFailure):
+    """Its cases have no faults, so a write fails only because of its size."""
+
+    cases = ("large-burst",)
+    one_in = 4
+    batches = (1000,)
+    settings = (("batch_bytes", 2**20), ("flush_ms", 5000))
+
+    @staticmethod
+    def fits(exporter: Json, table: Json) -> bool:
+        is_whole = table["encoding"] != "gzip" and "truncated-value" not in table["conversions"]
+        return exporter["server"] == "mariadb" and "VARIABLE" in table["types"] and is_whole
+
+    def is_large(self) -> bool:
+        return False
+
+    def act(self) -> None:
+        if super().is_large():
+            self.witness("damage", f"cannot write the batch up to position {self.received}")
+
+
+class HasTwelveHourClock(DeliveryDefect, OnChange):
+    """It converts times to seconds, and loses the afternoon. The usual sample log must be of a
+    morning, because a column that is wrong there is only listed as unknown."""
+
+    cases = ("sample-log",)
+    one_in = 24
+    settings = (("stores_seconds", True), ("today", "2025-06-11T09:00:00Z"))
+
+    @staticmethod
+    def fits(exporter: Json, table: Json) -> bool:
+        is_kept = table["shape"] == "entities" and not table["deletes"]
+        is_readable = exporter["read_by"] in ("database", "rows") and table["encoding"] != "binary"
+        return is_kept and is_readable
+
+    def act(self, change: Change) -> None:
+        half_day = 12 * 3600
+        if change.row["time"] // half_day % 2:
+            self.witness("damage", f"moved position {change.position} to the morning")
+            change.row["time"] -= half_day
+
+
 DELIVERY_DEFECTS: dict[str, type[DeliveryDefect]] = {
     "order/reversed-batch": ReversesBatch,
     "empty/one-kind": SendsEmptyMessages,
     "grow/retried-record": GrowsWithRetries,
     "stall/until-next-record": RetriesOnlyWithRecord,
+    "order/reversed-retry": ReversesRetry,
+    "size/no-byte-limit": HasNoByteLimit,
+    "always/twelve-hour-clock": HasTwelveHourClock,
 }

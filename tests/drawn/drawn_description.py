@@ -9,6 +9,7 @@ import random
 from collections.abc import Sequence
 from typing import Any, TypeVar
 
+import drawn_settings
 from drawn_defects import DEFECTS
 from drawn_delivery import DELIVERY_DEFECTS
 from drawn_shapes import CONVERSIONS, SOURCES
@@ -268,8 +269,20 @@ def draw_delivery_defect(dice: Dice, exporter: Json) -> None:
         name, index = dice.pick("defect", fitting)
         exporter["batch"] = dice.pick("batch", DELIVERY_DEFECTS[name].batches)
         exporter["cases"] = ["steady", *DELIVERY_DEFECTS[name].cases]
+        exporter.update(DELIVERY_DEFECTS[name].settings)
         if exporter["defect"]:
             exporter["defect"] |= {"name": name, "table": index}
+        elif name == "order/reversed-batch" and dice.one_in("has_any_order", 2):
+            exporter["order"] = "any"
+
+
+def draw_java_exporter(dice: Dice, *, is_correct: bool) -> Json:
+    usual, other = dice.shuffled("texts", drawn_settings.TEXTS)[:2]
+    setting = {"name": dice.pick("name", drawn_settings.NAMES), "usual": usual, "other": other}
+    setting["comparison"] = dice.pick("comparison", list(drawn_settings.COMPARISONS))
+    setting["access"] = dice.pick("access", list(drawn_settings.ACCESSES))
+    defect = None if is_correct else {"name": drawn_settings.DEFECT}
+    return {"setting": setting, "defect": defect, "cases": ["steady", "arguments"]}
 
 
 def draw(seed: int) -> Json:
@@ -279,6 +292,8 @@ def draw(seed: int) -> Json:
     defect, is_correct = draw_defect(dice, read_by), dice.one_in("is_correct", 2)
     needs_counter = DEFECTS[defect].needs_counter
     exporter: Json = {"seed": seed, "server": server, "read_by": read_by}
+    if server == "files" and dice.one_in("is_java", 4):
+        return exporter | draw_java_exporter(dice.within("setting"), is_correct=is_correct)
     exporter |= draw_behaviour(dice, server, read_by)
     exporter["batch"] = dice.pick("batch", DEFECTS[defect].batches or [exporter["batch"]])
     shapes = dice.shuffled("shapes", SHAPES)[: dice.pick("tables", [1, 2, 2, 3])]

@@ -108,12 +108,13 @@ def in_postgresql(description: Json, database: str) -> Iterator[Setup]:
 @contextlib.contextmanager
 def in_mariadb(description: Json, database: str) -> Iterator[Setup]:
     with STARTING:
-        server = mysql_servers.mariadb()
+        server = mysql_servers.mariadb("max-allowed-packet=16M")  # its default
     password, user = description["password"], f"{database}@localhost"
     statements = [f"CREATE USER {user} IDENTIFIED BY '{password}'", f"GRANT ALL ON *.* TO {user}"]
     statements += [f"CREATE DATABASE {database}", f"USE {database}", *users_schema(description)]
     server.query(";".join(statements))
-    yield ["--database", f"mysql://{database}:{password}@{server.address}/{database}"], SERVER_ARGS
+    url = f"mariadb://{database}:{password}@{server.address}/{database}"
+    yield ["--database", url], SERVER_ARGS
     server.query(f"DROP DATABASE {database}; DROP USER {user}")
 
 

@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 import drawn_batch
+import drawn_settings
 from drawn_batch import FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, RIGHT
 from drawn_defects import DEFECTS
 from drawn_delivery import DELIVERY_DEFECTS
@@ -50,11 +51,25 @@ class FixedDraws(unittest.TestCase):
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 
+    @full_tier
+    def test_a_batch_needs_a_limit_in_bytes(self):
+        self.check(737, "mariadb", "size/no-byte-limit", "^large-burst: ")
+        self.check(1610, "mariadb", None, "^passed")
+
+    @full_tier
+    def test_a_setting_takes_the_text_with_which_it_is_compared(self):
+        self.check(292, "files", drawn_settings.DEFECT, "^arguments: ")
+        self.check(209, "files", None, "^passed")
+
+    @full_tier
+    def test_a_wrong_time_in_seconds_does_not_pass_for_a_rounded_one(self):
+        self.check(321, "postgresql", "always/twelve-hour-clock", "copies timestamp")
+
 
 class Generator(unittest.TestCase):
     def test_each_defect_is_drawn(self):
         drawn = {defect_of(draw(seed)) for seed in range(600)}
-        self.assertEqual(drawn, {None, *DEFECTS, *DELIVERY_DEFECTS})
+        self.assertEqual(drawn, {None, *DEFECTS, *DELIVERY_DEFECTS, drawn_settings.DEFECT})
 
     def test_verdicts_are_compared_with_the_witness(self):
         rows = [

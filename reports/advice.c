@@ -216,7 +216,9 @@ static const struct row {
      "filters on purpose, name the field in `sink.selectsBy` (--selects-by).",
      true},
     {"sink-state", "swapped-columns", ANY,
-     "Compare the order of the statement's columns with that of its parameters.", true},
+     "Compare the order of the statement's columns with that of its parameters. If the names "
+     "are intended, list both fields in `sink.contentIgnore` (--content-ignore).",
+     true},
     {"sink-state", "changed-by-command", ANY,
      "Change entities only for records of the type EVENT: a command may be rejected.", true},
     {"sink-state", "wrong-copy", ANY,

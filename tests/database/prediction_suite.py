@@ -12,6 +12,7 @@ JOBS = (
     "process <- value.bpmnProcessId; type <- value.type in lower case; element <- value.elementId; "
     "retries <- value.retries (last); state <- intent in lower case (last)"
 )
+IN_SUMMER = {"WAGGLE_TODAY": "2025-06-11T09:00:00Z"}
 TWO_PROCESSES = {
     "processes": [{"id": "slow", "steps": [{"timer": "wait", "after": "700ms"}, {"task": "pack"}]}],
     "workload": [{"process": name, "rate": "2/s", "until": "3s"} for name in ("slow", "one-task")],
@@ -59,12 +60,33 @@ def unusual_values_show_wrong_copies_and_functions():
         ("week-year", "`day` copies timestamp, but has"),
         ("rounds", "`value` copies value.value, but has `12345680"),
     ):
-        violates(run(predicted(defect), contract="sampleLog"), "wrong-copy", evidence)
+        done = run(predicted(defect), contract="sampleLog", variables=IN_SUMMER)
+        violates(done, "wrong-copy", evidence)
+
+
+@case
+def a_date_that_is_already_wrong_today_is_listed_as_not_checked():
+    in_week_1 = {"WAGGLE_TODAY": "2025-12-31T12:00:00Z"}
+    done = run(predicted("week-year"), contract="sampleLog", variables=in_week_1).passes()
+    assert "jobs.day" in str(done.result["not_checked"]), done.result
 
 
 @case
 def columns_with_short_names_may_be_swapped():
     violates(run(predicted("swaps")), "swapped-columns", "`type` holds value.elementId")
+    run(predicted("swaps", contentIgnore=[r"^value\.(type|elementId)$"])).passes()
+
+
+@case
+def a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
+    def with_names(of_element, of_type):
+        schema = f"CREATE TABLE steps (key bigint PRIMARY KEY, {of_element} text, {of_type} text)"
+        values = "{key}, '{value[elementId]}', '{value[type]}'"
+        insert = f"INSERT INTO steps VALUES ({values}) ON CONFLICT DO NOTHING"
+        return run(exporter(schema=schema, also=insert))
+
+    with_names("step_type", "catalog_element_id").passes()
+    violates(with_names("job_type", "element_id"), "swapped-columns", "holds value.elementId")
 
 
 @case
@@ -146,10 +168,11 @@ def a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
 @case
 def only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
     at = "to_timestamp({timestamp} / 1000.0)"
-    done = run(exporter(also=f"SELECT 1 / ({at} < now() + '9 days')::int"), contract="sampleLog")
+    keys = {"contract": "sampleLog", "variables": IN_SUMMER}
+    done = run(exporter(also=f"SELECT 1 / ({at} < '2025-07-01')::int"), **keys)
     assert "all distant dates" in notes(done.passes(), "sink-model")[0], done.result
     mine = exporter(also=f"SELECT 1 / (extract(doy FROM {at}) < 364)::int")
-    violates(run(mine, contract="sampleLog"), "fails-without-faults", "division by zero")
+    violates(run(mine, **keys), "fails-without-faults", "division by zero")
 
 
 if __name__ == "__main__":

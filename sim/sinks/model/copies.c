@@ -118,17 +118,40 @@ static const struct sim_seen_row *example_of(const struct sim_table *table, cons
     return NULL;
 }
 
-static const char *similar_field(const struct sim_table *table, const char *column) {
+/* `element` and `job_type` name fields of a job, but `step_type` may mean anything. */
+static bool stands_for(const char *column, const char *field, const char *value_type) {
+    struct text name = {0}, full = {0};
+    bool is_same = false;
+    sim_put_simplified(&full, value_type);
+    size_t prefix = full.len;
+    simplified(field, &full);
+    simplified(column, &name);
+    for (int with_id = 0; with_id < 2; with_id++) {
+        text_add(&name, with_id ? "id" : "");
+        is_same |= text_is(text_all(&name), full.ptr);
+        is_same |= text_is(text_all(&name), full.ptr + prefix);
+    }
+    text_free(&name);
+    text_free(&full);
+    return is_same;
+}
+
+/* The field that the column's name stands for, unless it resembles the one that it copies. */
+static const char *named_field(const struct sim_table *table, const char *column) {
     json_t *fields = json_object_get(table->copies, column);
     const struct sim_seen_row *row = example_of(table, column);
     if (fields == NULL || row == NULL || namesake(fields, column) != NULL) {
         return NULL;
     }
-    return namesake(sim_row_identity(table->runs[0], row, table->identity)->record->fields, column);
+    const struct sim_sample_record *source =
+        sim_row_identity(table->runs[0], row, table->identity)->record;
+    const char *field = namesake(source->fields, column);
+    const char *type = wg_value_type_name(source->record.value_type);
+    return field != NULL && stands_for(column, field, type) ? field : NULL;
 }
 
 const char *sim_misnamed_after(const struct sim_table *table, const char *column) {
-    const char *field = similar_field(table, column);
+    const char *field = named_field(table, column);
     return field != NULL && is_named_after(column, field) ? field : NULL;
 }
 
@@ -137,11 +160,11 @@ static void report_swap(const struct sim_table *table, const char *one, const ch
     const struct sim_seen_row *row = example_of(table, one);
     struct text evidence = {0};
     text_format(&evidence, "`%s` holds %s, and `%s` holds %s; for example, `%s` is ", one,
-                similar_field(table, other), other, similar_field(table, one), one);
+                named_field(table, other), other, named_field(table, one), one);
     sim_put_printable(&evidence, sim_only_value(row->values, one), VALUE_WIDTH);
     text_add(&evidence, " in the row of ");
     sim_trace_describe(sim_row_identity(table->runs[0], row, table->identity), &evidence);
-    sim_add_violation(found, one, &evidence);
+    sim_add_violation(found, named_field(table, one), &evidence);
 }
 
 void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, json_t *found) {
@@ -149,10 +172,10 @@ void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, js
     json_t *in_one, *in_other;
     json_object_foreach(table->copies, one, in_one) {
         const char *expected =
-            sim_count_values(run.table, one, 2) > 1 ? similar_field(table, one) : NULL;
+            sim_count_values(run.table, one, 2) > 1 ? named_field(table, one) : NULL;
         json_object_foreach(table->copies, other, in_other) {
             if (expected != NULL && sim_set_has(in_other, expected) &&
-                sim_set_has(in_one, similar_field(table, other))) {
+                sim_set_has(in_one, named_field(table, other))) {
                 report_swap(table, one, other, found);
             }
         }

@@ -117,8 +117,9 @@ static bool apply(struct learner *learner, const struct relation *relation,
         relation->check(table, table->runs[1], again);
     }
     json_object_foreach(found, name, evidence) {
-        if (relation->uses_unusual_values ? !input->may_change(input->ctx, name)
-                                          : sim_set_has(again, name)) {
+        bool is_field = relation->uses_unusual_values || relation->kind == SIM_MODEL_SWAPPED;
+        if ((relation->uses_unusual_values || sim_set_has(again, name)) &&
+            !(is_field && input->may_change(input->ctx, name))) {
             json_t *text = json_sprintf("%s: %s", table_name, json_string_value(evidence));
             json_array_append_new(learner->violations,
                                   json_pack("{siso}", "kind", relation->kind, "evidence", text));

@@ -60,7 +60,8 @@ static const struct kit_case rows[] = {
      .limits = "The brokers' clocks jump to the next 31 December, and messages expire. With a "
                "[real server](sinks.md#dates), only the times in the records move.",
      .advice = "One instance can have records in two years, and so in two tables or indices that "
-               "are named after a date.",
+               "are named after a date. If your tables have partitions only for the present, add a "
+               "default partition, or use --skip new-year,odd-numbers.",
      HISTORY_CASE,
      .histories = SIM_HISTORY(NEW_YEAR),
      .keys = new_year_keys,

@@ -34,18 +34,96 @@ def retention_by_the_servers_clock_passes():
     violates(done, "lines-missing", "seen")
 
 
-@case
-def partitions_for_the_present_suffice():
-    today = datetime.datetime.now(datetime.UTC).date()
-    days = [f"'{today + datetime.timedelta(days)}'" for days in (-1, 2)]
+def partitioned(today):
+    days = [f"'{today + datetime.timedelta(days)}'" for days in (-2, 2)]
     schema = (
         f"{SEEN} PARTITION BY RANGE (at);"
         f"CREATE TABLE present PARTITION OF seen FOR VALUES FROM ({days[0]}) TO ({days[1]})"
     )
-    done, out = card(exporter(schema=schema, also=INSERT), "steady,neighbour-open-fails")
+    return exporter(schema=schema, also=INSERT)
+
+
+@case
+def partitions_for_the_present_suffice():
+    today = datetime.datetime.now(datetime.UTC).date()
+    done, out = card(partitioned(today), "steady,neighbour-open-fails")
     assert done.returncode == 0 and "2 passed" in done.stdout, done
     written = re.search('date: "(.{10})T', (out / "steady.yaml").read_text())
     assert written and abs((datetime.date.fromisoformat(written[1]) - today).days) <= 1, written
+
+
+@case
+def two_cases_can_be_skipped_to_avoid_distant_dates():
+    mine = partitioned(datetime.datetime.now(datetime.UTC).date())
+    done, _ = card(mine, "new-year", "--shrink", "off")
+    assert done.returncode == 1 and "--skip new-year,odd-numbers" in done.stdout, done
+    about_dates = "new-year,odd-numbers,sample-log,clock-jumps,every-type,chaos"
+    done, _ = card(mine, about_dates, "--skip", "new-year,odd-numbers", "--quick")
+    assert done.returncode == 0 and "4 passed" in done.stdout, done
+
+
+@case
+def a_correct_exporter_passes_around_midnight_of_31_december():
+    kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
+    for date in ("2025-12-31T23:59:00Z", "2026-01-01T00:29:57Z"):  # the second log spans it
+        mine, cluster = exporter(program="predicted.py"), {**harness.ONE_BROKER, "date": date}
+        done = run(mine, kill, cluster=cluster, contract="sampleLog").passes()
+        assert re.search("day [^;]*timestamp", done.result["sink_model"]), done.result
+
+
+@case
+def old_records_may_expire_at_once():
+    also = "DELETE FROM jobs WHERE {timestamp} < {now} - 7776000000"
+    old = [{"change": "date", "json": "1709164800000"}]
+    run(exporter(also=also), rewrite=old).passes()
+
+
+@case
+def a_second_delivery_may_note_the_day_or_the_local_time():
+    kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, day date, minute timestamp)"
+    insert = (
+        "INSERT INTO seen VALUES ({position}) ON CONFLICT (position) DO UPDATE SET "
+        "day = current_date, minute = date_trunc('minute', now() AT TIME ZONE INTERVAL '+09:00')"
+    )
+    done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill).passes()
+    assert "seen.day" in str(done.result["not_checked"]), done.result
+    insert = insert.partition("day =")[0] + f"minute = {AT} AT TIME ZONE 'UTC'"
+    done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill)
+    violates(done, "lines-missing", "but null without faults")
+
+
+@case
+def the_hour_of_a_record_is_compared_at_any_minute():
+    # In its first minutes, the start of an hour counts as the real time.
+    earlier = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=4)
+    late = earlier.strftime("%Y-%m-%dT%H:45:00Z")
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, hour timestamptz)"
+    insert = f"INSERT INTO seen VALUES ({{position}}, date_trunc('hour', {AT}, 'UTC'))"
+    done = run(exporter(schema=schema, also=insert), variables={"WAGGLE_TODAY": late}).passes()
+    assert "hour always" in done.result["sink_model"], done.result["sink_model"]
+    assert "seen.hour" not in str(done.result.get("not_checked")), done.result
+
+
+@case
+def the_servers_hour_and_day_are_left_out_once_they_have_changed():
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, hour timestamptz, day date)"
+    values = "{position}, date_trunc('hour', now(), 'UTC'), (now() AT TIME ZONE 'UTC')::date"
+    yesterday = datetime.datetime.now(datetime.UTC).date() - datetime.timedelta(1)
+    mine = exporter(schema=schema, also=f"INSERT INTO seen VALUES ({values})")
+    done = run(mine, variables={"WAGGLE_TODAY": f"{yesterday}T23:59:00Z"}).passes()
+    left_out = str(done.result["not_checked"])
+    assert "seen.hour" in left_out and "seen.day" in left_out, left_out
+
+
+@case
+def a_long_timer_does_not_expire_new_entries():
+    model = harness.new_folder() / "slow.bpmn"
+    text = (harness.ROOT / "sim/scenario/histories/ban.bpmn").read_text()
+    model.write_text(text.replace("PT0.1S", "P7D"))
+    load = [{"process": "ban", "rate": "2/s", "until": "2s"}]
+    done = run(expiring(HOUR_MS), processes=[{"bpmn": str(model)}], workload=load).passes()
+    assert done.result["figures"]["lost"] == 0 and "skippedMs" in str(done.result), done
 
 
 @case
@@ -61,15 +139,15 @@ def a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
 
 @case
 def the_time_of_a_record_is_compared_but_the_real_one_is_not():
-    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, at timestamptz, hour timestamptz)"
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, at timestamptz, minute timestamptz)"
     insert = (
-        f"INSERT INTO seen VALUES ({{position}}, {AT}, date_trunc('hour', now(), 'UTC')) "
+        f"INSERT INTO seen VALUES ({{position}}, {AT}, date_trunc('minute', now())) "
         "ON CONFLICT (position) DO UPDATE SET at = seen.at + interval '1 second'"
     )
     kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
     done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill)
     violates(done, "lines-missing", ": at is ")
-    assert "hour generated" in done.result["sink_model"], done.result["sink_model"]
+    assert "minute generated" in done.result["sink_model"], done.result["sink_model"]
 
 
 @case

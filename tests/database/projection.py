@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """A table of jobs in PostgreSQL. `defect` names a mistake, and `design` a correct variation.
 
-`also` is a further statement for each stored record, with the record's members in braces."""
+`also` is a further statement for each stored record, with the record's members in braces,
+and `now` for the exporter's clock."""
 
 import json
 
@@ -44,12 +45,13 @@ class Jobs(to_database.Postgres):
         keys = [job["processInstanceKey"], job["elementInstanceKey"]]
         first, second = keys[::-1] if defect == "swaps-columns" else keys
         worker = job["worker"].encode().decode("latin-1" if defect == "wrong-charset" else "utf-8")
+        worker = worker.replace("\0", "")
         worker = worker.replace("%", "%%") if defect == "escapes-twice" else worker
         return (
             f"INSERT INTO jobs VALUES ({record['key']}, {first}, {second}, '{state}', "
             f"{quote(worker)}, NULL, md5(random()::text)) "
             "ON CONFLICT (key) DO UPDATE SET state = excluded.state, worker = excluded.worker;"
-        ) + self.args.get("also", "").format(**record)
+        ) + self.args.get("also", "").format(**record, now=self.args.get("now"))
 
     def position(self, partition):
         return -1 if self.args.get("design") == "forgets-position" else super().position(partition)
@@ -101,6 +103,7 @@ class Exporter(to_database.Exporter):
         return actions
 
     def answer(self, call):
+        self.args["now"] = call["now"]
         answer = super().answer(call)
         record, defect = call.get("record", {}), self.args.get("defect")
         if defect == "acks-last-event" and record.get("intent") == "CREATED":

@@ -263,6 +263,28 @@ static void drawn_plans_are_scenarios_and_have_all_faults_of_the_card(void **sta
     text_free(&all);
 }
 
+static uint32_t count_processes_that_take_a_week(const struct sink *sink) {
+    struct kit_target target = target_of(sink);
+    struct kit_history history = {.processes = KIT_DRAWN_BPMN};
+    uint32_t count = 0;
+    kit_history_make_pair(&history);
+    for (; history.selection < 300; history.selection++) {
+        struct kit_plan plan = {0};
+        kit_plan_history(&target, &history, &plan);
+        count += strstr(plan.bpmn, ">P7D<") != NULL;
+        kit_plan_done(&plan);
+    }
+    kit_target_done(&target);
+    return count;
+}
+
+static void drawn_processes_stay_in_the_present_with_a_real_server(void **state) {
+    const struct sink real = {PROGRAM("proxy: \"127.0.0.1:1\""), ""};
+    (void)state;
+    assert_true(count_processes_that_take_a_week(&sinks[0]) > 0);
+    assert_int_equal(count_processes_that_take_a_week(&real), 0);
+}
+
 /* As the loader understands the case. To be freed. */
 static char *dump_of_case(const struct kit_case *test, const struct kit_target *target) {
     char *text = valid_text(kit_case_plan(test, target), target);
@@ -323,6 +345,7 @@ int main(void) {
         cmocka_unit_test(the_code_of_a_reason_decides_whatever_its_wording),
         cmocka_unit_test(every_case_is_a_scenario_for_some_sink),
         cmocka_unit_test(every_injection_gives_distinct_scenarios_for_some_sink),
+        cmocka_unit_test(drawn_processes_stay_in_the_present_with_a_real_server),
         cmocka_unit_test(drawn_plans_are_scenarios_and_have_all_faults_of_the_card),
         cmocka_unit_test(the_layout_of_a_case_does_not_matter),
         cmocka_unit_test(the_exporter_gets_its_args_unchanged),

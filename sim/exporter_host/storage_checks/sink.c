@@ -124,13 +124,19 @@ static void add_row(struct reading *r, const struct sim_db_cell *cells, size_t c
     free(named);
 }
 
+/* The hour or day of `present_ms` may be a record's, and is the same in all runs until it ends. */
+static bool is_from_real_clock(text_view value, int64_t present_ms) {
+    return present_ms == 0 ? sim_is_real_time(value)
+                           : sim_is_now(value) || sim_is_new_period(value, present_ms);
+}
+
 /* For what the sample log could not show: a table that it does not reach, and a time that only a
  * second delivery sets. */
 static bool is_generated(const struct sim_db_cell *cell, const struct sim_table_model *model,
                          const struct sim_cluster_options *cluster) {
     int64_t start_ms = SIM_EPOCH_MS + cluster->epoch_offset_ms;
     return !sim_set_has(model->left_out, cell->name) &&
-           ((cluster->present_ms != 0 ? sim_is_now : sim_is_real_time)(cell->value) ||
+           (is_from_real_clock(cell->value, cluster->present_ms) ||
             (!model->is_known && cell->generated != NULL &&
              ((cell->flags & SIM_CELL_DECLARED) != 0 || !sim_is_from_log(cell->value, start_ms))));
 }

@@ -1,6 +1,8 @@
 /* See variants.h. */
 #include "sim/exporter_host/storage_checks/variants.h"
 
+#include "sim/base/calendar.h"
+#include "sim/base/epoch.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/prefixes.h"
@@ -116,6 +118,42 @@ static bool learn_from_timing(struct sim_state_study *study) {
     return learn_about_counters(study, &varied->state, SIM_VARY_PAUSES);
 }
 
+struct period {
+    int64_t first_ms, last_ms;
+};
+
+static struct period period_of(const struct sim_feed *feed) {
+    struct period period = {INT64_MAX, 0};
+    for (size_t i = 0; i < feed->count; i++) {
+        int64_t ms = feed->records[i]->record.timestamp_ms;
+        period.first_ms = ms < period.first_ms ? ms : period.first_ms;
+        period.last_ms = ms > period.last_ms ? ms : period.last_ms;
+    }
+    return period;
+}
+
+/* The server's date or local time may be equal in two runs. It is recognised by filling an empty
+ * cell with a time of today that no record has. */
+static void learn_times_of_updates(struct sim_state_study *study, const struct sim_rowset *twice) {
+    struct period log = period_of(study->feed);
+    struct sim_difference found =
+        sim_mask_compare(&study->mask, &study->plain->state, twice, SIM_MATCH_EQUAL);
+    for (size_t i = 0; i < found.before.count; i++) {
+        const struct sim_row *row = found.before.items[i];
+        json_t *changes = sim_row_changes(row, found.after.items[i]), *values;
+        const char *column;
+        json_object_foreach(changes, column, values) {
+            text_view time = sim_view(json_array_get(values, 1));
+            if (!json_is_string(json_array_get(values, 0)) && sim_is_real_time(time) &&
+                !sim_is_between(time, log.first_ms - SIM_MINUTE_MS, log.last_ms + SIM_MINUTE_MS)) {
+                sim_set_add(sim_member(study->mask.columns, row->head.kind), column);
+            }
+        }
+        json_decref(changes);
+    }
+    sim_difference_done(&found);
+}
+
 /* A time may be set only by a second delivery, and a fencing token by each start. */
 static void learn_from_restarts(struct sim_state_study *study, bool has_position) {
     const struct sim_rowset *plain = &study->plain->state;
@@ -123,6 +161,7 @@ static void learn_from_restarts(struct sim_state_study *study, bool has_position
     if (agrees(study, plain, twice)) {
         return;
     }
+    learn_times_of_updates(study, twice);
     const struct sim_rowset *later = state_after(study, SIM_REFERENCE_TWICE_LATER);
     if (later != plain) {
         is_empty(sim_mask_learn(&study->mask, twice, later, SIM_VARY_CLOCK));
@@ -289,10 +328,13 @@ bool sim_study_collisions(struct sim_state_study *study) {
 /* --- expiry ----------------------------------------------------------------------------------- */
 
 /* A limit that lies in the future deletes nothing while the exporter's clock is years behind. Only
- * the model of a database knows whether rows stay for a while, as under a short retention. */
+ * the model of a database knows whether rows stay for a while, as under a short retention. Records
+ * that are older than the run may rightly have expired. */
 bool sim_study_expiry(struct sim_state_study *study) {
     const struct sim_subject *subject = study->subject;
-    if (subject->scenario->cluster.present_ms == 0 || subject->sink.source != SIM_SOURCE_DATABASE) {
+    const struct sim_cluster_options *cluster = &subject->scenario->cluster;
+    if (cluster->present_ms == 0 || subject->sink.source != SIM_SOURCE_DATABASE ||
+        period_of(study->feed).first_ms < SIM_EPOCH_MS + cluster->epoch_offset_ms - SIM_HOUR_MS) {
         return true;
     }
     const struct sim_rowset *old = state_after(study, SIM_REFERENCE_OLD_CLOCK);

@@ -148,9 +148,10 @@ bool kit_history_has(const struct kit_history *history, const char *name) {
 
 static void add_drawn_processes(const struct kit_target *target, const struct kit_history *h,
                                 struct kit_plan *plan) {
+    bool may_take_days = kit_target_date(target) <= 0; /* tables may exist only for the present */
     struct swarm_processes drawn =
         swarm_processes_of_seed(h->selection, target->source->cluster.version,
-                                h->processes == KIT_DRAWN_BPMN, DRAWN_RECORDS);
+                                h->processes == KIT_DRAWN_BPMN, DRAWN_RECORDS, may_take_days);
     kit_merge(plan->keys, kit_parse(drawn.yaml));
     KIT_SET(kit_entry(plan->keys, "workload", 0), "process: %s", drawn.started);
     plan->bpmn = drawn.bpmn;

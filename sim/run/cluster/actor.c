@@ -306,13 +306,23 @@ await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
     }
 }
 
+/* A real server's clock does not leap to the next timer of a process. If its exporter's clock did,
+ * a correct expiry would delete new entries. */
+static int64_t exporter_wall_ms(const struct sim_actor *actor) {
+    const struct sim_cluster *c = actor->broker->cluster;
+    const struct sim_exporter_options *exporter = &c->scenario->exporters[actor->called_exporter];
+    bool stays_behind =
+        c->scenario->cluster.present_ms != 0 && (exporter->proxy != NULL || exporter->url != NULL);
+    return sim_broker_wall_ms(actor->broker) - (stays_behind ? c->skipped / WG_MS : 0);
+}
+
 __attribute__((noinline))
 static void resume_call(struct sim_actor *actor) {
     struct sim_broker *broker = actor->broker;
     struct sim_cluster *c = broker->cluster;
     struct sim_plugin_outcome outcome;
     sim_plugin_port_resume(c->port, broker->process, actor->returned.instance, c->now,
-                           sim_broker_wall_ms(broker), &outcome);
+                           exporter_wall_ms(actor), &outcome);
     await_return(actor, &outcome);
 }
 
@@ -370,8 +380,7 @@ static bool call_plugin(struct sim_actor *actor, const struct wg_plugin_call *ca
     }
     actor->call_kind = call->kind;
     actor->called_exporter = call->exporter;
-    sim_plugin_port_call(c->port, broker->process, call, c->now, sim_broker_wall_ms(broker),
-                         &outcome);
+    sim_plugin_port_call(c->port, broker->process, call, c->now, exporter_wall_ms(actor), &outcome);
     if (call->kind == WG_PLUGIN_DESTROY) {
         return false;
     }

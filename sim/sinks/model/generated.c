@@ -96,8 +96,7 @@ static bool has_only(const struct sim_seen_table *table, const char *column,
 static bool is_chosen_by_server(struct sim_table_run run, const char *column) {
     const struct sim_seen_table *table = run.table;
     return sim_set_has(table->declared, column) ||
-           has_only(table, column,
-                    run.seen->sample->is_of_today ? sim_is_now_or_this_hour : sim_is_real_time) ||
+           has_only(table, column, run.seen->sample->is_of_today ? sim_is_now : sim_is_real_time) ||
            (sim_set_has(table->defaults, column) && has_only(table, column, is_small_number));
 }
 

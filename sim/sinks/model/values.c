@@ -59,13 +59,20 @@ static int64_t instant_of(text_view value) {
     return ms;
 }
 
-bool sim_is_now(text_view value) {
-    int64_t ms = instant_of(value), now = real_ms();
-    return ms > now - NOW_MS && ms < now + NOW_MS;
+bool sim_is_between(text_view value, int64_t first_ms, int64_t last_ms) {
+    int64_t ms = instant_of(value);
+    return ms >= first_ms && ms <= last_ms;
 }
 
-bool sim_is_now_or_this_hour(text_view value) {
-    return sim_is_now(value) || instant_of(value) == real_ms() / SIM_HOUR_MS * SIM_HOUR_MS;
+bool sim_is_now(text_view value) {
+    int64_t now = real_ms();
+    return sim_is_between(value, now - NOW_MS, now + NOW_MS);
+}
+
+bool sim_is_new_period(text_view value, int64_t since_ms) {
+    int64_t ms = value.len == TIME_AT ? time_of(value) - SIM_DAY_MS / 2 : instant_of(value);
+    int64_t now = real_ms();
+    return ms > since_ms && (ms == now - now % SIM_HOUR_MS || ms == now - now % SIM_DAY_MS);
 }
 
 bool sim_is_from_log(text_view value, int64_t start_ms) {

@@ -13,9 +13,12 @@ void sim_values_add(void *values, const struct sim_leaf *leaf);
 /* Whether it is a date or a time in milliseconds, within a day or so of the real one. */
 bool sim_is_real_time(text_view value);
 /* For logs of today, which those days cannot be told from: whether it is a time within minutes of
- * the real one; or also the start of the real hour. */
+ * the real one. */
 bool sim_is_now(text_view value);
-bool sim_is_now_or_this_hour(text_view value);
+/* Whether it is the real hour or day in UTC, and that began after `since_ms`. */
+bool sim_is_new_period(text_view value, int64_t since_ms);
+/* A date without a time of day is not. */
+bool sim_is_between(text_view value, int64_t first_ms, int64_t last_ms);
 /* Whether it is a record's key, or a time of a log that starts at `start_ms`. */
 bool sim_is_from_log(text_view value, int64_t start_ms);
 

@@ -47,6 +47,8 @@ struct bpmn_draw {
     enum bpmn_feature last_kind; /* of an event */
 };
 
+#define BPMN_WEEK "P7D" /* the only timer of more than an hour */
+
 /* Where an event stands. */
 enum bpmn_position { BPMN_IN_FLOW, BPMN_AT_BOUNDARY, BPMN_IN_SUBPROCESS, BPMN_AT_START };
 

@@ -88,7 +88,7 @@ static void write_timer(struct bpmn_draw *m, bool may_repeat, bool starts_proces
     } else if (swarm_chance(m->w, starts_process ? 80 : 15)) {
         bpmn_pick(m, "<timeDate>", DATES, "</timeDate>");
     } else if (!starts_process && swarm_chance(m->w, 10)) {
-        bpmn_pick(m, "<timeDuration>", "=delay|=delay|PT1H|P7D", "</timeDuration>");
+        bpmn_pick(m, "<timeDuration>", "=delay|=delay|PT1H|" BPMN_WEEK, "</timeDuration>");
     } else {
         bpmn_pick(m, "<timeDuration>", DURATIONS, "</timeDuration>");
     }

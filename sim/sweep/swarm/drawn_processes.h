@@ -14,6 +14,6 @@ struct swarm_processes {
 
 /* An instance has about `most_records` at most. `version` is an enum wg_zeebe_version. */
 struct swarm_processes swarm_processes_of_seed(uint64_t seed, uint32_t version, bool is_bpmn,
-                                               uint32_t most_records);
+                                               uint32_t most_records, bool may_take_days);
 
 #endif

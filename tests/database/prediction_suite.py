@@ -162,7 +162,8 @@ def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
 
 @case
 def a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
-    rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
+    done = rewritten(predicted(None, "keeps-latest"), change("text", "one-task", "other")).passes()
+    assert "has taken its place" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
 @case

@@ -17,6 +17,7 @@ struct check {
     json_t *tried; /* a set of misses, by their kind, column and intent */
     uint32_t experiments;
     bool has_failed, has_note;
+    bool is_displaced; /* of the current miss */
 };
 
 static void log_of(const struct sim_feed *feed, struct sim_log *log) {
@@ -99,9 +100,9 @@ static bool is_borrowed(const struct check *check, const struct sim_miss *miss) 
 static bool is_displaced(struct check *check, const struct sim_miss *miss) {
     struct text unused = {0};
     check->experiments--; /* the limit must not leave a failure without this control */
-    bool is_so = try_change(check, miss, sim_change_neighbours, &unused);
+    check->is_displaced = try_change(check, miss, sim_change_neighbours, &unused);
     text_free(&unused);
-    return is_so;
+    return check->is_displaced;
 }
 
 /* A number or a time of another event may be a maximum. A row that is gone may have been filtered
@@ -159,10 +160,11 @@ static void fail(struct check *check, const struct sim_miss *miss, struct text *
 
 /* A row may be missing because of a filter, and generated records form no history. */
 static void note(struct check *check, const struct sim_miss *miss, struct text *text) {
-    if (!check->has_note && miss->kind != SIM_MISS_ROW &&
+    if (!check->has_note && (miss->kind != SIM_MISS_ROW || check->is_displaced) &&
         check->subject->scenario->stand_in_count == 0) {
-        text_add(text, miss->kind == SIM_MISS_VALUE ? "; this may be intended"
-                                                    : "; the exporter may ignore that event");
+        text_add(text, check->is_displaced            ? "; another instance has taken its place"
+                       : miss->kind == SIM_MISS_VALUE ? "; this may be intended"
+                                                      : "; the exporter may ignore that event");
         sim_subject_find(check->subject, SIM_FOUND_UNCONFIRMED_MISS, 0, text_terminate(text));
         check->has_note = true;
     }
@@ -208,6 +210,7 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
     }
     text_format(&text, "%s: ", check->table);
     sim_miss_describe(&check->prediction, miss, put_masked, check->subject, &text);
+    check->is_displaced = false;
     if (is_confirmed(check, miss, &words)) {
         fail(check, miss, &text, text_terminate(&words));
     } else {

@@ -17,6 +17,7 @@
     X(documents_compared, "sink.documentsCompared")                                                \
     X(large_keys_compared, "sink.largeKeysCompared")                                               \
     X(tables_checked, "sink.tablesChecked")                                                        \
+    X(empty_states, "sink.emptyStates")                                                            \
     X(entity_tables, "sink.entityTables")                                                          \
     X(queues, "sink.queues")                                                                       \
     X(assertions_run, "sink.assertionsRun")                                                        \

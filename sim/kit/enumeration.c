@@ -229,6 +229,11 @@ static void try_earlier_point(struct kit_test *test, const struct kit_trials *tr
     }
 }
 
+/* An early restart may keep the clients from creating any instance of a short log. */
+static bool has_prevented_load(const struct wg_run_result *run, const struct cli_job *log) {
+    return kit_counter(run, "sink.emptyStates") > kit_counter(&log->result, "sink.emptyStates");
+}
+
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
     if (is_in_vain(test, trials) && kit_outcome_of(&trial->job) != KIT_FAILED) {
@@ -258,6 +263,9 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
     } else if (hidden != NULL) { /* each further point would take as long, and show as little */
         kit_mark_not_tested(mark, hidden->reason, NULL);
         run->is_decided = run->is_unchecked = true;
+    } else if (has_prevented_load(result, &run->logs->jobs[group->log])) {
+        counts = false;
+        run->unmet = "after the fault, the log had no record that the exporter stores";
     } else if (!run->is_unchecked) {
         run->is_unchecked =
             !kit_mark_can_check(mark, group->family->claim, &test->bench->target, result);

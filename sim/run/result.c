@@ -336,10 +336,11 @@ static void fill_storage_counters(const struct sim_cluster *c, struct wg_run_res
                                  "sink.referenceRuns", sim_counter_states_compared,
                                  sim_counter_tables_checked, sim_counter_queues,
                                  sim_counter_assertions_run, sim_counter_history_records,
-                                 sim_counter_approved_rows, sim_counter_entity_tables};
+                                 sim_counter_approved_rows, sim_counter_entity_tables,
+                                 sim_counter_empty_states};
     const uint64_t values[] = {s.documents_compared, s.large_keys_compared, s.reference_runs,
                                s.states_compared, s.tables_checked, s.queues, s.assertions_run,
-                               s.history_records, s.approved_rows, s.entity_tables};
+                               s.history_records, s.approved_rows, s.entity_tables, s.empty_states};
     const char *model = sim_storage_checks_model(c->plugins.storage_checks);
     r->sink_model = model == NULL ? NULL : copy_text(model);
     fill_order_counters(c, r);

@@ -1,5 +1,4 @@
 /* What `run` and `replay` share. */
-#include "sim/sinks/database/private/private_servers.h"
 #include "sim/sweep/outcome.h"
 #include "reports/overview.h"
 #include "sim/base/junit_caller.h"
@@ -11,6 +10,7 @@
 #include "sim/run/run.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/world/spec/storage.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"

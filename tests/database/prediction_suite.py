@@ -54,6 +54,13 @@ def the_card_says_which_columns_are_checked():
 
 
 @case
+def a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
+    options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
+    done, _ = card(predicted(), "each-restart", *options)
+    assert done.returncode == 0, done
+
+
+@case
 def unusual_values_show_wrong_copies_and_functions():
     for defect, evidence in (
         ("int-position", "`seen` copies position, but has"),

@@ -35,7 +35,8 @@ enum sim_finding_kind {
     SIM_FOUND_OUT_OF_ORDER,    /* `number` of those */
     SIM_FOUND_SPLIT_INSTANCES, /* `number` of them are in several partitions of a topic */
     SIM_FOUND_UNKNOWN_COLUMNS,
-    SIM_FOUND_UNCONFIRMED_MISS /* a wrong prediction */
+    SIM_FOUND_UNCONFIRMED_MISS, /* a wrong prediction */
+    SIM_FOUND_EMPTY_STATE       /* neither the run nor its reference run has stored anything */
 };
 
 struct sim_finding {

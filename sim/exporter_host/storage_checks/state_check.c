@@ -223,6 +223,7 @@ static void compare(struct comparison *c) {
     } else if (shows_export(c)) {
         compare_settled(c, is_match);
     } else if (sim_study_expiry(study)) {
+        sim_subject_find(c->subject, SIM_FOUND_EMPTY_STATE, is_match, "");
         sim_subject_doubt(c->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
                           "sink.state prints the same output after the reference run as for an "
                           "empty sink: the exporter stores none of these records, the command does "

@@ -452,6 +452,7 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
     struct sim_order_counters *order = &checks->order[f->exporter];
     uint64_t *const by_kind[] = {[SIM_FOUND_TABLES_CHECKED] = &counters->tables_checked,
                                  [SIM_FOUND_ENTITY_TABLES] = &counters->entity_tables,
+                                 [SIM_FOUND_EMPTY_STATE] = &counters->empty_states,
                                  [SIM_FOUND_LARGE_KEYS_COMPARED] = &counters->large_keys_compared,
                                  [SIM_FOUND_REFERENCE_RUNS] = &counters->reference_runs,
                                  [SIM_FOUND_QUEUE] = &counters->queues,

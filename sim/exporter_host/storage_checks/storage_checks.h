@@ -58,6 +58,7 @@ bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_jud
 struct sim_storage_counters {
     uint64_t documents_compared, large_keys_compared, reference_runs, states_compared;
     uint64_t tables_checked, entity_tables, queues, assertions_run, history_records, approved_rows;
+    uint64_t empty_states;
 };
 struct sim_storage_counters sim_storage_checks_counters(const struct sim_storage_checks *checks);
 /* Of the records in one exporter's streams, lists and topics. */

@@ -1,6 +1,7 @@
 /* `waggle merge`: the shards of a sweep to one run directory and its reports. Nothing of the split
  * shows in them, so they have no wall times. It runs nothing and loads no foreign code. */
 #include "sim/cli/cmd_run.h"
+#include "sim/kit/shards/merge.h"
 #include "sim/os/files.h"
 #include "sim/scenario/move_copy.h"
 #include "sim/sweep/outcome.h"
@@ -186,10 +187,11 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
     const struct cli_run_arguments *arguments = &merge->arguments;
     struct cli_sweep *sweep = &merge->sweep;
     if (arguments->out != NULL && cli_is_run_dir(arguments->out) &&
-        !cli_is_merged(arguments->out)) {
+        !cli_is_merged(&cli_sweep_format, arguments->out)) {
         return cli_usage_error("--out %s would overwrite the results of a sweep", arguments->out);
     }
-    if (!cli_shards_find(arguments->paths, arguments->path_count, &merge->shards)) {
+    if (!cli_shards_find(&cli_sweep_format, arguments->paths, arguments->path_count,
+                         &merge->shards)) {
         return CLI_USAGE;
     }
     merge->selection = names_in(merge->shards.plan);
@@ -224,12 +226,45 @@ static int merge_shards(const struct cli *cli, struct merge *merge) {
     return status;
 }
 
+static int merge_card(const struct cli *cli, struct merge *merge) {
+    const struct cli_run_arguments *arguments = &merge->arguments;
+    struct cli_bench bench = {.cli = cli,
+                              .out = arguments->out,
+                              .json = arguments->format == CLI_JSON,
+                              .ndjson = arguments->format == CLI_NDJSON,
+                              .requires_complete = arguments->require_complete};
+    if (cli_shards_exist(&cli_sweep_format, arguments->paths, arguments->path_count)) {
+        return cli_usage_error("these are shards of a card and of a sweep; merge them separately");
+    }
+    if (merge->allow_missing || arguments->list_limits || arguments->list_unreached ||
+        arguments->require_reached) {
+        return cli_usage_error("--allow-missing, --list-limits, --list-unreached and "
+                               "--require-reached do not apply to a card");
+    }
+    for (uint32_t i = 0; i < arguments->reporter_count; i++) {
+        const struct cli_reporter *each = &arguments->reporters[i];
+        const char **path = each->kind == CLI_JUNIT ? &bench.junit : &bench.html;
+        if ((each->kind != CLI_JUNIT && each->kind != CLI_HTML) || *path != NULL) {
+            return cli_usage_error("for a card, --reporter takes junit=F and html=F, once each");
+        }
+        *path = each->path;
+    }
+    if (!cli_shards_find(&kit_shard_format, arguments->paths, arguments->path_count,
+                         &merge->shards) ||
+        cli_shards_tell_missing(&merge->shards)) {
+        return CLI_USAGE;
+    }
+    return kit_merge_card(&bench, &merge->shards);
+}
+
 static int run(const struct cli *cli, int argc, char **argv) {
     struct merge merge = {.allow_missing = false};
     int status;
     cli_run_defaults(&merge.arguments);
     if (cli_parse(&cli_command_merge, argc, argv, take, &merge, &status)) {
-        status = merge_shards(cli, &merge);
+        bool is_card =
+            cli_shards_exist(&kit_shard_format, merge.arguments.paths, merge.arguments.path_count);
+        status = is_card ? merge_card(cli, &merge) : merge_shards(cli, &merge);
     }
     wg_reached_done(&merge.sweep.reached);
     cli_jobs_done(merge.sweep.jobs, merge.sweep.job_count);
@@ -243,7 +278,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
 
 const struct cli_command cli_command_merge = {"merge",
                                               "RUNS-OR-FOLDERS...",
-                                              "Merge the shards of a sweep into one result",
+                                              "Merge the shards of a sweep or a report card",
                                               options,
                                               sizeof options / sizeof options[0],
                                               run};

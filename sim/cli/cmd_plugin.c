@@ -1,8 +1,9 @@
 /* `waggle plugin`: its words and options. */
 #include "sim/kit/plugin.h"
 
+#include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
-#include "sim/cli/cli.h"
+#include "sim/cli/cmd_run.h"
 #include "sim/cli/help.h"
 #include "sim/kit/known_cases.h"
 #include "sim/sweep/progress.h"
@@ -61,6 +62,7 @@ enum option {
     SKIP,
     QUICK,
     EXHAUSTIVE,
+    SHARD,
     FAIL_FAST,
     REQUIRE_COMPLETE,
     CODE_COVERAGE,
@@ -190,6 +192,9 @@ static const struct cli_option options[] = {
     [QUICK] = {"quick", 0, NULL, "Run a fixed selection of the cases, with fewer fault points",
                CLI_ON_SELECTION, "test"},
     [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
+    [SHARD] = {"shard", 0, "I/N|auto|auto/N",
+               "Run only shard I (from 1) of N of the cases; `waggle merge` joins the shards",
+               CLI_ON_SELECTION, "test"},
     [FAIL_FAST] = {"fail-fast", 0, NULL, "Stop after the first case that fails", CLI_ON_EXECUTION,
                    "test"},
     [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
@@ -409,12 +414,35 @@ static const char *dashes(const struct cli_option *option) {
     return option->letter ? "-" : "--";
 }
 
+/* Each shard may have its own server and checkout, and JUnit makes new commands each time. */
+static void note_if_deciding(json_t *deciding, enum option option, const char *value) {
+    static const bool is_local[KIT_COUNT(options)] = {
+        [FORMAT] = true, [QUIET] = true,   [VERBOSE] = true,     [OUT] = true,
+        [HTML] = true,   [JUNIT] = true,   [RUN_TIMEOUT] = true, [CASE_TIMEOUT] = true,
+        [DEBUG] = true,  [WORKERS] = true, [FAIL_FAST] = true};
+    const char *name = options[option].name;
+    if (is_local[option]) {
+        return;
+    }
+    json_object_update_missing_new(deciding, json_pack("{s[]}", name));
+    if (value != NULL && option != DATABASE && option != PROXY && option != CLASS_PATH &&
+        option != SCENARIO &&
+        !(sim_caller_is_junit() && strcmp(options[option].argument, "COMMAND") == 0)) {
+        json_array_append_new(json_object_get(deciding, name), json_string_nocheck(value));
+    }
+}
+
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
     if (option == NULL) {
         return take_word(arguments, value);
     }
     arguments->options |= UINT64_C(1) << (option - options);
+    if (option == &options[SHARD]) {
+        struct cli_shard *shard = &arguments->bench.shard;
+        return cli_take_shard(option, value, &shard->number, &shard->count);
+    }
+    note_if_deciding(arguments->bench.deciding_options, (enum option)(option - options), value);
     if (take_value(&arguments->bench, (enum option)(option - options), value)) {
         return true;
     }
@@ -504,9 +532,11 @@ static int run(const struct cli *cli, int argc, char **argv) {
     arguments.bench.vary = words + 6 * (size_t)argc;
     arguments.bench.history = words + 7 * (size_t)argc;
     arguments.bench.scenarios = words + 8 * (size_t)argc;
+    arguments.bench.deciding_options = sim_must(json_object());
     if (cli_parse(&cli_command_plugin, argc, argv, take, &arguments, &status)) {
         status = run_verb(&arguments);
     }
+    json_decref(arguments.bench.deciding_options);
     free(words);
     kit_known_done(&arguments.bench.known);
     return status;

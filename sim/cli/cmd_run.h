@@ -27,5 +27,8 @@ int cli_run_start_debugging(struct cli_run_arguments *arguments,
 /* Runs all that was asked for, and reports; the exit code. */
 int cli_run_selection(const struct cli *cli, const struct cli_run_arguments *arguments,
                       const struct cli_selection *selection);
+/* Parses the value of --shard. False after a message. */
+bool cli_take_shard(const struct cli_option *option, const char *value, uint64_t *ret_number,
+                    uint64_t *ret_count);
 
 #endif

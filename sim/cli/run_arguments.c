@@ -241,16 +241,16 @@ static bool take_seed(struct cli_run_arguments *arguments, const struct cli_opti
            (cli_parse_u64(value, SEED_MAX, &arguments->seed) || complain(option, value));
 }
 
-static bool take_shard(struct cli_run_arguments *arguments, const struct cli_option *option,
-                       const char *value) {
-    arguments->shards = 0;
+bool cli_take_shard(const struct cli_option *option, const char *value, uint64_t *ret_number,
+                    uint64_t *ret_count) {
+    *ret_count = 0;
     if (strcmp(value, "auto") == 0 ||
-        (strncmp(value, "auto/", 5) == 0 &&
-         cli_parse_u64(value + 5, CLI_INDEX_MAX, &arguments->shards) && arguments->shards > 0)) {
-        return cli_shard_auto(&arguments->shard, &arguments->shards);
+        (strncmp(value, "auto/", 5) == 0 && cli_parse_u64(value + 5, CLI_INDEX_MAX, ret_count) &&
+         *ret_count > 0)) {
+        return cli_shard_auto(ret_number, ret_count);
     }
-    bool good = parse_pair(value, "/", CLI_INDEX_MAX, &arguments->shard, &arguments->shards) &&
-                arguments->shard >= 1 && arguments->shard <= arguments->shards;
+    bool good = parse_pair(value, "/", CLI_INDEX_MAX, ret_number, ret_count) && *ret_number >= 1 &&
+                *ret_number <= *ret_count;
     return good || complain(option, value);
 }
 
@@ -349,7 +349,7 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
         return take_number(option, value, 256, &arguments->jobs);
     }
     if (is(option, "shard")) {
-        return take_shard(arguments, option, value);
+        return cli_take_shard(option, value, &arguments->shard, &arguments->shards);
     }
     if (is(option, "shrink") || is(option, "repeat") || is(option, "retries")) {
         return take_extra(arguments, option, value);

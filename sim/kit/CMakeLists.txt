@@ -1,4 +1,4 @@
-wg_folder_library(sim_kit SUBFOLDERS baselines coverage findings generator summary DEPS sim_shrink sim_swarm sim_tools_formats)
+wg_folder_library(sim_kit SUBFOLDERS baselines coverage findings generator shards summary DEPS sim_shrink sim_swarm sim_tools_formats)
 foreach(file sitecustomize.py waggle_probes.py waggle_report.py)
   list(APPEND tools python:${file}:exporters/python-coverage/${file})
 endforeach()

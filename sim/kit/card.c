@@ -13,6 +13,17 @@
 
 #define INDENT 11
 
+void kit_card_done(struct kit_card *card) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        kit_mark_done(&card->marks[i]);
+    }
+    free(card->unchecked_sink);
+    free(card->sink_model);
+    json_decref(card->unvaried);
+    free(card->marks);
+    text_free(&card->left_out);
+}
+
 bool kit_mark_is_not_tested(const struct kit_mark *mark) {
     return mark->verdict == WG_SKIPPED && !mark->does_not_apply && mark->known_failure == NULL;
 }
@@ -300,7 +311,7 @@ json_t *kit_card_json(const struct kit_card *card) {
         json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
     }
     bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
-                       card->unchecked_sink == NULL;
+                       card->unchecked_sink == NULL && card->shard.text[0] == '\0';
     return json_pack("{sssosssbsbso?soso*sosO*so*}", "schema", "waggle.plugin-test/1",
                      "unchecked_sink", wg_json_text(card->unchecked_sink),
                      "zeebe_version", card->zeebe_version,

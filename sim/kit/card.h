@@ -9,10 +9,12 @@
 #include "sim/kit/summary/naming.h"
 
 #define KIT_LOGS_SHOWN 3u
+#define KIT_CARD_FILE "card.html"
 
 struct kit_card {
     struct kit_naming naming;
     const char *extent; /* such as "quick card" */
+    struct wg_phrase shard; /* such as ", shard 1 of 2", or empty */
     const char *skip;   /* the value of --skip, or NULL */
     const char *html;   /* the page's path, if it is not in the folder of the runs */
     const char *zeebe_version;
@@ -36,6 +38,8 @@ struct kit_card {
     const struct kit_coverage *coverage;
     const struct kit_known_failures *known;
 };
+
+void kit_card_done(struct kit_card *card);
 
 struct kit_card_totals {
     uint32_t passed, failed, skipped;

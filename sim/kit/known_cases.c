@@ -48,13 +48,16 @@ static bool has_passed(const struct kit_card *card, text_view name) {
     return false;
 }
 
-void kit_known_review(const struct kit_test *test) {
+bool kit_known_is_whole(const struct kit_test *test) {
     const struct cli_bench *bench = test->bench;
-    bool is_whole = bench->scenarios[0] == NULL &&
-                    bench->only == NULL && bench->skip == NULL && !bench->is_quick &&
-                    !kit_test_is_over(test) &&
-                    has_passed(&test->card, text_of(kit_case_at(0)->name)) &&
-                    kit_card_totals(&test->card).failed == 0;
+    return bench->scenarios[0] == NULL && bench->only == NULL && bench->skip == NULL &&
+           !bench->is_quick && !kit_test_is_over(test);
+}
+
+void kit_known_review(const struct kit_test *test, bool is_whole) {
+    const struct cli_bench *bench = test->bench;
+    is_whole = is_whole && has_passed(&test->card, text_of(kit_case_at(0)->name)) &&
+               kit_card_totals(&test->card).failed == 0;
     for (size_t i = 0; i < bench->known.count; i++) {
         struct kit_known_failure *entry = &bench->known.items[i];
         entry->was_tested = true;

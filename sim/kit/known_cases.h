@@ -9,6 +9,8 @@ bool kit_known_are_cases(const struct kit_known_failures *known);
 /* A case in which a failure was accepted has not passed. */
 void kit_known_mark(const struct kit_known_failures *known, struct kit_mark *mark);
 /* After the last case: sets `was_tested`. */
-void kit_known_review(const struct kit_test *test);
+void kit_known_review(const struct kit_test *test, bool is_whole);
+/* Whether no case was left out, other than by --shard. */
+bool kit_known_is_whole(const struct kit_test *test);
 
 #endif

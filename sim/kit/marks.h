@@ -10,12 +10,19 @@
 #define KIT_INSTANCES "client.instancesCreated" /* a counter */
 #define KIT_EMPTIES_SINK(target) KIT_DATABASE_OR(target, "--clear COMMAND")
 
+/* The properties of a failed scenario by which cases are grouped into findings. */
+struct kit_inputs {
+    uint64_t hash; /* of their kinds, and of the exporter's args */
+    bool has_faults, hits_broker, has_history;
+};
+
 /* What is known about a failure (findings/cause.h). */
 struct kit_cause {
     const struct kit_mark *first; /* an earlier case with the same cause, or NULL */
     char *needs;                  /* the inputs of its scenario */
     bool is_minimal;              /* it needs them all */
     bool is_unrelated;            /* it does not need what its case is about */
+    struct kit_inputs inputs;
     struct kit_steps steps;
     char *page; /* the path of its run's page, or NULL */
 };
@@ -41,6 +48,7 @@ struct kit_mark {
     char *repeat;           /* the command that reproduces the run, or NULL */
     char *replay;           /* the command that replays a flaky run from its recording, or NULL */
     uint64_t points, tried; /* fault points of an enumerated case */
+    uint64_t place;         /* orders the cases of different shards */
 };
 
 /* What a run means for the exporter, whatever it was made for. A later one outranks the others. */

@@ -33,11 +33,11 @@ struct kit_entry *kit_order(void) {
     uint32_t count = 0;
     for (uint32_t i = 1; i < kit_case_count(); i++) {
         const struct kit_case *single = kit_case_at(i);
-        insert(all, count++, (struct kit_entry){.single = single, .rank = single->rank});
+        insert(all, count++, (struct kit_entry){single, NULL, single->rank, i});
     }
     for (uint32_t i = 0; i < kit_family_count; i++) {
         const struct kit_family *family = &kit_families[i];
-        insert(all, count++, (struct kit_entry){.family = family, .rank = family->rank});
+        insert(all, count++, (struct kit_entry){NULL, family, family->rank, i});
     }
     return all;
 }

@@ -9,6 +9,7 @@ struct kit_entry {
     const struct kit_case *single;
     const struct kit_family *family;
     uint32_t rank;
+    uint32_t index; /* in its tables, where cases of similar cost are neighbours */
 };
 
 /* All but the fault-free case, up to an entry that is all-zero. To be freed. */

@@ -6,9 +6,12 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/counters.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/sweep/fingerprint.h"
 #include "sim/sweep/selection.h"
+#include "waggle/base/hash.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -58,6 +61,7 @@ static bool load_file(void *ctx, const char *path) {
     }
     all->items = sim_must_realloc(all->items, (all->count + 1) * sizeof own);
     all->items[all->count++] = own;
+    all->fingerprint = wg_hash_mix(all->fingerprint, cli_fingerprint_file(path));
     return is_new;
 }
 
@@ -157,19 +161,25 @@ static void end_runs(struct kit_test *test, const struct kit_trials *trials) {
 void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios *scenarios) {
     struct kit_trials *list = sim_must_zeros(scenarios->count * sizeof *list);
     uint32_t count = 0;
+    uint64_t runs = 0; /* of all shards */
     for (uint32_t i = 0; i < scenarios->count; i++) {
         struct kit_own_scenario *own = &scenarios->items[i];
-        if (kit_test_wants(test, own->name)) {
-            uint32_t seeds =
-                test->bench->is_exhaustive ? own->scenario->seeds_ci : own->scenario->seeds_demo;
-            list[count++] =
+        uint32_t seeds =
+            test->bench->is_exhaustive ? own->scenario->seeds_ci : own->scenario->seeds_demo;
+        if (!kit_test_wants(test, own->name)) {
+            continue;
+        }
+        own->first_run = runs + 1;
+        runs += seeds;
+        if (kit_shard_has(test->bench, i)) {
+            list[count] =
                 (struct kit_trials){.mark = kit_test_add(test, own->name, EXPECTED, ADVICE),
                                     .count = seeds,
                                     .make = make_run,
                                     .take = take_run,
                                     .end = end_runs,
                                     .ctx = own};
-            own->first_run = test->progress.total + 1;
+            list[count++].mark->place = i + 1;
             test->progress.total += seeds;
         }
     }

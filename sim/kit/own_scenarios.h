@@ -8,6 +8,7 @@
 struct kit_own_scenarios {
     struct kit_own_scenario *items;
     uint32_t count;
+    uint64_t fingerprint; /* of their files */
 };
 
 /* Also checks the names in --only and --skip. false after a message; to be done in both cases. */

@@ -7,6 +7,7 @@
 #include "sim/kit/known_failures.h"
 #include "sim/kit/plan.h"
 #include "sim/sweep/sweep.h"
+#include "sim/sweep/sweep_plan.h"
 
 #include <limits.h>
 
@@ -30,6 +31,8 @@ struct cli_bench {
     const char **vary, **scenarios; /* each ends with NULL */
     const char *save;
     bool requires_handlers, varies_settings;
+    struct cli_shard shard;   /* all-zero without --shard */
+    json_t *deciding_options; /* the values, by option, that all shards must share */
     bool is_scratch; /* its folder is a temporary one */
     /* once it is open */
     struct kit_target target;

@@ -7,6 +7,7 @@
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/own_load.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/whole_file.h"
@@ -349,6 +350,7 @@ int cli_bench_open(struct cli_bench *bench) {
         (bench->html != NULL && !cli_can_write_file(bench->html)) || !make_folder(bench)) {
         return CLI_USAGE;
     }
+    cli_remove_files(bench->folder, KIT_SHARD_FILE); /* an earlier one must not pass for this one */
     if (kit_baselines_load(bench) != CLI_OK) {
         return CLI_USAGE;
     }

@@ -13,6 +13,7 @@
 #include "sim/kit/order.h"
 #include "sim/kit/output.h"
 #include "sim/kit/own_scenarios.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/kit/single_runs.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
@@ -27,7 +28,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define CARD_FILE "card.html"
 #define SUMMARY_FILE "card-summary.txt"
 
 /* --- names ------------------------------------------------------------------------------------ */
@@ -131,10 +131,18 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
             (each->single != NULL && each->single == test->early_case)) {
             continue;
         }
+        if (!kit_shard_has(test->bench, each->index)) {
+            if (each->single != NULL) { /* every shard lists all that --quick leaves out */
+                kit_single_is_selected(test, each->single);
+            }
+            continue;
+        }
+        struct kit_mark *next = &test->card.marks[test->card.count];
         bool has_runs = each->single != NULL
                             ? kit_single_add(test, each->single, &list[count])
                             : enumeration != NULL &&
                                   kit_enumeration_add(enumeration, each->family, &list[count]);
+        next->place = (uint64_t)(each - order) + 1;
         test->progress.total += has_runs ? (uint32_t)list[count++].count : 0;
     }
     free(order);
@@ -225,12 +233,13 @@ static int write_report(struct kit_test *test, const char *path,
     return CLI_OK;
 }
 
-/* Why --require-handlers fails the card, or NULL. */
+/* Why --require-handlers fails the card, or NULL. A shard leaves that to `merge`. */
 static const char *missed_handlers(const struct cli_bench *bench) {
     const struct kit_coverage *coverage = &bench->coverage;
     bool is_unknown = coverage->problem != NULL || coverage->handlers == NULL ||
                       json_array_size(coverage->unmeasured) > 0;
-    return !bench->requires_handlers                       ? NULL
+    bool is_required = bench->requires_handlers && bench->shard.count == 0;
+    return !is_required                                    ? NULL
            : kit_coverage_unreached_handlers(coverage) > 0 ? "an error handler never ran"
            : is_unknown ? "it is not known whether all error handlers ran"
                         : NULL;
@@ -246,7 +255,7 @@ static int exit_of_case(struct kit_mark *mark) {
 
 static int exit_of(const struct kit_test *test) {
     struct kit_card_totals totals = kit_card_totals(&test->card);
-    bool is_empty = totals.passed + totals.known == 0;
+    bool is_empty = totals.passed + totals.known == 0 && test->bench->shard.count == 0;
     int status = is_empty || test->card.unchecked_sink != NULL ? CLI_NOTHING : CLI_OK;
     for (uint32_t i = 0; i < test->card.count; i++) {
         status = cli_worse(status, exit_of_case(&test->card.marks[i]));
@@ -255,28 +264,17 @@ static int exit_of(const struct kit_test *test) {
     return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
-static int write_card(struct kit_test *test, const char *summary) {
+static int write_card(struct kit_test *test) {
+    char summary[PATH_MAX];
+    cli_bench_path(test->bench, SUMMARY_FILE, summary);
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));
 }
 
-static int report(struct kit_test *test) {
-    struct cli_bench *bench = test->bench;
-    char summary[PATH_MAX];
-    cli_bench_path(bench, SUMMARY_FILE, summary);
-    if (test->card.count > 0) {
-        kit_test_show(test, &test->card.marks[test->card.count - 1]);
-    }
-    kit_known_review(test);
-    test->card.is_interrupted = bench->stopped != 0;
-    if (bench->stopped != 0 && bench->coverage.is_wanted) {
-        struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
-        early.card.coverage = &(struct kit_coverage){0};
-        write_card(&early, summary);
-    }
-    kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
+int kit_test_report(struct kit_test *test) {
+    const struct cli_bench *bench = test->bench;
     test->card.missed_handlers = missed_handlers(bench);
-    int status = cli_worse(exit_of(test), write_card(test, summary));
+    int status = cli_worse(exit_of(test), write_card(test));
     if (bench->junit != NULL) {
         status = cli_worse(status, write_report(test, bench->junit, put_junit));
     }
@@ -295,10 +293,27 @@ static int report(struct kit_test *test) {
     return test->card.missed_handlers != NULL ? cli_worse(status, CLI_FAILED) : status;
 }
 
+static int finish(struct kit_test *test) {
+    struct cli_bench *bench = test->bench;
+    if (test->card.count > 0) {
+        kit_test_show(test, &test->card.marks[test->card.count - 1]);
+    }
+    kit_known_review(test, kit_known_is_whole(test) && bench->shard.count == 0);
+    test->card.is_interrupted = bench->stopped != 0;
+    if (bench->stopped != 0 && bench->coverage.is_wanted) {
+        struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
+        early.card.coverage = &(struct kit_coverage){0};
+        write_card(&early);
+    }
+    kit_coverage_finish(&bench->coverage, &bench->target, bench->folder);
+    int status = kit_shard_end(test) ? CLI_OK : CLI_INTERNAL;
+    return cli_worse(status, kit_test_report(test));
+}
+
 /* A command that ends in an error writes no card, and an earlier one must not pass for it. Nor
  * must its coverage, if this card would replace that. */
 static void remove_old_card(const struct cli_bench *bench) {
-    static const char *const names[] = {CARD_FILE, "lcov.info", "jacoco.exec"};
+    static const char *const names[] = {KIT_CARD_FILE, "lcov.info", "jacoco.exec"};
     char path[PATH_MAX];
     cli_bench_path(bench, SUMMARY_FILE, path);
     remove(path);
@@ -343,10 +358,14 @@ int cli_plugin_test(struct cli_bench *bench) {
     }
     struct kit_test test = {.bench = bench, .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
     char page[PATH_MAX];
-    cli_bench_path(bench, CARD_FILE, page);
+    cli_bench_path(bench, KIT_CARD_FILE, page);
     test.page = bench->html != NULL ? bench->html : page;
     test.card.naming = kit_naming_of(&bench->given, &bench->target);
     test.card.extent = extent_of(bench);
+    if (bench->shard.count > 0) {
+        test.card.shard = wg_phrase(", shard %u of %u", (unsigned)bench->shard.number,
+                                    (unsigned)bench->shard.count);
+    }
     test.card.skip = bench->skip;
     test.card.requires_complete = bench->requires_complete;
     test.card.zeebe_version = kit_target_version(&bench->target);
@@ -366,18 +385,16 @@ int cli_plugin_test(struct cli_bench *bench) {
     remove_old_card(bench);
     cli_progress_start(&test.progress, 0, false);
     outlast_launcher(bench);
-    run_cases(&test, &own);
+    if (kit_shard_begin(&test, own.fingerprint)) {
+        run_cases(&test, &own);
+    } else {
+        bench->stopped = CLI_INTERNAL;
+    }
     test.card.unvaried = kit_unvaried_settings(&bench->target, test.card.variants_tried);
     bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
-    int status = is_broken ? bench->stopped : report(&test);
-    for (uint32_t i = 0; i < test.card.count; i++) {
-        kit_mark_done(&test.card.marks[i]);
-    }
-    free(test.card.unchecked_sink);
-    free(test.card.sink_model);
-    json_decref(test.card.unvaried);
-    free(test.card.marks);
-    text_free(&test.card.left_out);
+    int status = is_broken ? bench->stopped : finish(&test);
+    kit_card_done(&test.card);
+    json_decref(test.shard);
     free(test.bypass);
     kit_own_scenarios_done(&own);
     close(test.messages);

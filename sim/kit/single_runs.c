@@ -136,14 +136,18 @@ struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_ma
                                .ctx = mark};
 }
 
+bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {
+    bool is_related = kit_case_fit(single, &test->bench->target).kind != KIT_UNRELATED;
+    return kit_test_wants(test, single->name) && (is_related || test->bench->only != NULL) &&
+           !kit_test_leaves_out(test, single->name, single->rank);
+}
+
 bool kit_single_add(struct kit_test *test, const struct kit_case *single,
                     struct kit_trials *ret_trials) {
-    struct kit_fit fit = kit_case_fit(single, &test->bench->target);
-    if (!kit_test_wants(test, single->name) ||
-        (fit.kind == KIT_UNRELATED && test->bench->only == NULL) ||
-        kit_test_leaves_out(test, single->name, single->rank)) {
+    if (!kit_single_is_selected(test, single)) {
         return false;
     }
+    struct kit_fit fit = kit_case_fit(single, &test->bench->target);
     struct kit_mark *mark = kit_test_add(test, single->name, single->expected, single->advice);
     if (fit.kind == KIT_UNTESTABLE) {
         kit_mark_not_tested(mark, fit.reason, fit.option);

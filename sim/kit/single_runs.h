@@ -17,5 +17,7 @@ struct kit_variant {
 };
 bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
                      struct kit_variant variant, struct kit_mark *mark);
+/* Whether the card has the case. If --quick leaves it out, the card notes that. */
+bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single);
 
 #endif

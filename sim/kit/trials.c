@@ -12,6 +12,7 @@
 #include "sim/kit/known_cases.h"
 #include "sim/kit/order.h"
 #include "sim/kit/output.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
 
@@ -99,6 +100,7 @@ void kit_test_explain(struct kit_test *test, struct kit_mark *mark) {
     if (mark->verdict == WG_FAILED) { /* each failure has paused the sweep */
         bool needs_no_fault = mark->name == kit_case_at(0)->name;
         mark->failure = kit_known_entry_for(needs_no_fault ? "*" : mark->name, &mark->job.result);
+        kit_shard_note_failure(test, mark);
         kit_find_cause(test, mark);
         mark->replay = kit_replay_line(test->bench, &mark->job);
     }

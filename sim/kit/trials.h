@@ -23,6 +23,7 @@ struct kit_test {
     bool has_failure;    /* among the marks that were shown */
     struct cli_progress progress; /* its total is 0 until all runs are known */
     uint64_t runs_done;           /* of that total */
+    json_t *shard; /* the contents of its file (shards/shard.h), or NULL */
     int messages; /* standard error, which runs redirect */
 };
 
@@ -75,5 +76,7 @@ void kit_test_explain(struct kit_test *test, struct kit_mark *mark);
 void kit_test_give_up(struct kit_test *test);
 /* Ends the card: every further case would only report the same invalid input. */
 void kit_test_reject_input(struct kit_test *test);
+/* plugin_test.c: writes and prints the finished card. Returns its exit code. */
+int kit_test_report(struct kit_test *test);
 
 #endif

@@ -38,15 +38,13 @@ static void add_exporter_file(void *hash, const char *path) {
 }
 
 /* The hash is stored, so it must not allow guessing a password or its length. */
-static uint64_t hash_of_options(const struct sim_scenario *scenario) {
-    const char *overlay = sim_overlay_attached_to(scenario->path);
-    const char *options = overlay == NULL ? "" : overlay;
-    char *masked = sim_must_copy(options);
-    sim_secrets_mask_text(scenario->secrets, masked);
+uint64_t cli_fingerprint_text(const struct sim_secrets *secrets, const char *text) {
+    char *masked = sim_must_copy(text);
+    sim_secrets_mask_text(secrets, masked);
     uint64_t hash = EMPTY;
     bool was_masked = false;
     for (size_t i = 0; masked[i] != '\0'; i++) {
-        bool is_masked = masked[i] != options[i] || (was_masked && masked[i] == '*');
+        bool is_masked = masked[i] != text[i] || (was_masked && masked[i] == '*');
         hash = is_masked && was_masked ? hash : add(hash, &masked[i], 1);
         was_masked = is_masked;
     }
@@ -54,13 +52,22 @@ static uint64_t hash_of_options(const struct sim_scenario *scenario) {
     return hash;
 }
 
-uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
-    uint64_t hash = hash_of_options(scenario);
+static uint64_t add_files(uint64_t hash, const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->process_count; i++) {
         hash = add(hash, scenario->processes[i].text, strlen(scenario->processes[i].text));
     }
     cli_exporter_files(scenario, add_exporter_file, &hash);
     return hash;
+}
+
+uint64_t cli_fingerprint_files(const struct sim_scenario *scenario) {
+    return add_files(EMPTY, scenario);
+}
+
+uint64_t cli_fingerprint_inputs(const struct sim_scenario *scenario) {
+    const char *overlay = sim_overlay_attached_to(scenario->path);
+    return add_files(cli_fingerprint_text(scenario->secrets, overlay == NULL ? "" : overlay),
+                     scenario);
 }
 
 /* The linker's build ID is among the notes of the first object, the program itself. */

@@ -192,7 +192,7 @@ static struct wg_phrase setup_of(void *run_dir, const struct wg_run_result *run)
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
     /* The files of a merged run directory do not depend on its name. */
-    bool names_run_dir = request->out != NULL || !cli_is_merged(run_dir);
+    bool names_run_dir = request->out != NULL || !cli_is_merged(&cli_sweep_format, run_dir);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < file->run_count; i++) {
         struct wg_run_result run = file->runs[i];

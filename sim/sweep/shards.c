@@ -9,9 +9,20 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-bool cli_is_merged(const char *folder) {
-    char *path = cli_text("%s/" CLI_RUN_DIR_MARK, folder);
+const struct cli_shard_format cli_sweep_format = {CLI_RUN_DIR_MARK, "sweep", cli_plan_read,
+                                                  cli_plan_difference};
+
+static bool has_file(const struct cli_shard_format *format, const char *folder) {
+    char *path = cli_text("%s/%s", folder, format->file);
+    bool exists = access(path, F_OK) == 0;
+    free(path);
+    return exists;
+}
+
+bool cli_is_merged(const struct cli_shard_format *format, const char *folder) {
+    char *path = cli_text("%s/%s", folder, format->file);
     json_t *plan = json_load_file(path, 0, NULL);
     bool merged = json_is_true(json_object_get(plan, "merged"));
     json_decref(plan);
@@ -19,9 +30,25 @@ bool cli_is_merged(const char *folder) {
     return merged;
 }
 
+bool cli_shards_exist(const struct cli_shard_format *format, const char *const *paths,
+                      uint32_t path_count) {
+    bool exist = false;
+    for (uint32_t i = 0; i < path_count && !exist; i++) {
+        struct sim_listing listing = sim_list_folder(paths[i], SIM_BY_BYTES);
+        exist = has_file(format, paths[i]);
+        for (size_t k = 0; k < listing.count && !exist; k++) {
+            char *path = cli_text("%s/%s", paths[i], listing.names[k]);
+            exist = has_file(format, path) && !cli_is_merged(format, path);
+            free(path);
+        }
+        free(listing.names);
+    }
+    return exist;
+}
+
 static bool belongs(const struct cli_shards *shards, const json_t *plan, const char *path) {
     const struct cli_shard_dir *first = &shards->dirs[0];
-    char *difference = cli_plan_difference(shards->plan, plan);
+    char *difference = shards->format->difference(shards->plan, plan);
     if (difference == NULL && cli_plan_shard(plan).count != first->shard.count) {
         difference = cli_text("%" PRIu64 " shards, not %" PRIu64, cli_plan_shard(plan).count,
                               first->shard.count);
@@ -29,24 +56,26 @@ static bool belongs(const struct cli_shards *shards, const json_t *plan, const c
     if (difference == NULL) {
         return true;
     }
-    cli_usage_error("%s belongs to a different sweep than %s: %s", path, first->path, difference);
+    cli_usage_error("%s belongs to a different %s than %s: %s", path, shards->format->noun,
+                    first->path, difference);
     free(difference);
     return false;
 }
 
 static bool add_shard(struct cli_shards *shards, const char *path) {
-    if (cli_is_merged(path)) { /* an earlier one, beside its shards */
+    if (cli_is_merged(shards->format, path)) { /* an earlier one, beside its shards */
         fprintf(stderr, "waggle: ignoring %s: it is a merged result, not a shard\n", path);
         return true;
     }
-    json_t *plan = cli_plan_read(path);
+    json_t *plan = shards->format->read(path);
     bool good = plan != NULL && (shards->count == 0 || belongs(shards, plan, path));
     if (good) {
         struct cli_shard_dir *dirs =
             sim_must_realloc(shards->dirs, (shards->count + 1) * sizeof *dirs);
         shards->dirs = dirs;
         shards->plan = shards->count == 0 ? json_incref(plan) : shards->plan;
-        dirs[shards->count++] = (struct cli_shard_dir){cli_text("%s", path), cli_plan_shard(plan)};
+        dirs[shards->count++] =
+            (struct cli_shard_dir){cli_text("%s", path), cli_plan_shard(plan), json_incref(plan)};
     }
     json_decref(plan);
     return good;
@@ -62,7 +91,7 @@ static bool add_folder(struct cli_shards *shards, const char *folder) {
     bool good = true, any = false;
     for (size_t i = 0; i < listing.count; i++) {
         char *path = cli_text("%s/%s", folder, listing.names[i]);
-        if (listing.names[i][0] != '.' && cli_is_run_dir(path)) {
+        if (listing.names[i][0] != '.' && has_file(shards->format, path)) {
             good = add_shard(shards, path) && good;
             any = true;
         }
@@ -70,7 +99,8 @@ static bool add_folder(struct cli_shards *shards, const char *folder) {
     }
     free(listing.names);
     if (!any) {
-        cli_usage_error("%s is not a run directory and contains none", folder);
+        cli_usage_error("%s is not a run directory and contains none; a card needs --shard",
+                        folder);
     }
     return good && any;
 }
@@ -83,11 +113,12 @@ static int compare_numbers(const void *a, const void *b) {
     return strcmp(left->path, right->path);
 }
 
-bool cli_shards_find(const char *const *paths, uint32_t path_count, struct cli_shards *ret_shards) {
+bool cli_shards_find(const struct cli_shard_format *format, const char *const *paths,
+                     uint32_t path_count, struct cli_shards *ret_shards) {
     bool good = true;
-    *ret_shards = (struct cli_shards){0};
+    *ret_shards = (struct cli_shards){.format = format};
     for (uint32_t i = 0; i < path_count; i++) {
-        good = (cli_is_run_dir(paths[i]) ? add_shard : add_folder)(ret_shards, paths[i]) && good;
+        good = (has_file(format, paths[i]) ? add_shard : add_folder)(ret_shards, paths[i]) && good;
     }
     if (ret_shards->count == 0) {
         if (good) {
@@ -175,6 +206,7 @@ bool cli_shards_sum_reached(struct cli_shards *shards, struct wg_reached *reache
 void cli_shards_done(struct cli_shards *shards) {
     for (uint32_t i = 0; i < shards->count; i++) {
         free(shards->dirs[i].path);
+        json_decref(shards->dirs[i].plan);
     }
     free(shards->dirs);
     json_decref(shards->plan);

@@ -30,6 +30,7 @@ ELSEWHERE = {
     r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
     r"waggle plugin fuzz libmine": "tests/kit/fuzz_suite.py",
     r"^plugin.md: .* own.yaml": "tests/database/any_sink_suite.py",
+    r"^plugin.md: waggle merge": "tests/kit/shards_suite.py",
     r"^exporter-api.md: ": "tests/package/installed_suite.py",
 }
 

@@ -38,6 +38,10 @@ void kit_coverage_print(const struct kit_coverage *coverage, FILE *out);
 /* NULL unless it was wanted. */
 json_t *kit_coverage_json(const struct kit_coverage *coverage);
 
+/* stored.c: for the shards of a card. `add` returns false if `stored` is damaged. */
+json_t *kit_coverage_store(const struct kit_coverage *coverage);
+bool kit_coverage_add(struct kit_coverage *coverage, const json_t *stored);
+
 /* source_html.c */
 void kit_coverage_html(const struct kit_coverage *coverage, FILE *out);
 

@@ -58,6 +58,26 @@ void kit_lcov_read(struct kit_lcov *lcov, text_view tracefile) {
     }
 }
 
+void kit_lcov_add(struct kit_lcov *lcov, const char *path, const char *digits) {
+    const int covered = KIT_LINE_HAS_CODE | KIT_LINE_RAN;
+    size_t at = 0;
+    while (at < lcov->count && strcmp(lcov->files[at].path, path) != 0) {
+        at++;
+    }
+    if (at == lcov->count) {
+        add_file(lcov, text_of(path));
+    }
+    struct kit_lcov_file *file = &lcov->files[at];
+    for (size_t number = 0; digits[number] != '\0'; number++) {
+        int bits = digits[number] - '0';
+        bool is_covered = bits == covered || (int)kit_lcov_line(file, number) == covered;
+        mark(file, number, bits);
+        if (is_covered && number < file->lines.len) {
+            file->lines.ptr[number] = (char)covered;
+        }
+    }
+}
+
 uint32_t kit_lcov_line(const struct kit_lcov_file *file, size_t number) {
     return number < file->lines.len ? (uint8_t)file->lines.ptr[number] : 0;
 }

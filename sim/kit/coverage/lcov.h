@@ -27,6 +27,9 @@ struct kit_line_totals {
 
 /* Ignores what it does not understand. */
 void kit_lcov_read(struct kit_lcov *lcov, text_view tracefile);
+/* Adds another measurement of a file, which has each line's bits as a digit. A line then misses a
+ * branch unless one measurement has taken them all. */
+void kit_lcov_add(struct kit_lcov *lcov, const char *path, const char *digits);
 uint32_t kit_lcov_line(const struct kit_lcov_file *file, size_t number);
 struct kit_line_totals kit_lcov_totals(const struct kit_lcov_file *files, size_t count);
 void kit_lcov_done(struct kit_lcov *lcov);

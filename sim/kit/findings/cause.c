@@ -8,6 +8,7 @@
 #include "sim/kit/findings/candidates.h"
 #include "sim/kit/findings/needs.h"
 #include "sim/run/faults/fault.h"
+#include "sim/sweep/fingerprint.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
 #include "waggle/base/hash.h"
@@ -23,15 +24,6 @@ static bool is_equal(const char *one, const char *other) {
     return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
 }
 
-static bool has_same_needs(const struct sim_scenario *one, const struct sim_scenario *other) {
-    char *of_one = kit_needs_of(one, false), *of_other = kit_needs_of(other, false);
-    bool is_same = is_equal(of_one, of_other) &&
-                   is_equal(one->exporters->args_json, other->exporters->args_json);
-    free(of_one);
-    free(of_other);
-    return is_same;
-}
-
 static bool hits_broker(const struct sim_scenario *scenario) {
     bool hits = false;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
@@ -39,6 +31,19 @@ static bool hits_broker(const struct sim_scenario *scenario) {
         hits |= strstr(name, "broker.") == name || strstr(name, "cluster.") == name;
     }
     return hits;
+}
+
+/* Only varied args count, because the usual ones may name another server in each shard. */
+static struct kit_inputs inputs_of(const struct cli_bench *bench,
+                                   const struct sim_scenario *scenario) {
+    char *needs = kit_needs_of(scenario, false);
+    const char *args = scenario->exporters->args_json;
+    bool is_usual = args == NULL || is_equal(args, bench->target.exporter->args_json);
+    uint64_t hash = wg_hash_mix(cli_fingerprint_text(NULL, needs),
+                                cli_fingerprint_text(scenario->secrets, is_usual ? "" : args));
+    free(needs);
+    return (struct kit_inputs){hash, scenario->fault_count > 0, hits_broker(scenario),
+                               kit_has_history(scenario)};
 }
 
 /* A hash of the last error that the exporter has logged, without its numbers; 0 = none. */
@@ -76,36 +81,32 @@ static bool damage_other_tables(const struct kit_mark *one, const struct kit_mar
            b.table.len > 0 && !text_equal(a.table, b.table);
 }
 
-static bool has_same_cause(const struct kit_mark *mark, const struct sim_scenario *scenario,
+static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
-    if (!wg_fail_alike(&mark->job.result, &earlier->job.result) || kit_has_history(scenario)) {
+    if (!wg_fail_alike(&mark->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
-    if (names_its_cause(kit_mark_violation(mark))) {
+    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark))) {
         return true;
     }
     if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
         return !damage_other_tables(mark, earlier);
     }
-    const struct sim_scenario *known = earlier->job.scenario;
+    struct kit_inputs known = earlier->cause.inputs;
     uint64_t error = error_of(&mark->job.result), known_error = error_of(&earlier->job.result);
-    if (scenario->fault_count == 0 && known->fault_count == 0 && (error | known_error) != 0) {
+    if (!inputs.has_faults && !known.has_faults && (error | known_error) != 0) {
         return error == known_error;
     }
-    if (scenario->fault_count > 0 && known->fault_count > 0 && own->handler != NULL &&
-        other->handler != NULL) {
-        return kit_steps_share_handler(own, other) && hits_broker(scenario) == hits_broker(known);
+    if (inputs.has_faults && known.has_faults && own->handler != NULL && other->handler != NULL) {
+        return kit_steps_share_handler(own, other) && inputs.hits_broker == known.hits_broker;
     }
-    return has_same_needs(scenario, known);
+    return inputs.hash == known.hash;
 }
 
-/* `scenario` fails as the mark's run does. */
-static bool join_group(const struct kit_card *card, struct kit_mark *mark,
-                       const struct sim_scenario *scenario) {
+bool kit_join_group(const struct kit_card *card, struct kit_mark *mark, struct kit_inputs inputs) {
     for (const struct kit_mark *each = card->marks; each < mark; each++) {
-        if (each->verdict == WG_FAILED &&
-            (kit_fails_as_steady(card, &mark->job) || has_same_cause(mark, scenario, each))) {
+        if (each->verdict == WG_FAILED && has_same_cause(mark, inputs, each)) {
             mark->cause.first = each->cause.first != NULL ? each->cause.first : each;
             return true;
         }
@@ -156,14 +157,21 @@ static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
            ((is_quick && bench->shrink_ns > 0) || bench->save != NULL);
 }
 
-static void read_steps(const struct cli_bench *bench, struct kit_mark *mark) {
-    char *folder = cli_run_dir_of_run(bench->folder, &mark->job.result);
+void kit_read_steps(const char *card_folder, struct kit_mark *mark) {
+    char *folder = cli_run_dir_of_run(card_folder, &mark->job.result);
     kit_steps_done(&mark->cause.steps);
     /* Otherwise the file would be that of an earlier card, or about other records. */
-    if (mark->job.has_sequence && !kit_has_history(mark->job.scenario)) {
+    if (mark->job.has_sequence && !mark->cause.inputs.has_history) {
         mark->cause.steps = kit_steps_read(folder, kit_mark_violation(mark));
     }
     free(folder);
+}
+
+void kit_describe_cause(const struct cli_bench *bench, struct kit_mark *mark) {
+    free(mark->cause.needs);
+    mark->cause.needs = kit_needs_of(mark->job.scenario, true);
+    mark->cause.inputs = inputs_of(bench, mark->job.scenario);
+    kit_read_steps(bench->folder, mark);
 }
 
 /* Later cases still need the figures of the whole run. */
@@ -172,7 +180,7 @@ static void adopt(const struct cli_bench *bench, struct kit_mark *mark, struct c
     mark->repetition = mark->job.result;
     mark->job.result = (struct wg_run_result){0};
     kit_mark_take(mark, small);
-    read_steps(bench, mark);
+    kit_describe_cause(bench, mark);
 }
 
 static void shrink(struct kit_test *test, struct kit_mark *mark) {
@@ -186,7 +194,8 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
     bool is_smaller = kit_shrink(&shrinking, &mark->job, &small);
     test->shrink_runs += shrinking.runs;
     mark->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
-    if (is_smaller && !join_group(&test->card, mark, small.scenario) && test->bench->stopped == 0) {
+    if (is_smaller && !kit_join_group(&test->card, mark, inputs_of(test->bench, small.scenario)) &&
+        test->bench->stopped == 0) {
         small = kit_repeat_job(test->bench, &small);
     }
     bool is_confirmed = wg_fail_alike(&mark->job.result, &small.result);
@@ -201,11 +210,10 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
 }
 
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
-    read_steps(test->bench, mark);
-    if (!join_group(&test->card, mark, mark->job.scenario) && can_shrink(test, &mark->job)) {
+    kit_describe_cause(test->bench, mark);
+    if (!kit_join_group(&test->card, mark, mark->cause.inputs) && can_shrink(test, &mark->job)) {
         shrink(test, mark);
     }
-    mark->cause.needs = kit_needs_of(mark->job.scenario, true);
     if (mark->cause.first == NULL && mark->job.has_sequence) {
         mark->cause.page = cli_page_of_run(test->bench->folder, &mark->job.result);
     }

@@ -7,4 +7,12 @@
 /* Sets the mark's `cause`, and may replace its run with a smaller one. No sweep may be running. */
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark);
 
+/* Its parts, for the shards of a card. */
+
+/* Describes the run as it is, without grouping or shrinking. */
+void kit_describe_cause(const struct cli_bench *bench, struct kit_mark *mark);
+void kit_read_steps(const char *card_folder, struct kit_mark *mark);
+/* Looks for an earlier case with the same cause. `inputs` fail as the mark's run does. */
+bool kit_join_group(const struct kit_card *card, struct kit_mark *mark, struct kit_inputs inputs);
+
 #endif

@@ -214,8 +214,8 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     struct kit_card_totals totals = kit_card_totals(card);
     struct wg_overview summary = {0};
     kit_set_verbose_hint(&summary);
-    wg_overview_set_subject(&summary, "%s, Zeebe %s, %s", card->naming.name, card->zeebe_version,
-                            card->extent);
+    wg_overview_set_subject(&summary, "%s, Zeebe %s, %s%s", card->naming.name, card->zeebe_version,
+                            card->extent, card->shard.text);
     if (totals.findings > 0) {
         describe_findings(&summary, card, totals);
     } else {

@@ -13,6 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import bench_clients
 import bench_defects
 import bench_waits
 import correct_exporters as exporters
@@ -30,22 +31,15 @@ def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, d
     return time.monotonic() - began, json.loads(done.stdout)
 
 
-def busy_seconds() -> float:
-    """Of the whole machine, so that the server counts too."""
-    user, nice, system, _, _, interrupts, soft = map(
-        int, Path("/proc/stat").read_text().split()[1:8]
-    )
-    return (user + nice + system + interrupts + soft) / os.sysconf("SC_CLK_TCK")
-
-
 def measure_java(label: str, waggle: str, out: Path, words: list[str], row: Row) -> None:
     name = f"Java with PostgreSQL, {label}"
     os.environ.pop("WAGGLE_JAVA_HOST", None)  # each program builds and uses its own
     timed(waggle, "test", out, ["--only", "close-without-open", *words])
-    before = busy_seconds()
+    before = bench_clients.clocks().cpu
     result = timed(waggle, "fuzz", out, ["--time", "1m", *words])[1]
     checked = result["seeded_runs"] - result["unchecked_runs"] - result["unfit_runs"]
-    row(f"plugin fuzz, {name}", 60 * checked / (busy_seconds() - before), "runs/CPU min", 228)
+    spent = bench_clients.clocks().cpu - before
+    row(f"plugin fuzz, {name}", 60 * checked / spent, "runs/CPU min", 228)
     row(f"quick card, {name}", timed(waggle, "test", out, ["--quick", *words])[0], "s", 32, True)
     row(f"default card, {name}", timed(waggle, "test", out, words)[0], "s", 120, True)
 

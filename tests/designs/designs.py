@@ -136,3 +136,17 @@ def scenario(name, drop_every=0):
     exporter = {"id": "mine", **DESIGNS[name]()}
     exporter["args"]["dropEvery"] = drop_every
     return harness.scenario(exporter, cluster={"version": VERSION}, **ORDERS)
+
+
+def with_client(kind: str) -> Path:
+    """A scenario for script/lib/bench_clients.py."""
+    exporter = {
+        "pool": lambda: with_jdbc("PooledExporter", "outbox"),
+        "thread": DESIGNS["redis_protobuf"],
+        "http": lambda: java("HttpExporter", {"service": "topic"}, url="${sink.url}/records"),
+        "mongodb": embedded_history,
+        "kafka": kafka_protobuf,
+    }[kind]()
+    exporter["args"]["dropEvery"] = 0
+    keys = {"services": [{"id": "topic", "type": "topic"}]} if kind == "http" else {}
+    return Path(harness.scenario({"id": "mine", **exporter}, cluster={"version": VERSION}, **keys))

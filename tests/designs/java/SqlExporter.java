@@ -80,6 +80,12 @@ public abstract class SqlExporter implements Exporter {
     return source;
   }
 
+  void endBatch(boolean isCommitted) {
+    if (!isCommitted) {
+      disconnect(); // rolls back, and leaves a server that has become a replica
+    }
+  }
+
   void execute(String sql, Object... parameters) throws SQLException {
     try (var statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {
@@ -120,8 +126,9 @@ public abstract class SqlExporter implements Exporter {
       }
       write(batch);
       connection.commit();
+      endBatch(true);
     } catch (SQLException | IOException | RuntimeException failure) {
-      disconnect(); // rolls back, and leaves a server that has become a replica
+      endBatch(false);
       throw new ExporterException("Cannot write the batch: " + failure, failure);
     }
   }
@@ -132,7 +139,7 @@ public abstract class SqlExporter implements Exporter {
     unacknowledged = -1;
   }
 
-  private void disconnect() {
+  void disconnect() {
     try (Connection closed = connection) {
       connection = null;
     } catch (SQLException failure) {

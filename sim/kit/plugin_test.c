@@ -2,6 +2,7 @@
 #include "sim/kit/plugin.h"
 
 #include "reports/figures.h"
+#include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
@@ -10,6 +11,7 @@
 #include "sim/kit/enumeration.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/known_cases.h"
+#include "sim/kit/last_failure.h"
 #include "sim/kit/order.h"
 #include "sim/kit/output.h"
 #include "sim/kit/own_scenarios.h"
@@ -121,13 +123,33 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     }
 }
 
-/* Adds either the cases that run alone or all others to the card, and their runs to `list`. */
-static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumeration, bool alone,
-                          struct kit_trials *list) {
+/* A case that failed last time comes first, but an enumerated one needs its fault points. */
+enum stage { BEFORE_LOGS, AFTER_LOGS, TOGETHER, ALONE };
+
+static enum stage stage_of(const struct kit_entry *entry, const char *first) {
+    if (entry->rank == KIT_RANK_ALONE) {
+        return ALONE;
+    }
+    if (entry->single != NULL) {
+        return strcmp(entry->single->name, first) == 0 ? BEFORE_LOGS : TOGETHER;
+    }
+    return strcmp(entry->family->name, first) == 0 ? AFTER_LOGS : TOGETHER;
+}
+
+/* Only if the user sees results early. Other cards do not depend on earlier ones. */
+static struct wg_phrase first_case(const struct kit_test *test) {
+    bool helps = test->bench->fails_fast || sim_caller_is_junit();
+    return helps && test->bench->shard.count == 0 ? kit_last_failure_read(test)
+                                                  : (struct wg_phrase){""};
+}
+
+/* Adds the cases of a stage to the card, and their runs to `list`. */
+static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumeration,
+                          enum stage stage, const char *first, struct kit_trials *list) {
     struct kit_entry *order = kit_order();
     uint32_t count = 0;
     for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if ((each->rank == KIT_RANK_ALONE) != alone ||
+        if (stage_of(each, first) != stage ||
             (each->single != NULL && each->single == test->early_case)) {
             continue;
         }
@@ -143,23 +165,30 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
                             : enumeration != NULL &&
                                   kit_enumeration_add(enumeration, each->family, &list[count]);
         next->place = (uint64_t)(each - order) + 1;
-        test->progress.total += has_runs ? (uint32_t)list[count++].count : 0;
+        count += has_runs;
     }
     free(order);
     return count;
 }
 
 static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
+    struct wg_phrase first = first_case(test);
+    struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
+    uint32_t early = add_cases(test, NULL, BEFORE_LOGS, first.text, list);
+    kit_run_trials(test, list, early);
     struct kit_enumeration *enumeration =
         wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
-    struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
-    uint32_t others = add_cases(test, enumeration, false, list);
-    uint32_t alone = add_cases(test, enumeration, true, list + others);
-    kit_run_trials(test, list, others);
-    for (uint32_t i = 0; i < alone; i++) {
-        kit_run_trials(test, &list[others + i], 1);
+    uint32_t alone = early + add_cases(test, enumeration, AFTER_LOGS, first.text, list + early);
+    alone += add_cases(test, enumeration, TOGETHER, first.text, list + alone);
+    uint32_t end = alone + add_cases(test, enumeration, ALONE, first.text, list + alone);
+    for (uint32_t i = early; i < end; i++) {
+        test->progress.total += (uint32_t)list[i].count;
     }
-    for (uint32_t i = 0; i < others + alone; i++) {
+    kit_run_trials(test, list + early, alone - early);
+    for (uint32_t i = alone; i < end; i++) {
+        kit_run_trials(test, &list[i], 1);
+    }
+    for (uint32_t i = 0; i < end; i++) {
         if (list[i].release != NULL) {
             list[i].release(list[i].ctx);
         }
@@ -299,6 +328,7 @@ static int finish(struct kit_test *test) {
         kit_test_show(test, &test->card.marks[test->card.count - 1]);
     }
     kit_known_review(test, kit_known_is_whole(test) && bench->shard.count == 0);
+    kit_last_failure_write(test);
     test->card.is_interrupted = bench->stopped != 0;
     if (bench->stopped != 0 && bench->coverage.is_wanted) {
         struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */

@@ -5,7 +5,7 @@ import pty
 import re
 import subprocess
 
-from bench import WAGGLE, Bench, cases
+from bench import WAGGLE, Bench, buggy, cases
 
 ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 
@@ -25,13 +25,30 @@ class Order(Bench):
         self.assertFalse(quick["complete"])
 
     def test_fail_fast_ends_after_the_same_case_with_any_number_of_workers(self):
-        cards = [self.card(1, *ACKS_EARLY, "--fail-fast", "-j", n) for n in (1, 4)]
+        cards = [self.card(1, *ACKS_EARLY, "--fail-fast", "-j", n, "--out", n) for n in (1, 4)]
         one, four = ([(m["name"], m["verdict"]) for m in card["situations"]] for card in cards)
         self.assertEqual(one, four)
         verdicts = [verdict for _, verdict in one]
         self.assertEqual(set(verdicts[verdicts.index("failed") + 1 :]), {"skipped"})
         reasons = {mark["happened"] for mark in cards[0]["situations"]}
         self.assertIn("not run, because of --fail-fast", reasons)
+
+    def first_two(self, code: int, bug: str, *words: str) -> list[str]:
+        card = self.card(code, *buggy(bug), "--quick", "--shrink", "off", *words)
+        return [mark["name"] for mark in card["situations"]][:2]
+
+    def test_the_case_that_failed_last_time_runs_first_until_it_passes(self) -> None:
+        usual, both = ["sink-down", "gaps"], ("--only", "gaps,sink-down")
+        self.assertEqual(self.first_two(1, "gap", *both, "--fail-fast"), usual)
+        self.assertEqual(self.first_two(1, "gap", *both), usual)
+        self.first_two(0, "gap", "--only", "steady")
+        self.assertEqual(self.first_two(0, "none", *both, "--fail-fast"), usual[::-1])
+        self.assertEqual(self.first_two(0, "none", *both, "--fail-fast"), usual)
+
+    def test_an_enumerated_case_that_failed_follows_its_logs(self) -> None:
+        self.first_two(1, "put_unchecked", "--out", "card", "--only", "each-outage")
+        words = ("--out", "card", "--skip", "steady", "--fail-fast")
+        self.assertEqual(self.first_two(1, "put_unchecked", *words), ["short-logs", "each-outage"])
 
     def test_the_total_on_a_terminal_stays_the_same(self):
         ours, theirs = pty.openpty()

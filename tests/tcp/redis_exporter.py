@@ -8,6 +8,7 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
   pause       real seconds after a failure in which it does not reconnect
   slow_failure  real seconds that a failed batch takes
   linger      real seconds that the thread waits before each batch
+  batch       the most records in one request
   password    sent with ECHO first, so that tests can look for it in reports
   opens_directly  a port to which it opens a second connection, as to an advertised address
   writes_directly  a port to which it sends each batch, after a PING through the proxy
@@ -77,7 +78,8 @@ class Exporter:
     def store_batch(self):
         if time.monotonic() < self.reconnects_at:
             raise ConnectionError("not connected")
-        batch = [self.queue[i] for i in range(min(BATCH, len(self.queue)))]
+        most = self.args.get("batch", BATCH)
+        batch = [self.queue[i] for i in range(min(most, len(self.queue)))]
         try:
             if "writes_directly" in self.args:
                 self.store_directly(batch)

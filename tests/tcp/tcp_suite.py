@@ -301,6 +301,23 @@ def redis_thread_gets_real_time_while_it_makes_progress():
 
 
 @case
+def redis_slow_thread_holds_virtual_time_back() -> None:
+    exporter = redis(design="threaded", linger=0.03, batch=1)
+    load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]
+    result = Run(exporter, workload=load, options=["--repeat", 0]).passes().replays().result
+    assert result["sim_ns"] < 2 * 3600 * 10**9, result["sim_ns"]  # unpaced, it is over 7 hours
+
+
+@case
+def redis_lingering_thread_has_its_memory_measured() -> None:
+    """Its waits exceed the limit of a run long before the log ends."""
+    exporter = redis(design="threaded", linger=0.1, batch=10000)
+    load = [{"process": "one-task", "rate": "20/m", "until": "8m"}]
+    run = Run(exporter, workload=load, leaks="check", options=["--repeat", 0]).passes()
+    assert run.count("exporter.memoryGrowthBelow") > 0, run.result["counters"]
+
+
+@case
 def redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     exporter = redis(design="threaded", timeout=SHORT)

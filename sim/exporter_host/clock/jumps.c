@@ -188,7 +188,7 @@ static wg_time length_of_jump(const struct sim_plugin_port *port) {
     return length;
 }
 
-static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, wg_time length) {
+static void advance(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, wg_time length) {
     struct sim_jumps *jumps = &port->jumps;
     for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
         sim_program_clock_advance(each, length);
@@ -199,6 +199,11 @@ static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, w
         caller->skipped += length;
         jumps->skipped_in_calls += length;
     }
+}
+
+static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, wg_time length) {
+    struct sim_jumps *jumps = &port->jumps;
+    advance(port, caller, length);
     jumps->last_jump_at = sim_jumps_now(jumps);
     jumps->polls_left -= jumps->had_response && jumps->polls_left > 0;
     jumps->had_response = false;
@@ -224,6 +229,30 @@ bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller
         }
     }
     return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
+}
+
+wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_running) {
+    struct sim_program_clock *clock = ctx->port->jumps.clocks;
+    while (clock != NULL && clock->pid != ctx->pid) {
+        clock = clock->next;
+    }
+    *ret_is_running = false;
+    if (clock == NULL || clock->shared == NULL || !sim_program_clock_is_attached(clock)) {
+        return 0;
+    }
+    sim_program_clock_advance(clock, 0);
+    wg_time left = sim_sleepers_observe(clock, ret_is_running);
+    return left > 0 && !clock->shared->is_unsafe && !has_unsafe_socket(clock) ? left : 0;
+}
+
+bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
+    struct sim_plugin_port *port = ctx->port;
+    wg_time length = port->jumps.faults > 0 && is_allowed(port) ? length_of_jump(port) : 0;
+    if (length <= 0 || !sim_watchers_stay_idle(&port->watchers, -1, 0, 0)) {
+        return false;
+    }
+    advance(port, ctx, MIN(length, most));
+    return true;
 }
 
 void sim_jumps_hurry(struct sim_program_clock *clock) {

@@ -55,6 +55,12 @@ bool sim_jumps_show_hang(struct sim_plugin_port *port, wg_time lasted);
 /* Like sim_watchers_wait, but it may make one jump instead of waiting. */
 bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
                     short events, int limit_ms);
+/* For how long the instance's process will do nothing unless Waggle wakes it. Not positive if that
+ * is unknown, or if a thread is running. */
+wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_running);
+/* Between two calls: skips up to `most` of a sleep, if a jump is allowed. The caller limits the
+ * sum, so this counts neither as a poll nor as a recent jump. */
+bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
 /* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
 void sim_jumps_hurry(struct sim_program_clock *clock);
 

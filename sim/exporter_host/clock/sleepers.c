@@ -20,6 +20,7 @@ enum { LINE_BYTES = 200, FUTEX_TIMEOUT = 3, ARGUMENTS };
 struct sleep {
     int64_t due; /* 0 = it is not known to sleep */
     int fd;
+    bool is_running;
 };
 
 static bool read_line(pid_t pid, pid_t thread, const char *file, char line[static LINE_BYTES]) {
@@ -58,26 +59,29 @@ static const struct wg_clock_wait *listed_wait(const struct wg_clock_shared *sha
 }
 
 static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread) {
-    const struct sleep unknown = {0, -1};
+    const struct sleep unknown = {.fd = -1};
     char line[LINE_BYTES], *at;
     uint64_t arguments[ARGUMENTS];
-    if (!read_line(clock->pid, thread, "syscall", line) || !isdigit((unsigned char)line[0])) {
+    if (!read_line(clock->pid, thread, "syscall", line)) {
         return unknown;
+    }
+    if (!isdigit((unsigned char)line[0])) { /* "running", or -1 in a page fault */
+        return (struct sleep){.fd = -1, .is_running = true};
     }
     long call = strtol(line, &at, 10);
     for (int i = 0; i < ARGUMENTS; i++) {
         arguments[i] = strtoull(at, &at, 16);
     }
     if (call == SYS_futex && arguments[FUTEX_TIMEOUT] == 0) {
-        return (struct sleep){WG_CLOCK_NEVER, -1};
+        return (struct sleep){WG_CLOCK_NEVER, -1, false};
     }
     const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
     if (wait != NULL) {
         bool is_current = wait->due == WG_CLOCK_NEVER || wait->offset == clock->shared->offset;
-        return is_current ? (struct sleep){wait->due, wait->fd} : unknown;
+        return is_current ? (struct sleep){wait->due, wait->fd, false} : unknown;
     }
     return waits_for_peer(call, arguments[0]) && is_interruptible(clock->pid, thread)
-               ? (struct sleep){WG_CLOCK_NEVER, (int)arguments[0]}
+               ? (struct sleep){WG_CLOCK_NEVER, (int)arguments[0], false}
                : unknown;
 }
 
@@ -100,20 +104,29 @@ static bool may_have_child(pid_t pid, pid_t thread) {
 }
 
 /* A thread may wake one that was already seen asleep, but not without using processor time. */
-int64_t sim_sleepers_time_left(const struct sim_program_clock *clock) {
+int64_t sim_sleepers_observe(const struct sim_program_clock *clock, bool *ret_is_running) {
     int64_t used = processor_time(clock->pid);
     struct sim_listing threads = threads_of(clock->pid);
     int64_t due = threads.count > 0 ? WG_CLOCK_NEVER : 0;
+    struct sleep last = {0};
+    for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
+        last = sleep_of(clock, (pid_t)strtol(threads.names[i - 1], NULL, 10));
+        due = MIN(due, last.due);
+    }
     for (size_t i = 0; i < threads.count && due != 0; i++) {
-        pid_t thread = (pid_t)strtol(threads.names[i], NULL, 10);
-        int64_t own = may_have_child(clock->pid, thread) ? 0 : sleep_of(clock, thread).due;
-        due = MIN(due, own);
+        due = may_have_child(clock->pid, (pid_t)strtol(threads.names[i], NULL, 10)) ? 0 : due;
     }
     free(threads.names);
-    if (due == 0 || used < 0 || used != processor_time(clock->pid)) {
+    *ret_is_running = last.is_running || used != processor_time(clock->pid);
+    if (due == 0 || used < 0 || *ret_is_running) {
         return 0;
     }
     return due == WG_CLOCK_NEVER ? due : due - cli_monotonic_ns() - clock->shared->offset;
+}
+
+int64_t sim_sleepers_time_left(const struct sim_program_clock *clock) {
+    bool is_running;
+    return sim_sleepers_observe(clock, &is_running);
 }
 
 pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, bool *ret_is_timed) {
@@ -125,7 +138,7 @@ pid_t sim_sleepers_blocked_on(const struct sim_program_clock *clock, int fd, boo
         /* The last jump may have woken it for a moment. */
         const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
         struct sleep sleep =
-            wait != NULL ? (struct sleep){wait->due, wait->fd} : sleep_of(clock, thread);
+            wait != NULL ? (struct sleep){wait->due, wait->fd, false} : sleep_of(clock, thread);
         found = sleep.due > soon && sleep.fd == fd ? thread : 0;
         *ret_is_timed = found != 0 && sleep.due != WG_CLOCK_NEVER;
     }

@@ -61,6 +61,9 @@ struct sim_proxy_call {
 struct sim_proxy_progress {
     wg_position offered, acknowledged;
     uint32_t idle_timers; /* timer calls since the last operation or acknowledgement */
+    uint32_t records;     /* offered since the last acknowledgement */
+    wg_position offered_before; /* at that acknowledgement */
+    bool is_behind;             /* it did not reach what was offered at the one before */
 };
 
 /* Before a broker process loads the exporter: listens for it, and puts the address into its args

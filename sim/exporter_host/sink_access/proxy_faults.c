@@ -294,7 +294,9 @@ void sim_proxy_begin_call(struct wg_exporter_ctx *ctx) {
         proxy->has_delayed = false;
         sim_tcp_proxy_deliver_delayed(proxy->tcp);
     }
+    uint64_t operations = proxy->operations;
     sim_proxy_serve(proxy, ctx); /* what was sent since the last call */
+    proxy->pacing.sends_between_calls |= proxy->operations != operations;
     sim_proxy_pace(proxy, ctx, had_response);
     sim_tcp_proxy_end_requests(proxy->tcp, ctx->broker);
     if (ctx->call->kind == WG_PLUGIN_EXPORT) {

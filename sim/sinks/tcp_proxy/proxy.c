@@ -421,6 +421,22 @@ bool sim_tcp_proxy_is_idle(const struct sim_tcp_proxy *proxy) {
     return true;
 }
 
+enum sim_tcp_traffic sim_tcp_proxy_traffic(const struct sim_tcp_proxy *proxy, uint32_t owner) {
+    enum sim_tcp_traffic traffic = SIM_TCP_NO_TRAFFIC;
+    int64_t now = cli_monotonic_ns();
+    EACH_CONNECTION(each, proxy) {
+        if (!belongs_to(each, owner) || (each->is_in_background && !each->is_pending) ||
+            sim_tcp_connection_is_idle(each, now)) {
+            continue;
+        }
+        if (each->awaits_response && each->request_bytes > 0) {
+            return SIM_TCP_RESPONSE_DUE;
+        }
+        traffic = SIM_TCP_POSSIBLE_TRAFFIC;
+    }
+    return traffic;
+}
+
 bool sim_tcp_proxy_repeats_error(struct sim_tcp_proxy *proxy) {
     bool repeats = false;
     EACH_CONNECTION(each, proxy) {

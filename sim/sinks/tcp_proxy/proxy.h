@@ -109,6 +109,9 @@ void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
 bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
 /* Whether the clients have nothing to expect: the server owes no response that they would get. */
 bool sim_tcp_proxy_is_idle(const struct sim_tcp_proxy *proxy);
+/* On the connections of one owner, without heartbeats. A later value outranks the others. */
+enum sim_tcp_traffic { SIM_TCP_NO_TRAFFIC, SIM_TCP_POSSIBLE_TRAFFIC, SIM_TCP_RESPONSE_DUE };
+enum sim_tcp_traffic sim_tcp_proxy_traffic(const struct sim_tcp_proxy *proxy, uint32_t owner);
 /* Whether a retry was rejected since the last call; see sim_tcp_proxy_repeat_errors. */
 bool sim_tcp_proxy_repeats_error(struct sim_tcp_proxy *proxy);
 /* The clocks of the clients have jumped, so each silence has lasted that much longer. */

@@ -121,6 +121,9 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
             .user = sim_database_url(options->database)->user,
             .omissions = sim_database_omissions(options->database)};
         sim_tcp_proxy_set_route(proxy->tcp, &proxy->route);
+        if (strcmp(sim_database_url(options->database)->scheme, "mongodb") != 0) {
+            sim_tcp_proxy_expect_no_heartbeats(proxy->tcp);
+        }
     }
     /* The other half is for the client to recover. */
     sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);

@@ -33,7 +33,7 @@ struct sim_tcp_proxy {
     struct sim_tcp_endpoint server;
     int epoll, timer;
     int64_t timer_at, silence_limit, decided_at;
-    bool timer_has_fired;
+    bool timer_has_fired, expects_no_heartbeats;
     struct listener *listeners;
     struct sim_tcp_connection *connections; /* the oldest first */
     struct sim_tcp_habits habits;
@@ -127,7 +127,7 @@ static bool connect_to_server(struct sim_tcp_proxy *proxy, struct sim_tcp_connec
 /* A library that sends heartbeats also opens connections for them, whenever it likes. Then only a
  * connection's first request shows that the exporter has opened it. */
 static void admit(struct sim_tcp_proxy *proxy, struct sim_tcp_connection *connection) {
-    if (proxy->accepted == 0 && !proxy->habits.has_background) {
+    if (proxy->accepted == 0 && !proxy->habits.has_background && !proxy->expects_no_heartbeats) {
         sim_tcp_connection_peek(connection);
     }
     if (proxy->habits.has_background) {
@@ -300,6 +300,10 @@ void sim_tcp_proxy_decide_database(struct sim_tcp_proxy *proxy, uint64_t operati
         sim_tcp_connection_decide_database(connection, fault);
         set_timer(proxy, connection->since);
     }
+}
+
+void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy) {
+    proxy->expects_no_heartbeats = true;
 }
 
 void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines) {

@@ -70,6 +70,8 @@ struct sim_tcp_proxy;
 struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
                                         int64_t silence_limit_ns, char *message, size_t size);
 void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy);
+/* Its clients open no connections for heartbeats, so it need not wait for their first bytes. */
+void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy);
 /* Readable when sim_tcp_proxy_next has work to do. */
 int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 

@@ -74,6 +74,16 @@ def changes_are_reverted_or_lead_to_a_new_copy():
 
 
 @harness.case
+def only_the_copy_commits_without_waiting_for_the_disk() -> None:
+    with runs() as (_, copy):
+        names = sink_servers.postgres().query(
+            "SELECT datname FROM pg_database d JOIN pg_db_role_setting ON setdatabase = d.oid"
+            " WHERE 'synchronous_commit=off' = ANY (setconfig)"
+        )
+        assert copy in names and all(name.startswith("waggle_") for name in names.split()), names
+
+
+@harness.case
 def an_open_transaction_cannot_commit_in_the_next_run():
     server = sink_servers.postgres()
     with runs() as (next_run, copy):

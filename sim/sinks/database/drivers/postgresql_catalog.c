@@ -106,6 +106,7 @@ const char sim_pg_database_options[] =
 
 const char sim_pg_database_settings[] =
     "WITH d AS (SELECT * FROM pg_database WHERE datname = current_database())"
+    " SELECT format('ALTER DATABASE %I SET synchronous_commit = off', $1::text) UNION ALL"
     " SELECT format('ALTER DATABASE %I OWNER TO %s', $1::text, datdba::regrole) FROM d"
     "  WHERE " IS_SUPERUSER
     " UNION ALL SELECT format('GRANT %s ON DATABASE %I TO %s', privilege_type, $1::text, "

@@ -16,7 +16,8 @@ extern const char sim_pg_other_schemas[];
 extern const char sim_pg_large_objects[];
 /* What follows the name in a `CREATE DATABASE` for an empty database like the current one. */
 extern const char sim_pg_database_options[];
-/* Statements that give the database $1 the settings and privileges of the current one. */
+/* Statements that give the database $1 the settings and privileges of the current one. A copy
+ * need not survive a crash of the server, so by default its commits do not wait for the disk. */
 extern const char sim_pg_database_settings[];
 
 /* --- These also leave out the objects whose OIDs are in $1, separated by spaces. --- */

@@ -70,6 +70,8 @@ struct sim_tcp_proxy;
 struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
                                         int64_t silence_limit_ns, char *message, size_t size);
 void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy);
+/* Its clients open no connections for heartbeats, so it need not wait for their first bytes. */
+void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy);
 /* Readable when sim_tcp_proxy_next has work to do. */
 int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 
@@ -109,6 +111,9 @@ void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);
 bool sim_tcp_proxy_is_silent(const struct sim_tcp_proxy *proxy);
 /* Whether the clients have nothing to expect: the server owes no response that they would get. */
 bool sim_tcp_proxy_is_idle(const struct sim_tcp_proxy *proxy);
+/* On the connections of one owner, without heartbeats. A later value outranks the others. */
+enum sim_tcp_traffic { SIM_TCP_NO_TRAFFIC, SIM_TCP_POSSIBLE_TRAFFIC, SIM_TCP_RESPONSE_DUE };
+enum sim_tcp_traffic sim_tcp_proxy_traffic(const struct sim_tcp_proxy *proxy, uint32_t owner);
 /* Whether a retry was rejected since the last call; see sim_tcp_proxy_repeat_errors. */
 bool sim_tcp_proxy_repeats_error(struct sim_tcp_proxy *proxy);
 /* The clocks of the clients have jumped, so each silence has lasted that much longer. */

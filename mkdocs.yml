@@ -16,81 +16,81 @@ validation:
   anchors: warn
 nav:
   - Overview: index.md
-  - Getting started:
+  - Start:
       - getting-started/installation.md
       - getting-started/java-tutorial.md
       - getting-started/first-run.md
       - getting-started/concepts.md
-  - Guides:
+      - guides/troubleshooting.md
+  - Test an exporter:
       - guides/test-an-exporter.md
+      - reference/junit.md
+      - reference/java.md
       - guides/python-exporter.md
       - guides/c-exporter.md
+      - reference/programs.md
+      - reference/exporter-api.md
       - guides/external-storage.md
-      - guides/write-a-scenario.md
-      - guides/ci.md
-      - guides/debugging.md
-      - guides/duplicates.md
-      - guides/disk-size.md
-      - guides/backups.md
-      - guides/two-regions.md
-      - guides/troubleshooting.md
-  - "Reference: commands and results":
-      - reference/cli.md
+      - reference/sinks.md
+      - reference/services.md
+      - reference/search.md
       - reference/plugin.md
       - reference/test-cases.md
+      - reference/code-coverage.md
       - reference/histories.md
       - reference/generator.md
-      - reference/code-coverage.md
-      - reference/sweeps.md
-      - reference/swarm.md
-      - reference/large-runs.md
-      - reference/results.md
-      - reference/reports.md
-      - reference/availability.md
-      - reference/figures.md
-      - reference/invariants.md
-      - reference/blind-spots.md
-      - reference/secrets.md
-      - reference/stability.md
-  - "Reference: scenarios":
-      - reference/scenarios.md
+      - reference/database-faults.md
+      - reference/tcp-faults.md
+      - reference/file-faults.md
+      - reference/clock-jumps.md
+  - Simulate a cluster:
+      - guides/write-a-scenario.md
       - reference/faults.md
-      - reference/fault-types.md
-      - reference/events.md
-      - reference/built-in-exporters.md
-      - reference/errors.md
+      - reference/rdbms.md
       - reference/workload.md
       - reference/processes.md
       - reference/bpmn.md
       - reference/feel.md
-      - reference/management.md
+      - guides/ci.md
+      - reference/sweeps.md
+      - reference/swarm.md
+      - reference/large-runs.md
+      - guides/debugging.md
+      - guides/duplicates.md
+      - reference/reports.md
+      - reference/availability.md
+      - reference/figures.md
+      - guides/two-regions.md
       - reference/cluster-changes.md
+      - reference/management.md
       - reference/mistakes.md
-  - "Reference: exporters and sinks":
-      - reference/exporter-api.md
-      - reference/java.md
-      - reference/junit.md
-      - reference/programs.md
-      - reference/sinks.md
-      - reference/file-faults.md
-      - reference/tcp-faults.md
-      - reference/clock-jumps.md
-      - reference/database-faults.md
-      - reference/services.md
-      - reference/search.md
-      - reference/rdbms.md
-  - "Reference: Zeebe":
+  - Check a real deployment:
+      - guides/disk-size.md
+      - reference/capacity.md
       - reference/deployments.md
+      - guides/backups.md
       - reference/backups.md
       - reference/audit.md
       - reference/formats.md
-      - reference/capacity.md
-      - reference/fidelity.md
       - reference/quirks.md
+  - Reference:
+      - reference/cli.md
+      - reference/results.md
+      - reference/secrets.md
+      - reference/stability.md
+      - reference/scenarios.md
+      - reference/fault-types.md
+      - reference/events.md
+      - reference/built-in-exporters.md
+      - reference/errors.md
+      - reference/invariants.md
+      - reference/blind-spots.md
+      - reference/fidelity.md
   - Contributing:
       - contributing/architecture.md
       - contributing/extending.md
       - contributing/testing.md
+      - contributing/report-card.md
       - contributing/database-safeguards.md
       - contributing/fuzzing.md
       - contributing/benchmarks.md

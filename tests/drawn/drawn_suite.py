@@ -48,6 +48,10 @@ class FixedDraws(unittest.TestCase):
         self.check(10556, "redis", "early/one-table", r"no row for instance \d+ of VARIABLE")
 
     @full_tier
+    def test_the_order_of_members_is_no_sign_of_an_early_acknowledgement(self):
+        self.check(9024, "postgresql", None, "^passed")
+
+    @full_tier
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 

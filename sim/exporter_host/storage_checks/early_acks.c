@@ -8,6 +8,7 @@
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/judges/stored.h"
+#include "sim/sinks/model/leaves.h"
 #include "sim/sinks/model/protobuf.h"
 #include "sim/world/spec/trigger_table.h"
 
@@ -45,11 +46,27 @@ static json_t *tables_by_key(const struct sim_subject *subject, const struct sim
     return all;
 }
 
+struct row_words {
+    const char *table, *cell;
+    json_t *set;
+};
+
+/* The members of JSON count singly, because their order may differ from write to write. */
+static void add_word(void *ctx, const struct sim_leaf *leaf) {
+    const struct row_words *words = ctx;
+    text_view value = leaf->value.ptr != NULL ? leaf->value : text_of("");
+    struct text word = {0};
+    text_format(&word, "%s.%s%s%s=%.*s", words->table, words->cell,
+                leaf->column[0] != '\0' ? "." : "", leaf->column, TEXT_ARG(value));
+    sim_set_add(words->set, text_terminate(&word));
+    text_free(&word);
+}
+
 /* For each key in the rows, a set: those tables, "" for the key itself, and the cells without
  * digits of its own rows. Other cells may be generated. */
 static json_t *words_by_key(const struct sim_subject *subject, const struct sim_rowset *rows) {
     json_t *keys = sim_rows_keys(rows), *all = tables_by_key(subject, rows), *unused;
-    struct text key = {0}, word = {0};
+    struct text key = {0};
     const char *name;
     json_object_foreach(keys, name, unused) {
         sim_set_add(sim_member(all, name), "");
@@ -60,14 +77,13 @@ static json_t *words_by_key(const struct sim_subject *subject, const struct sim_
         text_put(&key, highest_key(row));
         SIM_FOR_CELLS(cell, row) {
             if (key.len > 0 && !sim_has_digit(cell->value) && sim_is_plain_text(cell->value)) {
-                word.len = 0;
-                text_format(&word, "%s.%s=%.*s", row->head.kind, cell->name, TEXT_ARG(cell->value));
-                sim_set_add(sim_member(all, text_terminate(&key)), text_terminate(&word));
+                struct row_words words = {row->head.kind, cell->name,
+                                          sim_member(all, text_terminate(&key))};
+                sim_leaves_visit("", cell->value, add_word, &words);
             }
         }
     }
     text_free(&key);
-    text_free(&word);
     json_decref(keys);
     return all;
 }

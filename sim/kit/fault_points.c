@@ -357,11 +357,14 @@ static json_t *backlog_keys(const struct kit_target *target, const struct kit_in
     return keys;
 }
 
-/* Until then, the run stays the same. Every poll of a worker would write records too. */
-static void end_load_at(json_t *keys, uint64_t ms) {
+/* Until then, the run stays the same. Every poll of a worker would write records too, but workers
+ * can be stopped only under the built-in load. */
+static void end_load_at(json_t *keys, const struct kit_target *target, uint64_t ms) {
     for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
         json_t *entry = kit_entry(keys, "workload", i);
-        KIT_SET(entry, "workers: { until: %" PRIu64 "ms }", ms);
+        if (target->workload == NULL) {
+            KIT_SET(entry, "workers: { until: %" PRIu64 "ms }", ms);
+        }
         if (sim_quantity_value(&sim_durations, kit_text_in(entry, "until")) > (wg_time)ms * WG_MS) {
             KIT_SET(entry, "until: %" PRIu64 "ms", ms);
         }
@@ -381,7 +384,7 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
         add_pair(keys, injection, point);
     } else if (injection->last_commit_in != NULL) {
         add_fault(keys, injection, group->events);
-        end_load_at(keys, group->last_ms);
+        end_load_at(keys, target, group->last_ms);
     } else {
         add_fault(keys, injection, point % group->events + 1);
     }

@@ -117,6 +117,15 @@ class LastCommits(Runs):
         self.assertIn("liveness (blame: plugin)", mark["happened"])
         self.assertEqual([hit["call"] for hit in mark["fault_hits"]], ["timer"])
 
+    def test_they_are_tried_with_the_users_own_processes(self):
+        load = {
+            "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
+            "workload": [{"process": "order", "rate": "1/s", "until": "5s"}],
+        }
+        target = self.write(targets.scenario("redis", "none") | load)
+        words = ["--quick", "--only", "each-lost-response", "--workload", "own"]
+        self.waggle(0, "plugin", "test", target, *words, "--require-complete")
+
     def test_an_instance_must_acknowledge_what_its_predecessor_stored_in_close(self):
         mark = self.mark(1, "ignores-stored-records")
         self.assertIn("liveness (blame: plugin)", mark["happened"])

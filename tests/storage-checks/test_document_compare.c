@@ -38,6 +38,7 @@ static void accepts_other_encodings(void **state) {
         SHAPED("\"value\":{\"json\":\"{\\\"a\\\":[1,true]}\"}"),
         SHAPED("\"value\":\"{\\\"retries\\\":3}\""),
         "{\"valueType\":\"job\",\"intent\":\"timedOut\"}",
+        "{\"intent\":\"overdue\",\"key\":9007199254740993}",
         "{\"intent\":\"JOB.TIMED_OUT\",\"key\":12,\"worker\":\"another meaning\"}"};
     (void)state;
     for (size_t i = 0; i < sizeof documents / sizeof documents[0]; i++) {
@@ -52,6 +53,8 @@ static void finds_damage(void **state) {
         {"{\"key\":9.007199254740992e15}",
          "key: expected 9007199254740993, stored 9007199254740992.0"},
         {"{\"intent\":\"FAILED\"}", "intent: expected \"TIMED_OUT\", stored \"FAILED\""},
+        {"{\"intent\":\"failed\"}", "intent: expected \"TIMED_OUT\", stored \"failed\""},
+        {"{\"intent\":\"UNKNOWN\"}", "intent: expected \"TIMED_OUT\", stored \"UNKNOWN\""},
         {"{\"worker\":\"Z?rich\"}", "value.worker: expected \"Z\xC3\xBCrich\", stored \"Z?rich\""},
         {SHAPED("\"value\":{\"worker\":\"Z\xFCrich\"}"),
          "value.worker: expected \"Z\xC3\xBCrich\", stored \"Z\xEF\xBF\xBDrich\""},

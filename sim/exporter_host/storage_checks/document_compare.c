@@ -7,6 +7,7 @@
 
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/exporter_host/storage_checks/excerpt.h"
+#include "waggle/record.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -282,9 +283,35 @@ static bool columns_agree(struct walk *walk, json_t *record, json_t *row) {
     return result;
 }
 
+static bool names_intent(text_view value_type, text_view stored) {
+    for (unsigned type = 0; type < UINT8_MAX; type++) {
+        const char *type_name = wg_value_type_name((uint8_t)type);
+        bool is_its_type = type_name != NULL && text_is(value_type, type_name);
+        for (unsigned intent = 0; is_its_type && intent < UINT8_MAX; intent++) {
+            const char *name = wg_intent_name((uint8_t)type, (uint8_t)intent);
+            if (name != NULL && is_same_constant(text_of(name), stored)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Such as `open` for CREATED. A constant in capitals may come from the enum of another type. */
+static bool has_own_word_for_intent(json_t *record, json_t *document) {
+    json_t *stored = json_object_get(document, "intent");
+    json_t *type = json_object_get(record, "valueType");
+    return json_is_string(stored) && json_is_string(type) &&
+           strpbrk(json_string_value(stored), "abcdefghijklmnopqrstuvwxyz") != NULL &&
+           !names_intent(view_of(type), view_of(stored));
+}
+
 static bool document_agrees(struct walk *walk, json_t *record, json_t *document) {
     bool result = columns_agree(walk, record, document);
     bool is_record = has_record_shape(document);
+    if (!is_record && has_own_word_for_intent(record, document)) {
+        json_object_del(record, "intent");
+    }
     for (size_t i = 0; result && !is_record && i < TYPE_NAMES; i++) {
         const char *name = type_names[i];
         result = member_agrees(walk, name, json_object_get(record, name),

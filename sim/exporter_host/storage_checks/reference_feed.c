@@ -15,7 +15,6 @@
 #include "sim/os/real_time.h"
 #include "sim/sinks/real_sink/real_sink.h"
 #include "sim/sinks/wire/wire.h"
-#include "sim/world/spec/upgrades.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -112,12 +111,10 @@ static bool end_batch(struct sim_director *director, wg_partition_id p, wg_posit
 static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress *at, size_t end) {
     const struct sim_feed *feed = feeder->options->feed;
     size_t pause_every = feed->count / MOST_FLUSHES + 7;
-    bool is_unfiltered = /* or filtered by another build */
-        feeder->options->steps != NULL || sim_upgrade_count(feeder->options->scenario) > 0;
     for (; at->next < end; at->next++) {
         struct wg_record record = feed->records[at->next]->record;
         if (feed->records[at->next]->partition != p ||
-            (is_unfiltered && !sim_director_accepts(&feeder->director, p, &record))) {
+            !sim_director_accepts(&feeder->director, p, &record)) {
             continue;
         }
         record.source_position += record.source_position > 0 ? shift_of(feeder, p) : 0;

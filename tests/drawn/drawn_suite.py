@@ -52,6 +52,10 @@ class FixedDraws(unittest.TestCase):
         self.check(9024, "postgresql", None, "^passed")
 
     @full_tier
+    def test_an_ignored_ending_is_found_if_batches_merge_their_changes(self):
+        self.check(9091, "mariadb", "always/ignores-cancellation", "misses the end")
+
+    @full_tier
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 

@@ -244,6 +244,19 @@ static const char *own_process(const struct sim_subject *subject) {
 
 /* --- findings --------------------------------------------------------------------------------- */
 
+/* In the sample log, an entity begins and ends in different batches. An exporter that merges the
+ * changes of a batch may not leave it open otherwise. */
+static void check_endings(struct sim_subject *subject, const struct sim_offered *originals) {
+    struct sim_feed feed = sim_feed_of(originals);
+    const struct sim_reference *run =
+        sim_reference_run(subject, &feed, SIM_REFERENCE_SINGLE_RECORDS, NULL);
+    if (run->problem[0] != '\0') {
+        run = sim_reference_run(subject, &feed, SIM_REFERENCE_PLAIN, NULL);
+    }
+    sim_check_predictions(subject, &feed, run);
+    free(feed.records);
+}
+
 static void add_violations(const struct sim_subject *subject) {
     static const enum sim_contradiction contradictions[] = {
         [SIM_MODEL_INCOMPLETE] = SIM_CONTRADICTS_COMPLETENESS,
@@ -349,10 +362,7 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     add_findings(subject);
     bool is_outdated = database != NULL && sim_database_use_model(database, subject->model);
     if (wants_all_relations(subject) && sim_model_doubts_ending(subject->model)) {
-        struct sim_feed feed = sim_feed_of(originals);
-        sim_check_predictions(subject, &feed,
-                              sim_reference_run(subject, &feed, SIM_REFERENCE_PLAIN, NULL));
-        free(feed.records);
+        check_endings(subject, originals);
         was_used = true;
     }
     return !(was_used || is_outdated) || sim_database_is_shared(database) ||

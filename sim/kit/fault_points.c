@@ -358,11 +358,15 @@ static json_t *backlog_keys(const struct kit_target *target, const struct kit_in
 }
 
 /* Until then, the run stays the same. Every poll of a worker would write records too, but workers
- * can be stopped only under the built-in load. */
+ * can be stopped only under a single workload of the built-in process. */
 static void end_load_at(json_t *keys, const struct kit_target *target, uint64_t ms) {
+    const struct sim_scenario *own = target->source;
+    bool can_stop_workers =
+        target->workload == NULL ||
+        (own->workload_count == 1 && own->workloads[0].process == SIM_PROCESS_ONE_TASK);
     for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
         json_t *entry = kit_entry(keys, "workload", i);
-        if (target->workload == NULL) {
+        if (can_stop_workers) {
             KIT_SET(entry, "workers: { until: %" PRIu64 "ms }", ms);
         }
         if (sim_quantity_value(&sim_durations, kit_text_in(entry, "until")) > (wg_time)ms * WG_MS) {

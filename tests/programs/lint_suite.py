@@ -14,7 +14,7 @@ TEMPLATES = ROOT / "exporters" / "template"
 def checkstyle():
     program = [*java(fetch("checkstyle") / "*"), "com.puppycrawl.tools.checkstyle.Main"]
     folders = [SOURCE / "src", HERE / "java", TEMPLATES / "java" / "src"]
-    folders.append(TEMPLATES / "java-postgresql" / "src")
+    folders += [TEMPLATES / "java-postgresql" / "src", HERE.parent / "junit" / "order"]
     folders += [SOURCE.parent / "junit" / "src", HERE.parent / "kit" / "code-coverage"]
     folders += [HERE.parent / "junit" / "cards", HERE.parent / "junit" / "gradle"]
     folders += [HERE.parent / "designs" / "java", HERE.parent / "junit" / "tasks"]

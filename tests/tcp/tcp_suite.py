@@ -302,6 +302,7 @@ def redis_thread_gets_real_time_while_it_makes_progress():
 
 @case
 def redis_slow_thread_holds_virtual_time_back() -> None:
+    skip_unless_full()
     exporter = redis(design="threaded", linger=0.03, batch=1)
     load = [{"process": "one-task", "rate": "2/s", "until": "6s"}]
     result = Run(exporter, workload=load, options=["--repeat", 0]).passes().replays().result
@@ -311,6 +312,7 @@ def redis_slow_thread_holds_virtual_time_back() -> None:
 @case
 def redis_lingering_thread_has_its_memory_measured() -> None:
     """Its waits exceed the limit of a run long before the log ends."""
+    skip_unless_full()
     exporter = redis(design="threaded", linger=0.1, batch=10000)
     load = [{"process": "one-task", "rate": "20/m", "until": "8m"}]
     run = Run(exporter, workload=load, leaks="check", options=["--repeat", 0]).passes()

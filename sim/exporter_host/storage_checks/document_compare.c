@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
+#include <strings.h>
 
 enum { VALUE_WIDTH = 80, PATH_WIDTH = 60 };
 
@@ -283,13 +284,15 @@ static bool columns_agree(struct walk *walk, json_t *record, json_t *row) {
     return result;
 }
 
+/* Also if it was truncated. */
 static bool names_intent(text_view value_type, text_view stored) {
     for (unsigned type = 0; type < UINT8_MAX; type++) {
         const char *type_name = wg_value_type_name((uint8_t)type);
         bool is_its_type = type_name != NULL && text_is(value_type, type_name);
         for (unsigned intent = 0; is_its_type && intent < UINT8_MAX; intent++) {
             const char *name = wg_intent_name((uint8_t)type, (uint8_t)intent);
-            if (name != NULL && is_same_constant(text_of(name), stored)) {
+            if (name != NULL && (is_same_constant(text_of(name), stored) ||
+                                 strncasecmp(name, stored.ptr, stored.len) == 0)) {
                 return true;
             }
         }
@@ -301,9 +304,13 @@ static bool names_intent(text_view value_type, text_view stored) {
 static bool has_own_word_for_intent(json_t *record, json_t *document) {
     json_t *stored = json_object_get(document, "intent");
     json_t *type = json_object_get(record, "valueType");
-    return json_is_string(stored) && json_is_string(type) &&
-           strpbrk(json_string_value(stored), "abcdefghijklmnopqrstuvwxyz") != NULL &&
-           !names_intent(view_of(type), view_of(stored));
+    if (!json_is_string(stored) || !json_is_string(type)) {
+        return false;
+    }
+    text_view word = view_of(stored);
+    bool is_unset = text_is(word, "null") || text_is(word, "undefined") || text_is(word, "unknown");
+    return strspn(word.ptr, "abcdefghijklmnopqrstuvwxyz_ -") == word.len && !is_unset &&
+           !names_intent(view_of(type), word);
 }
 
 static bool document_agrees(struct walk *walk, json_t *record, json_t *document) {

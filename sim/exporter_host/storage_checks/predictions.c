@@ -12,6 +12,7 @@ struct check {
     struct sim_subject *subject;
     const struct sim_feed *feed;
     const struct sim_rowset *state;
+    enum sim_reference_variant variant; /* of the run with that state, and so of experiments */
     const char *table;
     struct sim_prediction prediction;
     json_t *tried; /* a set of misses, by their kind, column and intent */
@@ -50,8 +51,7 @@ static json_t *rows_of(const struct sim_rowset *state, const char *table) {
 static bool is_repaired(struct check *check, const struct sim_feed *feed,
                         const struct sim_miss *miss) {
     bool must_grow = miss->kind == SIM_MISS_ROW && feed->count == check->feed->count;
-    const struct sim_reference *run =
-        sim_reference_run(check->subject, feed, SIM_REFERENCE_PLAIN, NULL);
+    const struct sim_reference *run = sim_reference_run(check->subject, feed, check->variant, NULL);
     struct sim_log log = {0};
     struct sim_prediction changed = check->prediction;
     json_t *rows = rows_of(&run->state, check->table);
@@ -231,7 +231,7 @@ void sim_check_predictions(struct sim_subject *subject, const struct sim_feed *f
         return;
     }
     struct sim_log log = {0};
-    struct check check = {subject, feed, &plain->state, .prediction.log = &log,
+    struct check check = {subject, feed, &plain->state, plain->variant, .prediction.log = &log,
                           .tried = sim_must(json_object())};
     json_t *table;
     log_of(feed, &log);

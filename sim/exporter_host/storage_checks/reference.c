@@ -381,6 +381,7 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
                               .after_run = after_run,
                               .reuses_program = may_reuse(subject, variant, after_run)};
     obtain(subject, &request, reference);
+    reference->variant = variant;
     entry->last_used = ++uses;
     entry->key = reference->problem[0] == '\0' ? key : 0;
     return reference;

@@ -10,6 +10,7 @@
     "${run.id} or ${run.folder}"
 
 struct sim_reference {
+    enum sim_reference_variant variant;
     char problem[512];    /* why there is no result; "" = there is one */
     bool has_failed;       /* the problem is that the exporter or a listing failed in it */
     bool is_blamed;        /* the exporter has, although its records were valid */

@@ -56,6 +56,10 @@ class FixedDraws(unittest.TestCase):
         self.check(9091, "mariadb", "always/ignores-cancellation", "misses the end")
 
     @full_tier
+    def test_an_empty_time_of_update_does_not_excuse_an_ignored_ending(self):
+        self.check(9111, "postgresql", "always/ignores-cancellation", "misses the end")
+
+    @full_tier
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 

@@ -185,7 +185,8 @@ static bool is_first_of_kind(struct check *check, const struct sim_miss *miss) {
     return is_first;
 }
 
-/* Cells that are left out of a run's rows might show that the entity has ended. */
+/* Cells that are left out of a run's rows might show that the entity has ended, unless the sample
+ * log has shown that they do not. */
 static bool is_excused(const struct check *check, const struct sim_miss *miss) {
     const json_t *generated = json_object_get(check->prediction.table, "leftOut");
     const json_t *left_out = json_object_get(check->state->left_out, check->table);
@@ -199,7 +200,9 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
     json_object_foreach(json_object_get(miss->source, "open"), column, unused) {
         is_hidden |= sim_set_has(generated, column) || sim_set_has(left_out, column);
     }
-    return is_hidden;
+    const char *intent = sim_log_intent(check->prediction.log, miss->event);
+    return is_hidden && (!sim_set_has(json_object_get(miss->source, "doubtful"), intent) ||
+                         sim_set_has(json_object_get(miss->source, "closing"), intent));
 }
 
 static bool examine(void *ctx, const struct sim_miss *miss) {

@@ -126,11 +126,12 @@ static void note_ending(const struct study *study, const struct moment *moment) 
     if (!moment->has_had_row || !has_ended(study, moment)) {
         return;
     }
+    const char *intent = sim_log_intent(study->log, moment->last);
     if (moment->row != NULL && sim_row_is_open(study->source, moment->row)) {
-        sim_set_add(study->source, "doubtful");
+        sim_set_add(sim_member(study->source, "doubtful"), intent);
         return;
     }
-    sim_set_add(sim_member(study->source, "closing"), sim_log_intent(study->log, moment->last));
+    sim_set_add(sim_member(study->source, "closing"), intent);
     if (moment->row == NULL) {
         sim_set_add(study->source, "deletes");
     }

@@ -11,7 +11,7 @@
  *   open        for each column that can show a state, the set of its classes in open entities
  *   closing     the set of the intents that have ended an entity, and changed or deleted its row
  *   deletes     whether one of them has deleted it
- *   doubtful    whether another has left it open */
+ *   doubtful    the set of those that have left it open, also in its generated columns */
 #ifndef SIM_MODEL_RULES_H
 #define SIM_MODEL_RULES_H
 

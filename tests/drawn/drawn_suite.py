@@ -60,6 +60,14 @@ class FixedDraws(unittest.TestCase):
         self.check(9111, "postgresql", "always/ignores-cancellation", "misses the end")
 
     @full_tier
+    def test_random_bytes_in_an_open_row_are_no_state(self):
+        self.check(20191, "postgresql", "always/ignores-cancellation", "misses the end")
+
+    @full_tier
+    def test_a_variable_is_expected_under_a_key_with_its_name(self):
+        self.check(9139, "redis", "always/drops-long-variables", "no row for VARIABLE")
+
+    @full_tier
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 

@@ -65,12 +65,18 @@ static void visit_moments(const struct study *study, moment_visitor *visit) {
     }
 }
 
+static void note_kind(json_t *stored, const char *kind, const struct moment *moment) {
+    bool has_all = moment->row != NULL && !json_is_false(json_object_get(stored, kind));
+    json_object_set_new(stored, kind, json_boolean(has_all));
+}
+
 static void note_existence(const struct study *study, const struct moment *moment) {
     json_t *stored = sim_member(study->source, "stored");
     struct text kind = {0};
-    sim_subject_kind(study->log, moment->subject, moment->count, &kind);
-    bool has_all = moment->row != NULL && !json_is_false(json_object_get(stored, kind.ptr));
-    json_object_set_new(stored, kind.ptr, json_boolean(has_all));
+    note_kind(stored, sim_subject_kind(study->log, moment->subject, moment->count, &kind), moment);
+    if (sim_shares_layout(study->table)) {
+        note_kind(stored, sim_add_subject_name(study->log, moment->subject, &kind), moment);
+    }
     text_free(&kind);
 }
 
@@ -85,7 +91,6 @@ static bool has_ended(const struct study *study, const struct moment *moment) {
     return sim_ends_entity(study->log->records[moment->last].record);
 }
 
-/* Later runs lack the generated columns. One that is set in open rows too shows no state. */
 static void note_open_row(const struct study *study, const struct moment *moment) {
     const struct sim_table *table = study->table;
     const char *column;
@@ -99,8 +104,7 @@ static void note_open_row(const struct study *study, const struct moment *moment
     text_terminate(&original);
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         const char *class = sim_cell_class(moment->row, column);
-        if (may_show_state(table, column) &&
-            (!sim_set_has(table->generated, column) || *class == '\0')) {
+        if (may_show_state(table, column)) {
             sim_set_add(sim_member(open, column), class);
             sim_set_add(sim_member(sim_member(study->classes, column), original.ptr), class);
         }
@@ -108,13 +112,15 @@ static void note_open_row(const struct study *study, const struct moment *moment
     text_free(&original);
 }
 
-/* Repetitions of an entity are in the same state, so what tells them apart shows none. */
+/* Repetitions of an entity are in the same state, so what tells them apart shows none. Nor does a
+ * generated column that is set in some open row. */
 static void drop_other_columns(const struct study *study) {
     const char *column, *original;
     json_t *originals, *classes;
     json_object_foreach(study->classes, column, originals) {
         json_object_foreach(originals, original, classes) {
-            if (json_object_size(classes) > 1) {
+            if (json_object_size(classes) > 1 ||
+                (sim_set_has(study->table->generated, column) && !sim_set_has(classes, ""))) {
                 json_object_del(json_object_get(study->source, "open"), column);
             }
         }

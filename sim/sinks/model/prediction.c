@@ -108,26 +108,32 @@ static void mark_stored(const struct sim_prediction *prediction, const json_t *s
     }
 }
 
+static bool needs_row(struct sim_log *log, const json_t *stored, const json_t *subject) {
+    struct text kind = {0};
+    sim_subject_kind(log, subject, json_array_size(subject), &kind);
+    const json_t *all = json_object_get(stored, kind.ptr);
+    const json_t *named = json_object_get(stored, sim_add_subject_name(log, subject, &kind));
+    text_free(&kind);
+    return json_is_true(all) || json_is_true(named);
+}
+
 static void check_existence(struct walk *walk, json_t *source, const bool *has_row) {
     struct sim_log *log = walk->prediction->log;
     const json_t *stored = json_object_get(source, "stored");
     json_t *all = sim_log_subjects(log, sim_text_member(source, "type"),
                                    sim_text_member(source, "link")),
            *subjects;
-    struct text kind = {0};
     const char *number;
     json_object_foreach(all, number, subjects) {
         for (size_t i = 0; stored != NULL && i < json_array_size(subjects); i++) {
             json_t *subject = json_array_get(subjects, i);
-            size_t first = sim_subject_event(subject, 0), count = json_array_size(subject);
-            if (!has_row[first] && json_is_true(json_object_get(
-                                       stored, sim_subject_kind(log, subject, count, &kind)))) {
+            size_t first = sim_subject_event(subject, 0);
+            if (!has_row[first] && needs_row(log, stored, subject)) {
                 report(walk, &(struct sim_miss){SIM_MISS_ROW, source, subject, NULL, first,
                                                 .column = ""});
             }
         }
     }
-    text_free(&kind);
 }
 
 static void check_source(struct walk *walk, json_t *source) {

@@ -27,6 +27,13 @@ const char *sim_subject_kind(struct sim_log *log, const json_t *subject, size_t 
     return text_terminate(kind);
 }
 
+const char *sim_add_subject_name(struct sim_log *log, const json_t *subject, struct text *kind) {
+    text_add(kind, " ");
+    sim_put_printable(kind, sim_log_value(log, sim_subject_event(subject, 0), "value.name"),
+                      SIZE_MAX);
+    return text_terminate(kind);
+}
+
 static bool may_have(struct sim_log *log, const json_t *subject, const char *field,
                      text_view cell) {
     bool has = false;

@@ -7,7 +7,8 @@
  *               it may copy, each with its `functions` and the events `at` which it does so. These
  *               are `first`, `last` or an intent; none means any. With `optional`, it may be unset
  *   observed    the set of the intents after which a row was read
- *   stored      for each sim_subject_kind, whether all such subjects have had a row
+ *   stored      for each sim_subject_kind, whether all such subjects have had a row. Tables of one
+ *               layout may divide them by name, as Redis keys do, so there also for each name
  *   open        for each column that can show a state, the set of its classes in open entities
  *   closing     the set of the intents that have ended an entity, and changed or deleted its row
  *   deletes     whether one of them has deleted it
@@ -39,6 +40,8 @@ size_t sim_event_at(const struct sim_log *log, const json_t *subject, size_t cou
 /* Replaces `kind` with its element type and its last intent. */
 const char *sim_subject_kind(struct sim_log *log, const json_t *subject, size_t count,
                              struct text *kind);
+/* Appends its name, if it has one like a variable. */
+const char *sim_add_subject_name(struct sim_log *log, const json_t *subject, struct text *kind);
 /* Whether the row may stand for this one of the subjects that it is linked with. */
 bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
                    const json_t *subject, const char *except);

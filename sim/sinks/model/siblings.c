@@ -40,6 +40,15 @@ bool sim_is_shard(const struct sim_table *table, const struct sim_table *all, si
     return false;
 }
 
+bool sim_shares_layout(const struct sim_table *table) {
+    struct sim_table_run run = table->runs[0];
+    size_t count = 0;
+    for (size_t i = 0; i < run.seen->count; i++) {
+        count += run.seen->tables[i].layout == run.table->layout;
+    }
+    return count > 1;
+}
+
 static bool has_all_of(const struct sim_table *archive, const struct sim_table *queue) {
     SIM_FOR_ROWS(row, queue->runs[0].table) {
         const struct sim_trace *trace = sim_row_trace(queue->runs[0], row, queue->position, 0);

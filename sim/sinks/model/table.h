@@ -78,6 +78,8 @@ const char *sim_misnamed_after(const struct sim_table *table, const char *column
 
 /* Another table with the same columns has other repetitions of its records. */
 bool sim_is_shard(const struct sim_table *table, const struct sim_table *all, size_t count);
+/* Another table has the same columns. */
+bool sim_shares_layout(const struct sim_table *table);
 /* It is a queue, and another table keeps all of its records. */
 bool sim_is_archived(const struct sim_table *table, const struct sim_table *all, size_t count);
 /* Sets `next_alike` and `has_earlier_alike`. */

@@ -30,7 +30,7 @@ enum sim_finding_kind {
     SIM_FOUND_ASSERTED,
     SIM_FOUND_HISTORY_RECORDS, /* `number` of a stored history were accepted and acknowledged */
     SIM_FOUND_APPROVED_ROWS,   /* `number` of them were compared */
-    SIM_FOUND_ENTITY_TABLES,   /* `number` of them have a row for each entity of their kinds */
+    SIM_FOUND_ENTITY_TABLES,   /* `number` of them keep entities under their keys */
     SIM_FOUND_QUEUED_RECORDS,  /* the order of `number` of them was examined */
     SIM_FOUND_OUT_OF_ORDER,    /* `number` of those */
     SIM_FOUND_SPLIT_INSTANCES, /* `number` of them are in several partitions of a topic */

@@ -140,13 +140,16 @@ static bool omits_one_of_a_stored_kind(const struct sim_table *table,
     return has_kind;
 }
 
+bool sim_keeps_entities(const struct sim_table *table) {
+    return table->kind == SIM_TABLE_ENTITIES && !table->removes_rows && !table->is_queue &&
+           ((!table->has_parts && has_only_generated_keys(table)) ||
+            sim_set_has(table->runs[0].table->keys, table->key.column));
+}
+
 /* A table of the instances that had an incident omits others with the same events. */
 bool sim_has_all_entities(const struct sim_table *table) {
     const struct sim_sample *sample = table->runs[0].seen->sample;
-    bool has_all =
-        table->kind == SIM_TABLE_ENTITIES && !table->removes_rows && !table->is_queue &&
-        ((!table->has_parts && has_only_generated_keys(table)) ||
-         sim_set_has(table->runs[0].table->keys, table->key.column));
+    bool has_all = sim_keeps_entities(table);
     for (size_t i = 0; has_all && i < sample->trace_count; i++) {
         has_all = sample->traces[i].kind != SIM_TRACE_KEY ||
                   !omits_one_of_a_stored_kind(table, &sample->traces[i]);

@@ -163,7 +163,7 @@ static void add_table(struct learner *learner, const struct sim_table *table, bo
     json_object_set_new(learner->tables, table->runs[0].table->name,
                         sim_table_pack(table, is_checked));
     learner->checked += is_checked;
-    learner->entities += is_checked && sim_has_all_entities(table);
+    learner->entities += is_checked && sim_keeps_entities(table);
     learner->filled += is_checked || (table->kind != SIM_TABLE_POSITIONS &&
                                       table->runs[0].table->count > DEFINITIONS);
     learner->listed += table->lists_records;

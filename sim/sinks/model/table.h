@@ -57,6 +57,8 @@ void sim_find_sources(struct sim_table *table);
 void sim_find_kind(struct sim_table *table);
 /* It keeps a row for every entity of some kinds, whatever else happens in the instance. */
 bool sim_has_all_entities(const struct sim_table *table);
+/* The same, but it may omit some, such as the instances without variables. */
+bool sim_keeps_entities(const struct sim_table *table);
 void sim_find_generated(struct sim_table *table);
 void sim_find_counters(struct sim_table *table);
 void sim_find_columns(struct sim_table *table, struct sim_log *log);

@@ -139,6 +139,8 @@ class Dialect:
         if change.action == "delete":
             condition = f"{self.column(table, table['key'][0])} = {change.key[0]}"
             return f"DELETE FROM {self.quoted(table['name'])} WHERE {condition}"
+        if self.is_mariadb:  # its keys cannot be long texts
+            cells = cells | {role: cells[role][:255] for role in table["key"] if role in TEXT_ROLES}
         values = {role: self.literal(value) for role, value in cells.items()}
         updates = self.updates(change, values)
         if table.get("updated_at_first") == "null":

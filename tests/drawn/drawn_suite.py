@@ -68,6 +68,13 @@ class FixedDraws(unittest.TestCase):
         self.check(9139, "redis", "always/drops-long-variables", "no row for VARIABLE")
 
     @full_tier
+    def test_a_variable_is_expected_among_the_fields_of_its_scope(self):
+        self.check(9266, "redis", "always/drops-long-variables", "no row for VARIABLE")
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / "draw"
+        correct = drawn_batch.run_draw(WAGGLE, draw(9266) | {"defect": None}, folder)
+        self.assertEqual(correct.kind, RIGHT, correct.reason)
+
+    @full_tier
     def test_escapes_before_a_key_in_a_line_do_not_hide_its_row(self):
         self.check(7029, "sqlite", None, "^passed")
 

@@ -51,6 +51,7 @@ static json_t *rows_of(const struct sim_rowset *state, const char *table) {
 static bool is_repaired(struct check *check, const struct sim_feed *feed,
                         const struct sim_miss *miss) {
     bool must_grow = miss->kind == SIM_MISS_ROW && feed->count == check->feed->count;
+    size_t new_rows = sim_is_member(check->prediction.log, miss->source, miss->subject) ? 0 : 1;
     const struct sim_reference *run = sim_reference_run(check->subject, feed, check->variant, NULL);
     struct sim_log log = {0};
     struct sim_prediction changed = check->prediction;
@@ -62,7 +63,7 @@ static bool is_repaired(struct check *check, const struct sim_feed *feed,
     }
     bool holds = run->problem[0] == '\0' &&
                  sim_miss_is_repaired(&check->prediction, &changed, miss) &&
-                 (!must_grow || run->state.count > check->state->count);
+                 (!must_grow || run->state.count >= check->state->count + new_rows);
     sim_log_done(&log);
     json_decref(rows);
     return holds;

@@ -16,7 +16,7 @@ struct study {
 struct moment {
     const json_t *subject;
     size_t count, last; /* of its events so far */
-    const json_t *row;  /* may be NULL */
+    json_t *row;        /* may be NULL */
     bool has_had_row;
 };
 
@@ -74,6 +74,7 @@ static void note_existence(const struct study *study, const struct moment *momen
     json_t *stored = sim_member(study->source, "stored");
     struct text kind = {0};
     note_kind(stored, sim_subject_kind(study->log, moment->subject, moment->count, &kind), moment);
+    sim_note_member(study->log, study->source, moment->row, moment->subject);
     if (sim_shares_layout(study->table)) {
         note_kind(stored, sim_add_subject_name(study->log, moment->subject, &kind), moment);
     }

@@ -99,12 +99,13 @@ static void check_row(struct walk *walk, json_t *source, json_t *row, const json
 }
 
 /* `has_row` is indexed by the first event of each subject. */
-static void mark_stored(const struct sim_prediction *prediction, const json_t *source,
-                        const json_t *row, const json_t *subjects, bool *has_row) {
+static void mark_stored(const struct sim_prediction *prediction, const json_t *source, json_t *row,
+                        const json_t *subjects, bool *has_row) {
     for (size_t i = 0; i < json_array_size(subjects); i++) {
         const json_t *subject = json_array_get(subjects, i);
         bool *is_stored = &has_row[sim_subject_event(subject, 0)];
-        *is_stored = *is_stored || sim_row_names(prediction->log, source, row, subject, "");
+        *is_stored = *is_stored || (sim_row_names(prediction->log, source, row, subject, "") &&
+                                    !sim_row_lacks_member(prediction->log, source, row, subject));
     }
 }
 
@@ -180,12 +181,12 @@ static bool belongs_to(const struct sim_prediction *prediction, const json_t *ro
     return is_linked && sim_row_names(prediction->log, miss->source, row, miss->subject, "");
 }
 
-static bool is_right(const struct sim_prediction *prediction, const json_t *row,
+static bool is_right(const struct sim_prediction *prediction, json_t *row,
                      const struct sim_miss *miss) {
     text_view cell = sim_only_value(row, miss->column);
     switch (miss->kind) {
     case SIM_MISS_ROW:
-        return true;
+        return !sim_row_lacks_member(prediction->log, miss->source, row, miss->subject);
     case SIM_MISS_OPEN:
         return !sim_row_is_open(miss->source, row);
     case SIM_MISS_WORD:
@@ -217,7 +218,7 @@ bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_
                           const struct sim_miss *miss) {
     bool has_row = false;
     for (size_t i = 0; i < json_array_size(after->rows); i++) {
-        const json_t *row = json_array_get(after->rows, i);
+        json_t *row = json_array_get(after->rows, i);
         if (belongs_to(after, row, miss)) {
             if (is_right(after, row, miss)) {
                 return miss->field == NULL ||

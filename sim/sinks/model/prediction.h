@@ -44,5 +44,7 @@ bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_
 void sim_miss_describe(const struct sim_prediction *prediction, const struct sim_miss *miss,
                        void (*put)(const void *ctx, text_view value, struct text *out),
                        const void *ctx, struct text *out);
+/* Whether the subject is expected as a part of its scope's row, instead of a row of its own. */
+bool sim_is_member(struct sim_log *log, const json_t *source, const json_t *subject);
 
 #endif

@@ -9,6 +9,7 @@
  *   observed    the set of the intents after which a row was read
  *   stored      for each sim_subject_kind, whether all such subjects have had a row. Tables of one
  *               layout may divide them by name, as Redis keys do, so there also for each name
+ *   members     the set of their names, if each was a part of a column's name in its row
  *   open        for each column that can show a state, the set of its classes in open entities
  *   closing     the set of the intents that have ended an entity, and changed or deleted its row
  *   deletes     whether one of them has deleted it
@@ -49,6 +50,13 @@ bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
 const char *sim_cell_class(const json_t *row, const char *column);
 /* Whether each column that can show a state looks as it did in some open entity. */
 bool sim_row_is_open(const json_t *source, const json_t *row);
+
+/* --- members.c --- */
+
+/* `row` is the subject's in the sample log, or NULL. */
+void sim_note_member(struct sim_log *log, json_t *source, json_t *row, const json_t *subject);
+bool sim_row_lacks_member(struct sim_log *log, const json_t *source, json_t *row,
+                          const json_t *subject);
 
 /* --- cell_check.c --- */
 

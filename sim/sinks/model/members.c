@@ -1,0 +1,53 @@
+/* Variables that are members of their scope's row, each under its own name, as in a document or a
+ * Redis hash (rules.h). A table with columns for a few chosen variables is not of this kind. */
+#include "sim/sinks/model/rules.h"
+
+#include <ctype.h>
+
+static const char *name_of(struct sim_log *log, const json_t *subject) {
+    return sim_log_value(log, sim_subject_event(subject, 0), "value.name").ptr;
+}
+
+static bool has_member(json_t *row, const char *name) {
+    const char *column;
+    json_t *unused;
+    json_object_foreach(row, column, unused) {
+        for (text_view path = text_of(column); path.len > 0;) {
+            if (text_is(text_cut(&path, '.'), name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void sim_note_member(struct sim_log *log, json_t *source, json_t *row, const json_t *subject) {
+    const char *name = name_of(log, subject);
+    if (row == NULL || name == NULL || !sim_is_related(source)) {
+        return;
+    }
+    if (!has_member(row, name)) {
+        json_object_set_new(source, "members", json_false());
+    } else if (!json_is_false(json_object_get(source, "members"))) {
+        sim_set_add(sim_member(source, "members"), name);
+    }
+}
+
+/* Null, and an empty text, list or object, may leave no value in the row. */
+static bool has_plain_value(struct sim_log *log, const json_t *subject) {
+    size_t last = sim_subject_event(subject, json_array_size(subject) - 1);
+    text_view value = sim_log_value(log, last, "value.value");
+    return value.len > 0 &&
+           (isdigit((unsigned char)value.ptr[0]) ||
+            (value.ptr[0] == '"' && value.len > 2 && isalnum((unsigned char)value.ptr[1])));
+}
+
+bool sim_is_member(struct sim_log *log, const json_t *source, const json_t *subject) {
+    return sim_set_has(json_object_get(source, "members"), name_of(log, subject)) &&
+           has_plain_value(log, subject);
+}
+
+bool sim_row_lacks_member(struct sim_log *log, const json_t *source, json_t *row,
+                          const json_t *subject) {
+    return sim_is_member(log, source, subject) && !has_member(row, name_of(log, subject));
+}

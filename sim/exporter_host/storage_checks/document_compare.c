@@ -284,15 +284,20 @@ static bool columns_agree(struct walk *walk, json_t *record, json_t *row) {
     return result;
 }
 
-/* Also if it was truncated. */
+/* `create` for CREATED is a word. */
+static bool is_truncated(const char *name, text_view stored) {
+    return strncasecmp(name, stored.ptr, stored.len) == 0 && strcmp(name + stored.len, "D") != 0 &&
+           strcmp(name + stored.len, "ED") != 0;
+}
+
 static bool names_intent(text_view value_type, text_view stored) {
     for (unsigned type = 0; type < UINT8_MAX; type++) {
         const char *type_name = wg_value_type_name((uint8_t)type);
         bool is_its_type = type_name != NULL && text_is(value_type, type_name);
         for (unsigned intent = 0; is_its_type && intent < UINT8_MAX; intent++) {
             const char *name = wg_intent_name((uint8_t)type, (uint8_t)intent);
-            if (name != NULL && (is_same_constant(text_of(name), stored) ||
-                                 strncasecmp(name, stored.ptr, stored.len) == 0)) {
+            if (name != NULL &&
+                (is_same_constant(text_of(name), stored) || is_truncated(name, stored))) {
                 return true;
             }
         }

@@ -34,7 +34,7 @@ static text_view highest_key(const struct sim_row *row) {
 
 /* For each key, the set of the tables of entities that have a row for it. */
 static json_t *tables_by_key(const struct sim_subject *subject, const struct sim_rowset *rows) {
-    json_t *tables = sim_entity_keys(subject->model, rows), *all = sim_must(json_object());
+    json_t *tables = sim_entity_keys(subject->model, rows, true), *all = sim_must(json_object());
     json_t *keys, *unused;
     const char *table, *key;
     json_object_foreach(tables, table, keys) {

@@ -121,7 +121,7 @@ static bool is_confirmed(struct sim_subject *subject, struct sim_twins *twins, c
         return true;
     }
     const struct sim_reference *run = sim_twins_run(twins, subject, missing->index, stored->index);
-    json_t *keys = sim_entity_keys(subject->model, &run->state);
+    json_t *keys = sim_entity_keys(subject->model, &run->state, false);
     bool is_still_missing =
         run->problem[0] == '\0' && !has_row(json_object_get(keys, table), missing->first);
     json_decref(keys);
@@ -172,12 +172,13 @@ static void add_key(void *keys, struct sim_row_record found) {
     text_free(&key);
 }
 
-json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state) {
+json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state, bool may_omit) {
     json_t *keys = sim_must(json_object());
     for (size_t i = 0; i < state->count; i++) {
         const struct sim_row *row = state->items[i];
         struct sim_table_model table = sim_model_table(model, row->head.kind, NULL, 0);
-        if (table.has_all_entities && (row->head.flags & SIM_ROW_LINE) == 0) {
+        if ((may_omit ? table.keeps_entities : table.has_all_entities) &&
+            (row->head.flags & SIM_ROW_LINE) == 0) {
             sim_row_records(&(struct sim_table_model){.position = table.key}, row->cells,
                             row->count, add_key, sim_member(keys, row->head.kind));
         }
@@ -188,7 +189,7 @@ json_t *sim_entity_keys(const json_t *model, const struct sim_rowset *state) {
 void sim_check_entities(struct sim_subject *subject, const struct sim_feed *feed,
                         const struct sim_rowset *state) {
     struct sim_twins twins = {.feed = feed};
-    json_t *keys = sim_entity_keys(subject->model, state), *of_table;
+    json_t *keys = sim_entity_keys(subject->model, state, false), *of_table;
     const char *table;
     json_object_foreach(keys, table, of_table) {
         check_table(subject, &twins, table, of_table);

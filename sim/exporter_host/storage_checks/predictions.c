@@ -47,11 +47,31 @@ static json_t *rows_of(const struct sim_rowset *state, const char *table) {
 
 /* --- experiments ------------------------------------------------------------------------------ */
 
+static void count_leaf(void *count, const struct sim_leaf *leaf) {
+    *(size_t *)count += leaf->value.ptr != NULL;
+}
+
+static size_t count_values(const struct sim_rowset *state) {
+    size_t count = 0;
+    for (size_t i = 0; i < state->count; i++) {
+        SIM_FOR_CELLS(cell, state->items[i]) {
+            sim_leaves_visit(cell->name, cell->value, count_leaf, &count);
+        }
+    }
+    return count;
+}
+
+static bool has_grown(const struct check *check, const struct sim_miss *miss,
+                      const struct sim_rowset *state) {
+    return sim_is_member(check->prediction.log, miss->source, miss->subject)
+               ? count_values(state) > count_values(check->state)
+               : state->count > check->state->count;
+}
+
 /* A row that was missing only from this table may have been in another one. */
 static bool is_repaired(struct check *check, const struct sim_feed *feed,
                         const struct sim_miss *miss) {
     bool must_grow = miss->kind == SIM_MISS_ROW && feed->count == check->feed->count;
-    size_t new_rows = sim_is_member(check->prediction.log, miss->source, miss->subject) ? 0 : 1;
     const struct sim_reference *run = sim_reference_run(check->subject, feed, check->variant, NULL);
     struct sim_log log = {0};
     struct sim_prediction changed = check->prediction;
@@ -63,7 +83,7 @@ static bool is_repaired(struct check *check, const struct sim_feed *feed,
     }
     bool holds = run->problem[0] == '\0' &&
                  sim_miss_is_repaired(&check->prediction, &changed, miss) &&
-                 (!must_grow || run->state.count >= check->state->count + new_rows);
+                 (!must_grow || has_grown(check, miss, &run->state));
     sim_log_done(&log);
     json_decref(rows);
     return holds;

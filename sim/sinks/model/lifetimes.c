@@ -92,6 +92,7 @@ static bool has_ended(const struct study *study, const struct moment *moment) {
     return sim_ends_entity(study->log->records[moment->last].record);
 }
 
+/* Later runs lack the generated columns, so these count only as long as they are empty. */
 static void note_open_row(const struct study *study, const struct moment *moment) {
     const struct sim_table *table = study->table;
     const char *column;
@@ -106,22 +107,22 @@ static void note_open_row(const struct study *study, const struct moment *moment
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         const char *class = sim_cell_class(moment->row, column);
         if (may_show_state(table, column)) {
-            sim_set_add(sim_member(open, column), class);
+            if (!sim_set_has(table->generated, column) || *class == '\0') {
+                sim_set_add(sim_member(open, column), class);
+            }
             sim_set_add(sim_member(sim_member(study->classes, column), original.ptr), class);
         }
     }
     text_free(&original);
 }
 
-/* Repetitions of an entity are in the same state, so what tells them apart shows none. Nor does a
- * generated column that is set in some open row. */
+/* Repetitions of an entity are in the same state, so what tells them apart shows none. */
 static void drop_other_columns(const struct study *study) {
     const char *column, *original;
     json_t *originals, *classes;
     json_object_foreach(study->classes, column, originals) {
         json_object_foreach(originals, original, classes) {
-            if (json_object_size(classes) > 1 ||
-                (sim_set_has(study->table->generated, column) && !sim_set_has(classes, ""))) {
+            if (json_object_size(classes) > 1) {
                 json_object_del(json_object_get(study->source, "open"), column);
             }
         }

@@ -2,8 +2,6 @@
  * Redis hash (rules.h). A table with columns for a few chosen variables is not of this kind. */
 #include "sim/sinks/model/rules.h"
 
-#include <ctype.h>
-
 static const char *name_of(struct sim_log *log, const json_t *subject) {
     return sim_log_value(log, sim_subject_event(subject, 0), "value.name").ptr;
 }
@@ -33,13 +31,11 @@ void sim_note_member(struct sim_log *log, json_t *source, json_t *row, const jso
     }
 }
 
-/* Null, and an empty text, list or object, may leave no value in the row. */
+/* Null, an empty text, a list or an object may leave no value in the row. */
 static bool has_plain_value(struct sim_log *log, const json_t *subject) {
     size_t last = sim_subject_event(subject, json_array_size(subject) - 1);
     text_view value = sim_log_value(log, last, "value.value");
-    return value.len > 0 &&
-           (isdigit((unsigned char)value.ptr[0]) ||
-            (value.ptr[0] == '"' && value.len > 2 && isalnum((unsigned char)value.ptr[1])));
+    return value.len > 0 && strchr("n[{", value.ptr[0]) == NULL && !text_is(value, "\"\"");
 }
 
 bool sim_is_member(struct sim_log *log, const json_t *source, const json_t *subject) {

@@ -48,6 +48,7 @@ struct sim_table_model {
     bool has_progress; /* it has the exporter's position */
     bool is_queue, is_capped, has_parts, has_batches, lists_records;
     bool has_all_entities; /* of its kinds, each under its own key */
+    bool keeps_entities;   /* the same, but it may omit some */
     struct sim_source position, partition, key;
     const json_t *left_out; /* a set of the columns that are not compared */
 };

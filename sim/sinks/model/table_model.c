@@ -41,6 +41,7 @@ json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
     set_if(entry, "parts", table->has_parts);
     set_if(entry, "batches", table->has_batches);
     set_if(entry, "records", table->lists_records);
+    set_if(entry, "keeps", is_checked && sim_keeps_entities(table));
     set_if(entry, "entities", is_checked && sim_has_all_entities(table));
     json_object_set(entry, "sources", table->sources);
     json_t *times = json_object_get(table->runs[0].seen->sample->records[0].fields, "timestamp");
@@ -77,6 +78,7 @@ struct sim_table_model sim_model_table(const json_t *model, const char *table,
         .has_parts = sim_set_has(entry, "parts"),
         .has_batches = sim_set_has(own, "batches"),
         .lists_records = sim_set_has(entry, "records"),
+        .keeps_entities = sim_set_has(own, "keeps"),
         .has_all_entities = sim_set_has(own, "entities"),
         .position = unpack_source(entry, "position"),
         .partition = unpack_source(entry, "partition"),

@@ -129,7 +129,7 @@ wg_suite(package package/package_suite.py ${build} PART packaging ${installs})
 wg_suite(package_installed package/installed_suite.py ${build} PART packaging ${installs})
 wg_suite(package_fetched package/installed_suite.py ${build} --fetch --program PART packaging ONLY full PROCESSORS 2)
 wg_suite(junit ${python_in_root} tests/junit/junit_suite.py ${waggle} PART junit ${installs} SHARDS 3 PROCESSORS 2)
-wg_suite(junit_order ${python_in_root} tests/junit/order_suite.py ${waggle} PART junit ONLY full)
+wg_suite(junit_order ${python_in_root} tests/junit/declared_order_suite.py ${waggle} PART junit ONLY full)
 wg_suite(junit_tasks ${python_in_root} tests/junit/tasks_suite.py ${waggle} PART junit ${installs} SHARDS 2 PROCESSORS 2)
 wg_suite(junit_platforms ${python_in_root} tests/junit/platforms_suite.py ${waggle} PART packaging ${installs}
          SHARDS 3 PROCESSORS 2)

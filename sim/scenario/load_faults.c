@@ -42,13 +42,19 @@ static int find_fault(struct sim_loader *loader, const struct sim_yaml_node *nod
 
 /* --- when ------------------------------------------------------------------------------------- */
 
+static const char *const count_start_names[] = {"start", "recovery"};
+static const struct sim_words count_starts = {count_start_names, SIM_COUNT_OF(count_start_names)};
 static const struct sim_field after_rows[] = {
     {"event", sim_read_event, FAULT(event), 0, 0, true, NULL, "The event to wait for.", NULL, NULL,
      0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
      "Count only the events of this exporter.", NULL, NULL, SIM_SHAPE_EXPORTER_ID},
     {"nth", sim_read_count, FAULT(nth), 1, 1000000000, false, NULL,
-     "Which occurrence of the event, counted from the end of warm-up.", "1", NULL, 0},
+     "Which occurrence of the event.", "1", NULL, 0},
+    {"since", sim_read_word, FAULT(counts_from), 0, 0, false, &count_starts,
+     "`start`: count from the end of warm-up. `recovery`: count only once the faults above this "
+     "one have ended, and the exporters have acknowledged the log up to that end.",
+     "start", NULL, 0},
     {"delay", sim_read_duration, FAULT(delay), 0, NS(MONTH), false, NULL,
      "Delay between the event and the start of the fault.", "0s", NULL, 0},
 };

@@ -445,6 +445,7 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
     if (writer->nested) { /* in `after` */
         return (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
+               (is(field, "since") && fault->counts_from == SIM_FROM_START) ||
                (is(field, "delay") && fault->delay == 0);
     }
     if (is(field, "fault")) {

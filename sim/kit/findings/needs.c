@@ -27,10 +27,13 @@ static void add_time(struct wg_phrase *item, const char *word, wg_time ns) {
     wg_phrase_add(item, " %s %s", word, time);
 }
 
-static struct wg_phrase describe_fault(const struct sim_fault_options *fault, bool with_details) {
+static struct wg_phrase describe_fault(const struct sim_fault_options *fault, bool is_first,
+                                       bool with_details) {
     struct wg_phrase item = wg_phrase("%s", sim_fault_row(fault->kind)->name);
     if (with_details && fault->trigger == SIM_AFTER_EVENT) {
         wg_phrase_add(&item, " at %s number %u", sim_trigger_row(fault->event)->name, fault->nth);
+        bool follows_another = !is_first && fault->counts_from == SIM_FROM_RECOVERY;
+        wg_phrase_add(&item, "%s", follows_another ? " since the recovery" : "");
     } else if (with_details) {
         add_time(&item, "at", fault->at);
     }
@@ -79,7 +82,7 @@ static void put_count(uint32_t count, const char *things, bool with_details, str
 char *kit_needs_of(const struct sim_scenario *scenario, bool with_details) {
     struct text out = {0};
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        put(&out, describe_fault(&scenario->faults[i], with_details));
+        put(&out, describe_fault(&scenario->faults[i], i == 0, with_details));
     }
     if (scenario->nemesis.on || scenario->fault_count == 0) {
         put(&out, wg_phrase("%s", scenario->nemesis.on ? "random faults" : KIT_NEEDS_NO_FAULT));

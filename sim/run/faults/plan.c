@@ -78,6 +78,7 @@ struct sim_fault_plan *sim_fault_plan_new(const struct sim_scenario *scenario,
     sim_stream_init(&plan->nemesis_time, choices, SIM_CONCERN_NEMESIS, 0);
     sim_stream_init(&plan->nemesis_draw, choices, SIM_CONCERN_NEMESIS, 1);
     sim_stream_init(&plan->delay_draw, choices, SIM_CONCERN_NEMESIS, 2);
+    recovery_init(plan);
     note_waiting(plan);
     return plan;
 }
@@ -86,6 +87,7 @@ void sim_fault_plan_free(struct sim_fault_plan *plan) {
     if (plan != NULL) {
         free(plan->faults);
         free(plan->active);
+        free(plan->recovery_goals);
         free(plan);
     }
 }
@@ -124,6 +126,7 @@ static void action_end(struct sim_fault_plan *plan, uint32_t index, wg_time now)
         plan->held_down[action.node]--;
         action.stays_down = plan->held_down[action.node] > 0;
     }
+    recovery_note_end(plan);
     plan->ports->heal(plan->ports->ctx, &action, now);
 }
 
@@ -280,7 +283,8 @@ void sim_fault_plan_on_trigger(struct sim_fault_plan *plan, uint32_t event, int3
         return;
     }
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
-        if (!is_waiting(plan, i) || !matches(fault_at(plan, i), event, exporter)) {
+        if (!is_waiting(plan, i) || !matches(fault_at(plan, i), event, exporter) ||
+            !recovery_allows(plan, i)) {
             continue;
         }
         if (++plan->faults[i].seen >= fault_at(plan, i)->nth) {

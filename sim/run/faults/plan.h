@@ -48,6 +48,10 @@ struct sim_fault_ports {
     /* Whether the broker's disk holds what it should: false after damage until an operator has
      * wiped it, and after wiping until it has caught up. */
     bool (*broker_intact)(void *ctx, wg_node_id node);
+    /* The last committed position; and up to which one that exporter has acknowledged, or all of
+     * them for -1. Only for faults that wait for a recovery. */
+    wg_position (*committed)(void *ctx, wg_partition_id partition);
+    wg_position (*acknowledged)(void *ctx, wg_partition_id partition, int32_t exporter);
     /* A scenario fault found no target at its moment: the run fails. */
     void (*selector_failed)(void *ctx, uint32_t line, wg_time now);
     /* The nemesis is about to begin this, as a scenario would say it. May be NULL. */

@@ -11,6 +11,7 @@
 struct fault_state {
     struct sim_stream stream; /* draws of its selector */
     uint32_t seen;            /* events that match its trigger */
+    bool has_recovered;       /* SIM_FROM_RECOVERY: its events are counted */
     bool triggered;           /* its event has come; it begins `delay` later */
     wg_node_id event_node;    /* where, WG_NODE_NONE = no event */
     wg_time due;              /* when it begins, once triggered */
@@ -27,6 +28,8 @@ struct sim_fault_plan {
     uint32_t active_count, active_capacity;
     uint32_t last_number;
     uint64_t waiting_events; /* bit per event that some fault waits for */
+    /* By partition from 0: the end of its log when a fault last ended. May be NULL. */
+    wg_position *recovery_goals;
     uint32_t held_down[SIM_NODES_MAX]; /* active faults that keep this broker down */
     struct sim_stream nemesis_time, nemesis_draw;
     /* `nemesis.after` */
@@ -50,6 +53,12 @@ struct fault_moment {
 /* Begins `fault` now on what it selects; false when that is nothing. `line` 0 = the nemesis. */
 bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fault,
                  struct sim_stream *stream, struct fault_moment moment);
+
+/* --- recovery.c --- */
+void recovery_init(struct sim_fault_plan *plan);
+void recovery_note_end(struct sim_fault_plan *plan);
+/* Whether the events that fault `i` of the scenario waits for are counted by now. */
+bool recovery_allows(struct sim_fault_plan *plan, uint32_t i);
 
 /* --- select.c --- */
 /* All brokers of the cluster. */

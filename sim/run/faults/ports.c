@@ -1,4 +1,5 @@
 /* What the fault plan wants to know of the cluster and asks of it. */
+#include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
 
@@ -31,6 +32,20 @@ static struct sim_node_set replicas_of(void *ctx, wg_partition_id partition) {
         }
     }
     return set;
+}
+
+static wg_position committed(void *ctx, wg_partition_id partition) {
+    return sim_judges_last_position(((const struct sim_cluster *)ctx)->judges, partition);
+}
+
+static wg_position acknowledged(void *ctx, wg_partition_id partition, int32_t exporter) {
+    const struct sim_cluster *c = ctx;
+    wg_position least = INT64_MAX;
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        wg_position own = sim_gauge_export(c->judges, partition, i).position;
+        least = (exporter < 0 || (uint32_t)exporter == i) && own < least ? own : least;
+    }
+    return least;
 }
 
 static bool has_roles(const struct sim_scenario *scenario, uint32_t line) {
@@ -95,6 +110,8 @@ struct sim_fault_ports sim_cluster_fault_ports(struct sim_cluster *c) {
                                     .broker_up = broker_up,
                                     .replicas_of = replicas_of,
                                     .broker_intact = broker_intact,
+                                    .committed = committed,
+                                    .acknowledged = acknowledged,
                                     .drawn = drawn,
                                     .selector_failed = selector_failed};
 }

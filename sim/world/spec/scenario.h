@@ -265,6 +265,7 @@ enum sim_target_kind {
 };
 enum sim_direction { SIM_BOTH, SIM_FROM_FIRST_TO_SECOND, SIM_FROM_SECOND_TO_FIRST };
 enum sim_trigger_kind { SIM_AT, SIM_AFTER_EVENT };
+enum sim_count_start { SIM_FROM_START, SIM_FROM_RECOVERY };
 
 #define SIM_ROLES_MAX 16u
 
@@ -284,6 +285,7 @@ struct sim_fault_options {
     wg_time at;
     uint32_t event, nth;  /* AFTER_EVENT: the nth (from 1) such event at or after t = 0 */
     wg_time delay;        /* AFTER_EVENT: so long after it */
+    uint32_t counts_from; /* AFTER_EVENT: enum sim_count_start */
     int32_t exporter;     /* index or -1: of the event and of exporter faults */
     uint32_t target_kind; /* enum sim_target_kind */
     uint32_t target;      /* node or partition */

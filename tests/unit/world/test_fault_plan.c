@@ -33,6 +33,7 @@ struct driver {
     struct entry log[LOG];
     uint32_t log_count;
     uint32_t failed_line;
+    wg_position committed, acknowledged[3]; /* the second by partition from 0 */
     bool echo; /* apply reports event 10 to the plan */
 };
 
@@ -116,6 +117,16 @@ static struct sim_node_set port_replicas_of(void *ctx, wg_partition_id partition
     return set;
 }
 
+static wg_position port_committed(void *ctx, wg_partition_id partition) {
+    (void)partition;
+    return ((struct driver *)ctx)->committed;
+}
+
+static wg_position port_acknowledged(void *ctx, wg_partition_id partition, int32_t exporter) {
+    (void)exporter;
+    return ((struct driver *)ctx)->acknowledged[partition - 1];
+}
+
 static void port_selector_failed(void *ctx, uint32_t line, wg_time now) {
     (void)now;
     ((struct driver *)ctx)->failed_line = line;
@@ -131,6 +142,8 @@ static void open_driver(struct driver *d, const struct sim_scenario *scenario, u
                                         .broker_up = port_broker_up,
                                         .replicas_of = port_replicas_of,
                                         .broker_intact = port_broker_intact,
+                                        .committed = port_committed,
+                                        .acknowledged = port_acknowledged,
                                         .selector_failed = port_selector_failed};
     for (uint32_t i = 0; i < BROKERS; i++) {
         d->up[i] = true;
@@ -271,6 +284,40 @@ static void test_nth_event(void **state) {
 }
 
 /* It begins that long after its event, where that happened, and chaos does not end before. */
+static void test_events_count_since_the_recovery(void **state) {
+    (void)state;
+    struct sim_fault_options faults[2] = {{.kind = SIM_FAULT_BROKER_KILL,
+                                           .at = WG_SECOND,
+                                           .target_kind = SIM_TARGET_NODE,
+                                           .duration = WG_SECOND},
+                                          {.kind = SIM_FAULT_BROKER_KILL,
+                                           .trigger = SIM_AFTER_EVENT,
+                                           .event = 5,
+                                           .nth = 2,
+                                           .counts_from = SIM_FROM_RECOVERY,
+                                           .exporter = -1}};
+    struct sim_scenario scenario = scenario_of(faults, 2);
+    struct driver d;
+    open_driver(&d, &scenario, 1);
+    sim_fault_plan_on_start(d.plan, 0);
+    for (wg_time now = 0; now <= 3 * WG_SECOND; now += WG_SECOND / 4) { /* before, during, after */
+        d.committed = now < 2 * WG_SECOND ? 0 : 40;
+        run_until(&d, now);
+        sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, now);
+    }
+    d.committed = 90;
+    d.acknowledged[0] = d.acknowledged[1] = 40;
+    d.acknowledged[2] = 39;
+    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 4 * WG_SECOND);
+    d.acknowledged[2] = 40;
+    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 5 * WG_SECOND);
+    assert_int_equal(d.log_count, 2);
+    sim_fault_plan_on_trigger(d.plan, 5, 0, 3, 1, 6 * WG_SECOND);
+    assert_int_equal(d.log_count, 3);
+    assert_int_equal(d.log[2].now, 6 * WG_SECOND);
+    close_driver(&d);
+}
+
 static void test_delay_after_an_event(void **state) {
     (void)state;
     struct sim_fault_options faults[2] = {{.kind = SIM_FAULT_BROKER_POWER_LOSS,
@@ -684,6 +731,7 @@ int main(void) {
         cmocka_unit_test(test_timed_fault_begins_and_ends),
         cmocka_unit_test(test_overlapping_faults_hold_a_broker_down),
         cmocka_unit_test(test_nth_event),
+        cmocka_unit_test(test_events_count_since_the_recovery),
         cmocka_unit_test(test_delay_after_an_event),
         cmocka_unit_test(test_a_fault_can_follow_a_fault),
         cmocka_unit_test(test_selectors),

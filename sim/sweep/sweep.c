@@ -36,6 +36,7 @@
 
 #define WORKERS_MAX 256
 #define POLL_MS 50
+#define BRIEF_STALL WG_SECOND /* a spare worker would need about as long to start its exporter */
 
 struct slot {
     struct cli_worker_process process;
@@ -43,6 +44,7 @@ struct slot {
     struct cli_job *retried, retry; /* a red job, while `job` is its retry */
     bool used_foreign;   /* its memory has held somebody else's code */
     int64_t seen_sim_ns, progress_ns, started_ns;
+    int64_t working_ns; /* when it was last seen without a stall */
     uint32_t seen_heartbeats;
     struct cli_time_watch time_watch;
 };
@@ -478,7 +480,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->used_foreign = job->foreign;
     slot->job = job;
     slot->started_ns = cli_monotonic_ns();
-    slot->progress_ns = slot->started_ns;
+    slot->progress_ns = slot->working_ns = slot->started_ns;
     slot->seen_sim_ns = 0;
     slot->time_watch = (struct cli_time_watch){0};
     memset(slot->process.box, 0, sizeof *slot->process.box);
@@ -518,11 +520,15 @@ static void start_job(struct state *state, struct slot *slot, struct cli_job *jo
     }
 }
 
+static bool is_stalled(const struct slot *slot) {
+    return __atomic_load_n(&slot->process.box->is_stalled, __ATOMIC_RELAXED) != 0;
+}
+
 static uint32_t count_working(const struct state *state) {
+    int64_t now = cli_monotonic_ns();
     uint32_t count = 0;
     for (const struct slot *slot = state->slots; slot < state->slots + state->slot_count; slot++) {
-        count += slot->job != NULL &&
-                 __atomic_load_n(&slot->process.box->is_stalled, __ATOMIC_RELAXED) == 0;
+        count += slot->job != NULL && (!is_stalled(slot) || now - slot->working_ns < BRIEF_STALL);
     }
     return count;
 }
@@ -598,6 +604,7 @@ static void check_progress(struct state *state, struct slot *slot) {
         slot->seen_sim_ns = sim_ns;
         slot->progress_ns = now;
     }
+    slot->working_ns = is_stalled(slot) ? slot->working_ns : now;
     if (heartbeats == SIM_HEARTBEATS_ENDED) {
         cli_worker_reap(&slot->process, true);
         fail_job(state, slot, true, "nothing happened for 15 minutes or more, with clock jumps,");

@@ -125,6 +125,9 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
             sim_tcp_proxy_expect_no_heartbeats(proxy->tcp);
         }
     }
+    if (run->hooks == NULL) { /* a reference run */
+        sim_tcp_proxy_ignore_turns(proxy->tcp);
+    }
     /* The other half is for the client to recover. */
     sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);
     proxy->watcher = (struct sim_watcher){

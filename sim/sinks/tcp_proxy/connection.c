@@ -3,7 +3,7 @@
  * A change of direction is no stable boundary between turns, because clients send on while the
  * server already responds. So a response is held until the client has been quiet for 2 ms. To save
  * that time, responses to small requests are no longer held once the clients have sent enough of
- * them in one piece. */
+ * them in one piece. Nor is any response held if nobody counts the turns. */
 #include "sim/sinks/tcp_proxy/connection.h"
 
 #include "sim/base/memory.h"
@@ -257,8 +257,9 @@ static void pass_background(struct sim_tcp_connection *connection) {
 /* When the response that has arrived counts as the end of the request. */
 static int64_t response_is_due(struct sim_tcp_connection *connection, int64_t now) {
     const struct sim_tcp_habits *habits = connection->habits;
-    if (!habits->pipelines && habits->turns >= TURNS_TO_LEARN &&
-        connection->request_bytes < SMALL_REQUEST) {
+    bool is_small = habits->turns >= TURNS_TO_LEARN && connection->request_bytes < SMALL_REQUEST;
+    if (habits->ignores_turns ||
+        (!habits->pipelines && (is_small || sim_wire_has_ended_turn(&connection->wire)))) {
         return now;
     }
     connection->held_since = connection->held_since != 0 ? connection->held_since : now;

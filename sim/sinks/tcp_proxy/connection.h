@@ -32,6 +32,7 @@ struct sim_tcp_habits {
     uint64_t forwarded; /* bytes that the server has been sent */
     uint32_t turns;
     bool pipelines; /* a small request came in several parts */
+    bool ignores_turns;
     bool has_background; /* see sim_wire_is_background */
     bool declines_tls, requires_tls;
     struct sim_wire_route *route;

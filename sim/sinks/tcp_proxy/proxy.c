@@ -306,6 +306,8 @@ void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy) {
     proxy->expects_no_heartbeats = true;
 }
 
+void sim_tcp_proxy_ignore_turns(struct sim_tcp_proxy *proxy) { proxy->habits.ignores_turns = true; }
+
 void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines) {
     proxy->habits.declines_tls = declines;
 }

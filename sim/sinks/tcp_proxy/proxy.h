@@ -72,6 +72,8 @@ struct sim_tcp_proxy *sim_tcp_proxy_new(const struct sim_tcp_address *server,
 void sim_tcp_proxy_free(struct sim_tcp_proxy *proxy);
 /* Its clients open no connections for heartbeats, so it need not wait for their first bytes. */
 void sim_tcp_proxy_expect_no_heartbeats(struct sim_tcp_proxy *proxy);
+/* No fault will wait for an operation, so their number may vary. Responses then pass at once. */
+void sim_tcp_proxy_ignore_turns(struct sim_tcp_proxy *proxy);
 /* Readable when sim_tcp_proxy_next has work to do. */
 int sim_tcp_proxy_fd(const struct sim_tcp_proxy *proxy);
 

@@ -178,6 +178,11 @@ bool sim_wire_owes_response(const struct sim_wire_session *session) {
                                             : session->unanswered > 0);
 }
 
+bool sim_wire_has_ended_turn(const struct sim_wire_session *session) {
+    return session->view == SIM_WIRE_FOLLOWED && protocol_of(session)->clients_take_turns &&
+           !sim_wire_owes_response(session);
+}
+
 void sim_wire_end_server(struct sim_wire_session *session) {
     pass_rest_of_server(session);
     text_put(&session->to_client, text_all(&session->farewell));

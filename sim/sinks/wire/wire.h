@@ -70,6 +70,7 @@ struct sim_wire_protocol {
     uint32_t faults[SIM_WIRE_REQUEST_COUNT]; /* bits of those that each request can meet */
     size_t state_size;                       /* the state starts as zeros, and owns no memory */
     bool server_speaks_first;
+    bool clients_take_turns; /* its usual clients send a whole batch as one request */
     /* `first`: the connection's first bytes. Waiting for more could block another protocol. */
     bool (*recognises)(text_view first);
     /* The length of the message with which `bytes` begins. */
@@ -175,6 +176,8 @@ void sim_wire_decide(struct sim_wire_session *session, enum sim_wire_fault fault
 bool sim_wire_is_background(const struct sim_wire_session *session, text_view bytes);
 /* Whether the server has not responded in full to all requests. False unless it is FOLLOWED. */
 bool sim_wire_owes_response(const struct sim_wire_session *session);
+/* Whether the response is complete, and no further part of its request is to be expected. */
+bool sim_wire_has_ended_turn(const struct sim_wire_session *session);
 /* The connection is about to end. Adds requests to `to_server`, which get no response, that end
  * what would outlive it in the server. */
 void sim_wire_abandon(struct sim_wire_session *session);

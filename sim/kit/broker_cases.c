@@ -86,6 +86,17 @@ static void try_without_threads(struct kit_test *test, const struct kit_case *fa
 
 /* --- leaks ------------------------------------------------------------------------------------ */
 
+/* Each outage gets one burst or more. These are larger if the exporter stores few records. */
+static json_t *leaks_keys(const struct kit_case *test, const struct kit_target *target) {
+    enum { SHARE_OF_BURST = 10, LARGEST_BURST = 4 };
+    uint64_t size = (kit_enough_instances(target) + SHARE_OF_BURST - 1) / SHARE_OF_BURST;
+    struct wg_phrase load = wg_phrase("burst: { size: %" PRIu64 ", every: 4s }, until: 110s",
+                                      size < LARGEST_BURST ? size : LARGEST_BURST);
+    struct kit_case sized = *test;
+    sized.workload = load.text;
+    return kit_case_keys(&sized, target);
+}
+
 static void decide_leaks(struct kit_mark *mark, const struct kit_case *test,
                          const struct kit_target *target) {
     const char *checked = target->checks_leaks ? "memory, threads and open files"
@@ -442,7 +453,6 @@ static const struct kit_case rows[] = {
                "objects that are not isolated, with LeakSanitizer (`liblsan0`).",
      .advice = "Check the paths of failed calls too." KIT_IN_C "free memory in destroy: close may "
                "not be called.",
-     .workload = "rate: 1/s, until: 110s",
      .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"
@@ -456,6 +466,7 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_RESOURCES,
      .needs = "`--leaks check`",
      .applies = kit_unless_leaks_are_ignored,
+     .keys = leaks_keys,
      .decide = decide_leaks},
 };
 const struct kit_case_table kit_broker_cases = {"Brokers and records", rows, KIT_COUNT(rows)};

@@ -143,7 +143,7 @@ json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *targ
     return kit_merge(keys, json_deep_copy(kit_case_yaml(test)));
 }
 
-static uint64_t enough_instances(const struct kit_target *target) {
+uint64_t kit_enough_instances(const struct kit_target *target) {
     uint64_t kept = kit_records_kept(target);
     uint64_t count =
         kept == 0 ? USUAL_INSTANCES
@@ -160,7 +160,7 @@ static bool has_usual_rate(const struct kit_case *test) {
 bool kit_case_is_light(const struct kit_case *test, const struct kit_target *target) {
     return !test->needs_full_load && target->has_external_storage &&
            kit_target_can_repeat(target) && has_usual_rate(test) &&
-           enough_instances(target) < USUAL_INSTANCES;
+           kit_enough_instances(target) < USUAL_INSTANCES;
 }
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
@@ -168,7 +168,7 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
     if (kit_case_is_light(test, target)) {
         for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
             KIT_SET(kit_entry(keys, "workload", i), "rate: %u/m",
-                    3 * (unsigned)enough_instances(target));
+                    3 * (unsigned)kit_enough_instances(target));
         }
     } else if (test->records != NULL) {
         json_object_del(keys, "verify"); /* they find a place in the long load after healing */

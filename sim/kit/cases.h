@@ -46,6 +46,7 @@ struct kit_case {
     const char *limits; /* Markdown for the manual, or NULL */
     uint32_t rank;
     bool needs_new_processes; /* it neither reuses a program nor imitates its kill */
+    bool runs_beside_first;   /* its plan needs nothing from `steady`; only for a ranked case */
 
     /* YAML, which is parsed before it is used (document.h). Each may be NULL. */
     const char *cluster;   /* its keys; NULL = one broker */
@@ -123,6 +124,8 @@ json_t *kit_case_keys(const struct kit_case *test, const struct kit_target *targ
 
 /* How many records of `steady` the exporter stored. */
 uint64_t kit_records_kept(const struct kit_target *target);
+/* How many instances give it a few hundred records to store. */
+uint64_t kit_enough_instances(const struct kit_target *target);
 /* The scenario's `maxBacklog` that stands for --max-backlog. */
 uint64_t kit_backlog_limit(const struct kit_target *target);
 

@@ -301,23 +301,41 @@ static void suggest_interpreter(const struct cli_bench *bench) {
     free(word);
 }
 
+static unsigned probe_seconds(const struct cli_bench *bench) {
+    return (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
+}
+
+/* A JVM starts slowly, so that of the probe starts at the same time if runs may be parallel. */
+static int validate_target(struct cli_bench *bench, struct sim_scenario *scenario) {
+    struct cli_selection selection = {.scenarios = &scenario, .count = 1};
+    int status = cli_prepare_exporters(&selection);
+    if (status != CLI_OK) {
+        return status;
+    }
+    bool is_parallel = kit_target_is_jar(&bench->target) && bench->workers > 1;
+    struct kit_probing probing =
+        is_parallel ? kit_probe_begin(scenario, probe_seconds(bench)) : (struct kit_probing){0};
+    status = cli_try_exporters(&selection, 1, bench->run_timeout_ns, false);
+    if (is_parallel) {
+        bench->was_probed = kit_probe_end(probing, &bench->target.traits);
+    }
+    return status;
+}
+
 static int try_target(struct cli_bench *bench) {
     struct kit_plan plan = {.keys = kit_parse("duration: 1s")};
     struct cli_job job;
     int status = CLI_INTERNAL;
     kit_feedback_request(&bench->target, CLI_BENCH_TARGET);
     if (cli_bench_job(bench, &plan, CLI_BENCH_TARGET, true, &job)) {
-        struct sim_scenario *list = (struct sim_scenario *)job.scenario;
-        struct cli_selection selection = {.scenarios = &list, .count = 1};
-        status = cli_validate_exporters(&selection, 1, bench->run_timeout_ns, false);
+        status = validate_target(bench, (struct sim_scenario *)job.scenario);
     }
     if (status != CLI_OK) {
         suggest_interpreter(bench);
     }
     status = bench->stopped == CLI_USAGE ? CLI_USAGE : status;
-    unsigned seconds = (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
     for (int i = 0; i < PROBE_ATTEMPTS && status == CLI_OK && !bench->was_probed; i++) {
-        bench->was_probed = kit_probe(job.scenario, seconds, &bench->target.traits);
+        bench->was_probed = kit_probe(job.scenario, probe_seconds(bench), &bench->target.traits);
     }
     cli_bench_job_done(&job, true);
     status = status == CLI_OK ? kit_variants_make(bench, plan) : status;

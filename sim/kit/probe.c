@@ -2,12 +2,14 @@
  * own process, so a child asks. */
 #include "sim/kit/target.h"
 
+#include "sim/base/memory.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/secrets/masked_pipe.h"
 #include "sim/run/assembly.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/cluster/run_folder.h"
 
+#include <fcntl.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -42,21 +44,23 @@ static bool load_and_ask(const struct sim_run_options *run, struct kit_traits *t
     return loaded;
 }
 
-bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret) {
+static struct kit_traits *share_with_child(const struct kit_traits *traits) {
+    void *memory =
+        mmap(NULL, sizeof *traits, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    return memcpy(sim_must(memory == MAP_FAILED ? NULL : memory), traits, sizeof *traits);
+}
+
+static bool probe(const struct sim_scenario *scenario, unsigned seconds, int destination,
+                  struct kit_traits *ret) {
     char message[512];
     struct sim_black_box box = {0};
     struct sim_run_folder folder;
     struct sim_run_options run = {.scenario = scenario, .black_box = &box, .folder = &folder};
     *ret = (struct kit_traits){0};
     memset(&ret->filter, 0xff, sizeof ret->filter);
-    struct kit_traits *shared =
-        mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (shared == MAP_FAILED) {
-        return false;
-    }
-    *shared = *ret;
+    struct kit_traits *shared = share_with_child(ret);
     fflush(NULL);
-    struct sim_masked_pipe *output = sim_masked_pipe_new(scenario->secrets, STDERR_FILENO);
+    struct sim_masked_pipe *output = sim_masked_pipe_new(scenario->secrets, destination);
     pid_t child = sim_run_folder_open(&folder, &run, message, sizeof message) ? fork() : -1;
     if (child == 0) {
         alarm(seconds);
@@ -71,5 +75,30 @@ bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit
     }
     sim_run_folder_close(&folder);
     munmap(shared, sizeof *shared);
+    return good;
+}
+
+bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret) {
+    return probe(scenario, seconds, STDERR_FILENO, ret);
+}
+
+/* The sink is opened in the child too, so that the caller holds nothing for which others wait. */
+struct kit_probing kit_probe_begin(const struct sim_scenario *scenario, unsigned seconds) {
+    struct kit_probing probing = {.traits = share_with_child(&(struct kit_traits){0})};
+    fflush(NULL);
+    probing.child = fork();
+    if (probing.child == 0) {
+        int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+        _exit(nowhere >= 0 && probe(scenario, seconds, nowhere, probing.traits) ? 0 : 1);
+    }
+    return probing;
+}
+
+bool kit_probe_end(struct kit_probing probing, struct kit_traits *ret) {
+    bool good = probing.child > 0 && sim_masked_pipe_wait(NULL, probing.child) == 0;
+    if (good) {
+        *ret = *probing.traits;
+    }
+    munmap(probing.traits, sizeof *probing.traits);
     return good;
 }

@@ -103,5 +103,12 @@ uint64_t kit_seconds_for(const struct kit_target *target, uint64_t instances);
 /* Configures the first exporter of `scenario` for partition 1, in a process of its own that gets
  * `seconds`. false: it did not live through that; the filter then takes everything. */
 bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret);
+/* The same in the background, without the exporter's output. A failure leaves `ret` as it is. */
+struct kit_probing {
+    int child;
+    struct kit_traits *traits;
+};
+struct kit_probing kit_probe_begin(const struct sim_scenario *scenario, unsigned seconds);
+bool kit_probe_end(struct kit_probing probing, struct kit_traits *ret);
 
 #endif

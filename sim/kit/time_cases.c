@@ -7,6 +7,12 @@
 
 #include <inttypes.h>
 
+/* Freezing the broker lets hours pass without thousands of timer calls. Its clients cannot reach it
+ * meanwhile, or all their polls would be written afterwards. */
+#define FROZEN(at, length)                                                                         \
+    "  - { at: " at ", fault: broker.pause, target: all, for: " length " }\n"                      \
+    "  - { at: " at ", fault: network.partition, between: [[0], [clients]], for: " length " }\n"
+
 /* --- memory-growth ---------------------------------------------------------------------------- */
 
 #define FIRST_RECORDS 3200u
@@ -92,12 +98,9 @@ static const struct kit_case rows[] = {
                "shared objects must take the time from `now_ms`.",
      .advice = "Reset the retry budget, counters and the back-off after each success, and never "
                "drop a batch when a budget is used up.",
-     /* Freezing the broker lets the hours pass without thousands of timer calls. */
      .workload = "burst: { size: 6, every: 3h }, until: 21620s",
-     .yaml = "faults:\n"
-             "  - { at: 5s, fault: broker.pause, target: all, for: 10785s }\n"
+     .yaml = "faults:\n" FROZEN("5s", "10785s") FROZEN("10880s", "10710s")
              "  - { at: 10799s, fault: sink.down, for: 16s }\n"
-             "  - { at: 10880s, fault: broker.pause, target: all, for: 10710s }\n"
              "  - { at: 21599s, fault: sink.down, for: 16s }\n",
      .conditions = {KIT_HIT("sink.down"),
                     KIT_AT_LEAST(2, "exposed.recoveries",

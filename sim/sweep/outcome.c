@@ -143,16 +143,20 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
     return good;
 }
 
-int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
-                           int64_t run_timeout_ns, bool only_built_in) {
-    if (!only_built_in && !cli_prepare_java_host(selection)) {
+int cli_prepare_exporters(const struct cli_selection *selection) {
+    if (!cli_prepare_java_host(selection)) {
         return CLI_FOREIGN;
     }
-    for (uint32_t i = 0; !only_built_in && i < selection->count; i++) {
+    for (uint32_t i = 0; i < selection->count; i++) {
         if (!cli_start_private_servers(selection->scenarios[i])) {
             return CLI_USAGE;
         }
     }
+    return CLI_OK;
+}
+
+int cli_try_exporters(const struct cli_selection *selection, uint32_t workers,
+                      int64_t run_timeout_ns, bool only_built_in) {
     struct cli_sweep sweep = {.job_count = selection->count,
                               .workers = workers,
                               .run_timeout_ns = run_timeout_ns,
@@ -177,6 +181,13 @@ int cli_validate_exporters(const struct cli_selection *selection, uint32_t worke
     cli_jobs_done(sweep.jobs, sweep.job_count);
     free(sweep.jobs);
     return status;
+}
+
+int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
+                           int64_t run_timeout_ns, bool only_built_in) {
+    int status = only_built_in ? CLI_OK : cli_prepare_exporters(selection);
+    return status != CLI_OK ? status
+                            : cli_try_exporters(selection, workers, run_timeout_ns, only_built_in);
 }
 
 struct wg_report cli_report_of(const struct cli *cli, const struct cli_sweep *sweep) {

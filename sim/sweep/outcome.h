@@ -9,6 +9,10 @@
  * went wrong after saying so on stderr. With `only_built_in` no foreign code is loaded. */
 int cli_validate_exporters(const struct cli_selection *selection, uint32_t workers,
                            int64_t run_timeout_ns, bool only_built_in);
+/* Its two steps. The first builds the Java host and starts private servers. */
+int cli_prepare_exporters(const struct cli_selection *selection);
+int cli_try_exporters(const struct cli_selection *selection, uint32_t workers,
+                      int64_t run_timeout_ns, bool only_built_in);
 /* cli_validate_exporters does this too. False after a message. */
 bool cli_start_private_servers(const struct sim_scenario *scenario);
 /* Says what foreign code will run, or refuses it. */

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 KIT = Path(__file__).resolve().parents[2] / "tests/kit"
@@ -31,8 +31,8 @@ def defects() -> list[tuple[str, str]]:
     return sorted({(row[1], row[2]) for row in rows} | others)
 
 
-def time_to_failure(waggle: str, scenario: dict[str, object]) -> float:
-    """Infinite if the card passes."""
+def quick_card(waggle: str, scenario: dict[str, object]) -> tuple[bool, float]:
+    """Whether it has failed, and after how many seconds it has ended."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "target.yaml").write_text(json.dumps(scenario))
         command = [waggle, "plugin", "test", "target.yaml", "--quick", "--fail-fast"]
@@ -41,22 +41,37 @@ def time_to_failure(waggle: str, scenario: dict[str, object]) -> float:
         seconds = time.monotonic() - began
     if done.returncode not in (0, FAILED):
         sys.exit(f"the card ended with {done.returncode}: {done.stderr[-2000:]}")
-    return seconds if done.returncode == FAILED else math.inf
+    return done.returncode == FAILED, seconds
 
 
-def measure(waggle: str, row: Callable[..., None]) -> None:
-    os.environ["WAGGLE"] = waggle
+def time_to_failure(waggle: str, scenario: dict[str, object]) -> float:
+    """Infinite if the card passes."""
+    has_failed, seconds = quick_card(waggle, scenario)
+    return seconds if has_failed else math.inf
+
+
+def measure(programs: dict[str, str], row: Callable[..., None], only: Sequence[str] = ()) -> None:
+    """`only` names exporters. An older program gives the time of a whole quick card for each."""
+    waggle = os.environ["WAGGLE"] = programs["this"]
     sys.path.insert(0, str(KIT))
     import table_targets  # type: ignore  # noqa: PLC0415
 
-    for target in sorted({target for target, _ in defects()}):
-        if math.isfinite(time_to_failure(waggle, table_targets.scenario(target, "none"))):
+    chosen = [(target, defect) for target, defect in defects() if not only or target in only]
+    whole = {}
+    for target in sorted({target for target, _ in chosen}):
+        correct = table_targets.scenario(target, "none")
+        has_failed, whole[target] = quick_card(programs.get("older", waggle), correct)
+        if has_failed:
             sys.exit(f"{target} fails without a defect")
-    times = []
-    for target, defect in defects():
+    times, early = [], 0
+    for target, defect in chosen:
         times.append(time_to_failure(waggle, table_targets.scenario(target, defect)))
+        early += times[-1] <= whole[target] / 4
         if math.isinf(times[-1]):
             print(f"the quick card misses {defect} in {target}", file=sys.stderr)
     found = sum(map(math.isfinite, times))
     row(f"quick card, defects found of {len(times)}", 100 * found / len(times), "%", 90)
     row("quick card, median time to the first failure", statistics.median(times), "s", 10, True)
+    if "older" in programs and found > 0:
+        name = "quick card, of those: within a quarter of the older program's whole time"
+        row(name, 100 * early / found, "%", 90)

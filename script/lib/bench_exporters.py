@@ -81,4 +81,4 @@ def measure(waggle: str, row: Row) -> None:
             runs = result["libfuzzer_runs"] + result["seeded_runs"]
             row(f"plugin fuzz, {name}", runs / seconds, "runs/s", least)
     compare_java({"this": waggle}, row)
-    bench_defects.measure(waggle, row)
+    bench_defects.measure({"this": waggle}, row)

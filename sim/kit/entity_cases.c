@@ -29,6 +29,8 @@ static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test
 static const struct kit_case rows[] = {
     {.name = "sample-log",
      .rank = 75,
+     .runs_beside_first = true,
+     .needs_full_load = true,
      .expected = "stores the same for equal instances, and copies unusual values unchanged",
      .limits = "The case applies all [relations](sinks.md#the-model) to the sample log, and names "
                "the columns that the model cannot predict.",

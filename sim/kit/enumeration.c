@@ -8,6 +8,8 @@
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
 #include "sim/kit/order.h"
+#include "sim/kit/packs.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
 
@@ -26,6 +28,8 @@ struct logs {
 struct family_run {
     const struct kit_points *points;
     const struct logs *logs;
+    const struct kit_packs *packs;
+    uint32_t failed_packs; /* these come before the points, and each may be the family's failure */
     struct kit_mark first_mark; /* what is known before any run; no name = not on the card */
     struct kit_mark *mark;      /* on the card */
     uint64_t runs_before;       /* of the family, while an earlier point is tried */
@@ -40,6 +44,7 @@ struct kit_enumeration {
     struct kit_test *test;
     struct logs logs;
     struct kit_points points;
+    struct kit_packs packs;
     struct family_run families[];
 };
 
@@ -158,7 +163,9 @@ static void mark_no_timeout(struct kit_mark *mark) {
 
 /* The group of the family's run number `*index`, which becomes the number within that group. */
 static const struct kit_point_group *group_of(const struct kit_trials *trials, uint64_t *index) {
-    const struct kit_point_group *group = ((struct family_run *)trials->ctx)->points->groups;
+    const struct family_run *run = trials->ctx;
+    const struct kit_point_group *group = run->points->groups;
+    *index -= run->failed_packs;
     for (; group->family != trials->subject || *index >= group->chosen; group++) {
         *index -= group->family == trials->subject ? group->chosen : 0;
     }
@@ -174,16 +181,20 @@ static bool is_in_vain(const struct kit_test *test, const struct kit_trials *tri
 static bool make_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
     struct cli_bench *bench = test->bench;
-    if (is_in_vain(test, trials)) {
-        return false;
+    const struct family_run *run = trials->ctx;
+    if (trial->index < run->failed_packs) {
+        return kit_pack_job(kit_failed_pack(run->packs, test, trials->subject), test, &trial->job);
     }
     uint64_t index = trial->index;
     const struct kit_point_group *group = group_of(trials, &index);
+    if (is_in_vain(test, trials) || kit_packs_have_checked(run->packs, group, index)) {
+        return false;
+    }
     struct kit_plan plan = kit_point_plan(&bench->target, group, index, bench->seed);
-    uint64_t number = ((struct family_run *)trials->ctx)->runs_before + trial->index + 1;
+    uint64_t number = run->runs_before + trial->index - run->failed_packs + 1;
     char *name = cli_text("%s-%" PRIu64, group->family->name, number);
     bool is_made = cli_bench_job(bench, &plan, name, true, &trial->job);
-    const struct cli_job *log = &((struct family_run *)trials->ctx)->logs->jobs[group->log];
+    const struct cli_job *log = &run->logs->jobs[group->log];
     trial->job.baseline = kit_outcome_of(log) == KIT_FAILED ? &log->result : NULL;
     kit_plan_done(&plan);
     free(name);
@@ -195,8 +206,11 @@ static bool find_earlier_point(const struct kit_trials *trials, const struct kit
                                struct kit_point_group *ret_group) {
     const struct family_run *run = trials->ctx;
     uint64_t index = trial->index;
+    if (index + 1 < trials->count) {
+        return false;
+    }
     const struct kit_point_group *group = group_of(trials, &index);
-    return trial->index + 1 == trials->count && run->mark->tried == 0 && !run->is_unchecked &&
+    return run->mark->tried == 0 && !run->is_unchecked &&
            !was_injected(group->injection, &trial->job.result) &&
            kit_earlier_point(group, &trial->job.result, ret_group);
 }
@@ -222,6 +236,7 @@ static void try_earlier_point(struct kit_test *test, const struct kit_trials *tr
     again.count = 1;
     run->points = &one;
     run->runs_before += trials->count;
+    run->failed_packs = 0;
     kit_run_trials(test, &again, 1);
     run->points = all;
     if (kit_test_is_over(test)) {
@@ -234,8 +249,22 @@ static bool has_prevented_load(const struct wg_run_result *run, const struct cli
     return kit_counter(run, "sink.emptyStates") > kit_counter(&log->result, "sink.emptyStates");
 }
 
+/* Shrinking finds the faults that the failure needs. If its confirmation has blamed Waggle instead,
+ * the pack's points get their own runs. */
+static bool take_failed_pack(struct kit_test *test, struct family_run *run, struct cli_job *job) {
+    if (kit_outcome_of(job) >= KIT_ERROR) {
+        run->is_decided = run->is_unchecked = kit_mark_take(run->mark, job);
+        run->mark->tried++;
+        test->card.tried++;
+    }
+    return !run->is_decided;
+}
+
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
+    if (trial->index < ((struct family_run *)trials->ctx)->failed_packs) {
+        return take_failed_pack(test, trials->ctx, &trial->job);
+    }
     if (is_in_vain(test, trials) && kit_outcome_of(&trial->job) != KIT_FAILED) {
         return false; /* whether it was started depends on the number of workers */
     }
@@ -362,6 +391,22 @@ static void choose_points(struct kit_enumeration *all, const struct logs *logs) 
                       kit_target_is_jar(&test->bench->target));
 }
 
+/* For the quick card. Runs in Waggle's own process are cheap anyway. After a failure of the logs, a
+ * point must have the same log to be compared with it. */
+static void take_shortcuts(struct kit_enumeration *all, const struct kit_mark *logs) {
+    const struct cli_bench *bench = all->test->bench;
+    if (budget_of(bench) != KIT_ONE_ROUND || bench->target.exporter->isolated == 0 ||
+        logs->verdict == WG_FAILED) {
+        return;
+    }
+    kit_points_fit_to_batches(&all->points, &all->logs.jobs[KIT_LOG_FULL].result);
+    for (uint32_t i = 0; i < kit_family_count; i++) {
+        if (kit_shard_has(bench, i)) {
+            kit_packs_add(&all->packs, &all->points, &kit_families[i]);
+        }
+    }
+}
+
 /* Without fault points, the card still lists each family that the exporter might have. */
 static void list_families(struct kit_enumeration *all, const struct kit_mark *logs) {
     struct kit_test *test = all->test;
@@ -407,10 +452,23 @@ struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
     all->test = test;
     if (can_enumerate(test, mark, steady) && run_logs(test, mark, &all->logs)) {
         choose_points(all, &all->logs);
+        take_shortcuts(all, mark);
     } else {
         list_families(all, mark);
     }
     return all;
+}
+
+void kit_enumeration_run_packs(struct kit_enumeration *enumeration) {
+    if (enumeration != NULL) {
+        kit_packs_run(&enumeration->packs, enumeration->test, NULL);
+    }
+}
+
+bool kit_enumeration_has_failed_pack(const struct kit_enumeration *enumeration,
+                                     const struct kit_family *family) {
+    return enumeration != NULL &&
+           kit_failed_pack(&enumeration->packs, enumeration->test, family) != NULL;
 }
 
 bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_family *family,
@@ -420,13 +478,20 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
     if (run->first_mark.name == NULL) {
         return false;
     }
+    kit_packs_run(&enumeration->packs, enumeration->test, family);
     struct kit_mark *mark = &card->marks[card->count++];
     *mark = run->first_mark;
+    run->first_mark.name = NULL; /* it is added only once */
+    mark->tried = kit_packs_checked(&enumeration->packs, family);
+    card->tried += mark->tried;
     card->points += mark->points;
+    run->packs = &enumeration->packs;
+    run->failed_packs = kit_packs_failed(run->packs, enumeration->test, family);
     run->points = &enumeration->points;
     run->logs = &enumeration->logs;
     run->mark = mark;
     *ret_trials = (struct kit_trials){.mark = mark,
+                                      .count = run->failed_packs,
                                       .make = make_point,
                                       .take = take_point,
                                       .starts_more = has_earlier_point,
@@ -445,6 +510,7 @@ void kit_enumeration_free(struct kit_enumeration *enumeration) {
         for (uint32_t i = 0; i < enumeration->logs.usable; i++) {
             cli_bench_job_done(&enumeration->logs.jobs[i], true);
         }
+        free(enumeration->packs.items);
         free(enumeration->points.groups);
         free(enumeration);
     }

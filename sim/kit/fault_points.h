@@ -80,6 +80,7 @@ struct kit_point_group {
     enum kit_log log;
     uint64_t events, points;
     uint64_t chosen; /* how many of the points are to be tried */
+    uint64_t records; /* of its bursts, if fewer than usual fill several batches; otherwise 0 */
     uint64_t last_ms; /* with `last_commit_in`: the time of that commit */
 };
 
@@ -90,7 +91,9 @@ struct kit_points {
 
 /* The plan of the fault-free run of a log. */
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log);
-/* The same with a `db.*` fault that is too short to matter. */
+/* The keys of KIT_LOG_SHORT with a load that continues for so long. */
+json_t *kit_prolonged_log_keys(const struct kit_target *target, uint32_t seconds);
+/* The plan of a log with a `db.*` fault that is too short to matter. */
 struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log);
 /* `runs`: the fault-free run of each log. The caller frees `groups`. */
 struct kit_points kit_points_of(const struct kit_target *target,
@@ -103,6 +106,8 @@ void kit_points_add_of_database(struct kit_points *points,
 bool kit_earlier_point(const struct kit_point_group *group, const struct wg_run_result *run,
                        struct kit_point_group *ret_group);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
+/* Shortens the bursts of an exporter with small batches. `full`: the run of KIT_LOG_FULL. */
+void kit_points_fit_to_batches(struct kit_points *points, const struct wg_run_result *full);
 #define KIT_ONE_ROUND 0u /* as a budget: the fewest points that try every group */
 /* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database, and one
  * at each kind of request, come on top, so that they do not thin out the others. Returns how many.

@@ -8,6 +8,7 @@
 #include "sim/base/verbose.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
+#include "sim/kit/early_runs.h"
 #include "sim/kit/enumeration.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/known_cases.h"
@@ -124,16 +125,19 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
 }
 
 /* A case that failed last time comes first, but an enumerated one needs its fault points. */
-enum stage { BEFORE_LOGS, AFTER_LOGS, TOGETHER, ALONE };
+enum stage { BEFORE_LOGS, AFTER_LOGS, AFTER_PACKS, TOGETHER, ALONE };
 
-static enum stage stage_of(const struct kit_entry *entry, const char *first) {
+static enum stage stage_of(const struct kit_entry *entry, const struct kit_enumeration *enumeration,
+                           const char *first) {
     if (entry->rank == KIT_RANK_ALONE) {
         return ALONE;
     }
     if (entry->single != NULL) {
         return strcmp(entry->single->name, first) == 0 ? BEFORE_LOGS : TOGETHER;
     }
-    return strcmp(entry->family->name, first) == 0 ? AFTER_LOGS : TOGETHER;
+    return strcmp(entry->family->name, first) == 0                       ? AFTER_LOGS
+           : kit_enumeration_has_failed_pack(enumeration, entry->family) ? AFTER_PACKS
+                                                                         : TOGETHER;
 }
 
 /* Only if the user sees results early. Other cards do not depend on earlier ones. */
@@ -149,7 +153,7 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
     struct kit_entry *order = kit_order();
     uint32_t count = 0;
     for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if (stage_of(each, first) != stage ||
+        if (stage_of(each, enumeration, first) != stage ||
             (each->single != NULL && each->single == test->early_case)) {
             continue;
         }
@@ -164,7 +168,7 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
                             ? kit_single_add(test, each->single, &list[count])
                             : enumeration != NULL &&
                                   kit_enumeration_add(enumeration, each->family, &list[count]);
-        next->place = (uint64_t)(each - order) + 1;
+        next->place = ((uint64_t)stage << 32) + (uint64_t)(each - order) + 1;
         count += has_runs;
     }
     free(order);
@@ -178,7 +182,11 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
     kit_run_trials(test, list, early);
     struct kit_enumeration *enumeration =
         wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
-    uint32_t alone = early + add_cases(test, enumeration, AFTER_LOGS, first.text, list + early);
+    uint32_t again = add_cases(test, enumeration, AFTER_LOGS, first.text, list + early);
+    kit_run_trials(test, list + early, again);
+    early += again;
+    kit_enumeration_run_packs(enumeration);
+    uint32_t alone = early + add_cases(test, enumeration, AFTER_PACKS, first.text, list + early);
     alone += add_cases(test, enumeration, TOGETHER, first.text, list + alone);
     uint32_t end = alone + add_cases(test, enumeration, ALONE, first.text, list + alone);
     for (uint32_t i = early; i < end; i++) {
@@ -209,9 +217,10 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
     bool is_shown = kit_test_wants(test, first->name);
     struct kit_mark *steady =
         is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
-    struct kit_trials trials = kit_single_trials(first, steady);
-    trials.end = end_steady;
-    kit_run_trials(test, &trials, 1);
+    struct kit_trials trials[2] = {kit_single_trials(first, steady)};
+    trials[0].end = end_steady;
+    bool has_second = own->count == 0 && kit_single_beside_first(test, &trials[1]);
+    kit_run_trials(test, trials, has_second ? 2 : 1);
     if (steady->job.status == SIM_RUN_BAD_INPUT) {
         kit_test_reject_input(test);
         if (!is_shown) {
@@ -233,6 +242,7 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
         run_other_cases(test, run);
     }
     test->steady = NULL;
+    kit_early_runs_done(test);
     kit_mark_done(&hidden);
 }
 

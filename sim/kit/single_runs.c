@@ -3,6 +3,8 @@
 
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
+#include "sim/kit/early_runs.h"
+#include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
 
 #include <stdlib.h>
@@ -63,7 +65,8 @@ bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
 static bool make_case(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
     const struct kit_case *single = trials->subject;
-    return make_named(test->bench, single, single->name, &trial->job);
+    return kit_take_early_run(test, single->name, &trial->job) ||
+           make_named(test->bench, single, single->name, &trial->job);
 }
 
 static bool was_too_light(const struct kit_target *target, const struct kit_case *single,
@@ -134,6 +137,20 @@ struct kit_trials kit_single_trials(const struct kit_case *single, struct kit_ma
                                .starts_more = has_next_run,
                                .subject = single,
                                .ctx = mark};
+}
+
+bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials) {
+    const struct cli_bench *bench = test->bench;
+    for (uint32_t i = 1; i < kit_case_count() && bench->workers > 1; i++) {
+        const struct kit_case *single = kit_case_at(i);
+        if (single->runs_beside_first && kit_test_wants(test, single->name) &&
+            kit_shard_has(bench, i) && kit_target_can_repeat(&bench->target) &&
+            kit_case_fit(single, &bench->target).kind == KIT_FITS) {
+            *ret_trials = kit_early_trials(kit_single_trials(single, NULL));
+            return true;
+        }
+    }
+    return false;
 }
 
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {

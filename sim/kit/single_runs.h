@@ -17,6 +17,8 @@ struct kit_variant {
 };
 bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
                      struct kit_variant variant, struct kit_mark *mark);
+/* An early run (early_runs.h) for a worker that would be idle during `steady`, if there is one. */
+bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials);
 /* Whether the card has the case. If --quick leaves it out, the card notes that. */
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single);
 

@@ -191,7 +191,7 @@ static void mute(int muted) {
     close(muted);
 }
 
-/* NULL if that run is left out. */
+/* NULL if that run is left out, or is done already. */
 static struct cli_job *start(struct state *state, uint64_t index) {
     const struct kit_trials *trials = &state->list[state->making];
     struct started *run = sim_must_zeros(sizeof *run);
@@ -206,13 +206,18 @@ static struct cli_job *start(struct state *state, uint64_t index) {
     }
     *(state->oldest == NULL ? &state->oldest : &state->newest->next) = run;
     state->newest = run;
+    if (run->trial.job.done) {
+        state->sweep.is_enough |= has_failed(&run->trial.job);
+        return NULL;
+    }
     return &run->trial.job;
 }
 
 static struct cli_job *next_job(void *ctx) {
     struct state *state = ctx;
     struct cli_job *job = NULL;
-    while (job == NULL && state->making < state->count && !kit_test_is_over(state->test)) {
+    while (job == NULL && state->making < state->count && !state->sweep.is_enough &&
+           !kit_test_is_over(state->test)) {
         const struct kit_trials *trials = &state->list[state->making];
         bool is_late = trials->deadline_ns != 0 && cli_monotonic_ns() >= trials->deadline_ns;
         bool has_more = !is_late && state->next_index < trials->count;
@@ -274,7 +279,9 @@ static struct kit_trial *due_trial(struct state *state) {
 static void take(struct state *state, struct kit_trial *trial) {
     const struct kit_trials *trials = &state->list[state->ended];
     struct kit_test *test = state->test;
-    test->bad_inputs = trial->job.status == SIM_RUN_BAD_INPUT ? test->bad_inputs + 1 : 0;
+    if (!trials->is_early) {
+        test->bad_inputs = trial->job.status == SIM_RUN_BAD_INPUT ? test->bad_inputs + 1 : 0;
+    }
     bool continues = trials->take(test, trials, trial);
     state->taken++;
     drop_oldest(state);
@@ -318,6 +325,10 @@ static void take_paused(struct state *state) {
     struct kit_test *test = state->test;
     for (struct kit_trial *due = due_trial(state); due != NULL; due = due_trial(state)) {
         struct cli_job *job = &due->job;
+        if (state->list[state->ended].is_early) {
+            take(state, due);
+            continue;
+        }
         if ((needs_confirmation(state, job) && !confirm(state, due)) ||
             test->bench->stopped == CLI_INTERNAL) {
             return; /* interrupted before it was confirmed, or the machine is at fault */

@@ -13,6 +13,7 @@ struct kit_test {
     const char *page;             /* the path of the card's page */
     const struct cli_job *steady; /* while the other cases run, or NULL */
     const struct kit_case *early_case; /* that has had its turn right after `steady`, or NULL */
+    struct kit_early_run *early_runs;  /* see early_runs.h */
     bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
     uint32_t printed; /* marks so far */
     uint32_t hangs;
@@ -38,10 +39,11 @@ struct kit_trial {
 struct kit_trials {
     struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
     uint64_t count;
+    bool is_early;       /* see early_runs.h */
     int64_t deadline_ns; /* no further run starts after it; 0 = none */
     /* Whether the next run depends on one that has not been taken. May be NULL. */
     bool (*must_wait)(const struct kit_trials *trials);
-    /* Makes the job. false: this run is left out. */
+    /* Makes the job, or hands over one that is done. false: this run is left out. */
     bool (*make)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
     /* Told of each run in their order; may move its job away. Returns whether to continue. */
     bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);

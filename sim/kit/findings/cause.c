@@ -131,14 +131,16 @@ static bool is_ordinary(const struct sim_scenario *scenario) {
     return has_none;
 }
 
-/* An enumerated case adds its fault last. Another case's first condition describes its situation.
- */
+/* An enumerated case adds its fault last, and a packed run has only such faults. Another case's
+ * first condition describes its situation. */
 static bool lacks_situation(const struct kit_mark *mark, const struct kit_target *target,
                             const struct cli_job *small) {
     const struct sim_scenario *whole = mark->job.scenario;
     const struct kit_condition first[KIT_CONDITIONS_MAX] = {mark->situation};
     if (mark->points > 0 && whole->fault_count > 0) {
-        return !has_fault(small->scenario, whole->faults[whole->fault_count - 1].kind);
+        const struct sim_fault_options *last = &whole->faults[whole->fault_count - 1];
+        return last->counts_from == SIM_FROM_RECOVERY ? small->scenario->fault_count == 0
+                                                      : !has_fault(small->scenario, last->kind);
     }
     return (is_ordinary(small->scenario) && !is_ordinary(whole)) ||
            (small->done && kit_first_unmet(first, target, &mark->job.result) == NULL &&

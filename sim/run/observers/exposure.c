@@ -20,7 +20,7 @@ struct instance {
     int64_t offered_ms;        /* timestamp of the record in the latest call */
     bool is_offered_unusual;
     uint32_t offered_bytes;
-    uint64_t batch_bytes; /* accepted since its last acknowledgement */
+    uint64_t batch_bytes, batch_records; /* accepted since its last acknowledgement */
 };
 
 struct partition {
@@ -88,10 +88,14 @@ static void note_timestamp(struct sim_exposure *e, struct partition *partition, 
     partition->last_ms = ms;
 }
 
-static void note_bytes(struct sim_exposure *e, struct instance *instance) {
+static void note_batch(struct sim_exposure *e, struct instance *instance) {
     e->counts[SIM_EXPOSED_BYTES] += instance->offered_bytes;
     if (instance->last > instance->acknowledged) {
         instance->batch_bytes += instance->offered_bytes;
+        instance->batch_records++;
+    }
+    if (instance->batch_records > e->counts[SIM_EXPOSED_BATCH_RECORDS]) {
+        e->counts[SIM_EXPOSED_BATCH_RECORDS] = instance->batch_records;
     }
     if (instance->batch_bytes > e->counts[SIM_EXPOSED_BATCH_BYTES]) {
         e->counts[SIM_EXPOSED_BATCH_BYTES] = instance->batch_bytes;
@@ -119,7 +123,7 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
         e->counts[SIM_EXPOSED_SHARED_STARTS] += position == partition->previous_start;
     }
     instance->last = position;
-    note_bytes(e, instance);
+    note_batch(e, instance);
     if (position > instance->acknowledged) {
         partition->has_batch = e->has_ever_batched = true;
         partition->has_ended_quiet = false;
@@ -129,7 +133,7 @@ static void note_record(struct sim_exposure *e, struct partition *partition,
 static void note_acknowledgement(struct sim_exposure *e, struct partition *partition,
                                  struct instance *instance, wg_position position) {
     if (position > instance->acknowledged) {
-        instance->batch_bytes = 0;
+        instance->batch_bytes = instance->batch_records = 0;
         sim_commits_note_acknowledgement(&e->commits);
     }
     instance->acknowledged = position > instance->acknowledged ? position : instance->acknowledged;

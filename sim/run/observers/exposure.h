@@ -12,6 +12,7 @@
     X(BURST, "recordsInOneSecond")          /* the most, by their timestamps */                    \
     X(BYTES, "recordBytes")                 /* of their values */                                  \
     X(BATCH_BYTES, "batchBytes")            /* the most of those between two acknowledgements */   \
+    X(BATCH_RECORDS, "batchRecords")        /* the most records between two acknowledgements */    \
     X(GAPS, "gaps")                         /* between the positions that one instance got */      \
     X(CLOCK_BACK, "clockJumpsBack")         /* by over 30 minutes, between two records */          \
     X(CLOCK_AHEAD, "clockJumpsAhead")       /* the same forward */                                 \

@@ -1,0 +1,70 @@
+"""Packed runs of the quick card, and the faults that wait for a recovery."""
+
+import json
+import sys
+from pathlib import Path
+
+from bench import Bench, cases
+
+PROGRAM = Path(__file__).parent / "packed_program.py"
+FAMILY = "each-failed-request"
+ERROR = {"fault": "service.error", "status": "internal", "times": 1, "for": "500ms"}
+RESET = {"fault": "service.reset", "probability": "100%", "times": 2, "for": "1500ms"}
+
+
+class Packs(Bench):
+    def target(self, defect, **keys):
+        args = {"url": "${sink.url}", "defect": defect, "opens": str(self.folder / "opens")}
+        exporter = {"id": "mine", "type": "stdio", "args": args, "sink": {"service": "it"}}
+        exporter["command"] = [sys.executable, "-BS", str(PROGRAM)]
+        scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
+        scenario |= {"services": [{"id": "it", "type": "topic"}], **keys}
+        (self.folder / "target.yaml").write_text(json.dumps(scenario))
+        return "target.yaml"
+
+    def marks(self, code, defect, *words, only=FAMILY):
+        words = ("--quick", "--only", only, "--out", "card", *words)
+        card = self.json(code, "plugin", "test", self.target(defect), *words)
+        return {mark["name"]: mark for mark in card["situations"]}
+
+    def run_two_faults(self, code, defect, since):
+        first = {"after": {"event": "http.sent", "nth": 2}, **ERROR}
+        second = {"after": {"event": "http.sent", "nth": 6, "since": since}, **RESET}
+        load = [{"process": "one-task", "rate": "1/s", "until": "12s", "trickle": "4s"}]
+        cluster = {"brokers": 1, "replicationFactor": 1}
+        keys = {"faults": [first, second], "workload": load, "cluster": cluster, "verify": "brief"}
+        words = ("--seed", 1, "--shrink", "off", "--repeat", 0, "--verbose")
+        return self.waggle(code, "run", self.target(defect, **keys), *words).stdout
+
+    def test_a_fault_that_waits_for_the_recovery_cannot_free_a_stuck_exporter(self):
+        self.run_two_faults(0, "stuck-until-reset", "start")
+        self.assertIn("liveness", self.run_two_faults(1, "stuck-until-reset", "recovery"))
+        self.run_two_faults(0, "none", "recovery")
+
+    def test_a_correct_exporter_passes_with_far_fewer_runs_than_points(self):
+        mark = self.marks(0, "none")[FAMILY]
+        opens = len((self.folder / "opens").read_text().splitlines())
+        self.assertEqual(mark["verdict"], "passed")
+        tried = mark["fault_points"]["tried"]
+        self.assertGreater(tried, 40)
+        self.assertLess(opens, 2 * tried)  # a run of each point would open two partitions
+
+    def test_a_failed_pack_comes_first_and_is_shrunk_to_its_cause(self):
+        marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY}")
+        self.assertEqual(list(marks), ["short-logs", FAMILY, "kill"])
+        self.assertIn("ack-soundness (blame: plugin)", marks[FAMILY]["happened"])
+        self.assertIn("-packed-shrunk.yaml", marks[FAMILY]["repeat"])
+        self.assertRegex(marks[FAMILY]["inputs"], r"^service\.error at http\.sent [^;]*$")
+        self.shell(1, marks[FAMILY]["repeat"])
+
+    def test_a_failure_that_needs_several_faults_counts_and_can_be_accepted(self):
+        mark = self.marks(1, "budget-never-resets", "--shrink", "off")[FAMILY]
+        self.assertIn("ack-soundness (blame: plugin)", mark["happened"])
+        self.assertIn("-packed.yaml", mark["repeat"])
+        entry = mark["failure"] + " because it is known"
+        mark = self.marks(None, "budget-never-resets", "--known-failure", entry)[FAMILY]
+        self.assertEqual(mark.get("known_failure"), "it is known", mark["happened"])
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -76,6 +76,10 @@ class Shards(Bench):
         self.assertTrue(self.stored(1)["unshrunk"] and self.stored(2)["unshrunk"])
         self.assertLess(card["findings"], card["failed"])
         shutil.rmtree(self.folder / "shards")
+        pages = [path.read_text() for path in self.folder.glob("card/runs/*/*/report.html")]
+        self.assertEqual(len(pages), card["findings"])
+        for page in pages:
+            self.assertEqual(set(re.findall(r"waggle replay (\w+)/", page)), {"card"})
         for case in card["situations"]:
             if case["verdict"] == "failed":
                 self.assertIn(case["invariant"], self.shell(1, case["repeat"]).stdout)

@@ -1,6 +1,7 @@
 /* Fills the folder of a merged card (merge.h), so that its commands and links need no shard. */
 #include "sim/kit/shards/merge.h"
 
+#include "reports/text.h"
 #include "sim/kit/confirmation.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
@@ -12,7 +13,6 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 static bool write_into(const struct cli_bench *bench, const char *name, text_view bytes) {
     char *path = cli_text("%s/%s", bench->folder, name);
@@ -105,6 +105,19 @@ static bool copy_scenario(const struct cli_bench *bench, const char *shard,
     return good;
 }
 
+/* Returns its path, to be freed, or NULL. */
+static char *write_page(const struct cli_bench *bench, const struct cli_job *job) {
+    struct wg_run_result run = job->result;
+    const char *options = run.replay != NULL ? strstr(run.replay, " --seed ") : NULL;
+    char *scenario = wg_shell_word(job->scenario->path), *folder = sim_must_copy(bench->folder);
+    run.replay = options != NULL ? cli_text("waggle replay %s%s", scenario, options) : NULL;
+    char *page = cli_page_of_run(folder, &run);
+    free(run.replay);
+    free(folder);
+    free(scenario);
+    return page;
+}
+
 static bool copy_run(const struct cli_bench *bench, const char *shard, struct kit_mark *mark) {
     char *from = cli_run_dir_of_run(shard, &mark->job.result);
     char *to = cli_run_dir_of_run(bench->folder, &mark->job.result);
@@ -112,11 +125,10 @@ static bool copy_run(const struct cli_bench *bench, const char *shard, struct ki
     if (!good) {
         fprintf(stderr, "waggle: cannot copy %s to %s: %s\n", from, to, strerror(errno));
     }
-    char *page = cli_text("%s/" WG_PAGE_FILE, to);
-    if (mark->cause.first == NULL && mark->job.has_sequence && access(page, F_OK) == 0) {
-        mark->cause.page = sim_must_copy(page);
+    cli_remove_files(to, WG_PAGE_FILE); /* its commands name the shard's folder */
+    if (good && mark->verdict == WG_FAILED && mark->cause.first == NULL && mark->job.has_sequence) {
+        mark->cause.page = write_page(bench, &mark->job);
     }
-    free(page);
     free(to);
     free(from);
     return good;

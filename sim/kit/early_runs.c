@@ -12,16 +12,13 @@ struct kit_early_run {
     struct kit_early_run *next;
 };
 
-/* After a slow failure, such as a hang, each further run might take as long. */
 static bool keep(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial) {
-    const struct cli_bench *bench = test->bench;
     struct kit_early_run *run = sim_must_alloc(sizeof *run);
     (void)trials;
-    *run = (struct kit_early_run){trial->job, bench->reuses_programs, test->early_runs};
+    *run = (struct kit_early_run){trial->job, trial->may_reuse, test->early_runs};
     test->early_runs = run;
     trial->job = (struct cli_job){0};
-    return kit_outcome_of(&run->job) == KIT_NOTHING_SEEN ||
-           (!bench->fails_fast && run->job.result.wall_ns < bench->run_timeout_ns);
+    return true;
 }
 
 struct kit_trials kit_early_trials(struct kit_trials later) {

@@ -400,11 +400,13 @@ static void take_shortcuts(struct kit_enumeration *all, const struct kit_mark *l
         return;
     }
     kit_points_fit_to_batches(&all->points, &all->logs.jobs[KIT_LOG_FULL].result);
-    for (uint32_t i = 0; i < kit_family_count; i++) {
-        if (kit_shard_has(bench, i)) {
-            kit_packs_add(&all->packs, &all->points, &kit_families[i]);
+    struct kit_entry *order = kit_order();
+    for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
+        if (each->family != NULL && kit_shard_has(bench, each->index)) {
+            kit_packs_add(&all->packs, &all->points, each->family);
         }
     }
+    free(order);
 }
 
 /* Without fault points, the card still lists each family that the exporter might have. */
@@ -459,10 +461,8 @@ struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
     return all;
 }
 
-void kit_enumeration_run_packs(struct kit_enumeration *enumeration) {
-    if (enumeration != NULL) {
-        kit_packs_run(&enumeration->packs, enumeration->test, NULL);
-    }
+bool kit_enumeration_run_packs(struct kit_enumeration *enumeration) {
+    return enumeration != NULL && kit_packs_run(&enumeration->packs, enumeration->test);
 }
 
 bool kit_enumeration_has_failed_pack(const struct kit_enumeration *enumeration,
@@ -478,7 +478,7 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
     if (run->first_mark.name == NULL) {
         return false;
     }
-    kit_packs_run(&enumeration->packs, enumeration->test, family);
+    kit_packs_finish(&enumeration->packs, enumeration->test, family);
     struct kit_mark *mark = &card->marks[card->count++];
     *mark = run->first_mark;
     run->first_mark.name = NULL; /* it is added only once */

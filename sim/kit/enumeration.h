@@ -13,8 +13,8 @@ struct kit_enumeration;
 /* Adds and runs KIT_LOGS_CASE, and chooses the fault points. `steady`: the fault-free run. */
 struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady);
-/* Runs all packs (packs.h) that have not run. These two accept NULL for the enumeration. */
-void kit_enumeration_run_packs(struct kit_enumeration *enumeration);
+/* See kit_packs_run. These two accept NULL for the enumeration. */
+bool kit_enumeration_run_packs(struct kit_enumeration *enumeration);
 bool kit_enumeration_has_failed_pack(const struct kit_enumeration *enumeration,
                                      const struct kit_family *family);
 /* Adds the family to the card, unless it is left out or is there already. Runs its packs first, if

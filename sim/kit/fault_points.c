@@ -234,12 +234,12 @@ static bool is_by_kind(const struct kit_point_group *group) {
     return strstr(group->injection->event, ".newKind") != NULL;
 }
 
-/* A stall needs its whole backlog to fill a queue, and a last commit is found by its number. */
+/* A backlog may fill larger batches or a queue, and a last commit is found by its number. */
 void kit_points_fit_to_batches(struct kit_points *points, const struct wg_run_result *full) {
     uint64_t records = BATCHES_IN_BURST * (kit_counter(full, "exposed.batchRecords") + 1);
     for (uint32_t i = 0; i < points->count && records < FULL_RECORDS; i++) {
         struct kit_point_group *group = &points->groups[i];
-        if (group->log == KIT_LOG_FULL && group->family->slow_points == 0 &&
+        if (group->log == KIT_LOG_FULL && !group->injection->after_backlog &&
             group->injection->last_commit_in == NULL) {
             group->records = clamp(records, FEWEST_RECORDS, FULL_RECORDS);
         }
@@ -368,13 +368,11 @@ static void add_snapshots(json_t *keys, uint32_t first_ms, uint32_t count) {
 }
 
 /* A light load first lets the client connect. A burst then waits in the log of one partition. */
-static json_t *backlog_keys(const struct kit_target *target, const struct kit_point_group *group,
+static json_t *backlog_keys(const struct kit_target *target, const struct kit_injection *injection,
                             uint32_t pause_ms) {
-    const struct kit_injection *injection = group->injection;
-    uint64_t records = group->records != 0 ? group->records : BACKLOG_RECORDS;
     char load[80];
     snprintf(load, sizeof load, "rate: 2/s, burst: { size: %" PRIu64 ", every: 3s }, until: 3500ms",
-             clamp(kit_instances_for(target, records), 10, 1000));
+             clamp(kit_instances_for(target, BACKLOG_RECORDS), 10, 1000));
     json_t *keys = kit_case_keys(&(struct kit_case){.workload = load}, target);
     KIT_ADD(keys, "faults", "at: %ums, fault: exporting.pause, for: %ums", BACKLOG_FROM_MS,
             pause_ms);
@@ -412,7 +410,7 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
     const struct kit_injection *injection = group->injection;
     uint64_t point = point_at(group, index, seed);
     if (injection->after_backlog) {
-        return (struct kit_plan){.keys = backlog_keys(target, group, backlog_pauses_ms[point]),
+        return (struct kit_plan){.keys = backlog_keys(target, injection, backlog_pauses_ms[point]),
                                  .seed = seed};
     }
     json_t *keys = group->records != 0 ? full_keys(target, group->records)

@@ -80,7 +80,7 @@ struct kit_point_group {
     enum kit_log log;
     uint64_t events, points;
     uint64_t chosen; /* how many of the points are to be tried */
-    uint64_t records; /* of its bursts, if fewer than usual fill several batches; otherwise 0 */
+    uint64_t records; /* in its shortened burst; 0 = the usual size */
     uint64_t last_ms; /* with `last_commit_in`: the time of that commit */
 };
 

@@ -41,10 +41,13 @@ static bool is_brief_hit(const struct kit_injection *injection) {
            duration_of(injection) <= LONGEST_FAULT;
 }
 
-/* The other points need a full batch, a restart, a quiet log, or an operation that is the first of
- * its kind. */
-static bool can_pack(const struct kit_point_group *group) {
-    return group->log == KIT_LOG_SHORT && group->events >= BURSTS_OF_LOG &&
+static uint64_t events_in_burst(const struct kit_point_group *group) {
+    return group->events / BURSTS_OF_LOG;
+}
+
+/* The other points need a full batch, a restart or a quiet log, or would repeat an operation. */
+static bool can_pack(const struct kit_point_group *group, uint64_t index) {
+    return group->log == KIT_LOG_SHORT && index < group->chosen && index < events_in_burst(group) &&
            group->injection->last_commit_in == NULL && is_brief_hit(group->injection);
 }
 
@@ -66,7 +69,7 @@ void kit_packs_add(struct kit_packs *packs, const struct kit_points *points,
     }
     for (uint32_t i = 0; i < points->count; i++) {
         const struct kit_point_group *group = &points->groups[i];
-        for (uint64_t k = 0; group->family == family && can_pack(group) && k < group->chosen; k++) {
+        for (uint64_t k = 0; group->family == family && can_pack(group, k); k++) {
             if (pack == NULL || pack->count == KIT_PACK_POINTS) {
                 pack = add_pack(packs, family, packs->count - before + 1);
             }
@@ -80,7 +83,7 @@ void kit_packs_add(struct kit_packs *packs, const struct kit_points *points,
 
 /* A recovery ends with a batch, so consecutive numbers hit different operations of the next. */
 static uint64_t nth_of(struct kit_packed_point point, uint64_t seed) {
-    uint64_t span = point.group->events / BURSTS_OF_LOG;
+    uint64_t span = events_in_burst(point.group);
     uint64_t own = (uint64_t)(point.group->injection - point.group->family->injections);
     return (wg_hash_mix(seed, own) % span + point.index) % span + 1;
 }
@@ -99,6 +102,9 @@ static struct kit_plan plan_of(const struct kit_pack *pack, const struct cli_ben
                     i > 0 ? ", since: recovery" : "", injection->fault);
         KIT_SET(fault, "for: %s", duration_text(injection));
     }
+    KIT_ADD(keys, "tolerate",
+            "invariant: fault-target, blame: configuration, max: 1, "
+            "reason: \"the load may end before the last faults\"");
     return (struct kit_plan){.keys = keys, .seed = bench->seed};
 }
 
@@ -113,16 +119,29 @@ bool kit_pack_job(const struct kit_pack *pack, struct kit_test *test, struct cli
 }
 
 static bool is_due(const struct kit_pack *pack, const struct kit_family *family) {
-    return !pack->was_started && (family == NULL || pack->family == family);
+    return pack->state == KIT_PACK_DUE && (family == NULL || pack->family == family);
+}
+
+/* After a slow failure, such as a hang, each further pack might take as long. */
+static bool should_pause(const struct kit_packs *packs, const struct kit_test *test) {
+    bool should = false;
+    for (uint32_t i = 0; i < packs->count; i++) {
+        const struct cli_job *job = kit_early_run(test, packs->items[i].name);
+        should |= packs->items[i].state == KIT_PACK_JUST_STARTED && job != NULL &&
+                  kit_outcome_of(job) >= KIT_ERROR &&
+                  (test->bench->fails_fast || job->result.wall_ns >= test->bench->run_timeout_ns);
+    }
+    return should;
 }
 
 static bool make_pack(struct kit_test *test, const struct kit_trials *trials,
                       struct kit_trial *trial) {
-    struct kit_pack *pack = &((struct kit_packs *)trials->ctx)->items[trial->index];
-    if (!is_due(pack, trials->subject)) {
+    struct kit_packs *packs = trials->ctx;
+    struct kit_pack *pack = &packs->items[trial->index];
+    if (!is_due(pack, trials->subject) || should_pause(packs, test)) {
         return false;
     }
-    pack->was_started = true;
+    pack->state = KIT_PACK_JUST_STARTED;
     return kit_pack_job(pack, test, &trial->job);
 }
 
@@ -151,21 +170,47 @@ static bool has_checked_claim(const struct kit_pack *pack, const struct kit_targ
     return is_checked;
 }
 
-void kit_packs_run(struct kit_packs *packs, struct kit_test *test,
-                   const struct kit_family *family) {
+static void conclude(struct kit_pack *pack, const struct kit_test *test) {
+    const struct cli_job *job = kit_early_run(test, pack->name);
+    pack->state = KIT_PACK_OVER;
+    if (job != NULL && has_checked_claim(pack, &test->bench->target, job)) {
+        pack->checked = faults_begun(&job->result); /* they begin in their order */
+    }
+}
+
+/* `family`: NULL = all. */
+static bool run_due(struct kit_packs *packs, struct kit_test *test,
+                    const struct kit_family *family) {
     struct kit_trials trials = kit_early_trials((struct kit_trials){
         .count = packs->count, .make = make_pack, .subject = family, .ctx = packs});
-    uint32_t due = 0;
+    bool is_any_due = false;
     for (uint32_t i = 0; i < packs->count; i++) {
-        due += is_due(&packs->items[i], family);
+        is_any_due |= is_due(&packs->items[i], family);
     }
-    if (due > 0) {
-        kit_run_trials(test, &trials, 1);
+    if (!is_any_due || kit_test_is_over(test)) {
+        return false;
     }
-    for (struct kit_pack *pack = packs->items; pack < packs->items + packs->count; pack++) {
-        const struct cli_job *job = kit_early_run(test, pack->name);
-        if (job != NULL && has_checked_claim(pack, &test->bench->target, job)) {
-            pack->checked = faults_begun(&job->result); /* they begin in their order */
+    kit_run_trials(test, &trials, 1);
+    for (uint32_t i = 0; i < packs->count; i++) {
+        if (packs->items[i].state == KIT_PACK_JUST_STARTED) {
+            conclude(&packs->items[i], test);
+        }
+    }
+    return true;
+}
+
+bool kit_packs_run(struct kit_packs *packs, struct kit_test *test) {
+    return run_due(packs, test, NULL);
+}
+
+void kit_packs_finish(struct kit_packs *packs, struct kit_test *test,
+                      const struct kit_family *family) {
+    if (kit_failed_pack(packs, test, family) == NULL) {
+        run_due(packs, test, family);
+    }
+    for (uint32_t i = 0; i < packs->count; i++) {
+        if (packs->items[i].family == family) {
+            packs->items[i].state = KIT_PACK_OVER;
         }
     }
 }

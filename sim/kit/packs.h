@@ -17,8 +17,8 @@ struct kit_pack {
         uint64_t index; /* among the group's chosen points */
     } points[KIT_PACK_POINTS];
     uint32_t count;
-    uint32_t checked; /* so many of the first points need no run of their own */
-    bool was_started;
+    uint32_t checked; /* the number of leading points that need no run of their own */
+    enum { KIT_PACK_DUE, KIT_PACK_JUST_STARTED, KIT_PACK_OVER } state;
 };
 
 struct kit_packs {
@@ -29,8 +29,12 @@ struct kit_packs {
 /* Borrows `points`, after they have been chosen. */
 void kit_packs_add(struct kit_packs *packs, const struct kit_points *points,
                    const struct kit_family *family);
-/* Runs those of `family`, or all for NULL, as early runs (early_runs.h). None runs twice. */
-void kit_packs_run(struct kit_packs *packs, struct kit_test *test, const struct kit_family *family);
+/* Runs those that are due as early runs (early_runs.h), up to a failure that should be confirmed
+ * first. Returns whether there were any. */
+bool kit_packs_run(struct kit_packs *packs, struct kit_test *test);
+/* The same for one family, unless one of its packs has failed. None is due afterwards. */
+void kit_packs_finish(struct kit_packs *packs, struct kit_test *test,
+                      const struct kit_family *family);
 /* How many points of the family have passed in a pack. */
 uint64_t kit_packs_checked(const struct kit_packs *packs, const struct kit_family *family);
 bool kit_packs_have_checked(const struct kit_packs *packs, const struct kit_point_group *group,

@@ -305,7 +305,7 @@ static unsigned probe_seconds(const struct cli_bench *bench) {
     return (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
 }
 
-/* A JVM starts slowly, so that of the probe starts at the same time if runs may be parallel. */
+/* A JVM starts slowly, so the probe runs beside the validation if runs may be parallel. */
 static int validate_target(struct cli_bench *bench, struct sim_scenario *scenario) {
     struct cli_selection selection = {.scenarios = &scenario, .count = 1};
     int status = cli_prepare_exporters(&selection);
@@ -316,6 +316,9 @@ static int validate_target(struct cli_bench *bench, struct sim_scenario *scenari
     struct kit_probing probing =
         is_parallel ? kit_probe_begin(scenario, probe_seconds(bench)) : (struct kit_probing){0};
     status = cli_try_exporters(&selection, 1, bench->run_timeout_ns, false);
+    if (probing.child > 0 && (status == CLI_INTERRUPTED || status == CLI_TERMINATED)) {
+        kill(probing.child, SIGKILL);
+    }
     if (is_parallel) {
         bench->was_probed = kit_probe_end(probing, &bench->target.traits);
     }

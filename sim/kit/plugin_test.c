@@ -175,19 +175,25 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
     return count;
 }
 
+/* Returns how many cases it has added to `list`. */
+static uint32_t run_stage(struct kit_test *test, struct kit_enumeration *enumeration,
+                          enum stage stage, const char *first, struct kit_trials *list) {
+    uint32_t count = add_cases(test, enumeration, stage, first, list);
+    kit_run_trials(test, list, count);
+    return count;
+}
+
 static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
     struct wg_phrase first = first_case(test);
     struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
-    uint32_t early = add_cases(test, NULL, BEFORE_LOGS, first.text, list);
-    kit_run_trials(test, list, early);
+    uint32_t early = run_stage(test, NULL, BEFORE_LOGS, first.text, list);
     struct kit_enumeration *enumeration =
         wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
-    uint32_t again = add_cases(test, enumeration, AFTER_LOGS, first.text, list + early);
-    kit_run_trials(test, list + early, again);
-    early += again;
-    kit_enumeration_run_packs(enumeration);
-    uint32_t alone = early + add_cases(test, enumeration, AFTER_PACKS, first.text, list + early);
-    alone += add_cases(test, enumeration, TOGETHER, first.text, list + alone);
+    early += run_stage(test, enumeration, AFTER_LOGS, first.text, list + early);
+    while (kit_enumeration_run_packs(enumeration)) {
+        early += run_stage(test, enumeration, AFTER_PACKS, first.text, list + early);
+    }
+    uint32_t alone = early + add_cases(test, enumeration, TOGETHER, first.text, list + early);
     uint32_t end = alone + add_cases(test, enumeration, ALONE, first.text, list + alone);
     for (uint32_t i = early; i < end; i++) {
         test->progress.total += (uint32_t)list[i].count;

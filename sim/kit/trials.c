@@ -196,6 +196,7 @@ static struct cli_job *start(struct state *state, uint64_t index) {
     const struct kit_trials *trials = &state->list[state->making];
     struct started *run = sim_must_zeros(sizeof *run);
     *run = (struct started){.trial.index = index, .of_case = state->making};
+    run->trial.may_reuse = state->test->bench->reuses_programs;
     int muted = unmute(state->test);
     bool is_made = trials->make(state->test, trials, &run->trial);
     mute(muted);

@@ -32,6 +32,7 @@ struct kit_test {
 struct kit_trial {
     struct cli_job job;
     uint64_t index;                  /* among the runs of its case */
+    bool may_reuse;                  /* processes, when it was made */
     struct wg_run_result repetition; /* if it is flaky: one that passed */
 };
 

@@ -165,6 +165,14 @@ static wg_time chaos_end(const struct sim_cluster *c) {
     return busy != WG_TIME_NEVER && busy > end ? busy : end;
 }
 
+static bool waits_for_recovery(const struct sim_scenario *scenario) {
+    bool waits = false;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        waits |= scenario->faults[i].counts_from == SIM_FROM_RECOVERY;
+    }
+    return waits;
+}
+
 static void report_waiting_faults(struct sim_cluster *c) {
     uint32_t waiting = sim_fault_plan_waiting(c->faults);
     struct sim_violation violation = {.invariant = "fault-target",
@@ -173,8 +181,8 @@ static void report_waiting_faults(struct sim_cluster *c) {
                                       .exporter = -1};
     if (waiting > 0 && sim_file_checks_untraceable(c) == 0) {
         snprintf(violation.message, sizeof violation.message,
-                 "%u fault(s) were not injected because their trigger event never occurred",
-                 waiting);
+                 "%u fault(s) were not injected because their trigger event never occurred%s",
+                 waiting, waits_for_recovery(c->scenario) ? ", or only before a recovery" : "");
         sim_judges_report(c->judges, sim_reason("trigger-not-reached"), &violation);
     }
 }

@@ -53,7 +53,8 @@ static const struct sim_field after_rows[] = {
      "Which occurrence of the event.", "1", NULL, 0},
     {"since", sim_read_word, FAULT(counts_from), 0, 0, false, &count_starts,
      "`start`: count from the end of warm-up. `recovery`: count only once the faults above this "
-     "one have ended, and the exporters have acknowledged the log up to that end.",
+     "one have begun, none is active, and the exporters have acknowledged the log up to the end of "
+     "the last. Other faults therefore need `for`.",
      "start", NULL, 0},
     {"delay", sim_read_duration, FAULT(delay), 0, NS(MONTH), false, NULL,
      "Delay between the event and the start of the fault.", "0s", NULL, 0},

@@ -50,8 +50,9 @@ class Packs(Bench):
         self.assertLess(opens, 2 * tried)  # a run of each point would open two partitions
 
     def test_a_failed_pack_comes_first_and_is_shrunk_to_its_cause(self):
-        marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY}")
-        self.assertEqual(list(marks), ["short-logs", FAMILY, "kill"])
+        marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY},each-restart")
+        self.assertEqual(list(marks), ["short-logs", FAMILY, "kill", "each-restart"])
+        self.assertEqual(marks["kill"]["happened"], "not run, because of --fail-fast")
         self.assertIn("ack-soundness (blame: plugin)", marks[FAMILY]["happened"])
         self.assertIn("-packed-shrunk.yaml", marks[FAMILY]["repeat"])
         self.assertRegex(marks[FAMILY]["inputs"], r"^service\.error at http\.sent [^;]*$")
@@ -61,6 +62,7 @@ class Packs(Bench):
         mark = self.marks(1, "budget-never-resets", "--shrink", "off")[FAMILY]
         self.assertIn("ack-soundness (blame: plugin)", mark["happened"])
         self.assertIn("-packed.yaml", mark["repeat"])
+        self.shell(1, mark["repeat"])
         entry = mark["failure"] + " because it is known"
         mark = self.marks(None, "budget-never-resets", "--known-failure", entry)[FAMILY]
         self.assertEqual(mark.get("known_failure"), "it is known", mark["happened"])

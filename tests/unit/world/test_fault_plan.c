@@ -283,7 +283,6 @@ static void test_nth_event(void **state) {
     close_driver(&d);
 }
 
-/* It begins that long after its event, where that happened, and chaos does not end before. */
 static void test_events_count_since_the_recovery(void **state) {
     (void)state;
     struct sim_fault_options faults[2] = {{.kind = SIM_FAULT_BROKER_KILL,
@@ -318,6 +317,7 @@ static void test_events_count_since_the_recovery(void **state) {
     close_driver(&d);
 }
 
+/* It begins that long after its event, where that happened, and chaos does not end before. */
 static void test_delay_after_an_event(void **state) {
     (void)state;
     struct sim_fault_options faults[2] = {{.kind = SIM_FAULT_BROKER_POWER_LOSS,

@@ -16,7 +16,15 @@ struct wg_recovery {
     uint32_t line;  /* in the scenario; 0 = drawn by the nemesis */
     int32_t broker; /* -1 = none, or several */
     int64_t at_ns, for_ns;
-    int64_t after_ns[WG_ACTIVITIES]; /* from `at_ns`; 0 = unaffected; or WG_UNKNOWN_TIME */
+    /* From the start of the outage, and from the end of the fault. 0 = unaffected, or recovered
+     * before that end; or WG_UNKNOWN_TIME. */
+    int64_t after_ns[WG_ACTIVITIES], after_end_ns[WG_ACTIVITIES];
+};
+
+/* Of a broker's restarts, the one after which it took longest to catch up. */
+struct wg_restart {
+    uint32_t broker;
+    int64_t at_ns, catch_up_ns; /* the latter may be WG_UNKNOWN_TIME */
 };
 
 struct wg_availability {
@@ -26,10 +34,12 @@ struct wg_availability {
     struct wg_recovery *recoveries;
     uint32_t recovery_count;
     uint64_t unlisted; /* further faults, none of which had a slower recovery */
+    struct wg_restart *restarts;
+    uint32_t restart_count;
 };
 
 struct wg_figure wg_time_figure(int64_t ns);
-/* From the start of the fault, or from its end. */
+/* From the start of the outage, or from the end of the fault. */
 struct wg_figure wg_recovery_time(const struct wg_recovery *recovery, enum wg_activity activity,
                                   bool from_end);
 /* The larger value, which is known only if both are. */

@@ -51,6 +51,11 @@ struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost) {
     return text;
 }
 
+const char *wg_change_caveat(const struct wg_change_cost *cost) {
+    return cost->moves_replicas && cost->completed ? " (real scaling takes 2 to 50 times as long)"
+                                                   : "";
+}
+
 static struct wg_phrase line_of(const char *scenario, const struct wg_change_cost *cost,
                                 uint32_t runs) {
     struct wg_phrase change = wg_change_phrase(cost);
@@ -62,10 +67,10 @@ static struct wg_phrase line_of(const char *scenario, const struct wg_change_cos
     if (runs > 1) {
         wg_phrase_add(&line, ", at worst in %s,", wg_counted(runs, "run").text);
     }
-    wg_phrase_add(&line, " %s %s%s: %s, %s without a leader, %s",
+    wg_phrase_add(&line, " %s %s%s%s: %s, %s without a leader, %s",
                   cost->completed ? "took" : "was incomplete after",
                   wg_span((int64_t)cost->of[WG_COST_DURATION]).text,
-                  cost->has_faults ? " during faults" : "",
+                  cost->has_faults ? " during faults" : "", wg_change_caveat(cost),
                   wg_counted(cost->of[WG_COST_DUPLICATES], "duplicate").text,
                   wg_span((int64_t)cost->of[WG_COST_WITHOUT_LEADER]).text,
                   wg_counted(cost->of[WG_COST_FAILED_REQUESTS], "failed request").text);
@@ -132,6 +137,9 @@ json_t *wg_change_costs_to_json(const struct wg_run_result *run) {
             json_object_set_new(object, "before", size_to_json(cost->before));
             json_object_set_new(object, "planned", size_to_json(cost->planned));
         }
+        if (cost->moves_replicas) {
+            json_object_set_new(object, "moves_replicas", json_true());
+        }
         if (cost->sinks_equal) {
             json_object_set_new(object, "sinks_equal", json_true());
         }
@@ -153,6 +161,7 @@ void wg_change_costs_from_json(const json_t *list, struct wg_run_result *run) {
             .planned = size_from_json(json_object_get(object, "planned")),
             .at_ns = wg_int_field(object, "at_ns"),
             .completed = json_is_true(json_object_get(object, "completed")),
+            .moves_replicas = json_is_true(json_object_get(object, "moves_replicas")),
             .sinks_equal = json_is_true(json_object_get(object, "sinks_equal")),
             .has_faults = json_is_true(json_object_get(object, "during_faults"))};
         for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {

@@ -31,6 +31,7 @@ struct wg_change_cost {
     struct wg_cluster_size before, planned;
     int64_t at_ns;
     bool completed;
+    bool moves_replicas; /* which takes much longer in a real cluster; false if it is forced */
     bool has_faults; /* whose effects are part of the figures */
     bool sinks_equal; /* of two regions, at the end; only the last change says so */
     uint64_t of[WG_COST_KINDS];
@@ -43,6 +44,8 @@ static inline void wg_change_cost_raise(struct wg_change_cost *cost, enum wg_cos
 
 /* "from 3 to 6 brokers"; empty if no size changes, or the sizes are unknown. */
 struct wg_phrase wg_change_phrase(const struct wg_change_cost *cost);
+/* To follow its duration: how far that is from published ones, or "". */
+const char *wg_change_caveat(const struct wg_change_cost *cost);
 /* The worst figures of the first step after `after`. Returns how many runs have that step. */
 uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
                              struct wg_change_cost *worst);

@@ -3,6 +3,7 @@
 
 #include "reports/availability.h"
 #include "reports/figures.h"
+#include "reports/step_times.h"
 #include "reports/usage.h"
 
 #include <stdio.h>
@@ -69,12 +70,32 @@ static struct wg_figure read_exporting(const struct wg_run_result *run, const ch
     return slowest_recovery(run->availability, WG_OF_EXPORTING, which == FROM_END);
 }
 
+static struct wg_figure read_restarts(const struct wg_run_result *run, const char *exporter,
+                                      uint32_t which) {
+    struct wg_figure most = run->availability->restart_count > 0 ? zero : unknown;
+    (void)exporter, (void)which;
+    for (uint32_t i = 0; i < run->availability->restart_count; i++) {
+        most = wg_figure_max(most, wg_time_figure(run->availability->restarts[i].catch_up_ns));
+    }
+    return most;
+}
+
+static struct wg_figure read_steps(const struct wg_run_result *run, const char *exporter,
+                                   uint32_t which) {
+    struct wg_figure most = run->step_time_count > 0 ? zero : unknown;
+    (void)exporter, (void)which;
+    for (uint32_t i = 0; i < run->step_time_count; i++) {
+        most = wg_figure_max(most, wg_time_figure(run->step_times[i].duration_ns));
+    }
+    return most;
+}
+
 enum { COMMITTED, EXPORTED, FULL_TIME, LOG_PEAK, LOG_AT_END };
 
 static struct wg_figure read_total(const struct wg_run_result *run, const char *exporter,
                                    uint32_t which) {
-    const uint64_t values[] = {[COMMITTED] = run->committed,
-                               [EXPORTED] = run->exported,
+    const uint64_t values[] = {[COMMITTED] = run->committed - run->added_records,
+                               [EXPORTED] = wg_run_deliveries(run),
                                [FULL_TIME] = (uint64_t)run->usage->full.total_ns,
                                [LOG_PEAK] = run->log_bytes_peak,
                                [LOG_AT_END] = run->log_bytes_final};
@@ -97,6 +118,18 @@ static struct wg_figure read_latency(const struct wg_run_result *run, const char
             const int64_t times[] = {own->max_ns, own->p99_ns, own->median_ns};
             bool has_all = read_records(run, exporter, WG_FIGURE_LOST).value == 0;
             return (struct wg_figure){(uint64_t)times[which], has_all};
+        }
+    }
+    return unknown;
+}
+
+static struct wg_figure read_incidents(const struct wg_run_result *run, const char *exporter,
+                                       uint32_t which) {
+    (void)which;
+    for (uint32_t i = 0; i < run->latency_count; i++) {
+        const struct wg_result_latency *own = &run->latencies[i];
+        if (strcmp(own->exporter, exporter) == 0 && own->incidents > 0) {
+            return (struct wg_figure){(uint64_t)own->incident_max_ns, own->unmarked_incidents == 0};
         }
     }
     return unknown;
@@ -195,6 +228,10 @@ static const struct wg_figure_source
     processing = {read_processing, false, "there was no fault, or no request succeeded after one"},
     exporting = {read_exporting, false,
                  "there was no fault or nothing to export, or an exporter did not catch up"},
+    restarts = {read_restarts, false, "no broker restarted, or one did not catch up"},
+    steps = {read_steps, false, "no step was carried out, or one did not finish"},
+    incidents = {read_incidents, true,
+                 "the exporter is not `camunda`, there was no incident, or one was not marked"},
     totals = {read_total, false, NULL},
     deliveries = {read_records, true, NULL},
     contents = {read_records, true, "Waggle cannot count the sink's records"},
@@ -225,6 +262,9 @@ const struct wg_named_figure wg_named_figures[] = {
      "time from a fault's end until processing recovered"},
     {"exportingRecoveryAfterEnd", WG_UNIT_NS, &exporting, FROM_END,
      "time from a fault's end until exporting recovered"},
+    {"brokerCatchUp", WG_UNIT_NS, &restarts, 0,
+     "longest time from a broker's restart until it had caught up"},
+    {"longestStep", WG_UNIT_NS, &steps, 0, "longest duration of a step"},
     {"committed", WG_UNIT_COUNT, &totals, COMMITTED, "number of committed records"},
     {"exported", WG_UNIT_COUNT, &totals, EXPORTED, "number of deliveries to all exporters"},
     {"deliveredAgain", WG_UNIT_COUNT, &deliveries, WG_FIGURE_DELIVERED_AGAIN,
@@ -243,6 +283,8 @@ const struct wg_named_figure wg_named_figures[] = {
      "99th percentile of the time until a record was stored"},
     {"timeUntilStoredMedian", WG_UNIT_NS, &latencies, MEDIAN,
      "median time until a record was stored"},
+    {"timeUntilIncidentVisible", WG_UNIT_NS, &incidents, 0,
+     "longest time until an incident was visible"},
     {"catchUp", WG_UNIT_NS, &backlogs, CATCH_UP, "time to catch up with the longest backlog"},
     {"backlog", WG_UNIT_COUNT, &backlogs, RECORDS_BEHIND,
      "number of records in the longest backlog"},

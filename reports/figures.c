@@ -2,6 +2,7 @@
 #include "reports/figures.h"
 
 #include "reports/fields.h"
+#include "reports/text.h"
 
 static const struct {
     const char *key, *label, *meaning;
@@ -74,7 +75,11 @@ struct wg_figures wg_run_figures(const struct wg_run_result *run, const char *ex
         }
     }
     if (exporter == NULL) {
-        sum.of[WG_FIGURE_DELIVERED_AGAIN].value = run->duplicates;
+        uint64_t added = 0;
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            added += run->exports[i].added.duplicates;
+        }
+        sum.of[WG_FIGURE_DELIVERED_AGAIN].value = run->duplicates - added;
     }
     return sum;
 }
@@ -131,15 +136,30 @@ struct wg_figures wg_figures_from_json(const json_t *object) {
     return figures;
 }
 
+uint64_t wg_run_deliveries(const struct wg_run_result *run) {
+    uint64_t added = 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        added += run->exports[i].added.delivered;
+    }
+    return run->exported - added;
+}
+
+uint64_t wg_export_ratio(const struct wg_result_export *row) {
+    return wg_per_million(row->duplicates - row->added.duplicates,
+                          row->delivered - row->added.delivered);
+}
+
 void wg_duplicate_ratios_add(struct wg_duplicate_ratios *sum, const struct wg_run_result *run,
                              uint32_t i) {
     const struct wg_result_export *row = &run->exports[i];
     bool listed = row->sink == WG_SINK_TOLD;
-    uint64_t copies = listed ? row->stored_again : row->duplicates;
-    sum->again += row->duplicates;
-    sum->deliveries += row->delivered;
+    uint64_t again = row->duplicates - row->added.duplicates;
+    uint64_t deliveries = row->delivered - row->added.delivered;
+    uint64_t copies = listed ? row->stored_again - row->added.stored_again : again;
+    sum->again += again;
+    sum->deliveries += deliveries;
     sum->copies += copies;
-    sum->records += (listed ? row->stored : row->delivered) - copies;
+    sum->records += (listed ? row->stored - row->added.stored : deliveries) - copies;
     sum->per_record_unknown |=
         listed && !wg_export_figures(run, i).of[WG_FIGURE_STORED_TWICE].known;
 }

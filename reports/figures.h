@@ -46,6 +46,11 @@ void wg_figures_to_json(const struct wg_figures *figures, struct json_t *object)
 /* The reverse; the object must have `figures`. */
 struct wg_figures wg_figures_from_json(const struct json_t *object);
 
+/* Until the end of the scenario: deliveries to all exporters, and one row's share of repeated
+ * deliveries in millionths. */
+uint64_t wg_run_deliveries(const struct wg_run_result *run);
+uint64_t wg_export_ratio(const struct wg_result_export *row);
+
 /* Duplicates in relation to something else, for one or more rows of one exporter. */
 struct wg_duplicate_ratios {
     uint64_t again, deliveries; /* per delivery: the `ratio` of results */

@@ -116,6 +116,13 @@ void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part)
     }
 }
 
+void wg_add_model_limits(struct wg_overview *overview, const struct wg_report *part) {
+    const struct wg_run_result *run = wg_first_completed(part);
+    for (uint32_t i = 0; i < run->caveat_count && !wg_scenarios_vary(part); i++) {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "caveat", "%s", run->caveats[i]);
+    }
+}
+
 static void add_unseen_sinks(struct wg_overview *overview, const struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->export_count; i++) {
         if (run->exports[i].sink == WG_SINK_UNSEEN) {

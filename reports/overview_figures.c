@@ -29,9 +29,11 @@ static const struct wg_run_result *first_measured(const struct wg_report *part) 
 
 /* --- outages and changes ---------------------------------------------------------------------- */
 
-static bool has_line(const struct wg_recovery *faults, uint32_t count, uint32_t line) {
+/* A line can have several faults. `name` may be NULL for any of them. */
+static bool has_fault(const struct wg_recovery *faults, uint32_t count, uint32_t line,
+                      const char *name) {
     for (uint32_t i = 0; i < count; i++) {
-        if (faults[i].line == line) {
+        if (faults[i].line == line && (name == NULL || strcmp(faults[i].fault, name) == 0)) {
             return true;
         }
     }
@@ -47,7 +49,7 @@ static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
     for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
         for (uint32_t i = 0; run->availability && i < run->availability->recovery_count; i++) {
             const struct wg_recovery *own = &run->availability->recoveries[i];
-            if (has_line(faults, count, own->line)) {
+            if (has_fault(faults, count, own->line, own->fault)) {
                 from_start = wg_figure_max(from_start, wg_recovery_time(own, activity, false));
                 from_end = wg_figure_max(from_end, wg_recovery_time(own, activity, true));
             }
@@ -92,7 +94,7 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
         if (all != NULL) {
             wg_range_add(&faults, each,
                          (struct wg_figure){all->recovery_count + all->unlisted, true});
-            is_scripted = is_scripted && !has_line(all->recoveries, all->recovery_count, 0);
+            is_scripted = is_scripted && !has_fault(all->recoveries, all->recovery_count, 0, NULL);
         }
     }
     if (run == NULL || faults.most == 0) {
@@ -122,11 +124,13 @@ static void add_changes(struct wg_overview *overview, const struct wg_report *pa
     uint32_t runs;
     while ((runs = wg_next_change_cost(part->runs, part->run_count, cost.step, &cost)) > 0) {
         struct wg_phrase text = wg_change_phrase(&cost);
+        const char *caveat = wg_change_caveat(&cost);
+        bool is_in_answer = overview->answer != NULL && strstr(overview->answer, caveat) != NULL;
         if (text.text[0] == '\0') {
             text = wg_phrase("step %u", cost.step);
         }
-        wg_phrase_add(&text, " %s %s", cost.completed ? "in" : "incomplete after",
-                      wg_span((int64_t)cost.of[WG_COST_DURATION]).text);
+        wg_phrase_add(&text, " %s %s%s", cost.completed ? "in" : "incomplete after",
+                      wg_span((int64_t)cost.of[WG_COST_DURATION]).text, is_in_answer ? "" : caveat);
         wg_phrase_add(&text, ": %s", wg_counted(cost.of[WG_COST_DUPLICATES], "duplicate").text);
         if (cost.of[WG_COST_WITHOUT_LEADER] > 0) {
             wg_phrase_add(&text, ", %s without a leader",
@@ -236,6 +240,7 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
     add_outages(overview, part);
     add_changes(overview, part);
+    wg_add_times(overview, part);
     add_instances(overview, part, &summary);
     add_duplicates(overview, part, &summary);
     add_disk(overview, part, &summary);

@@ -71,8 +71,15 @@ void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
 void wg_add_warnings(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part);
 
+/* --- overview_times.c */
+
+/* Long steps, the leaders after steps, restarted brokers, and the visibility of incidents. */
+void wg_add_times(struct wg_overview *overview, const struct wg_report *part);
+
 /* --- overview_caveats.c */
 
+/* Where the scenario's figures are known to mislead. */
+void wg_add_model_limits(struct wg_overview *overview, const struct wg_report *part);
 /* Why runs that lost records have passed, and violations that were expected or tolerated. */
 void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_not_checked(struct wg_overview *overview, const struct wg_report *part);

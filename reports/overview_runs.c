@@ -95,9 +95,9 @@ static struct wg_phrase change_answer(const struct wg_report *part) {
         return (struct wg_phrase){""};
     }
     struct wg_phrase sizes = wg_change_phrase(&cost);
-    return wg_phrase("%s%s took %s%s", sizes.text[0] == '\0' ? "the cluster change" : "going ",
+    return wg_phrase("%s%s took %s%s%s", sizes.text[0] == '\0' ? "the cluster change" : "going ",
                      sizes.text, runs > 1 ? "up to " : "",
-                     wg_span((int64_t)cost.of[WG_COST_DURATION]).text);
+                     wg_span((int64_t)cost.of[WG_COST_DURATION]).text, wg_change_caveat(&cost));
 }
 
 static struct wg_phrase figures_answer(const struct wg_report *part) {
@@ -236,6 +236,7 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
         wg_overview_add(overview, WG_ROW_FIGURE, "run", "hash %016" PRIx64 ", %s of virtual time",
                         part->runs->hash, wg_span(part->runs->sim_ns).text);
     }
+    wg_add_model_limits(overview, part);
     wg_add_accepted(overview, part);
     wg_add_not_checked(overview, part);
 }

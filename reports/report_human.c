@@ -279,8 +279,7 @@ static void print_exports(const struct wg_run_result *run, FILE *out) {
     for (uint32_t i = 0; i < run->export_count; i++) {
         const struct wg_result_export *export = &run->exports[i];
         char ratio[40];
-        wg_format_ratio(wg_per_million(export->duplicates, export->delivered), ratio,
-                        sizeof ratio);
+        wg_format_ratio(wg_export_ratio(export), ratio, sizeof ratio);
         fprintf(out,
                 "  exporter %s, partition %u: %" PRIu64 " accepted, %" PRIu64
                 " delivered, %" PRIu64 " again (%s of deliveries) in %s, longest %" PRIu64,

@@ -3,6 +3,7 @@
 
 #include "reports/availability.h"
 #include "reports/limits.h"
+#include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/usage.h"
 
@@ -82,7 +83,12 @@ void wg_run_result_done(struct wg_run_result *result) {
     }
     free(result->answers);
     wg_step_issues_free(result);
+    wg_step_times_free(result);
     wg_limits_free(result);
+    for (uint32_t i = 0; i < result->caveat_count; i++) {
+        free(result->caveats[i]);
+    }
+    free(result->caveats);
     free(result->cluster_changes);
     for (uint32_t i = 0; i < result->log_count; i++) {
         free(result->logs[i].exporter);

@@ -97,6 +97,9 @@ struct wg_result_export { /* per exporter and partition */
     uint32_t sink;      /* enum wg_sink */
     uint64_t stored, stored_again; /* TOLD: entries at the end, and those that are there already */
     struct wg_result_loss lost;
+    struct { /* the part of those counts that came after the end of the scenario */
+        uint64_t delivered, duplicates, stored, stored_again;
+    } added;
 };
 
 struct wg_result_latency { /* per exporter: virtual time from a record's commit to its sink */
@@ -105,6 +108,8 @@ struct wg_result_latency { /* per exporter: virtual time from a record's commit 
     uint64_t records;
     int64_t median_ns, p99_ns, max_ns;
     char *histogram; /* latency.h */
+    uint64_t incidents, unmarked_incidents; /* that its incident task has handled, and has not */
+    int64_t incident_max_ns;                /* from their commit */
 };
 
 struct wg_result_peak { /* the moment at which a log was largest */
@@ -164,6 +169,7 @@ struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
 struct wg_limit;        /* limits.h */
 struct wg_step_issue;   /* steps.h */
+struct wg_step_time;    /* step_times.h */
 struct wg_usage;        /* usage.h */
 
 struct wg_run_result {
@@ -176,6 +182,10 @@ struct wg_run_result {
     int64_t sim_ns;
     uint64_t events;
     uint64_t committed, exported, duplicates;
+    int64_t scenario_end_ns; /* when the figures were taken; 0 in older results */
+    uint64_t added_records;  /* of `committed`, those after that time */
+    char **caveats;          /* sentences on figures that are known to mislead */
+    uint32_t caveat_count;
     uint64_t log_bytes_peak, log_bytes_final; /* of the largest replica */
     struct wg_result_violation *violations;
     uint32_t violation_count;
@@ -209,6 +219,8 @@ struct wg_run_result {
     uint32_t answer_count;
     struct wg_step_issue *step_issues;
     uint32_t step_issue_count;
+    struct wg_step_time *step_times;
+    uint32_t step_time_count;
     struct wg_change_cost *cluster_changes;
     uint32_t cluster_change_count;
     struct wg_result_log *logs; /* in order of at_ns */

@@ -5,6 +5,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
+#include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/usage.h"
@@ -163,6 +164,12 @@ static json_t *latencies(const struct wg_run_result *result) {
         set(object, "p99_ns", json_integer(latency->p99_ns));
         set(object, "max_ns", json_integer(latency->max_ns));
         set(object, "histogram", wg_json_text(latency->histogram));
+        if (latency->incidents + latency->unmarked_incidents > 0) {
+            set(object, "incidents",
+                json_pack("{s:o, s:o, s:I}", "marked", number(latency->incidents), "unmarked",
+                          number(latency->unmarked_incidents), "max_ns",
+                          (json_int_t)latency->incident_max_ns));
+        }
         add(list, object);
     }
     return list;
@@ -190,11 +197,17 @@ static void add_figures(const struct wg_run_result *result, uint32_t i, json_t *
     wg_figures_to_json(&result->export_figures[i], row);
 }
 
+static json_t *added_part(const struct wg_result_export *export) {
+    return json_pack("{s:o, s:o, s:o, s:o}", "delivered", number(export->added.delivered), "count",
+                     number(export->added.duplicates), "stored", number(export->added.stored),
+                     "stored_again", number(export->added.stored_again));
+}
+
 static json_t *duplicates(const struct wg_run_result *result) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < result->export_count; i++) {
         const struct wg_result_export *export = &result->exports[i];
-        uint64_t ratio = wg_per_million(export->duplicates, export->delivered);
+        uint64_t ratio = wg_export_ratio(export);
         char text[40];
         wg_format_ratio(ratio, text, sizeof text);
         json_t *object = sim_must(json_object());
@@ -215,6 +228,9 @@ static json_t *duplicates(const struct wg_run_result *result) {
         set(object, "causes", wg_causes_to_json(export->causes));
         if (export->lost.count > 0) {
             set(object, "lost", loss(&export->lost));
+        }
+        if (export->added.delivered + export->added.stored > 0) {
+            set(object, "added", added_part(export));
         }
         add_figures(result, i, object);
         add(list, object);
@@ -317,6 +333,25 @@ static void set_steps(json_t *object, const struct wg_run_result *result) {
     if (result->step_issue_count > 0) {
         set(object, "step_issues", wg_step_issues_to_json(result));
     }
+    if (result->step_time_count > 0) {
+        set(object, "step_times", wg_step_times_to_json(result));
+    }
+}
+
+static void add_scope(const struct wg_run_result *result, json_t *object) {
+    if (result->scenario_end_ns > 0) {
+        set(object, "scenario_end_ns", json_integer(result->scenario_end_ns));
+    }
+    if (result->added_records > 0) {
+        set(json_object_get(object, "records"), "added", number(result->added_records));
+    }
+    if (result->caveat_count > 0) {
+        json_t *list = sim_must(json_array());
+        for (uint32_t i = 0; i < result->caveat_count; i++) {
+            add(list, wg_json_text(result->caveats[i]));
+        }
+        set(object, "caveats", list);
+    }
 }
 
 json_t *wg_hits_to_json(const struct wg_run_result *result) {
@@ -393,6 +428,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set(records, "exported", number(result->exported));
     set(records, "duplicates", number(result->duplicates));
     set(object, "records", records);
+    add_scope(result, object);
     struct wg_figures figures = wg_run_figures(result, NULL);
     wg_figures_to_json(&figures, object);
     set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));

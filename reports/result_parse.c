@@ -4,6 +4,7 @@
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
+#include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/stored_violation.h"
 #include "reports/text.h"
@@ -88,6 +89,22 @@ static struct wg_result_not_checked *parse_not_checked(const json_t *list, uint3
     return entries;
 }
 
+static uint64_t part_of(uint64_t whole, const json_t *object, const char *key) {
+    uint64_t part = number_of(object, key);
+    return part < whole ? part : whole;
+}
+
+static void parse_scope(const json_t *object, struct wg_run_result *result) {
+    const json_t *caveats = json_object_get(object, "caveats");
+    result->scenario_end_ns = (int64_t)number_of(object, "scenario_end_ns");
+    result->added_records = part_of(result->committed, json_object_get(object, "records"), "added");
+    result->caveats = elements(caveats, sizeof *result->caveats, &result->caveat_count);
+    for (uint32_t i = 0; i < result->caveat_count; i++) {
+        const char *text = json_string_value(json_array_get(caveats, i));
+        result->caveats[i] = sim_must_copy(text == NULL ? "" : text);
+    }
+}
+
 static void parse_exports(const json_t *list, struct wg_run_result *result) {
     result->exports = elements(list, sizeof *result->exports, &result->export_count);
     for (uint32_t i = 0; i < result->export_count; i++) {
@@ -105,6 +122,11 @@ static void parse_exports(const json_t *list, struct wg_run_result *result) {
         export->duplicates = number_of(object, "count");
         export->bursts = number_of(object, "bursts");
         export->longest_burst = number_of(object, "longest_burst");
+        const json_t *added = json_object_get(object, "added");
+        export->added.delivered = part_of(export->delivered, added, "delivered");
+        export->added.duplicates = part_of(export->duplicates, added, "count");
+        export->added.stored = part_of(export->stored, added, "stored");
+        export->added.stored_again = part_of(export->stored_again, added, "stored_again");
         const json_t *lost = json_object_get(object, "lost");
         export->lost = (struct wg_result_loss){.count = number_of(lost, "count"),
                                                .acknowledged = number_of(lost, "acknowledged"),
@@ -134,6 +156,7 @@ static void parse_latencies(const json_t *list, struct wg_run_result *result) {
     for (uint32_t i = 0; i < result->latency_count; i++) {
         const json_t *object = json_array_get(list, i);
         const char *until = json_string_value(json_object_get(object, "until"));
+        const json_t *incidents = json_object_get(object, "incidents");
         result->latencies[i] = (struct wg_result_latency){
             .exporter = text_of(object, "exporter"),
             .unseen = until != NULL && strcmp(until, "acknowledged") == 0,
@@ -142,6 +165,9 @@ static void parse_latencies(const json_t *list, struct wg_run_result *result) {
             .p99_ns = (int64_t)number_of(object, "p99_ns"),
             .max_ns = (int64_t)number_of(object, "max_ns"),
             .histogram = text_of(object, "histogram"),
+            .incidents = number_of(incidents, "marked"),
+            .unmarked_incidents = number_of(incidents, "unmarked"),
+            .incident_max_ns = (int64_t)number_of(incidents, "max_ns"),
         };
     }
 }
@@ -344,6 +370,8 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_answers(json_object_get(object, "answers"), ret_result);
     wg_change_costs_from_json(json_object_get(object, "cluster_changes"), ret_result);
     wg_step_issues_from_json(json_object_get(object, "step_issues"), ret_result);
+    wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
+    parse_scope(object, ret_result);
     parse_hits(json_object_get(object, "fault_hits"), ret_result);
     parse_logs(json_object_get(object, "logs"), ret_result);
     ret_result->situations =

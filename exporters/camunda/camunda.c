@@ -69,8 +69,14 @@ static int32_t open_exporter(void *instance) {
     return WG_EXPORTER_OK;
 }
 
-static bool flush(struct camunda *self) {
+void camunda_acknowledge(struct camunda *self) {
     char metadata[64];
+    snprintf(metadata, sizeof metadata, "{\"" INCIDENTS_DONE "\":%lld}",
+             (long long)camunda_settled_position(self));
+    self->client.host->acknowledge(self->client.ctx, self->flushed, text_of(metadata));
+}
+
+static bool flush(struct camunda *self) {
     if (self->flushed == self->last_position) {
         return true;
     }
@@ -79,9 +85,7 @@ static bool flush(struct camunda *self) {
         return false;
     }
     self->flushed = self->last_position;
-    snprintf(metadata, sizeof metadata, "{\"" INCIDENTS_DONE "\":%lld}",
-             (long long)camunda_settled_position(self));
-    self->client.host->acknowledge(self->client.ctx, self->flushed, text_of(metadata));
+    camunda_acknowledge(self);
     return true;
 }
 

@@ -23,6 +23,7 @@ static enum camunda_progress end_round(struct camunda *self) {
     incidents->done = incidents->round_end;
     incidents->after.len = 0;
     text_put(&incidents->after, text_all(&incidents->round_after));
+    camunda_acknowledge(self);
     return CAMUNDA_WORKED;
 }
 

@@ -61,6 +61,10 @@ struct camunda {
     struct camunda_archiver archiver;
 };
 
+/* --- camunda.c --- */
+/* Acknowledges what was flushed, with the position of the incident task as metadata. */
+void camunda_acknowledge(struct camunda *self);
+
 /* --- handlers.c --- */
 struct wg_exporter_filter camunda_filter(void);
 bool camunda_wants(const struct wg_exporter_record *record);

@@ -22,7 +22,7 @@ void wg_put_recoveries(const struct wg_run_result *run, FILE *out) {
     if (all == NULL || all->recovery_count == 0) {
         return;
     }
-    fputs("<h2>Time from the start of each fault until recovery</h2>\n", out);
+    fputs("<h2>Time until recovery from each fault</h2>\n", out);
     struct wg_html_table table = wg_html_table(out, "Fault|>At|~>Lasted|>Processing|>Exporting");
     uint32_t shown = 0;
     for (; shown < all->recovery_count && shown < FAULTS_SHOWN; shown++) {

@@ -1,6 +1,7 @@
 /* Histograms over seeds, with those that failed at the foot of each bar. */
 #include "reports/html/sweep_page.h"
 
+#include "reports/figures.h"
 #include "reports/finding.h"
 #include "reports/html/availability.h"
 #include "reports/html/chart.h"
@@ -25,7 +26,8 @@ struct sample {
 };
 
 static double share_sent_again(const struct wg_run_result *run) {
-    return run->exported == 0 ? 0 : 100 * (double)run->duplicates / (double)run->exported;
+    uint64_t again = wg_run_figures(run, NULL).of[WG_FIGURE_DELIVERED_AGAIN].value;
+    return wg_run_deliveries(run) == 0 ? 0 : 100 * (double)again / (double)wg_run_deliveries(run);
 }
 
 static double largest_log(const struct wg_run_result *run) {

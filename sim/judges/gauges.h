@@ -45,6 +45,7 @@ struct sim_sink_count {
     uint64_t skipped_by_configuration;
     bool stored_twice_known, lost_known;
     uint64_t extra_copies; /* of the records that are stored twice, if those are known */
+    uint64_t added_rows, added_copies; /* in `sink.contents`, of records after the scenario's end */
     uint64_t lost_acknowledged;
     wg_position first_lost, last_lost;
 };

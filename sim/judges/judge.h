@@ -95,6 +95,7 @@ struct sim_judge_setup {
     struct wg_write_limit_options write_limit;
     uint32_t append_limit;
     wg_time snapshot_period, distribution_interval;
+    wg_time election_timeout; /* 0 = the default */
     bool has_process_model;      /* there is a workload */
     bool poisons;                /* a workload makes timers fail (`poison`) */
     bool changes_instances;      /* a workload migrates or modifies them */
@@ -300,6 +301,8 @@ uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge);
 /* The receiver of a webhook never got the alert for that incident: the record counts as lost. */
 void sim_judges_missed_alert(struct sim_judges *judges, uint32_t exporter,
                              wg_partition_id partition, wg_position position);
+/* Later records do not count as skipped or missed. No checker depends on this. */
+void sim_judges_end_scenario(struct sim_judges *judges);
 /* A check that was not made. Reports name it, and their headlines no longer claim everything. */
 struct sim_not_checked {
     const char *check;  /* id of the invariant: "record-sequence" */

@@ -4,8 +4,10 @@
 #include "sim/run/faults/active.h"
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/operator/operator.h"
+#include "sim/run/scenario_end.h"
 #include "sim/run/story/availability.h"
 #include "sim/run/story/delays.h"
+#include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/sentences.h"
 #include "sim/run/story/story.h"
@@ -20,6 +22,7 @@ static void open_parts(struct sim_cluster *c) {
     c->log_sizes = sim_log_sizes_new(c);
     c->usage = sim_usage_new(c);
     c->availability = sim_availability_new(c);
+    c->incident_marks = sim_incident_marks_new(c);
     c->story = c->timeline != NULL ? sim_story_new(c) : NULL;
     c->fault_ports = sim_must_alloc(sizeof *c->fault_ports);
     *c->fault_ports = sim_cluster_fault_ports(c);
@@ -40,6 +43,8 @@ static void close_parts(struct sim_cluster *c) {
     sim_log_sizes_free(c->log_sizes);
     sim_usage_free(c->usage);
     sim_availability_free(c->availability);
+    sim_incident_marks_free(c->incident_marks);
+    sim_scenario_end_free(c->scenario_end);
 }
 
 static void timeline_fact(struct sim_cluster *c, const struct sim_fact *fact) {
@@ -150,6 +155,7 @@ static const struct sim_cluster_hooks hooks = {
     .availability_claim = sim_availability_claim,
     .time_without_leader = sim_time_without_leader,
     .availability_fault = sim_availability_fault,
+    .incident_marks_fact = sim_incident_marks_fact,
     .box_fact = sim_box_fact,
     .box_claim = sim_box_claim,
     .timeline_fact = timeline_fact,

@@ -234,7 +234,7 @@ static bool has_unfinished_change(const struct sim_cluster *c, struct sim_wait_r
     return false;
 }
 
-bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why) {
+bool sim_has_work_left(const struct sim_cluster *c, struct sim_wait_reason *why) {
     *why = (struct sim_wait_reason){.blame = SIM_BLAME_ENGINE, .exporter = -1};
     if (sim_cluster_is_unsettled(c, why)) {
         return true;
@@ -257,7 +257,11 @@ bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *
             return true;
         }
     }
-    if (has_unfinished_change(c, why)) {
+    return has_unfinished_change(c, why);
+}
+
+bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why) {
+    if (sim_has_work_left(c, why)) {
         return true;
     }
     const char *service = c->services == NULL ? NULL : sim_services_settling(c->services);

@@ -19,6 +19,8 @@ struct sim_wait_reason {
 /* Whether a partition has no leader, or a replica that is not up. */
 bool sim_cluster_is_unsettled(const struct sim_cluster *c, struct sim_wait_reason *why);
 /* The same, or whether anybody still has something to do or to catch up with. */
+bool sim_has_work_left(const struct sim_cluster *c, struct sim_wait_reason *why);
+/* The same, or whether a service has work left. Asking starts the services' final checks. */
 bool sim_has_not_converged(const struct sim_cluster *c, struct sim_wait_reason *why);
 /* Two of its parts. */
 bool sim_has_abandoned_jobs(const struct sim_cluster *c, wg_partition_id p,

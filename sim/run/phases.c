@@ -1,8 +1,11 @@
 /* The phases of a run.
  *
  *   WARMUP --all partitions led--> CHAOS --workload, faults, nemesis over--> HEAL --at once-->
- *   VERIFY: a trickle of load for two snapshot periods, then none, until everything has converged
- *   --> END
+ *   VERIFY --> END
+ *
+ * VERIFY first waits without load until the cluster has converged, and then takes the figures. Up
+ * to there, a run does not depend on `verify`. Unless that is `brief`, a trickle of load follows
+ * for two snapshot periods, and the cluster must converge again.
  *
  * With `heal: coreFirst`, CHAOS does not wait for faults to end, and LIVENESS comes before HEAL.
  *
@@ -21,8 +24,10 @@
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/run/sanitizer.h"
+#include "sim/run/scenario_end.h"
 #include "sim/run/stable_core.h"
 #include "sim/run/story/delays.h"
+#include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/story.h"
 #include "sim/run/story/usage.h"
@@ -119,6 +124,7 @@ static bool run_to_check(struct sim_cluster *c, wg_time interval) {
     sim_usage_tick(c->usage);
     sim_operator_read_status(c);
     sim_operator_watch_changes(c);
+    sim_operator_watch_times(c);
     if (c->story != NULL) {
         sim_story_tick(c->story);
     }
@@ -242,34 +248,79 @@ static bool heal(struct sim_cluster *c) {
     return run_to_check(c, CHECK_EVERY);
 }
 
+/* Ends the scenario if that is due. Returns whether it has ended. */
+static bool ends_scenario(struct sim_cluster *c) {
+    struct sim_wait_reason why;
+    if (c->scenario_end == NULL && !sim_has_work_left(c, &why) &&
+        !sim_incident_marks_are_awaited(c->incident_marks)) {
+        sim_end_scenario(c);
+    }
+    return c->scenario_end != NULL;
+}
+
+static bool wait_a_second(struct sim_cluster *c) {
+    if (!run_to_check(c, CHECK_EVERY)) {
+        return false;
+    }
+    sim_operator_repair(c);
+    return true;
+}
+
+/* Waits as `converge` does, but reports nothing: the load that follows may still help. */
+static bool finish_scenario(struct sim_cluster *c) {
+    struct sim_wait_reason why;
+    struct sim_patience *patience = sim_patience_new(c);
+    bool continues = true;
+    while (continues && !ends_scenario(c)) {
+        if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
+            sim_end_scenario(c);
+        } else {
+            continues = wait_a_second(c);
+        }
+    }
+    sim_patience_free(patience);
+    return continues;
+}
+
 /* Waits until everything has converged, or for as long as there is hope. */
 static void converge(struct sim_cluster *c) {
     struct sim_wait_reason why = {.exporter = -1};
     struct sim_patience *patience = sim_patience_new(c);
-    while (sim_has_not_converged(c, &why)) {
-        bool limits_itself = strcmp(why.id, "service-unsettled") == 0;
-        if (sim_patience_is_worn_out(c, patience) && !limits_itself) {
+    bool continues = true;
+    while (continues) {
+        bool has_ended = ends_scenario(c);
+        if (!sim_has_not_converged(c, &why)) {
+            continues = !has_ended && wait_a_second(c);
+        } else if (sim_patience_is_worn_out(c, patience) &&
+                   strcmp(why.id, "service-unsettled") != 0) { /* which limits itself */
+            sim_end_scenario(c);
             sim_give_up(c, &why, patience);
-            break;
+            continues = false;
+        } else {
+            continues = wait_a_second(c);
         }
-        if (!run_to_check(c, CHECK_EVERY)) {
-            break;
-        }
-        sim_operator_repair(c);
     }
     sim_patience_free(patience);
 }
 
-static void verify(struct sim_cluster *c) {
-    enter(c, SIM_PHASE_VERIFY);
-    wg_time trickle_until = c->now + 2 * c->scenario->cluster.snapshot_period +
-                            2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
-    while (c->now < trickle_until && !c->run->brief && c->scenario->verify != SIM_VERIFY_BRIEF) {
-        if (!run_to_check(c, CHECK_EVERY)) {
-            return;
+static bool add_load(struct sim_cluster *c) {
+    wg_time until = c->now + 2 * c->scenario->cluster.snapshot_period +
+                    2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
+    sim_workload_resume(c->workload, c->now);
+    while (c->now < until) {
+        if (!wait_a_second(c)) {
+            return false;
         }
-        sim_operator_repair(c);
     }
     sim_workload_quiesce(c->workload, c->now);
-    converge(c);
+    return true;
+}
+
+static void verify(struct sim_cluster *c) {
+    enter(c, SIM_PHASE_VERIFY);
+    sim_workload_quiesce(c->workload, c->now);
+    bool is_brief = c->run->brief || c->scenario->verify == SIM_VERIFY_BRIEF;
+    if (is_brief || (finish_scenario(c) && add_load(c))) {
+        converge(c);
+    }
 }

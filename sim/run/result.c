@@ -12,10 +12,12 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
+#include "sim/run/model_limits.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/repeats.h"
-#include "sim/run/story/availability.h"
+#include "sim/run/scenario_end.h"
 #include "sim/run/story/delays.h"
+#include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
 #include "sim/sinks/services/services.h"
@@ -165,7 +167,9 @@ static void fill_record_figures(const struct sim_cluster *c, uint32_t exporter,
                                           sink.last_lost};
     }
     figures->extra_copies = sink.extra_copies;
-    of[WG_FIGURE_DELIVERED_AGAIN] = (struct wg_figure){e->duplicates, ended};
+    e->added.stored = sink.added_rows;
+    e->added.stored_again = sink.added_copies;
+    of[WG_FIGURE_DELIVERED_AGAIN] = (struct wg_figure){e->duplicates - e->added.duplicates, ended};
     of[WG_FIGURE_STORED_TWICE] =
         (struct wg_figure){sink.stored_twice, ended && sink.stored_twice_known};
     of[WG_FIGURE_SKIPPED] = (struct wg_figure){sink.skipped, ended};
@@ -199,6 +203,8 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
         for (uint32_t cause = 0; cause < SIM_DUP_CAUSES; cause++) {
             e->causes[cause] = stats.by_cause[cause];
         }
+        e->added.delivered = stats.delivered - c->scenario_end->deliveries[i].all;
+        e->added.duplicates = stats.duplicates - c->scenario_end->deliveries[i].again;
         fill_record_figures(c, exporter, e, &r->export_figures[i]);
         r->exported += stats.delivered;
         r->duplicates += stats.duplicates;
@@ -398,8 +404,7 @@ static void fill_exposure_counters(const struct sim_cluster *c, struct wg_run_re
     }
 }
 
-static void count_incident(void *ctx, const char *cause) {
-    struct wg_run_result *r = ctx;
+static void count_incident(struct wg_run_result *r, const char *cause) {
     for (uint32_t i = r->counter_count; i-- > 0;) {
         const char *counted = wg_incident_cause_of(&r->counters[i]);
         if (counted != NULL && strcmp(counted, cause) == 0) {
@@ -411,14 +416,16 @@ static void count_incident(void *ctx, const char *cause) {
 }
 
 static void fill_instance_counters(const struct sim_cluster *c, struct wg_run_result *r) {
-    struct sim_instance_counts n;
-    if (sim_workload_instances(c->workload, &n)) {
+    struct sim_instance_counts n = c->scenario_end->instances;
+    if (c->scenario_end->has_instances) {
         add_counter(r, "bpmn.zeebe.", wg_zeebe_version_names[c->scenario->cluster.version], 1);
         add_counter(r, "bpmn.", "completed", n.completed);
         add_counter(r, "bpmn.", "terminated", n.terminated);
         add_counter(r, "bpmn.", "open", n.open);
         add_counter(r, "bpmn.", "openIncidents", n.open_incidents);
-        sim_workload_open_incidents(c->workload, count_incident, r);
+    }
+    for (uint32_t i = 0; i < c->scenario_end->incident_count; i++) {
+        count_incident(r, c->scenario_end->incident_causes[i]);
     }
 }
 
@@ -565,6 +572,25 @@ static void add_work_limit(const struct sim_cluster *c, struct wg_run_result *r)
                                      .message = copy_text(message.text)};
 }
 
+static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
+    sim_end_scenario(c); /* of a run that ended early */
+    struct sim_scenario_end *end = c->scenario_end;
+    r->scenario_end_ns = end->at - c->t0;
+    r->added_records = r->committed > end->committed ? r->committed - end->committed : 0;
+    fill_exports(c, r);
+    sim_delays_fill(c->delays, r);
+    sim_incident_marks_fill(c->incident_marks, r);
+    fill_retention(c, r);
+    sim_usage_finish(c->usage, end->usage);
+    r->usage = end->usage;
+    end->usage = NULL;
+    if (c->phase == SIM_PHASE_END) {
+        r->availability = end->availability;
+        end->availability = NULL;
+    }
+    sim_model_limits_fill(c->scenario, r);
+}
+
 void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
                       struct wg_run_result *r) {
     char replay[1200];
@@ -589,12 +615,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     r->committed = sim_judges_committed(c->judges, 0);
     fill_violations(c, r);
     fill_not_checked(c, r);
-    fill_exports(c, r);
-    sim_delays_fill(c->delays, r);
-    fill_retention(c, r);
-    r->usage = sim_usage_finish(c->usage);
-    bool is_complete = c->phase == SIM_PHASE_END && c->t0 > 0;
-    r->availability = is_complete ? sim_availability_finish(c->availability) : NULL;
+    fill_measurements(c, r);
     fill_counters(c, r);
     fill_instance_counters(c, r);
     fill_figures(c, r);

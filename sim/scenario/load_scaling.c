@@ -8,6 +8,7 @@
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 static const struct sim_yaml_node *child(const struct sim_yaml_node *node, const char *key) {
@@ -30,8 +31,10 @@ static void reserve_for_steps(struct sim_cluster_options *cluster,
                               const struct sim_yaml_node *steps) {
     for (uint32_t i = 0; steps != NULL && i < steps->item_count; i++) {
         struct sim_cluster_request request;
-        if (sim_cluster_request_parse(text_at(steps->items[i], "request"),
-                                      text_at(steps->items[i], "body"), &request)) {
+        char line[2 * SIM_REQUEST_MAX];
+        snprintf(line, sizeof line, "%s", text_at(steps->items[i], "request"));
+        sim_request_drop_prefix(line);
+        if (sim_cluster_request_parse(line, text_at(steps->items[i], "body"), &request)) {
             cluster->can_change = true;
             reserve(&cluster->spare_brokers, cluster->brokers,
                     request.error[0] == '\0' ? request.brokers_needed : 0, WG_CHANGE_MAX_BROKERS);

@@ -67,8 +67,8 @@ static const struct sim_field rows[] = {
      "`args` (docs/reference/management.md).",
      NULL, NULL, SIM_SHAPE_ARGS},
     {"request", sim_read_text, STEP(request), 0, 0, false, NULL,
-     "A management API request, such as `POST /backups`. Requests about a broker's own partitions "
-     "go to broker 0.",
+     "A management API request, such as `POST /backups`. A URL or path is read from after its "
+     "`/actuator`. Requests about a broker's own partitions go to broker 0.",
      NULL, NULL, 0},
     {"body", sim_read_text, STEP(body), 0, 0, false, NULL, "The request body, as JSON.", NULL, NULL,
      0},
@@ -146,6 +146,9 @@ static void check_request(struct sim_loader *loader, const struct sim_yaml_node 
                            "`request` and `body` apply only to a `request` step");
         }
         return;
+    }
+    if (step->request != NULL) {
+        sim_request_drop_prefix(step->request);
     }
     if (request == NULL) {
         sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs a `request`", name);

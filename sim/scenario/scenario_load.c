@@ -138,10 +138,10 @@ static const struct sim_field top_fields[] = {
      "make progress while the other brokers keep their faults (docs/reference/faults.md).",
      "all", NULL, 0},
     {"verify", sim_read_word, SCENARIO(verify), 0, 0, false, &verify_words,
-     "The load after healing. `full`: one instance per partition every 1 or 2 seconds, for two "
-     "snapshot periods. `sparse`: in nine of ten seeds, only one every 15 seconds after the first "
-     "10 seconds. `brief`: none, and the run ends once everything is exported; log compaction is "
-     "then not checked.",
+     "The load that follows the scenario, which is checked but not measured. `full`: one instance "
+     "per partition every 1 or 2 seconds, for two snapshot periods. `sparse`: in nine of ten "
+     "seeds, only one every 15 seconds after the first 10 seconds. `brief`: none; log compaction "
+     "is then not checked.",
      "sparse with a nemesis and without expect, otherwise full", NULL, 0},
     {"faults", sim_read_faults, 0, 0, 0, false, NULL,
      "Faults to inject at a fixed time or after an event.", NULL, &sim_fault_keys,

@@ -160,7 +160,7 @@ class Requests(Case):
         steps = requests(ADD, force, "POST /exporters/r/disable", "POST /cluster/purge")
         run = self.run_one(brief("8.8", steps, faults=[down(3)]))
         self.assertEqual(statuses(run), [202, 409, 409, 409])
-        self.assertRegex(self.report(), r"step 1 .* took \d+\S* s during faults: 0 duplicates")
+        self.assertRegex(self.report(), r"step 1 .* took \d+\S* s during faults.*: 0 duplicates")
 
     def test_the_lowest_survivor_becomes_the_coordinator(self):
         steps = requests(ADD, "POST /cluster/brokers?force=true [1,2]")

@@ -37,7 +37,8 @@ class Figures(Case):
         said = self.run_scenario(LOAD + KILL + mine)
         run = self.read_json("out/results.json")["runs"][0]
         committed, stored = self.trace()
-        delays = sorted(stored[position] + 0.2 - committed[position] for position in stored)
+        own = [position for position, at in stored.items() if at * 1e9 <= run["scenario_end_ns"]]
+        delays = sorted(stored[position] + 0.2 - committed[position] for position in own)
         latency = run["latency"][0]
         self.assertEqual(latency["records"], len(delays))
         for key, share in (("median_ns", 0.5), ("p99_ns", 0.99)):

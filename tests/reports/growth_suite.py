@@ -109,7 +109,9 @@ class Growth(Case):
         """The largest backlog and delay of a task that takes a batch in every period."""
         due = sorted([r["timestamp"] / 1000 + wait for r in self.log if is_end(r)] * items)
         now, backlog, delay = due[0], 0, 0
-        while due:
+        start = next(r["timestamp"] for r in self.log if r["valueType"] == "DEPLOYMENT")
+        length = self.read_json("out/results.json")["runs"][0]["scenario_end_ns"]
+        while due and now + period <= start / 1000 + length / 1e9:
             now += period
             waiting = sum(at <= now for at in due)
             backlog, delay = max(backlog, waiting), max(delay, now - due[0])

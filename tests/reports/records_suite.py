@@ -105,6 +105,13 @@ class Records(Case):
         self.assertEqual(shown, dict.fromkeys(shown, wanted))
         self.assertEqual(summary["exporters"][0]["lost"], wanted[3])
 
+    def delivered_in_scenario(self, trace):
+        """The records before the load that `verify` adds."""
+        start = float(re.search(r"([\d.]+)\] ! PHASE 1 ", trace)[1])
+        end = start + self.read_json("r.json")["runs"][0]["scenario_end_ns"] / 1e9
+        calls = re.findall(r"([\d.]+)\] ! n\d+ p(\d+) PLUGIN_RETURN .* (\d+)$", trace, re.M)
+        return {(int(p), int(position)) for at, p, position in calls if float(at) <= end}
+
     def count(self, sink, plan, trace, seed):
         """The four figures and the extra copies, from the file or from the sink's own events."""
         delivered, held = Counter(), Counter()
@@ -123,6 +130,7 @@ class Records(Case):
         twice = sum(copies > 1 for copies in held.values())
         lost = sum(not held[record] for record in delivered.keys() - skipped)
         again = delivered.total() - len(delivered)
+        skipped &= self.delivered_in_scenario(trace)
         if sink == "unseen":
             return [again, None, len(skipped), None], None
         return [again, twice, len(skipped), lost], (+held).total() - len(+held)
@@ -283,7 +291,8 @@ class Records(Case):
         row = self.read_json("r.json")["runs"][0]["duplicates"][0]
         per_delivery, per_record = (float(row[x][:-1]) for x in ("per_delivery", "per_record"))
         self.assertEqual(row["per_delivery"], row["ratio"])
-        self.assertAlmostEqual(per_record, 100 * row["count"] / row["accepted"], places=3)
+        records = row["accepted"] - row["added"]["delivered"]
+        self.assertAlmostEqual(per_record, 100 * row["count"] / records, places=3)
         between = f"{(per_delivery + per_record) / 2:.2f}%"
         bound = {"that": "duplicates.ratio", "max": between}
         self.play(keys | {"expect": [bound | {"per": "delivery"}]}, codes=(0,))

@@ -134,7 +134,7 @@ class Summary(Case):
     def test_a_swarm_explains_a_tolerated_loss_and_names_its_seed(self):
         self.write("s.yaml", f"apiVersion: waggle/v1alpha1\nname: s\n{tolerated_loss()}")
         # Some drawn runs have more violations than a scenario may tolerate.
-        self.waggle("swarm", "s.yaml", *SEEDS, "--shrink", "off", codes=(0, 1))
+        self.waggle("swarm", "s.yaml", "--seeds", 5, *SEEDS[2:], "--shrink", "off", codes=(0, 1))
         results = self.read_json("out/results.json")
         results["runs"] = [run for run in results["runs"] if run["verdict"] == "passed"]
         lost = {

@@ -183,9 +183,10 @@ static void an_incident_marks_its_instance_while_it_is_open(void **unused) {
     assert_true(shows("GET " LIST_VIEW "/_doc/7", "\"incident\":true"));
     assert_true(shows("GET /operate-flownode-instance-8.3.1_/_doc/8", "\"incidentKey\":10"));
     assert_true(shows("GET /operate-incident-8.3.1_/_doc/10", "\"ACTIVE\""));
+    assert_true(has(&host.metadata, "{\"lastIncidentUpdatePosition\":4}"));
     tell(5, 5);
     assert_false(shows("GET /_search?size=99", "\"incident\":true"));
-    assert_true(has(&host.metadata, "{\"lastIncidentUpdatePosition\":4}"));
+    assert_true(has(&host.metadata, "{\"lastIncidentUpdatePosition\":5}"));
 }
 
 static void late_writes_of_old_records_change_nothing(void **unused) {

@@ -113,8 +113,9 @@ class Log:
         )
 
 
-def run(*nodes, others=(), answers=(), start=None):
-    log = Log(scenario(d.document(d.process("p", start or d.start("s"), *nodes), *others), answers))
+def run(*nodes, others=(), answers=(), start=None, **load):
+    text = d.document(d.process("p", start or d.start("s"), *nodes), *others)
+    log = Log(scenario(text, answers, **load))
     assert "p ACTIVATED" in log.lines
     return log
 
@@ -267,6 +268,7 @@ def a_timer_starts_instances_whose_incidents_are_repaired():
         d.node("serviceTask", "t", d.job("=kind")),
         d.way("s t"),
         start=d.start("s", d.timer("R3/PT10S", "Cycle")),
+        until="35s",
     )
     log.has(
         "TIMER TRIGGERED; PROCESS_EVENT TRIGGERING; p ACTIVATE; TIMER CREATED",
@@ -684,7 +686,9 @@ def workers_cancel_an_ad_hoc_sub_process_that_nobody_can_fill():
 def the_summary_counts_instances_and_open_incidents():
     check = d.script("t", "x", "=assert(ok, ok)")
     text = d.document(d.process("p", d.start("s"), check, d.way("s t")))
-    log = Log(file := scenario(text, [given("p", ok=True), given("p", ok=False)]))
+    file = Path(scenario(text, [given("p", ok=True), given("p", ok=False)], until="40s"))
+    file.write_text(json.dumps(json.loads(file.read_text()) | {"verify": "brief"}))
+    log = Log(file)
     started, completed = log.lines.count("p ACTIVATED"), log.lines.count("p COMPLETED")
     assert 1 < started - completed < started
     assert (

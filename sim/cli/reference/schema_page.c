@@ -140,6 +140,8 @@ static void put_figures(const char *heading, FILE *out) {
           "```\n\n"
           "A limit on a figure of exporters applies to each of them, unless it names one. An "
           "unknown value fails the run,\nand all values are unknown if the run ends early.\n\n"
+          "Figures do not depend on `verify`, except for those that describe the "
+          "[end of the run](reports.md#what-figures-cover).\n\n"
           "| name | value | of | meaning | unknown if |\n|---|---|---|---|---|\n",
           out);
     for (uint32_t i = 0; i < wg_named_figure_count; i++) {

@@ -130,10 +130,23 @@ static inline bool judge_members_change(const struct sim_judges *b) {
 static inline uint32_t judge_seat(const struct sim_judges *b, wg_partition_id p, wg_node_id node) {
     return node < b->broker_count ? b->membership.seats[judge_replica_number(b, node, p)] : 0;
 }
+#define JUDGE_DEFAULT_ELECTION_TIMEOUT (2500 * WG_MS)
+static inline wg_time judge_election_timeout(const struct sim_judges *b) {
+    wg_time timeout = b->setup->election_timeout;
+    return timeout > 0 ? timeout : JUDGE_DEFAULT_ELECTION_TIMEOUT;
+}
+/* A time limit that suits the default election timeout, extended for a longer one. */
+static inline wg_time judge_raft_time(const struct sim_judges *b, wg_time limit) {
+    wg_time timeout = judge_election_timeout(b);
+    return timeout <= JUDGE_DEFAULT_ELECTION_TIMEOUT
+               ? limit
+               : limit / (JUDGE_DEFAULT_ELECTION_TIMEOUT / WG_MS) * (timeout / WG_MS);
+}
 /* How long after a disruption all brokers know the leaders. Each tells the others in turn, every
  * 10 s, so a lost message is repeated after a whole round. */
 static inline wg_time judge_leaders_known(const struct sim_judges *b) {
-    return JUDGE_AFTERMATH + 10 * WG_SECOND * (b->broker_count > 3 ? b->broker_count - 1 : 2);
+    return judge_raft_time(b, JUDGE_AFTERMATH) +
+           10 * WG_SECOND * (b->broker_count > 3 ? b->broker_count - 1 : 2);
 }
 static inline bool judge_has_probe(const struct sim_judges *b) {
     return b->setup->probe.ctx != NULL;

@@ -63,6 +63,19 @@ void judge_tally_log_restored(struct judge_tally *tally, wg_position last) {
     tally->bypassed_to = 0;
 }
 
+void sim_judges_end_scenario(struct sim_judges *judges) {
+    for (wg_partition_id p = 1; p <= judges->setup->partition_count; p++) {
+        for (uint32_t e = 0; e < judges->setup->exporter_count; e++) {
+            wg_position last = judge_canon(judges, p)->last_position;
+            judge_ledger(judges, p, e)->tally.added_from = last > 0 ? last + 1 : 1;
+        }
+    }
+}
+
+static bool is_added(const struct judge_tally *tally, wg_position at) {
+    return tally->added_from > 0 && at >= tally->added_from;
+}
+
 void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact) {
     if (fact->node != WG_NODE_NONE) {
         return; /* a listing after a process died, not the final one */
@@ -72,11 +85,14 @@ void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact) {
     wg_position last = judge_canon(b, fact->partition)->last_position;
     judge_tally_sink_restored(&ledger->tally, 0);
     ledger->tally.listed = true;
+    ledger->tally.added_rows = ledger->tally.added_copies = 0;
     for (uint64_t i = 0, earlier = 0; i < fact->b; i++) {
         wg_position at = rows[i].position;
         earlier = i > 0 && rows[i - 1].position == at ? earlier + 1 : 0;
         if (at >= 1 && at <= last && earlier >= judge_stale_rows_at(&ledger->stale_rows, at)) {
             judge_tally_store(&ledger->tally, at);
+            ledger->tally.added_rows += is_added(&ledger->tally, at);
+            ledger->tally.added_copies += is_added(&ledger->tally, at) && earlier > 0;
         }
     }
 }
@@ -143,7 +159,8 @@ static void count_record(const struct stream *stream, wg_position at,
     const struct judge_ledger *ledger = stream->ledger;
     const struct judge_tally *tally = &ledger->tally;
     count->stored_twice += is_stored_twice(ledger, at);
-    bool lost = is_lost(stream, at), is_absent = !has(&tally->stored, at);
+    bool lost = is_lost(stream, at);
+    bool is_absent = !has(&tally->stored, at) && !is_added(tally, at);
     if (is_absent && has(&tally->skipped, at)) {
         count->skipped++;
         count->skipped_by_configuration += judge_skips(stream->b, at);
@@ -212,6 +229,8 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
         .unseen = judge_ledger_is_opaque(b, p, exporter) && !tally->listed &&
                   ledger->stats.delivered > 0};
     struct sim_sink_count count = {
+        .added_rows = tally->added_rows,
+        .added_copies = tally->added_copies,
         .stored_twice_known = !stream.unseen,
         .lost_known = !stream.unseen && !tally->late_sink && !b->setup->budget_exceeded};
     wg_position last = judge_canon(b, p)->last_position;

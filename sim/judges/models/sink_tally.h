@@ -23,6 +23,8 @@ struct judge_tally {
     struct judge_bits bypassed;      /* not stored when they ceased to be expected in the sink */
     struct judge_bits made_up;       /* of these: filtered later, or given to an unseen sink */
     wg_position bypassed_to;         /* how far that was looked for */
+    wg_position added_from;          /* the first record after the scenario's end; 0 = not known */
+    uint64_t added_rows, added_copies; /* of the final `sink.contents`, from there on */
     bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */
     bool late_sink; /* first used when earlier deliveries were forgotten: their fate is unknown */
 };

@@ -148,6 +148,7 @@ static void init_options(struct sim_broker *broker) {
     o->segment_bytes = from->segment_bytes;
     o->snapshot_chunk_bytes = from->snapshot_chunk_bytes;
     o->max_commands_in_batch = from->max_commands_in_batch;
+    o->election_timeout = from->election_timeout;
     o->snapshot_period = from->snapshot_period;
     o->distribution_interval = from->distribution_interval;
     if (from->peers) {
@@ -292,6 +293,7 @@ static void fact(struct sim_broker *broker, enum sim_fact_kind kind, uint64_t b)
 }
 
 static void started(struct sim_broker *broker) {
+    broker->started_at = broker->cluster->now;
     struct sim_fact f = {.kind = SIM_FACT_BROKER_START,
                          .node = broker->id,
                          .at = broker->cluster->now,

@@ -38,6 +38,7 @@ struct sim_broker {
     struct wg_node *node; /* NULL = down */
     wg_node_id id;
     uint64_t incarnation; /* of the running or last process */
+    wg_time started_at;   /* likewise */
     struct sim_actor *running;               /* whose step is being executed */
     struct sim_actor *actors;                /* [partition_count * WG_ACTOR_COUNT] */
     uint32_t *partition_slot;                /* [cluster partitions + 1] -> slot or UINT32_MAX */

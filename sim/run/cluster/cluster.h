@@ -94,6 +94,8 @@ struct sim_cluster {
     struct sim_log_sizes *log_sizes;
     struct sim_usage *usage;
     struct sim_availability *availability;
+    struct sim_incident_marks *incident_marks;
+    struct sim_scenario_end *scenario_end; /* NULL until the figures are taken */
 
     /* what the run driver and the result ask for */
     struct sim_until until;

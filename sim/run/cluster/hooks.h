@@ -13,6 +13,7 @@ struct sim_availability;
 struct sim_broker;
 struct sim_delays;
 struct sim_fault_action;
+struct sim_incident_marks;
 struct sim_log_sizes;
 struct sim_operation;
 struct sim_usage;
@@ -88,6 +89,8 @@ struct sim_cluster_hooks {
                                const struct wg_claim *claim);
     wg_time (*time_without_leader)(const struct sim_availability *all, wg_partition_id p);
     void (*availability_fault)(struct sim_availability *all, const struct sim_fault_action *action);
+    /* Only in a run with services. */
+    void (*incident_marks_fact)(struct sim_incident_marks *marks, const struct sim_fact *fact);
     void (*box_fact)(const struct sim_cluster *c, const struct sim_fact *fact);
     void (*box_claim)(const struct sim_cluster *c, wg_node_id node, const struct wg_claim *claim);
     void (*timeline_fact)(struct sim_cluster *c, const struct sim_fact *fact);

@@ -189,6 +189,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         .append_limit = sim_append_limit(&c->scenario->cluster),
         .snapshot_period = c->scenario->cluster.snapshot_period,
         .distribution_interval = c->scenario->cluster.distribution_interval,
+        .election_timeout = c->scenario->cluster.election_timeout,
         .epoch_offset_ms = c->scenario->cluster.epoch_offset_ms,
         .has_process_model = c->scenario->workload_count > 0,
         .poisons = poisons(c->scenario),

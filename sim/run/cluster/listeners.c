@@ -101,6 +101,7 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
     sim_triggers_fact(c, fact);
     sim_situations_fact(c->situations, fact);
     if (c->services != NULL) {
+        c->hooks->incident_marks_fact(c->incident_marks, fact);
         sim_service_line_fact(c, fact);
     }
 }

@@ -30,8 +30,9 @@
 #define DURATION_MIN (1 * WG_SECOND)
 #define DURATION_MAX (30 * WG_SECOND)
 /* A broker that has forgotten how it voted must not come back before the others are done with that
- * election: its message may still be on its way, and election timeouts are 2.5 to 5 s. */
+ * election: its message may still be on its way, and an election takes up to two timeouts. */
 #define WIPE_DURATION_MIN (10 * WG_SECOND)
+#define WIPE_ELECTION_TIMEOUTS 4
 
 /* A fault follows its event at once, or after 64 us to 2 s. */
 #define DELAY_SHORTEST (64 * WG_US)
@@ -279,8 +280,11 @@ static void draw_params(struct sim_fault_plan *plan, struct sim_fault_options *f
     }
 }
 
-static wg_time shortest(const struct sim_fault_row *row) {
-    return row->destroys ? WIPE_DURATION_MIN : DURATION_MIN;
+static wg_time shortest(const struct sim_fault_plan *plan, const struct sim_fault_row *row) {
+    wg_time elections = WIPE_ELECTION_TIMEOUTS * plan->scenario->cluster.election_timeout;
+    return !row->destroys                  ? DURATION_MIN
+           : elections > WIPE_DURATION_MIN ? elections
+                                           : WIPE_DURATION_MIN;
 }
 
 static wg_time longest(const struct sim_fault_row *row) {
@@ -302,7 +306,8 @@ static void inject(struct sim_fault_plan *plan, wg_time now) {
     }
     struct sim_fault_options fault = {.kind = (uint32_t)kind, .exporter = -1};
     const struct sim_fault_row *row = sim_fault_row(fault.kind);
-    fault.duration = sim_between(&plan->nemesis_draw, SITE_DURATION, shortest(row), longest(row));
+    wg_time least = shortest(plan, row), most = longest(row) > least ? longest(row) : least;
+    fault.duration = sim_between(&plan->nemesis_draw, SITE_DURATION, least, most);
     draw_params(plan, &fault);
     if (!aim(plan, &fault) || !begin_drawn(plan, &fault, now)) {
         plan->counters.skipped[kind]++;

@@ -519,6 +519,7 @@ void sim_operator_end(struct sim_cluster *c, struct wg_run_result *result) {
     m->answer_count = 0;
     sim_change_costs_fill(c, result);
     sim_step_issues_fill(c, result);
+    sim_step_times_fill(c, result);
 }
 
 uint64_t sim_operator_matches(const struct sim_cluster *c, uint32_t expectation) {

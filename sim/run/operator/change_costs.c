@@ -90,6 +90,9 @@ static uint64_t count_duplicates(const struct sim_cluster *c, struct sim_change_
 
 void sim_change_costs_measure(struct sim_cluster *c) {
     struct sim_change_costs *costs = c->operator->scaling->costs;
+    if (c->scenario_end != NULL && costs->ended != WG_TIME_NEVER) {
+        return;
+    }
     bool is_over = c->now - AFTERMATH > costs->ended;
     uint64_t duplicates = count_duplicates(c, costs, is_over);
     if (costs->count == 0) {
@@ -132,6 +135,9 @@ void sim_change_costs_begin(struct sim_cluster *c, uint32_t step, uint32_t opera
     costs->list[costs->count++] = (struct wg_change_cost){
         .step = step + 1, .operations = operations, .at_ns = c->now - c->t0,
         .before = size_of(&c->operator->scaling->newest), .planned = size_of(planned)};
+    struct wg_change_cost *cost = &costs->list[costs->count - 1];
+    int of_brokers = __builtin_popcountll(planned->brokers ^ c->operator->scaling->newest.brokers);
+    cost->moves_replicas = !c->operator->scaling->start.goal.force && (int)operations > of_brokers;
     costs->before = totals_of(c);
     costs->ended = WG_TIME_NEVER;
 }

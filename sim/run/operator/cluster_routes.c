@@ -9,11 +9,13 @@ void sim_cluster_change_begins(struct sim_cluster *c, struct sim_change change) 
     sim_cluster_change_ends(c); /* changes are carried out one after another */
     change.started_ms = sim_cluster_wall_ms(c);
     c->operator->change.pending = change;
+    sim_step_awaits_change(c, change.step, change.kind == WG_ADMIN_CHANGE_CLUSTER);
 }
 
 void sim_cluster_change_ends(struct sim_cluster *c) {
     struct sim_cluster_changes *changes = &c->operator->change;
     if (changes->pending.id != 0) {
+        sim_step_note_end(c, changes->pending.step);
         changes->last = changes->pending;
         changes->last.completed_ms = sim_cluster_wall_ms(c);
         changes->pending.id = 0;

@@ -176,8 +176,10 @@ static void note_accepted(struct sim_cluster *c, const struct change *change) {
     c->operator->changes->accepted_step = change->step;
     sim_failback_exporter_changes(c, change->step, change->kind, (uint32_t)change->exporter,
                                   change->source);
-    sim_cluster_change_begins(
-        c, (struct sim_change){.id = id, .kind = change->kind, .exporter = change->exporter});
+    sim_cluster_change_begins(c, (struct sim_change){.id = id,
+                                                     .kind = change->kind,
+                                                     .exporter = change->exporter,
+                                                     .step = change->step});
 }
 
 /* Broker 0 carries out one change at a time. So one that it had accepted before is done; this one

@@ -18,6 +18,7 @@ struct sim_operator *sim_operator_new(struct sim_cluster *c) {
     o->dump = sim_dump_new(c);
     o->restores = sim_restores_new(c);
     o->outside = sim_outside_new(c);
+    o->restarts = sim_restarts_new(c);
     sim_stream_init(&o->targets, c->choices, SIM_CONCERN_FAULT, UINT32_MAX);
     o->waiting_step = SIM_NO_STEP;
     return o;
@@ -39,6 +40,8 @@ void sim_operator_free(const struct sim_cluster *c) {
     sim_api_free(o->api);
     sim_repairs_free(o->repairs);
     judge_deque_free(&o->progress);
+    judge_deque_free(&o->step_times);
+    free(o->restarts);
     judge_deque_free(&o->mistakes);
     judge_deque_free(&o->risks);
     free(o);
@@ -62,6 +65,13 @@ void sim_operator_heal(struct sim_cluster *c) {
         sim_cluster_push(c, c->now, SIM_ITEM_BROKER_START, id, 0, NULL);
     }
     sim_operator_resume(c);
+}
+
+void sim_operator_watch_times(struct sim_cluster *c) {
+    if (c->phase != SIM_PHASE_WARMUP && c->scenario_end == NULL) {
+        sim_step_times_tick(c);
+        sim_restarts_tick(c);
+    }
 }
 
 /* The request's kind is its last byte. */
@@ -191,6 +201,7 @@ void sim_operator_stop_waiting(struct sim_cluster *c) {
     if (index != SIM_NO_STEP) {
         c->operator->waiting_step = SIM_NO_STEP;
         sim_step_note_trigger(c, index);
+        sim_step_note_start(c, index);
         perform(c, index);
     }
 }

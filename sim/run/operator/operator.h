@@ -67,6 +67,10 @@ void sim_operator_read_status(struct sim_cluster *c);
 /* Measures what changes of the cluster cost. Call it every second. */
 void sim_operator_watch_changes(struct sim_cluster *c);
 
+/* Measures how long steps take, and restarted brokers. Call it every second. */
+void sim_operator_watch_times(struct sim_cluster *c);
+void sim_operator_fill_restarts(const struct sim_cluster *c, struct wg_availability *result);
+
 /* SIM_ITEM_UPGRADE and SIM_ITEM_PURGE */
 void sim_operator_look_at_upgrade(struct sim_cluster *c);
 void sim_operator_look_at_purge(struct sim_cluster *c);

@@ -16,6 +16,7 @@ struct sim_change {
     uint64_t id; /* 0 = none */
     uint32_t kind; /* of a change of exporters: enum wg_admin_kind */
     int32_t exporter;
+    uint32_t step; /* that asked for it, or SIM_NO_STEP */
     int64_t started_ms, completed_ms;
 };
 struct sim_cluster_changes {
@@ -68,6 +69,8 @@ struct sim_operator {
     int64_t forgotten_backups; /* DELETE /backupRuntime/state has hidden those up to this ID */
     struct sim_stream targets; /* draws of steps with a random target */
     struct judge_deque progress; /* by step, for step_issues.c */
+    struct judge_deque step_times; /* by step, for step_times.c */
+    struct sim_restart *restarts;  /* by broker, for restarts.c */
     wg_time next_status_read;
     uint32_t waiting_step;     /* or SIM_NO_STEP */
     bool healing;              /* no steps any more */
@@ -91,6 +94,21 @@ void sim_step_note_restore(struct sim_cluster *c, uint32_t step, int64_t id, wg_
 void sim_steps_check_backups(struct sim_cluster *c);
 /* The result must have its responses. */
 void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result);
+
+/* --- step_times.c: how long steps took, and which brokers led afterwards ---------------------- */
+/* It starts now, instead of at its `at`. */
+void sim_step_note_start(struct sim_cluster *c, uint32_t step);
+/* Its work outlasts its response. `step` may be SIM_NO_STEP in these three. */
+void sim_step_awaits_change(struct sim_cluster *c, uint32_t step, bool moves_leaders);
+void sim_step_awaits_backup(struct sim_cluster *c, uint32_t step, int64_t id);
+void sim_step_note_end(struct sim_cluster *c, uint32_t step);
+void sim_step_times_tick(struct sim_cluster *c);
+/* The result must have its responses and its issues of steps. */
+void sim_step_times_fill(struct sim_cluster *c, struct wg_run_result *result);
+
+/* --- restarts.c: how long brokers took to catch up -------------------------------------------- */
+struct sim_restart *sim_restarts_new(const struct sim_cluster *c);
+void sim_restarts_tick(struct sim_cluster *c);
 
 /* --- requests.c: what replicas were asked for, and asking again ------------------------------- */
 struct sim_requests *sim_requests_new(struct sim_cluster *c);
@@ -181,6 +199,8 @@ json_t *sim_backup_scheduled_json(const struct sim_cluster *c, int64_t id);
 /* --- upgrade.c: rolling upgrades -------------------------------------------------------------- */
 /* The time of the next `upgrade` step has come. */
 void sim_upgrade_call(struct sim_cluster *c);
+/* Whether it is ready and its logs have caught up, so that the next broker may stop. */
+bool sim_broker_is_back(const struct sim_cluster *c, const struct sim_broker *broker);
 /* Like sim_operator_waits. */
 bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size);
 /* How long a broker may take to stop before it is killed; Kubernetes' default. */

@@ -187,7 +187,7 @@ static void begin(struct sim_cluster *c, uint64_t id) {
     purge->topology = sim_topology_json(c);
     purge->phase = SIM_PURGE_WAITS;
     c->operator->change.id_offset = id;
-    sim_cluster_change_begins(c, (struct sim_change){.id = id});
+    sim_cluster_change_begins(c, (struct sim_change){.id = id, .step = purge->step});
     sim_cluster_push(c, c->now, SIM_ITEM_PURGE, 0, 0, NULL);
 }
 

@@ -87,7 +87,8 @@ static void begin_change(struct sim_cluster *c, const struct wg_cluster_goal *go
         wg_cluster_advance(&result);
     }
     sim_cluster_change_begins(c, (struct sim_change){.id = goal->id + c->operator->change.id_offset,
-                                                     .kind = WG_ADMIN_CHANGE_CLUSTER});
+                                                     .kind = WG_ADMIN_CHANGE_CLUSTER,
+                                                     .step = step});
     sim_judges_change_accepted(c->judges, c->now, goal->id, goal->force, result.partitions,
                                result.partition_count);
     sim_change_costs_begin(c, step, operations, &result);

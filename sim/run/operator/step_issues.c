@@ -64,6 +64,7 @@ void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status)
         struct progress *own = progress_of(c, step);
         if (request >= own->first_request && request < own->first_request + own->requests) {
             own->replies++;
+            sim_step_note_end(c, step);
             own->replica_status = status != WG_OK ? (wg_status)status : own->replica_status;
         }
     }
@@ -75,6 +76,7 @@ void sim_step_note_trigger(struct sim_cluster *c, uint32_t step) {
 
 void sim_step_note_backup(struct sim_cluster *c, uint32_t step, int64_t id) {
     progress_of(c, step)->backup = id;
+    sim_step_awaits_backup(c, step, id);
 }
 
 void sim_step_note_restore(struct sim_cluster *c, uint32_t step, int64_t id, wg_time offset) {

@@ -16,7 +16,7 @@ static wg_node_id whose_turn(const struct sim_cluster *c) {
     return c->broker_count - 1 - c->operator->rollout.brokers_done;
 }
 
-static bool is_back(const struct sim_cluster *c, const struct sim_broker *broker) {
+bool sim_broker_is_back(const struct sim_cluster *c, const struct sim_broker *broker) {
     bool back = sim_broker_is_ready(broker);
     for (uint32_t i = 0; back && i < broker->partition_count; i++) {
         wg_partition_id p = broker->partitions[i].id;
@@ -99,7 +99,7 @@ static bool advance(struct sim_cluster *c, struct sim_broker *broker) {
         }
         return false;
     }
-    return is_back(c, broker) && !waits_for_position(c, broker);
+    return sim_broker_is_back(c, broker) && !waits_for_position(c, broker);
 }
 
 void sim_operator_look_at_upgrade(struct sim_cluster *c) {

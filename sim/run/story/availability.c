@@ -12,6 +12,7 @@
 
 #define RANDOM_FAULTS_LISTED 20u
 #define MOMENT WG_SECOND /* in which a fault without a duration takes effect */
+#define SETTLING (100 * WG_MS) /* in which work that was under way can still succeed */
 #define AFTERMATH (30 * WG_SECOND) /* of a fault, in which delays are not the usual ones */
 #define LONGEST_USUAL_DELAY ((SIM_LATE_SECONDS + SIM_BACKLOG_SECONDS) * WG_SECOND)
 
@@ -72,7 +73,8 @@ void sim_availability_fault(struct sim_availability *all, const struct sim_fault
     if (action->number > all->faults.count) {
         SIM_ASSERT(action->number == all->faults.count + 1);
         *(struct fault *)judge_deque_push_blank(&all->faults) = (struct fault){
-            {action->begin, WG_TIME_NEVER, 0}, action->kind, action->line, action->node};
+            {.from = action->begin, .until = WG_TIME_NEVER}, action->kind, action->line,
+            action->node};
         all->lasting_faults++;
     }
     if (sim_fault_row(action->kind)->is_momentary) {
@@ -86,7 +88,7 @@ void sim_availability_fact(struct sim_availability *all, const struct sim_fact *
         end_fault(all, (uint32_t)fact->a);
     } else if (fact->kind == SIM_FACT_BROKER_END) {
         sim_leaders_broker_ended(all->leaders, fact->node);
-    } else {
+    } else if (all->c->scenario_end == NULL) {
         sim_disruptions_fact(all->disruptions, fact);
     }
 }
@@ -99,8 +101,12 @@ void sim_availability_claim(struct sim_availability *all, wg_node_id node,
 void sim_availability_late(struct sim_availability *all, uint32_t exporter, wg_partition_id p,
                            bool is_late, wg_time idle_before) {
     struct sim_periods *delays = &all->delays[exporter * all->c->partition_count + p - 1];
+    if (all->c->scenario_end != NULL) {
+        return;
+    }
     if (is_late) {
-        sim_period_open(delays, all->c->now - (SIM_LATE_SECONDS + 1) * WG_SECOND);
+        wg_time committed_by = all->c->now - SIM_LATE_SECONDS * WG_SECOND;
+        sim_period_open(delays, committed_by - WG_SECOND, committed_by);
         sim_last_period(delays)->idle_before = idle_before;
         return;
     }
@@ -123,7 +129,9 @@ static void drop_usual_delays(struct sim_periods *delays, wg_time usual) {
     for (uint32_t i = 0; i < delays->list.count; i++) {
         struct sim_period delay = *sim_period_at(delays, i);
         if (delay.until > delay.from + usual + WG_SECOND) {
-            delay.from -= delay.until - delay.from > LONGEST_USUAL_DELAY ? delay.idle_before : 0;
+            wg_time idle = delay.until - delay.from > LONGEST_USUAL_DELAY ? delay.idle_before : 0;
+            delay.from -= idle;
+            delay.idle_before -= idle;
             *sim_period_at(delays, kept++) = delay;
         }
     }
@@ -136,29 +144,82 @@ static int64_t time_until(wg_time from, wg_time end) {
     return end == WG_TIME_NEVER ? WG_UNKNOWN_TIME : end - from;
 }
 
+/* The outages of one activity that count for a fault. */
+struct outages {
+    wg_time longest, end; /* `end` is WG_TIME_NEVER if the recovery is unknown */
+};
+
+static bool fault_starts_within(const struct sim_availability *all, wg_time from, wg_time until) {
+    uint32_t low = 0, high = all->faults.count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (((const struct fault *)judge_deque_at(&all->faults, middle))->span.from < from) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low < all->faults.count &&
+           ((const struct fault *)judge_deque_at(&all->faults, low))->span.from <= until;
+}
+
+/* An outage counts from the start of the fault, unless the cluster still worked under that fault.
+ * It then counts from its own start; or not at all, if it began with another fault and ended while
+ * this one lasted. */
+static void add_outages(const struct sim_availability *all, const struct sim_periods *periods,
+                        struct sim_period fault, struct outages *sum) {
+    for (uint32_t i = sim_periods_after(periods, fault.from);
+         i < periods->list.count && sim_period_at(periods, i)->from < fault.until; i++) {
+        const struct sim_period *outage = sim_period_at(periods, i);
+        wg_time worked_at = outage->from - outage->idle_before;
+        bool began_later = worked_at > fault.from + SETTLING;
+        if (began_later && outage->until <= fault.until &&
+            fault_starts_within(all, worked_at - SETTLING, outage->noticed + MOMENT)) {
+            continue;
+        }
+        wg_time start = began_later ? outage->noticed : fault.from;
+        sum->longest = later(sum->longest, outage->until - start);
+        sum->end = later(sum->end, outage->until);
+    }
+}
+
+static void set_times(struct wg_recovery *recovery, enum wg_activity activity, struct outages sum,
+                      wg_time fault_end) {
+    bool is_known = sum.end != WG_TIME_NEVER;
+    recovery->after_ns[activity] = is_known ? sum.longest : WG_UNKNOWN_TIME;
+    recovery->after_end_ns[activity] = time_until(fault_end, later(sum.end, fault_end));
+}
+
 static struct wg_recovery recovery_from(const struct sim_availability *all, struct fault fault) {
     const struct sim_cluster *c = all->c;
     struct sim_period span = fault.span;
-    wg_time lasted = (span.until < c->now ? span.until : c->now) - span.from, led = span.from;
+    wg_time lasted = (span.until < c->now ? span.until : c->now) - span.from;
     span.until = lasted == 0 ? span.from + MOMENT : span.until;
+    struct outages leading = {0};
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        led = later(led, sim_periods_end(sim_leaderless(all->leaders, p), span));
+        add_outages(all, sim_leaderless(all->leaders, p), span, &leading);
     }
-    bool exports = all->stream_count > 0 && c->scenario->workload_count > 0;
-    wg_time exported = exports ? led : WG_TIME_NEVER;
+    struct outages processing = leading, exporting = leading;
+    for (wg_partition_id p = 1; p <= c->partition_count; p++) {
+        add_outages(all, sim_disruptions_of(all->disruptions, p), span, &processing);
+        if (!sim_has_worked_since(all->disruptions, p, span.from)) {
+            processing.end = WG_TIME_NEVER;
+        }
+    }
     for (uint32_t i = 0; i < all->stream_count; i++) {
-        exported = later(exported, sim_periods_end(&all->delays[i], span));
+        add_outages(all, &all->delays[i], span, &exporting);
     }
-    wg_time processed = later(led, sim_disruptions_end(all->disruptions, span));
-    if (exported == span.from && processed == WG_TIME_NEVER) {
-        exported = WG_TIME_NEVER; /* no record put it to the test */
+    if (all->stream_count == 0 || c->scenario->workload_count == 0 ||
+        (exporting.end == 0 && processing.end == WG_TIME_NEVER)) {
+        exporting.end = WG_TIME_NEVER; /* no record put it to the test */
     }
-    return (struct wg_recovery){
-        .line = fault.line,
-        .broker = fault.node == WG_NODE_NONE ? -1 : (int32_t)fault.node,
-        .at_ns = span.from - c->t0,
-        .for_ns = lasted,
-        .after_ns = {time_until(span.from, processed), time_until(span.from, exported)}};
+    struct wg_recovery recovery = {.line = fault.line,
+                                   .broker = fault.node == WG_NODE_NONE ? -1 : (int32_t)fault.node,
+                                   .at_ns = span.from - c->t0,
+                                   .for_ns = lasted};
+    set_times(&recovery, WG_OF_PROCESSING, processing, span.from + lasted);
+    set_times(&recovery, WG_OF_EXPORTING, exporting, span.from + lasted);
+    return recovery;
 }
 
 /* A fault on several brokers has an action for each. Advances *next past them. */

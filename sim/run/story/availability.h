@@ -23,7 +23,7 @@ void sim_availability_late(struct sim_availability *all, uint32_t exporter, wg_p
                            bool is_late, wg_time idle_before);
 /* So far, in total. */
 wg_time sim_time_without_leader(const struct sim_availability *all, wg_partition_id p);
-/* Once, at the end of a complete run. The caller owns the result. */
+/* Once, at the end of the scenario. The caller owns the result. */
 struct wg_availability *sim_availability_finish(struct sim_availability *all);
 
 #endif

@@ -137,6 +137,14 @@ static inline bool find_commit(struct sim_delays *delays, wg_partition_id p, str
     return position > stream->recent.after;
 }
 
+wg_time sim_delays_committed_at(const struct sim_delays *delays, wg_partition_id p,
+                                wg_position position) {
+    const struct sim_paged_deque *commits = &delays->partitions[p - 1].commits;
+    uint32_t i = commits_before(commits, position);
+    const struct commit *commit = i < commits->count ? sim_paged_at(commits, i) : NULL;
+    return commit != NULL && position > commit->after ? commit->at : WG_TIME_NEVER;
+}
+
 /* --- calls ------------------------------------------------------------------------------------ */
 
 /* Those that came about in this call of `called` are at the sink when it ends. */
@@ -162,7 +170,7 @@ void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t expo
 static inline void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e,
                           wg_position position, struct wg_latency *latency) {
     struct stream *stream = stream_of(delays, p, e);
-    if (!find_commit(delays, p, stream, position)) {
+    if (delays->c->scenario_end != NULL || !find_commit(delays, p, stream, position)) {
         return;
     }
     uint32_t count = delays->arrivals.count;

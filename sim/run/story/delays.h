@@ -21,6 +21,9 @@ void sim_delays_commit(struct sim_delays *delays, wg_partition_id p);
 /* An exporter has done its part of a call, which lasts that much longer. */
 void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t exporter,
                      wg_time spent);
+/* WG_TIME_NEVER once every sink has that record. */
+wg_time sim_delays_committed_at(const struct sim_delays *delays, wg_partition_id p,
+                                wg_position position);
 /* Once a second. */
 void sim_delays_tick(struct sim_delays *delays);
 /* Time that the exporter's calls have taken lately; only good for comparing exporters. */

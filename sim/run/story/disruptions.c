@@ -19,7 +19,6 @@ struct request {
 struct partition {
     struct sim_periods disruptions; /* each from when the last successful request before was sent */
     wg_time worked_at;              /* when the last successful request was sent */
-    wg_time noticed_at;             /* when the first request of the last disruption was */
 };
 
 struct sim_disruptions {
@@ -51,8 +50,7 @@ static void disrupt(struct partition *partition, wg_time at) {
     if (last != NULL && at - SHORTEST_RECOVERY < last->until) {
         last->until = WG_TIME_NEVER;
     } else {
-        sim_period_open(&partition->disruptions, partition->worked_at);
-        partition->noticed_at = at;
+        sim_period_open(&partition->disruptions, partition->worked_at, at);
     }
 }
 
@@ -66,8 +64,9 @@ static void count_request(struct sim_disruptions *all, const struct request *req
     }
     partition->worked_at = request->sent;
     if (sim_period_is_open(&partition->disruptions)) {
-        wg_time length = request->ended - partition->noticed_at;
-        sim_last_period(&partition->disruptions)->until = request->ended;
+        struct sim_period *last = sim_last_period(&partition->disruptions);
+        wg_time length = request->ended - last->noticed;
+        last->until = request->ended;
         all->longest = length > all->longest ? length : all->longest;
     }
 }
@@ -113,14 +112,10 @@ wg_time sim_disruptions_finish(struct sim_disruptions *all) {
     return is_known ? all->longest : WG_TIME_NEVER;
 }
 
-wg_time sim_disruptions_end(const struct sim_disruptions *all, struct sim_period fault) {
-    wg_time latest = fault.from;
-    for (uint32_t i = 0; i < all->partition_count; i++) {
-        const struct partition *partition = &all->partitions[i];
-        wg_time end = partition->worked_at < fault.from
-                          ? WG_TIME_NEVER
-                          : sim_periods_end(&partition->disruptions, fault);
-        latest = end > latest ? end : latest;
-    }
-    return latest;
+const struct sim_periods *sim_disruptions_of(const struct sim_disruptions *all, wg_partition_id p) {
+    return &all->partitions[p - 1].disruptions;
+}
+
+bool sim_has_worked_since(const struct sim_disruptions *all, wg_partition_id p, wg_time time) {
+    return all->partitions[p - 1].worked_at >= time;
 }

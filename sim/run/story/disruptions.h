@@ -13,9 +13,10 @@ struct sim_disruptions *sim_disruptions_new(uint32_t partitions);
 void sim_disruptions_free(struct sim_disruptions *all);
 /* REQUEST, REPLY and REQUEST_TIMEOUT. */
 void sim_disruptions_fact(struct sim_disruptions *all, const struct sim_fact *fact);
-/* Once, at the end of the run. Returns the longest, or WG_TIME_NEVER if that is unknown. */
+/* Once, after the last fact. Returns the longest, or WG_TIME_NEVER if that is unknown. */
 wg_time sim_disruptions_finish(struct sim_disruptions *all);
-/* When all partitions had recovered from a fault; WG_TIME_NEVER if no request shows that. */
-wg_time sim_disruptions_end(const struct sim_disruptions *all, struct sim_period fault);
+const struct sim_periods *sim_disruptions_of(const struct sim_disruptions *all, wg_partition_id p);
+/* Whether a request that was sent since then has succeeded. */
+bool sim_has_worked_since(const struct sim_disruptions *all, wg_partition_id p, wg_time time);
 
 #endif

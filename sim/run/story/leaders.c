@@ -73,7 +73,7 @@ static void review(struct sim_leaders *leaders, wg_partition_id p) {
     if (is_led && sim_period_is_open(&partition->leaderless)) {
         sim_last_period(&partition->leaderless)->until = c->now;
     } else if (!is_led && !sim_period_is_open(&partition->leaderless)) {
-        sim_period_open(&partition->leaderless, c->now);
+        sim_period_open(&partition->leaderless, c->now, c->now);
     }
 }
 

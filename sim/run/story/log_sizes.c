@@ -108,7 +108,8 @@ static void look_at(struct sim_log_sizes *sizes, wg_node_id node, wg_partition_i
     replica->allocated = view.log_bytes;
     replica->first_index = view.first_index;
     replica->last_index = view.last_index;
-    if (changed && replica->allocated >= replica->peak.allocated) {
+    if (changed && replica->allocated >= replica->peak.allocated &&
+        sizes->c->scenario_end == NULL) {
         note_peak(sizes, node, p);
     }
 }

@@ -8,6 +8,7 @@
 struct sim_period {
     wg_time from, until; /* WG_TIME_NEVER while it lasts */
     wg_time idle_before; /* in which nothing could have shown that it had begun */
+    wg_time noticed;     /* when it had begun for certain; not before `from` */
 };
 
 /* All-zero is empty. */
@@ -28,8 +29,8 @@ static inline bool sim_period_is_open(const struct sim_periods *periods) {
     return periods->list.count > 0 && sim_last_period(periods)->until == WG_TIME_NEVER;
 }
 
-void sim_period_open(struct sim_periods *periods, wg_time from);
-/* The end of the last period that overlaps `span`, or else the start of `span`. */
-wg_time sim_periods_end(const struct sim_periods *periods, struct sim_period span);
+void sim_period_open(struct sim_periods *periods, wg_time from, wg_time noticed);
+/* The index of the first period that ends after that time, or else their number. */
+uint32_t sim_periods_after(const struct sim_periods *periods, wg_time time);
 
 #endif

@@ -26,8 +26,9 @@ struct sim_sink_growth {
     wg_time from, until; /* planned, in the scenario's time */
     enum stage stage;
     struct boundary start, end;
-    struct sim_meter **meters; /* by exporter, as is the next */
+    struct sim_meter **meters; /* by exporter, as are the next */
     enum wg_growth_state *states;
+    struct wg_sink_task *tasks;
 };
 
 struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
@@ -45,6 +46,7 @@ struct sim_sink_growth *sim_sink_growth_new(const struct sim_cluster *c) {
     growth->end.committed = sim_must_zeros(c->partition_count * sizeof(wg_position));
     growth->meters = sim_must_zeros((scenario->exporter_count + 1) * sizeof(struct sim_meter *));
     growth->states = sim_must_zeros((scenario->exporter_count + 1) * sizeof *growth->states);
+    growth->tasks = sim_must_zeros((scenario->exporter_count + 1) * sizeof *growth->tasks);
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         growth->meters[e] = sim_meter_new(c->partition_count, &c->now);
         growth->states[e] = growth->stage == CLOSED ? WG_GROWTH_NO_LOAD : WG_GROWTH_MEASURED;
@@ -58,6 +60,7 @@ void sim_sink_growth_free(struct sim_sink_growth *growth) {
     }
     free(growth->meters);
     free(growth->states);
+    free(growth->tasks);
     free(growth->start.committed);
     free(growth->end.committed);
     free(growth);
@@ -156,6 +159,14 @@ void sim_sink_growth_restored(struct sim_sink_growth *growth) {
     }
 }
 
+void sim_sink_growth_note_tasks(struct sim_sink_growth *growth) {
+    for (uint32_t e = 0; e < growth->c->scenario->exporter_count; e++) {
+        struct wg_growth so_far = {0};
+        sim_meter_read(growth->meters[e], 0, &so_far);
+        growth->tasks[e] = so_far.task;
+    }
+}
+
 void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage) {
     const struct sim_cluster *c = growth->c;
     close_window(growth, WG_GROWTH_UNFINISHED);
@@ -171,5 +182,7 @@ void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage
             sim_per_day(growth->end.instances - growth->start.instances, window);
         sink->is_lower_bound = window > 0 && instances_accumulate(growth);
         sim_meter_read(growth->meters[e], window, sink);
+        sink->task.largest_backlog = growth->tasks[e].largest_backlog;
+        sink->task.longest_delay_ns = growth->tasks[e].longest_delay_ns;
     }
 }

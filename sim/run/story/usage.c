@@ -204,7 +204,7 @@ static struct wg_full_time since_start(struct wg_full_time full, wg_time t0) {
     return full;
 }
 
-struct wg_usage *sim_usage_finish(struct sim_usage *usage) {
+struct wg_usage *sim_usage_take(struct sim_usage *usage) {
     const struct sim_cluster *c = usage->c;
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     struct wg_usage *result = sim_must_zeros(sizeof *result);
@@ -222,9 +222,22 @@ struct wg_usage *sim_usage_finish(struct sim_usage *usage) {
         broker->full = since_start(broker->full, c->t0);
     }
     result->full = since_start(usage->full, c->t0);
-    follow_rejections(usage, true);
     result->requests = requests_of(c);
     sim_backlogs_fill(usage->backlogs, result);
-    sim_sink_growth_fill(usage->growth, result);
+    sim_sink_growth_note_tasks(usage->growth);
     return result;
+}
+
+void sim_usage_finish(struct sim_usage *usage, struct wg_usage *result) {
+    for (wg_node_id node = 0; node < result->broker_count; node++) {
+        const struct wg_broker_usage *now = &usage->brokers[node].usage;
+        usage->brokers[node].has_new_snapshot = true;
+        measure_broker(usage, node);
+        result->brokers[node].disk.final = now->disk.final;
+        result->brokers[node].log.final = now->log.final;
+        result->brokers[node].snapshots.final = now->snapshots.final;
+        result->brokers[node].state.final = now->state.final;
+    }
+    follow_rejections(usage, true);
+    sim_sink_growth_fill(usage->growth, result);
 }

@@ -73,7 +73,7 @@ static bool is_busy(const struct sim_workload *w) {
 
 void workload_guide_ending(struct sim_workload *w, wg_time now) {
     struct guide *g = w->guide;
-    if (g == NULL || w->stopped) {
+    if (g == NULL || w->stopped || !w->quiesced) {
         return;
     }
     g->quiesced = g->quiesced == 0 ? now : g->quiesced;
@@ -91,4 +91,12 @@ void workload_guide_ending(struct sim_workload *w, wg_time now) {
         end_idle_ad_hocs(w, now);
     }
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_ENDING, 0), now + LOOK_EVERY);
+}
+
+void workload_guide_resume(struct sim_workload *w) {
+    if (w->guide != NULL) {
+        w->guide->quiesced = 0;
+        w->guide->leaps = 0;
+        w->guide->giving_up = false;
+    }
 }

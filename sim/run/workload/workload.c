@@ -503,6 +503,32 @@ void sim_workload_quiesce(struct sim_workload *w, wg_time now) {
     workload_guide_ending(w, now);
 }
 
+static void restart_workers(struct sim_workload *w, wg_time now) {
+    for (wg_partition_id p = 1; p <= w->partitions; p++) {
+        for (uint32_t i = 0; i < w->worker_count; i++) {
+            poll_at(w, i, p, now + OFFERED_POLL_DELAY);
+        }
+        if (!w->clients[p].deployed && (p == 1 || !w->cluster->distribute_deployments)) {
+            deploy_at(w, p, now + DEPLOY_AGAIN);
+        }
+    }
+    workload_user_tasks(w, now);
+}
+
+void sim_workload_resume(struct sim_workload *w, wg_time now) {
+    if (w->generator_count == 0) {
+        return;
+    }
+    w->quiesced = false;
+    w->last_work = now;
+    workload_guide_resume(w);
+    if (w->stopped) {
+        w->stopped = false;
+        restart_workers(w, now);
+    }
+    workload_clients_trickle(w, now);
+}
+
 bool sim_workload_idle(const struct sim_workload *w) {
     return w->stopped && w->requests_used == 0 && w->jobs_used == 0;
 }

@@ -97,6 +97,8 @@ void sim_workload_set_partitions(struct sim_workload *w, uint32_t count, wg_time
 void sim_workload_thin_trickle(struct sim_workload *w);
 /* No new instances; workers go on until nothing has come for longer than a job's timeout. */
 void sim_workload_quiesce(struct sim_workload *w, wg_time now);
+/* After that: workers return, and the trickle starts again. */
+void sim_workload_resume(struct sim_workload *w, wg_time now);
 /* Quiesced, and nothing is left to do: no request is under way and none will be sent. */
 bool sim_workload_idle(const struct sim_workload *w);
 /* Says why it is not idle. */

@@ -159,7 +159,7 @@ static void trickle(struct sim_workload *w, wg_time now) {
         uint32_t next = w->trickles++ % w->generator_count;
         create_on_next(w, w->generators[next].options->process, 0, NO_SLOT, now);
     }
-    if (w->is_trickle_thin && now >= w->chaos_over + THIN_TRICKLE_AFTER) {
+    if (w->is_trickle_thin && now >= w->trickle_from + THIN_TRICKLE_AFTER) {
         w->trickle_every = THIN_TRICKLE_EVERY;
     }
     w->trickle_next = now + w->trickle_every;
@@ -312,6 +312,7 @@ static wg_time trickle_interval(const struct sim_workload *w) {
 
 void workload_clients_trickle(struct sim_workload *w, wg_time now) {
     w->trickle = true;
+    w->trickle_from = now;
     w->trickle_every = trickle_interval(w);
     w->trickle_next = now + w->trickle_every;
     w->ports.set_timer(w->ports.ctx, TIMER_ID(TIMER_GENERATOR, GENERATOR_TRICKLE), w->trickle_next);

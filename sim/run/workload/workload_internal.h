@@ -233,7 +233,7 @@ struct sim_workload {
     uint32_t free_request, free_job, free_order, requests_used, jobs_used;
     uint64_t next_request;
     uint32_t next_partition;
-    wg_time t0, trickle_next, trickle_every;
+    wg_time t0, trickle_from, trickle_next, trickle_every;
     struct sim_stream message_stream;
     struct message_slot *messages;
     uint32_t free_message, messages_used, messages_highest;
@@ -366,6 +366,7 @@ void workload_guide_done(struct sim_workload *w);
 void workload_guide_restored(struct sim_workload *w, wg_time now);
 /* From the end of the load on, again and again. */
 void workload_guide_ending(struct sim_workload *w, wg_time now);
+void workload_guide_resume(struct sim_workload *w);
 /* The compact form with the results of its decisions; `out` has WG_MODEL_BYTES_MAX. */
 struct wg_bytes workload_guide_form(struct sim_workload *w, uint32_t process, uint8_t *out);
 /* Draws the start event of a new instance, 0 = only timers start it, and its variables. */

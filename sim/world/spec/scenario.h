@@ -53,7 +53,7 @@ struct sim_cluster_options {
     struct wg_limit_options request_limit;
     struct wg_write_limit_options write_limit;
     uint32_t append_limited, append_limit; /* 0: as high as can be */
-    wg_time snapshot_period, distribution_interval;
+    wg_time snapshot_period, distribution_interval, election_timeout;
     struct sim_latency network;
     uint32_t network_loss, network_duplicate, network_reorder; /* per million, all the time */
     wg_time disk_sync, disk_write_per_kib;

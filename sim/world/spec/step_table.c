@@ -27,6 +27,16 @@ bool sim_step_is_request(const char *text) {
            text[method + 1] == '/' && strlen(text) <= SIM_REQUEST_MAX;
 }
 
+void sim_request_drop_prefix(char *request) {
+    static const char prefix[] = "/actuator/";
+    char *target = strchr(request, ' ');
+    const char *found = target == NULL ? NULL : strstr(target, prefix);
+    if (found != NULL && found < target + strcspn(target, "?")) {
+        const char *path = found + strlen(prefix) - 1;
+        memmove(target + 1, path, strlen(path) + 1);
+    }
+}
+
 bool sim_step_has_answer(const struct sim_step_options *step) {
     return step->partition == 0 &&
            (step->action != WG_ADMIN_REBALANCE || step->target_kind == SIM_TARGET_ALL);

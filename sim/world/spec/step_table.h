@@ -32,6 +32,8 @@ static inline bool sim_step_is_of_backups(uint32_t action) {
 #define SIM_METHOD_MAX 15
 #define SIM_REQUEST_MAX 240
 bool sim_step_is_request(const char *text);
+/* "GET http://zeebe:9600/actuator/cluster" becomes "GET /cluster". */
+void sim_request_drop_prefix(char *request);
 /* Whether the management API has a call for that: it knows none for one partition, nor for one broker's
  * leaders. */
 bool sim_step_has_answer(const struct sim_step_options *step);

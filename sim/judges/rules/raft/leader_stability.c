@@ -12,7 +12,6 @@
 
 #define SILENCE_LIMIT (5 * WG_SECOND) /* two request timeouts */
 #define ISOLATION_LIMIT (12 * WG_SECOND) /* three requests in a row time out within 9 s */
-#define ELECTION_TIMEOUT (2500 * WG_MS)
 #define STEP_SLACK (500 * WG_MS) /* a message leaves when its actor step ends */
 #define ELECTION_LIMIT (20 * WG_SECOND)
 #define ELECTION_LIMIT_PER_MEMBER (5 * WG_SECOND)
@@ -86,7 +85,8 @@ static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim
     }
     judge_violate(b, RULE_LEADER_STABILITY,
                   JUDGE_WHERE(sim_reason("stepped-down-without-cause"),
-                              judge_at_majority(node, p, 0), b->now - JUDGE_AFTERMATH),
+                              judge_at_majority(node, p, 0),
+                              b->now - judge_raft_time(b, JUDGE_AFTERMATH)),
                   SIM_BLAME_ENGINE, p, -1,
                   "broker %u stepped down as leader of term %llu, although it knew of no later "
                   "term, reached a majority, had a healthy disk and was not asked to",
@@ -97,7 +97,7 @@ static void on_role(struct sim_judges *b, wg_node_id node, const struct wg_claim
 
 static void check_priority(struct sim_judges *b, wg_node_id node, wg_partition_id p) {
     wg_time since = stability_of(b, node, p)->waits_since;
-    wg_time least = (1 + judge_rank(b, node, p)) * ELECTION_TIMEOUT;
+    wg_time least = (1 + judge_rank(b, node, p)) * judge_election_timeout(b);
     restart_timer(b, node, p);
     judge_weigh(b, RULE_LEADER_STABILITY);
     if (b->now - since >= least - STEP_SLACK) {
@@ -120,7 +120,7 @@ static void check_poll(struct sim_judges *b, wg_node_id node, wg_partition_id p)
         return;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
-    wg_time since = b->now - JUDGE_AFTERMATH;
+    wg_time since = b->now - judge_raft_time(b, JUDGE_AFTERMATH);
     if (judge_life(b, leader, p)->role_since < since) {
         judge_violate(b, RULE_LEADER_STABILITY,
                       JUDGE_WHERE(sim_reason("election-without-cause"),
@@ -207,7 +207,8 @@ static void check_silence(struct sim_judges *b, wg_node_id leader, wg_partition_
 /* Clients keep sending to a leader that cannot commit, until it steps down. */
 static void check_isolation(struct sim_judges *b, wg_node_id leader, wg_partition_id p) {
     const struct wg_partition_options *members = judge_members_at(b, leader, p);
-    wg_time *heard = stability_of(b, leader, p)->heard, since = b->now - ISOLATION_LIMIT;
+    wg_time *heard = stability_of(b, leader, p)->heard;
+    wg_time since = b->now - judge_raft_time(b, ISOLATION_LIMIT);
     uint32_t in_contact = sim_member_bit(members, leader);
     for (uint32_t i = 0; i < members->member_count; i++) {
         in_contact |= (uint32_t)(heard[judge_seat(b, p, members->members[i])] >= since) << i;
@@ -221,8 +222,8 @@ static void check_isolation(struct sim_judges *b, wg_node_id leader, wg_partitio
         JUDGE_WHERE(sim_reason("isolated-leader-stays"), judge_at_replica(leader, p), since),
         SIM_BLAME_ENGINE, p, -1,
         "broker %u is still the leader, although it has not heard from a majority "
-        "for 12 s",
-        leader);
+        "for %lld s",
+        leader, (long long)((b->now - since) / WG_SECOND));
     for (uint32_t i = 0; i < JUDGE_SEATS; i++) {
         heard[i] = b->now;
     }
@@ -244,7 +245,8 @@ static void check_leadership(struct sim_judges *b, wg_partition_id p) {
         first->led_at = b->now;
     }
     judge_weigh(b, RULE_LEADER_STABILITY);
-    wg_time limit = ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count;
+    wg_time limit = judge_raft_time(
+        b, ELECTION_LIMIT + ELECTION_LIMIT_PER_MEMBER * judge_members(b, p)->member_count);
     struct judge_place voters = find_voters(b, p, b->now - limit);
     if (b->now - first->led_at > limit &&
         judge_violate(b, RULE_LEADER_STABILITY,

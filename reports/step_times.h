@@ -1,0 +1,27 @@
+/* How long each step took, and which brokers led afterwards. This is `step_times` in results;
+ * docs/reference/availability.md has the definitions. */
+#ifndef WG_REPORTS_STEP_TIMES_H
+#define WG_REPORTS_STEP_TIMES_H
+
+#include "reports/result.h"
+
+struct json_t;
+
+#define WG_STEP_BROKERS_MAX 64u /* leaders are not counted in a larger cluster */
+
+/* A step that was rejected has none. */
+struct wg_step_time {
+    uint32_t step; /* from 1 */
+    char *label;   /* step_label.h */
+    int64_t at_ns, duration_ns; /* the latter is WG_UNKNOWN_TIME if it did not finish */
+    bool restarts_brokers;
+    uint32_t broker_count; /* 0 unless the step moves leaders */
+    uint16_t leaders[WG_STEP_BROKERS_MAX];
+};
+
+/* A new reference. */
+struct json_t *wg_step_times_to_json(const struct wg_run_result *run);
+void wg_step_times_from_json(const struct json_t *list, struct wg_run_result *run);
+void wg_step_times_free(struct wg_run_result *run);
+
+#endif

@@ -1,0 +1,63 @@
+/* Takes the figures of a run (scenario_end.h). */
+#include "sim/run/scenario_end.h"
+
+#include "sim/judges/gauges.h"
+#include "sim/run/operator/operator.h"
+#include "sim/run/story/availability.h"
+#include "sim/run/story/log_sizes.h"
+#include "sim/run/story/usage.h"
+
+#include <stdlib.h>
+
+static void note_incident(void *ctx, const char *cause) {
+    struct sim_scenario_end *end = ctx;
+    end->incident_causes[end->incident_count++] = sim_must_copy(cause);
+}
+
+static struct sim_deliveries *deliveries_of(const struct sim_cluster *c) {
+    uint32_t count = c->scenario->exporter_count * c->partition_count;
+    struct sim_deliveries *all = sim_must_alloc((count + 1) * sizeof *all);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct sim_export_stats *stats =
+            sim_gauge_counts(c->judges, i % c->partition_count + 1, i / c->partition_count);
+        all[i] = (struct sim_deliveries){stats->delivered, stats->duplicates};
+    }
+    return all;
+}
+
+void sim_end_scenario(struct sim_cluster *c) {
+    if (c->scenario_end != NULL) {
+        return;
+    }
+    struct sim_scenario_end *end = sim_must_zeros(sizeof *end);
+    end->at = c->now;
+    end->committed = sim_judges_committed(c->judges, 0);
+    end->deliveries = deliveries_of(c);
+    end->has_instances = sim_workload_instances(c->workload, &end->instances);
+    if (end->has_instances) {
+        end->incident_causes = sim_must_alloc((end->instances.open_incidents + 1) * sizeof(char *));
+        sim_workload_open_incidents(c->workload, note_incident, end);
+    }
+    sim_judges_end_scenario(c->judges);
+    sim_log_sizes_measure(c->log_sizes);
+    end->usage = sim_usage_take(c->usage);
+    if (c->t0 > 0) {
+        end->availability = sim_availability_finish(c->availability);
+        sim_operator_fill_restarts(c, end->availability);
+    }
+    c->scenario_end = end;
+}
+
+void sim_scenario_end_free(struct sim_scenario_end *end) {
+    if (end == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < end->incident_count; i++) {
+        free(end->incident_causes[i]);
+    }
+    free(end->incident_causes);
+    free(end->deliveries);
+    wg_usage_free(end->usage);
+    wg_availability_free(end->availability);
+    free(end);
+}

@@ -104,7 +104,7 @@ class SlowCalls(Case):
 
     def test_a_call_that_outlasts_the_run_is_blamed_on_the_configuration(self):
         self.assertEqual(
-            failures(self.flush_of("20m")),
+            failures(self.flush_of("10m", "verify: brief\n")),
             {("liveness", "configuration"), ("export-at-least-once", "configuration")},
         )
 

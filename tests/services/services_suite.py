@@ -592,7 +592,7 @@ class Loopback(Case):
         exporter = own_client(BODY="[RECORD,PADDING]")
         run = self.play(exporter, service={"maxRequestSize": "1MiB"})
         self.violates(run, "liveness", "plugin", "413")
-        self.assertLess(figure(run, "requests"), 30)
+        self.assertLess(figure(run, "requests"), run["sim_ns"] / 15e9)
 
     def test_a_scenario_sets_the_response(self):
         body = "${count} up to ${partitionId}/${position}"

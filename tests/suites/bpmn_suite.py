@@ -18,8 +18,8 @@ from unittest import SkipTest
 from wire_suite import DATA, cases
 
 sys.path.insert(0, str(Path(__file__).parent.parent / "bpmn"))
-import drawing as d
-from drawn_models import drawn
+import drawing as d  # type: ignore
+from drawn_models import drawn  # type: ignore
 
 WAGGLE = os.path.abspath(sys.argv[1])
 FULL = os.environ.get("WAGGLE_TEST_FULL") == "1"

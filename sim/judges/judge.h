@@ -301,7 +301,7 @@ uint64_t sim_judges_judged(const struct sim_judges *judges, uint32_t judge);
 /* The receiver of a webhook never got the alert for that incident: the record counts as lost. */
 void sim_judges_missed_alert(struct sim_judges *judges, uint32_t exporter,
                              wg_partition_id partition, wg_position position);
-/* Later records do not count as skipped or missed. No checker depends on this. */
+/* Later records do not count as skipped or missed. */
 void sim_judges_end_scenario(struct sim_judges *judges);
 /* A check that was not made. Reports name it, and their headlines no longer claim everything. */
 struct sim_not_checked {

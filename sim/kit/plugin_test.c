@@ -108,6 +108,18 @@ static bool wants_enumeration(const struct kit_test *test) {
 
 /* --- running ---------------------------------------------------------------------------------- */
 
+/* The figure leaves out the load after healing, which the other counts of the run include. */
+static uint64_t skipped_in(const struct wg_run_result *run, const char *exporter) {
+    uint64_t skipped = wg_run_figures(run, exporter).of[WG_FIGURE_SKIPPED].value;
+    uint64_t all = 0, added = 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        bool is_own = strcmp(run->exports[i].exporter, exporter) == 0;
+        all += is_own ? run->exports[i].delivered : 0;
+        added += is_own ? run->exports[i].added.delivered : 0;
+    }
+    return all > added ? skipped * all / (all - added) : skipped;
+}
+
 /* What the other cases need to know about the exporter. */
 static void learn_from(const struct wg_run_result *steady, struct cli_bench *bench) {
     struct kit_target *target = &bench->target;
@@ -115,8 +127,7 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
         kit_not_checked(steady, SIM_UNCHECKED_NOT_SELECTED);
     target->steady_records = steady->exported;
     target->steady_instances = kit_counter(steady, KIT_INSTANCES);
-    target->steady_skipped =
-        wg_run_figures(steady, target->exporter->id).of[WG_FIGURE_SKIPPED].value;
+    target->steady_skipped = skipped_in(steady, target->exporter->id);
     target->steady_unselected = unselected == NULL ? 0 : unselected->count;
     kit_target_note_sink(target, steady);
     if (bench->default_workers && steady->verdict == WG_PASSED && !target->has_external_storage) {

@@ -11,6 +11,7 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/run/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
@@ -274,7 +275,7 @@ static bool wait_a_second(struct sim_cluster *c) {
     return true;
 }
 
-/* Waits as `converge` does, but reports nothing: the load that follows may still help. */
+/* Waits as `converge` does, but does not give up: the load that follows may still help. */
 static bool finish_scenario(struct sim_cluster *c) {
     struct sim_wait_reason why;
     struct sim_patience *patience = sim_patience_new(c);
@@ -282,6 +283,8 @@ static bool finish_scenario(struct sim_cluster *c) {
     while (continues && !ends_scenario(c)) {
         if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
             sim_end_scenario(c);
+            c->scenario_end->has_work_left = true;
+            sim_proxies_note_progress(c->port); /* the second wait gets its own real time */
         } else {
             continues = wait_a_second(c);
         }

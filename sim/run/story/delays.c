@@ -6,6 +6,7 @@
 #include "sim/base/grow.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
+#include "sim/run/scenario_end.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -167,10 +168,18 @@ void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t expo
     }
 }
 
+/* If the scenario has ended with work left, its slowest records are still to come. */
+static inline bool is_measured(const struct sim_delays *delays, wg_partition_id p,
+                               wg_position position) {
+    const struct sim_scenario_end *end = delays->c->scenario_end;
+    return end == NULL ||
+           (end->has_work_left && sim_delays_committed_at(delays, p, position) <= end->at);
+}
+
 static inline void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e,
                           wg_position position, struct wg_latency *latency) {
     struct stream *stream = stream_of(delays, p, e);
-    if (delays->c->scenario_end != NULL || !find_commit(delays, p, stream, position)) {
+    if (!is_measured(delays, p, position) || !find_commit(delays, p, stream, position)) {
         return;
     }
     uint32_t count = delays->arrivals.count;

@@ -8,6 +8,7 @@
 #include "reports/not_checked.h"
 #include "reports/report_table.h"
 #include "reports/text.h"
+#include "reports/warnings.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -227,6 +228,7 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
     } else {
         wg_overview_set_answer(overview, "%s", answer_of_pass(part).text);
     }
+    wg_add_warning_rows(overview, part->runs, part->run_count);
     wg_add_held_limits(overview, part);
     wg_add_warnings(overview, part);
     if (stories == 0) { /* the figures also explain a broken limit */
@@ -276,6 +278,7 @@ static void describe_scenarios(struct wg_overview *overview, const struct wg_rep
         wg_overview_set_subject(overview, "%s", wg_counted(scenarios, "scenario").text);
         wg_overview_set_answer(overview, "%s met all expectations", runs.text);
     }
+    wg_add_warning_rows(overview, report->runs, report->run_count);
     wg_add_caveat_counts(overview, report);
 }
 

@@ -7,6 +7,7 @@
 #include "reports/sinks.h"
 #include "reports/steps.h"
 #include "reports/text.h"
+#include "reports/warnings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -68,6 +69,7 @@ static void note_step(const char *line, FILE *out) {
 
 void wg_report_github(const struct wg_report *report, FILE *out) {
     wg_unseen_sinks(report, note_unseen, out);
+    wg_warning_lines(report->runs, report->run_count, note_step, out);
     wg_step_lines(report->runs, report->run_count, note_step, out);
     struct wg_phrase steps =
         wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);

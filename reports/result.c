@@ -6,6 +6,7 @@
 #include "reports/step_times.h"
 #include "reports/steps.h"
 #include "reports/usage.h"
+#include "reports/warnings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -85,6 +86,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     wg_step_issues_free(result);
     wg_step_times_free(result);
     wg_limits_free(result);
+    wg_warnings_done(&result->warnings);
     for (uint32_t i = 0; i < result->caveat_count; i++) {
         free(result->caveats[i]);
     }

@@ -165,6 +165,11 @@ struct wg_result_hit { /* a fault that hit an operation on an exporter's sink */
     int64_t at_ns;
 };
 
+struct wg_warnings { /* warnings.h */
+    struct wg_warning *all;
+    uint32_t count;
+};
+
 struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
 struct wg_limit;        /* limits.h */
@@ -191,6 +196,7 @@ struct wg_run_result {
     uint32_t violation_count;
     struct wg_limit *limits;
     uint32_t limit_count;
+    struct wg_warnings warnings;
     char *sink_model; /* a line for each table that exporters write, or NULL */
     struct wg_result_not_checked *not_checked;
     uint32_t not_checked_count;

@@ -9,6 +9,7 @@
 #include "reports/steps.h"
 #include "reports/text.h"
 #include "reports/usage.h"
+#include "reports/warnings.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -332,6 +333,9 @@ static void set_steps(json_t *object, const struct wg_run_result *result) {
     }
     if (result->step_issue_count > 0) {
         set(object, "step_issues", wg_step_issues_to_json(result));
+    }
+    if (result->warnings.count > 0) {
+        set(object, "warnings", wg_warnings_to_json(&result->warnings));
     }
     if (result->step_time_count > 0) {
         set(object, "step_times", wg_step_times_to_json(result));

@@ -9,6 +9,7 @@
 #include "reports/stored_violation.h"
 #include "reports/text.h"
 #include "reports/usage.h"
+#include "reports/warnings.h"
 #include "sim/base/memory.h"
 
 #include <jansson.h>
@@ -370,6 +371,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_answers(json_object_get(object, "answers"), ret_result);
     wg_change_costs_from_json(json_object_get(object, "cluster_changes"), ret_result);
     wg_step_issues_from_json(json_object_get(object, "step_issues"), ret_result);
+    ret_result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
     wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
     parse_scope(object, ret_result);
     parse_hits(json_object_get(object, "fault_hits"), ret_result);

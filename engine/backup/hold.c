@@ -108,6 +108,10 @@ static bool choose(struct wg_backups *backups, int64_t id, wg_position position,
 bool backup_choose(struct wg_backups *backups, int64_t id, wg_position position,
                    const char **ret_why) {
     struct backup_hold *before = slot_of(backups, id);
+    const struct wg_snapshot_id *latest = wg_snapshots_latest(backups->snapshots);
+    if (latest != NULL && latest->processed >= position) {
+        wg_quirk_reached(backups->env, WG_QUIRK_RESERVED_LATE);
+    }
     if (before != NULL && !before->has_snapshot) {
         return true; /* the log is there from its start */
     }

@@ -39,6 +39,9 @@ static struct wg_backup_task *leftovers_next(struct backup_work *work,
         const struct wg_backup_manifest *manifest = &found[l->next++];
         if (manifest->status == WG_BACKUP_IN_PROGRESS && manifest->checkpoint_id <= l->latest &&
             !backup_is_taken(backups, manifest->checkpoint_id)) {
+            if (manifest->checkpoint_id < l->latest) {
+                wg_quirk_reached(backups->env, WG_QUIRK_ONLY_LATEST_FAILS);
+            }
             wg_claim(backups->env, WG_CLAIM_BACKUP, backups->partition,
                      (uint64_t)manifest->checkpoint_id, WG_BACKUP_FAILED,
                      (uint64_t)manifest->checkpoint_position, 0);

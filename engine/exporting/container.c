@@ -208,6 +208,9 @@ void wg_container_unfreeze(struct wg_container *container, struct wg_env *env,
         return;
     }
     container->frozen = false;
+    if (container->position == WG_POSITION_NONE && container->remembered <= 0) {
+        wg_quirk_reached(env, WG_QUIRK_RESUME_MAKES_ZERO);
+    }
     if (container->remembered <= container->position) {
         return;
     }

@@ -265,6 +265,10 @@ static void on_post(struct wg_director *director, const struct wg_event *event) 
         wg_director_set_exporting(director, (enum wg_exporting_phase)event->u.post.value);
         break;
     case WG_POST_SETTINGS:
+        if (director->failed_open != 0 &&
+            !wg_setting_of(director->options, director->failed_open - 1).enabled) {
+            wg_quirk_reached(director->env, WG_QUIRK_OPEN_TRIED_AGAIN);
+        }
         director->settings_changed = true;
         break;
     case WG_POST_PLUGIN_TIMER:

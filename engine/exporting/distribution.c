@@ -195,6 +195,9 @@ static bool concerns(const struct apply *apply, uint32_t exporter,
                      const struct wg_exporter_row *received, const struct wg_exporter_row *stored) {
     struct wg_exporter_setting setting = wg_setting_of(apply->options, exporter);
     bool has_row = setting.enabled || setting.held;
+    if (!has_row) {
+        wg_quirk_reached(apply->env, WG_QUIRK_BROADCAST_REVIVES);
+    }
     /* A new exporter starts where the leader's log begins, which may be before this one. With that
      * position, this replica could not lead; with none, it starts where its own log begins. */
     if (stored->position == WG_POSITION_NONE && received->position < apply->compacted_to &&

@@ -36,6 +36,9 @@ wg_status wg_partition_load_pauses(struct wg_partition *p) {
 static void set_exporting(struct wg_partition *p, enum wg_exporting_phase phase,
                           uint64_t request) {
     const struct wg_node_options *options = &p->shared->options;
+    if (p->exporting == WG_EXPORTING_SOFT_PAUSED && phase == WG_EXPORTING_PAUSED) {
+        wg_quirk_reached(p->shared->env, WG_QUIRK_PAUSE_FILE_NOT_CUT);
+    }
     wg_status status =
         wg_pause_files_store_exporting(p->shared->env, p->dir, phase,
                                        !wg_has_quirk(options, WG_QUIRK_PAUSE_FILE_NOT_CUT));

@@ -70,11 +70,25 @@ static enum member_type next_type(const struct wg_raft *raft, wg_node_id node, b
     return type == MEMBER_NONE ? MEMBER_LEARNER : type;
 }
 
+/* Whether a voter is silent, so that with one more voter, no majority forms without the joiner. */
+static bool would_need_joiner(const struct wg_raft *raft) {
+    uint32_t voters = 1, responding = 1;
+    for (uint32_t i = 0; i < raft->peer_count; i++) {
+        bool votes = (raft->voters.peers >> i & 1) != 0;
+        voters += votes;
+        responding += votes && raft->peers[i].failures == 0;
+    }
+    return responding < voters && 2 * responding <= voters + 1;
+}
+
 static void begin_reconfiguration(struct wg_raft *raft, wg_node_id node, bool joins) {
     const struct wg_membership *stored = &raft->members.stored;
     bool fits = stored->count < WG_MAX_MEMBERS || membership_bit(stored, node) != 0;
     if (!may_reconfigure(raft) || is_transitional(stored) || !fits) {
         return;
+    }
+    if (joins && membership_type(stored, node) != MEMBER_VOTER && would_need_joiner(raft)) {
+        wg_quirk_reached(raft->env, WG_QUIRK_JOINER_VOTES_AT_ONCE);
     }
     enum member_type type = next_type(raft, node, joins);
     struct wg_membership joint = membership_begin_change(stored, node, type);

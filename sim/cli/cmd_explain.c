@@ -11,6 +11,7 @@
 #include "sim/run/observers/situations.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/fault_synonyms.h"
+#include "sim/world/spec/quirk_releases.h"
 #include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
@@ -97,14 +98,23 @@ static bool explain_quirk(const char *word, FILE *out) {
     if (quirk < 0) {
         return false;
     }
+    const struct sim_quirk_releases *releases = sim_quirk_releases_of((enum wg_quirk)quirk);
+    fprintf(out, "%s (quirk of Zeebe)\n\nBehaviour: %s.\n\n", word,
+            wg_quirk_effect((enum wg_quirk)quirk));
+    if (releases == NULL) {
+        fputs("Versions: unknown. It is modelled on a pre-release of 8.6.\n\n", out);
+    } else if (releases->fix == NULL) {
+        fprintf(out, "Versions: %s, by design (%s).\n\n", releases->versions, releases->sources);
+    } else {
+        fprintf(out, "Versions: %s; %s (camunda/camunda %s).\nIt matters when %s.\n\n",
+                releases->versions, releases->fix, releases->sources, releases->trigger);
+    }
     fprintf(out,
-            "%s (quirk of Zeebe 8.6)\n\n"
-            "Behaviour of 8.6: %s.\n\n"
-            "Enable it with `behaviour: zeebe-8.6`, or individually:\n\n"
+            "Enable it with `behaviour: %s`, or individually:\n\n"
             "    cluster:\n"
             "      quirks: [%s]\n\n"
             "docs/reference/quirks.md describes the documented behaviour and the consequences.\n",
-            word, wg_quirk_effect((enum wg_quirk)quirk), word);
+            releases != NULL ? "reported" : "zeebe-8.6", word);
     return true;
 }
 

@@ -9,6 +9,7 @@
 #include "sim/scenario/exporter_table.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/selection.h"
+#include "sim/world/spec/quirk_releases.h"
 #include "sim/world/spec/trigger_table.h"
 #include "waggle/quirks.h"
 
@@ -29,7 +30,7 @@ static const struct cli_option options[] = {
     {"exporters", 0, NULL, "List built-in exporter types and their arguments"},
     {"invariants", 0, NULL, "List the invariants that every run is checked against"},
     {"situations", 0, NULL, "List the coverage points that a sweep counts"},
-    {"quirks", 0, NULL, "List the behaviours that `behaviour: zeebe-8.6` or `quirks:` enable"},
+    {"quirks", 0, NULL, "List the quirks of Zeebe, with the versions known to have them"},
     {"errors", 0, NULL, "List the error codes for invalid scenarios"},
 };
 
@@ -138,7 +139,10 @@ static void list_situations(void) {
 
 static void list_quirks(void) {
     for (uint32_t i = 0; i < WG_QUIRK_COUNT; i++) {
-        printf("%s\n  %s\n", wg_quirk_name((enum wg_quirk)i), wg_quirk_effect((enum wg_quirk)i));
+        const struct sim_quirk_releases *releases = sim_quirk_releases_of((enum wg_quirk)i);
+        printf("%s\n  %s (versions: %s)\n", wg_quirk_name((enum wg_quirk)i),
+               wg_quirk_effect((enum wg_quirk)i),
+               releases != NULL ? releases->versions : "unknown");
     }
 }
 

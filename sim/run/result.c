@@ -20,6 +20,7 @@
 #include "sim/run/story/incident_marks.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
+#include "sim/run/warnings.h"
 #include "sim/sinks/services/services.h"
 #include "sim/sinks/wire/wire.h"
 #include "sim/world/spec/verdict_rules.h"
@@ -621,6 +622,7 @@ void sim_outcome_fill(struct sim_cluster *c, int status, const char *message,
     fill_figures(c, r);
     fill_plugin_metrics(c, r);
     fill_reached(c, r);
+    sim_warnings_fill(c, r);
     if (c->run->coverage) {
         sim_coverage_each(c->coverage, add_reached, r);
     }

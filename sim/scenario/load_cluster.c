@@ -77,8 +77,9 @@ void sim_cluster_preset(struct sim_cluster_options *cluster, bool zeebe) {
 
 static const char *const preset_names[] = {"small", "zeebe"};
 static const struct sim_words presets = {preset_names, SIM_COUNT_OF(preset_names)};
-static const char *const behaviour_names[] = {"documented", "zeebe-8.6"};
+static const char *const behaviour_names[] = {"documented", "zeebe-8.6", "reported"};
 static const struct sim_words behaviours = {behaviour_names, SIM_COUNT_OF(behaviour_names)};
+static const struct sim_words backup_answers = {behaviour_names, WG_BEHAVIOUR_REPORTED};
 static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 static const char *const deployment_names[] = {"eachPartition", "distributed"};
 static const struct sim_words deployments = {deployment_names, SIM_COUNT_OF(deployment_names)};
@@ -151,7 +152,7 @@ static const struct sim_field backup_rows[] = {
      "Data that each broker can upload or download per second.", "100MiB", NULL, 0},
     {"pageSize", sim_read_count, CLUSTER(store.page_size), 1, 1000, false, NULL,
      "Number of names in one page of a listing.", "1000", NULL, 0},
-    {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &behaviours,
+    {"answers", sim_read_word, CLUSTER(store.answers), 0, 0, false, &backup_answers,
      "Which responses the backup API gives: those in Zeebe's documentation, or those of Zeebe 8.6.",
      "as version, or else as behaviour", NULL, 0},
     {"every", sim_read_duration, CLUSTER(store.every), NS(WG_SECOND), NS(366 * DAY), false,
@@ -389,11 +390,11 @@ static const struct sim_field cluster_rows[] = {
      "The version of Camunda to simulate: its records, exporter contract and management API.",
      "\"8.6\"", NULL, 0},
     {"behaviour", sim_read_word, CLUSTER(behaviour), 0, 0, false, &behaviours,
-     "Follow Zeebe's documentation, or the actual behaviour of 8.6 where the two differ (`waggle "
-     "list --quirks`).",
+     "Which quirks are on: none, all (only with 8.6), or those that are reported for `version` "
+     "(`waggle list --quirks`).",
      "documented", NULL, 0},
     {"quirks", read_quirks, 0, 0, 0, false, &quirk_words,
-     "Individual 8.6 behaviours to enable in addition; docs/reference/quirks.md describes them.",
+     "Individual quirks to enable in addition; docs/reference/quirks.md describes them.",
      "[]", NULL, SIM_SHAPE_NAMES},
     {"logSegmentSize", sim_read_size32, CLUSTER(segment_bytes), 64 * KIB, GIB, false, NULL,
      "Size of a segment file of the log.", "1MiB (zeebe: 128MiB)", NULL, 0},
@@ -446,7 +447,7 @@ static const struct sim_field cluster_rows[] = {
 };
 SIM_TABLE(sim_cluster_keys, cluster_rows);
 
-/* The quirks were observed in 8.6. Whether later versions have them is unknown. */
+/* For most quirks, it is unknown whether later versions have them. */
 static void check_version(struct sim_loader *loader, const struct sim_yaml_node *node,
                           struct sim_cluster_options *cluster) {
     const struct sim_yaml_node *version = sim_find_key(node, "version");
@@ -456,7 +457,7 @@ static void check_version(struct sim_loader *loader, const struct sim_yaml_node 
             sim_load_error(loader, version, SIM_WG_CONFLICT,
                            "`behaviour: zeebe-8.6` cannot be combined with version %s",
                            wg_zeebe_version_names[cluster->version]);
-        sim_diagnostic_help(entry, "remove `behaviour`; `quirks` enables single behaviours of 8.6");
+        sim_diagnostic_help(entry, "`behaviour: reported` enables the quirks of that version");
     }
 }
 

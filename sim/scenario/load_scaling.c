@@ -5,11 +5,13 @@
 #include "sim/base/sort.h"
 #include "sim/scenario/disk_room.h"
 #include "sim/world/spec/cluster_request.h"
+#include "sim/world/spec/forced_removal.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 static const struct sim_yaml_node *child(const struct sim_yaml_node *node, const char *key) {
     return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
@@ -118,6 +120,22 @@ static void warn_of_small_disk(struct sim_loader *loader, uint32_t step,
     }
 }
 
+/* Stays silent if the scenario is about that loss. */
+static void warn_of_loss(struct sim_loader *loader, uint32_t step, struct sim_removal_risk risk) {
+    for (uint32_t i = 0; i < loader->scenario->expect_count; i++) {
+        const char *invariant = loader->scenario->expects[i].invariant;
+        if (invariant != NULL && strcmp(invariant, "membership-change") == 0) {
+            return;
+        }
+    }
+    if (risk.text[0] != '\0') {
+        char reason[sizeof risk.text + 100];
+        snprintf(reason, sizeof reason,
+                 "After the forced removal, %s; each must keep at least half", risk.text);
+        warn(loader, step, SIM_FORCED_LOSS, reason);
+    }
+}
+
 /* Assumes that each change completes before the next. */
 static void rehearse(struct sim_loader *loader, uint32_t index, uint32_t version,
                      struct wg_cluster_state *state) {
@@ -145,6 +163,7 @@ static void rehearse(struct sim_loader *loader, uint32_t index, uint32_t version
         wg_cluster_advance(&after);
     }
     if (!request.dry_run) {
+        warn_of_loss(loader, index, sim_removal_risk_of(state, &goal));
         warn_of_small_disk(loader, index, state, &after);
         *state = after;
     }

@@ -132,6 +132,11 @@ static void check_version(struct sim_loader *loader, const struct sim_yaml_node 
     } else if (loader->scenario->cluster.behaviour == WG_BEHAVIOUR_ZEEBE_8_6) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "`behaviour: zeebe-8.6` cannot be combined with version %s", names[to]);
+    } else if (loader->scenario->cluster.behaviour == WG_BEHAVIOUR_REPORTED) {
+        struct sim_diagnostic *entry = sim_load_error(
+            loader, node, SIM_WG_CONFLICT,
+            "`behaviour: reported` cannot be combined with an upgrade to another version");
+        sim_diagnostic_help(entry, "list the quirks for the whole run under `cluster.quirks`");
     }
 }
 

@@ -588,7 +588,7 @@ def explain_knows_every_word(b):
                          ("export-order", "(invariant)"), ("cluster.disk", "writePerKiB"), ("liveness", "- Blame: "),
                          ("role.leader", "(event)"), ("faulty", "mendAfter"), ("expect", "duplicates.ratio"),
                          ("faults.target.leaderOf", "1 to 1000"), ("tolerate.max", "1 to 20"),
-                         ("last-ack-wins", "(quirk of Zeebe 8.6)"), ("excused", "--list-limits")):
+                         ("last-ack-wins", "(quirk of Zeebe)"), ("excused", "--list-limits")):
         out, err = b.run("explain", word)
         assert wanted in out and err == "", (word, out)
     _, err = b.run("explain", "export-oder", expect=2)
@@ -607,7 +607,7 @@ def explain_knows_every_word(b):
     quirks = re.findall(r"^([a-z][a-z-]+)$", b.run("list", "--quirks")[0], re.M)
     assert len(quirks) > 20 and "last-ack-wins" in quirks
     for quirk in quirks:
-        assert "(quirk of Zeebe 8.6)" in b.run("explain", quirk)[0], quirk
+        assert "(quirk of Zeebe)" in b.run("explain", quirk)[0], quirk
     names = re.findall(r"^([a-z][a-z-]+)$", b.run("list", "--invariants")[0], re.M)
     assert len(names) > 20 and "plugin-crash" in names and "id" not in names
     for name in names:

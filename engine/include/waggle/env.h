@@ -6,6 +6,7 @@
 #include "waggle/cold.h"
 #include "waggle/disk.h"
 #include "waggle/ids.h"
+#include "waggle/quirks.h"
 #include "waggle/situations.h"
 #include "waggle/spare_blocks.h"
 #include "waggle/trace.h"
@@ -78,6 +79,7 @@ struct wg_env {
                             may read differently now */
     wg_time cost;       /* virtual ns that the running job has cost so far; see wg_charge */
     uint64_t *situations; /* [WG_SITUATION_COUNT], counted up by wg_met; NULL = nobody counts */
+    uint64_t *quirks_reached; /* bits of wg_quirk_bit, set by wg_quirk_reached; may be NULL */
     struct wg_outbox *outbox; /* NULL = all goes through ops->emit and ops->claim */
     struct wg_spare_blocks *spare; /* NULL = all goes through ops->alloc and ops->free */
     wg_disk_write_all_fn write_all; /* NULL = all goes through disk_ops->write */
@@ -92,6 +94,13 @@ struct wg_env {
 static inline void wg_met(const struct wg_env *env, enum wg_situation situation) {
     if (env->situations != NULL) {
         env->situations[situation]++;
+    }
+}
+
+/* The quirk makes a difference here, whether or not it is on. Nothing may depend on this. */
+static inline void wg_quirk_reached(const struct wg_env *env, enum wg_quirk quirk) {
+    if (env->quirks_reached != NULL) {
+        *env->quirks_reached |= wg_quirk_bit(quirk);
     }
 }
 

@@ -513,7 +513,8 @@ struct wg_backup_options {
     bool continuous;     /* the log is kept until a completed backup contains it */
 };
 
-enum wg_behaviour { WG_BEHAVIOUR_DOCUMENTED, WG_BEHAVIOUR_ZEEBE_8_6 };
+/* With REPORTED, the host puts the quirks of the version into `quirks`. */
+enum wg_behaviour { WG_BEHAVIOUR_DOCUMENTED, WG_BEHAVIOUR_ZEEBE_8_6, WG_BEHAVIOUR_REPORTED };
 
 struct wg_node_options {
     uint32_t behaviour; /* enum wg_behaviour; ZEEBE_8_6: all quirks are on */

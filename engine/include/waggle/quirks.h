@@ -1,13 +1,13 @@
-/* Quirks: what Zeebe 8.6 does differently from its documents, or from a careful reading of the
- * protocol, each as a switch with a name. `behaviour: zeebe-8.6` has all of them on, `documented`
- * none but those named in `cluster.quirks`. docs/reference/quirks.md says what each one costs. */
+/* Quirks: what Zeebe does differently from its documents, or from a careful reading of the
+ * protocol, each as a switch with a name. sim/world/spec/quirk_releases.c says which releases have
+ * each one, and docs/reference/quirks.md what it costs. */
 #ifndef WAGGLE_QUIRKS_H
 #define WAGGLE_QUIRKS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-/* name of the enumerator, name in scenarios, what Zeebe 8.6 does */
+/* name of the enumerator, name in scenarios, what Zeebe does */
 #define WG_QUIRK_MAP(X)                                                                            \
     X(EMPTY_LOG_VOTES, "empty-log-votes",                                                          \
       "with an empty log after a snapshot, voters accept any candidate and candidates send 0,0")   \

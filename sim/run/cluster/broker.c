@@ -134,7 +134,7 @@ static void init_options(struct sim_broker *broker) {
     sim_costs_apply(from, &o->costs);
     o->zeebe_version = from->version;
     o->behaviour = from->behaviour;
-    o->quirks = from->quirks;
+    o->quirks = sim_cluster_quirks(c);
     o->partitions = broker->partitions;
     o->partition_count = broker->partition_count;
     o->exporters = c->exporters;
@@ -323,14 +323,19 @@ static void refused(struct sim_broker *broker) {
 static void note_configuration(struct sim_broker *broker) {
     struct sim_cluster *c = broker->cluster;
     broker->options.zeebe_version = sim_version_after(c->scenario, broker->upgrades);
+    broker->env.quirks_reached = &c->quirks_reached[broker->options.zeebe_version];
     broker->options.layout_is_outdated = c->layout_is_outdated;
     sim_plugins_use_builds(c, broker->upgrades);
+    uint32_t unconfigured_before = broker->unconfigured;
     broker->unconfigured = 0;
     for (uint32_t e = 0; e < c->scenario->exporter_count; e++) {
         bool absent = !c->hooks->has_exporter(c, e);
         c->exporters[e].absent = absent;
         broker->unconfigured |= absent ? 1u << e : 0;
         c->felt.unconfigured += absent;
+    }
+    if ((unconfigured_before & ~broker->unconfigured) != 0) {
+        wg_quirk_reached(&broker->env, WG_QUIRK_RETURNED_STAYS_DISABLED);
     }
     sim_plugin_port_set_absent(c->port, broker->unconfigured);
 }

@@ -11,6 +11,7 @@
 #include "sim/world/cold_store.h"
 #include "sim/world/shortcuts.h"
 #include "sim/world/sim_store.h"
+#include "sim/world/spec/quirk_releases.h"
 #include "waggle/cluster_change.h"
 
 #include <stdlib.h>
@@ -30,6 +31,9 @@ bool sim_cluster_documents_backups(const struct sim_cluster *c) {
 
 uint64_t sim_cluster_quirks(const struct sim_cluster *c) {
     const struct sim_cluster_options *o = &c->scenario->cluster;
+    if (o->behaviour == WG_BEHAVIOUR_REPORTED) {
+        return o->quirks | sim_quirks_of_version(o->version);
+    }
     return o->behaviour == WG_BEHAVIOUR_ZEEBE_8_6 ? WG_ALL_QUIRKS : o->quirks;
 }
 

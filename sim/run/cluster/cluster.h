@@ -90,6 +90,7 @@ struct sim_cluster {
     struct sim_coverage *coverage; /* same */
     struct sim_exposure *exposure; /* same */
     struct sim_situations *situations;
+    uint64_t quirks_reached[WG_ZEEBE_VERSION_COUNT]; /* by brokers of each version */
     struct sim_delays *delays;
     struct sim_log_sizes *log_sizes;
     struct sim_usage *usage;

@@ -7,6 +7,7 @@
 
 #include "sim/run/operator/failback.h"
 #include "sim/world/spec/cluster_request.h"
+#include "sim/world/spec/forced_removal.h"
 #include "waggle/base/bytes.h"
 
 #include <stdlib.h>
@@ -28,6 +29,7 @@ void sim_scaling_free(struct sim_scaling *scaling) {
     if (scaling != NULL) {
         sim_change_costs_free(scaling->costs);
         free(scaling->failback);
+        wg_warnings_done(&scaling->warnings);
         for (uint32_t count = 0; count <= WG_CHANGE_MAX_PARTITIONS; count++) {
             text_free(&scaling->bootstraps[count]);
         }
@@ -77,6 +79,16 @@ bool sim_scaling_is_busy(const struct sim_cluster *c) {
 
 /* --- progress --------------------------------------------------------------------------------- */
 
+static void warn_of_loss(struct sim_scaling *scaling, uint32_t step,
+                         const struct wg_cluster_goal *goal) {
+    struct sim_removal_risk risk = sim_removal_risk_of(&scaling->newest, goal);
+    if (risk.text[0] != '\0') {
+        struct wg_phrase subject = wg_phrase("step %u", step + 1);
+        wg_warnings_add(&scaling->warnings, WG_WARNING_UNSAFE_REMOVAL, subject.text,
+                        wg_phrase("%s " SIM_FORCED_LOSS ": %s", subject.text, risk.text).text);
+    }
+}
+
 static void begin_change(struct sim_cluster *c, const struct wg_cluster_goal *goal) {
     struct sim_scaling *scaling = c->operator->scaling;
     scaling->start = scaling->newest;
@@ -91,6 +103,7 @@ static void begin_change(struct sim_cluster *c, const struct wg_cluster_goal *go
                                                      .step = step});
     sim_judges_change_accepted(c->judges, c->now, goal->id, goal->force, result.partitions,
                                result.partition_count);
+    warn_of_loss(scaling, step, goal);
     sim_change_costs_begin(c, step, operations, &result);
     sim_failback_cluster_changes(c, step, &scaling->start);
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_OPERATOR_SCALING_H
 #define SIM_OPERATOR_SCALING_H
 
+#include "reports/warnings.h"
 #include "sim/base/text.h"
 #include "sim/run/operator/parts.h"
 #include "waggle/cluster_change.h"
@@ -25,6 +26,7 @@ struct sim_scaling {
     struct text bootstraps[WG_CHANGE_MAX_PARTITIONS + 1]; /* by partition count, for restores */
     struct sim_change_costs *costs;
     struct sim_failback *failback;
+    struct wg_warnings warnings;
 };
 
 /* --- scaling.c. All of these can be called for any cluster. ----------------------------------- */

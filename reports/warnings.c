@@ -1,0 +1,89 @@
+/* Keeps the warnings of a run, and gives them in words and as JSON. */
+#include "reports/warnings.h"
+
+#include "reports/fields.h"
+#include "reports/phrase.h"
+#include "reports/result_json.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void wg_warnings_add(struct wg_warnings *warnings, const char *kind, const char *subject,
+                     const char *message) {
+    for (uint32_t i = 0; i < warnings->count; i++) {
+        if (strcmp(warnings->all[i].kind, kind) == 0 &&
+            strcmp(warnings->all[i].subject, subject) == 0) {
+            return;
+        }
+    }
+    warnings->all = sim_must_realloc(warnings->all, (warnings->count + 1) * sizeof *warnings->all);
+    warnings->all[warnings->count++] =
+        (struct wg_warning){sim_must_copy(kind), sim_must_copy(subject), sim_must_copy(message)};
+}
+
+void wg_warnings_done(struct wg_warnings *warnings) {
+    for (uint32_t i = 0; i < warnings->count; i++) {
+        free(warnings->all[i].kind);
+        free(warnings->all[i].subject);
+        free(warnings->all[i].message);
+    }
+    free(warnings->all);
+    *warnings = (struct wg_warnings){0};
+}
+
+/* The caller releases them. */
+static struct wg_warnings distinct_warnings(const struct wg_run_result *runs, uint32_t count) {
+    struct wg_warnings distinct = {0};
+    bool has_names = count > 1 && strcmp(runs[0].scenario, runs[count - 1].scenario) != 0;
+    for (const struct wg_run_result *run = runs; run < runs + count; run++) {
+        for (uint32_t i = 0; i < run->warnings.count && (count == 1 || !run->drawn); i++) {
+            const struct wg_warning *own = &run->warnings.all[i];
+            wg_warnings_add(&distinct, own->kind,
+                            wg_phrase("%s of %s", own->subject, run->scenario).text,
+                            has_names ? wg_phrase("%s: %s", run->scenario, own->message).text
+                                      : own->message);
+        }
+    }
+    return distinct;
+}
+
+void wg_warning_lines(const struct wg_run_result *runs, uint32_t count,
+                      void (*put)(const char *line, FILE *out), FILE *out) {
+    struct wg_warnings distinct = distinct_warnings(runs, count);
+    for (uint32_t i = 0; i < distinct.count; i++) {
+        put(wg_phrase("warning: %s", distinct.all[i].message).text, out);
+    }
+    wg_warnings_done(&distinct);
+}
+
+void wg_add_warning_rows(struct wg_overview *overview, const struct wg_run_result *runs,
+                         uint32_t count) {
+    struct wg_warnings distinct = distinct_warnings(runs, count);
+    for (uint32_t i = 0; i < distinct.count; i++) {
+        wg_overview_add(overview, WG_ROW_FIGURE, "warning", "%s", distinct.all[i].message)
+            ->priority = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED);
+    }
+    wg_warnings_done(&distinct);
+}
+
+json_t *wg_warnings_to_json(const struct wg_warnings *warnings) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < warnings->count; i++) {
+        const struct wg_warning *own = &warnings->all[i];
+        json_array_append_new(list, json_pack("{s:o, s:o, s:o}", "kind", wg_json_text(own->kind),
+                                              "subject", wg_json_text(own->subject), "message",
+                                              wg_json_text(own->message)));
+    }
+    return list;
+}
+
+struct wg_warnings wg_warnings_from_json(const json_t *list) {
+    struct wg_warnings warnings = {0};
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *object = json_array_get(list, i);
+        wg_warnings_add(&warnings, wg_text_field(object, "kind"), wg_text_field(object, "subject"),
+                        wg_text_field(object, "message"));
+    }
+    return warnings;
+}

@@ -1,0 +1,36 @@
+/* See warnings.h. */
+#include "sim/run/warnings.h"
+
+#include "reports/warnings.h"
+#include "sim/run/operator/scaling.h"
+#include "sim/world/spec/quirk_releases.h"
+
+static void add_known_defects(const struct sim_cluster *c, uint32_t version,
+                              struct wg_warnings *warnings) {
+    uint64_t reached = c->quirks_reached[version] & sim_quirks_of_version(version);
+    for (enum wg_quirk quirk = 0; quirk < WG_QUIRK_COUNT; quirk++) {
+        if ((reached & wg_quirk_bit(quirk)) == 0) {
+            continue;
+        }
+        bool is_on = (sim_cluster_quirks(c) & wg_quirk_bit(quirk)) != 0;
+        struct wg_phrase message = wg_phrase(
+            "%s had a defect here (%s); quirk %s %s", wg_zeebe_version_names[version],
+            sim_quirk_releases_of(quirk)->fix, wg_quirk_name(quirk), is_on ? "is on" : "shows it");
+        wg_warnings_add(warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk), message.text);
+    }
+}
+
+void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
+    const struct sim_cluster_options *cluster = &c->scenario->cluster;
+    struct sim_scaling *scaling = c->operator->scaling;
+    if (scaling != NULL) {
+        result->warnings = scaling->warnings;
+        scaling->warnings = (struct wg_warnings){0};
+    }
+    /* A scenario that names no version is not about a release. */
+    if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {
+        for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
+            add_known_defects(c, version, &result->warnings);
+        }
+    }
+}

@@ -180,6 +180,22 @@ static void add_duplicates(struct wg_overview *overview, const struct wg_report 
     }
 }
 
+/* The row about the disk may name that command already. */
+static void add_capacity_hint(struct wg_overview *overview, const struct wg_report *part) {
+    bool is_wanted = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL).most > 0 &&
+                     !part->is_replay && !part->runs->drawn && part->runs->scenario_path != NULL;
+    for (uint32_t i = 0; is_wanted && i < overview->row_count; i++) {
+        is_wanted = strstr(overview->rows[i].text, " capacity ") == NULL;
+    }
+    if (is_wanted) {
+        char *path = wg_shell_word(part->runs->scenario_path);
+        add(overview, MINOR - 1, "estimate",
+            wg_phrase("duplicates and retention: `%s capacity %s`",
+                      part->program == NULL ? "waggle" : part->program, path));
+        free(path);
+    }
+}
+
 static struct wg_phrase size(uint64_t bytes) {
     return wg_short_amount(WG_UNIT_BYTES, (struct wg_figure){bytes, true});
 }
@@ -244,6 +260,7 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     add_instances(overview, part, &summary);
     add_duplicates(overview, part, &summary);
     add_disk(overview, part, &summary);
+    add_capacity_hint(overview, part);
     if (wg_usage_backlog_stands_out(&summary.usage)) {
         add(overview, summary.usage.backlog->caught_up ? MINOR : WARNING, "backlog",
             wg_phrase("%s%s%s", wg_backlog_phrase(summary.usage.backlog).text,

@@ -2,7 +2,7 @@
 <testsuites name="waggle" tests="4" failures="1" errors="1" time="0.000">
   <testsuite name="a-good" tests="1" failures="0" errors="0" skipped="0" time="0.000">
     <testcase classname="a-good" name="seed 1" time="0.000"/>
-    <system-out>PASSED  a-good, seed 1: no invariant was violated&#10;  duplicates  delivered again: 3&#10;</system-out>
+    <system-out>PASSED  a-good, seed 1: no invariant was violated&#10;  duplicates  delivered again: 3&#10;  estimate    duplicates and retention: `waggle capacity scenarios/a-good.yaml`&#10;</system-out>
   </testsuite>
   <testsuite name="b-fails" tests="1" failures="1" errors="0" skipped="0" time="0.000">
     <testcase classname="b-fails" name="seed 1" time="0.000">

@@ -1,4 +1,4 @@
-# Camunda's procedure for two regions. The even brokers are in region 0, the odd ones in region 1.
+# Camunda's procedure for two regions, without its restart of the survivors. Odd brokers are in region 1.
 apiVersion: waggle/v1alpha1
 name: two-regions
 question: Do both regions hold the same documents after a failover and a failback?

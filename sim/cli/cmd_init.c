@@ -110,19 +110,50 @@ static int write_starter(const char *path, const char *version) {
     return status;
 }
 
+/* NAME-failover.yaml for NAME.yaml; to be freed. */
+static char *failover_path_of(const char *path) {
+    const char *dot = strrchr(path, '.');
+    size_t len = dot != NULL && strchr(dot, '/') == NULL ? (size_t)(dot - path) : strlen(path);
+    return cli_text("%.*s-failover.yaml", (int)len, path);
+}
+
+/* Writes both files or neither. `failover` may be NULL. */
+static int write_scenarios(const char *path, const char *text, const char *failover_path,
+                           const char *failover) {
+    int status = write_file(path, text);
+    if (status == CLI_OK && failover != NULL) {
+        status = write_file(failover_path, failover);
+        if (status != CLI_OK) {
+            remove(path);
+        }
+    }
+    return status;
+}
+
 static int write_from(const struct cli_deployment_options *given, const char *path) {
     struct cli_deployment_scenario made;
-    int status =
-        cli_deployment_scenario_of(given, path, &made) ? write_file(path, made.text) : CLI_USAGE;
+    char *failover_path = failover_path_of(path), *failover = NULL;
+    int status = CLI_USAGE;
+    if (cli_deployment_scenario_of(given, path, &made)) {
+        failover = cli_failover_scenario_of(given, failover_path, &made);
+        status = write_scenarios(path, made.text, failover_path, failover);
+    }
     if (status == CLI_OK) {
         if (sim_deployment_is_partial(&made.deployment)) {
             puts("warning: the deployment was read only in part; see \"Not read\" below");
         }
         printf("created %s: %s\n", path, made.summary);
+        if (failover != NULL) {
+            printf("created %s: the loss of region %u, with failover and failback\n", failover_path,
+                   1 - made.deployment.region);
+        }
         sim_deployment_print_notes(&made.deployment, "", stdout);
-        printf("next: waggle capacity %s\n", path);
+        printf("next: waggle capacity %s%s%s\n", path, failover != NULL ? ", or waggle run " : "",
+               failover != NULL ? failover_path : "");
     }
     cli_deployment_scenario_done(&made);
+    free(failover_path);
+    free(failover);
     return status;
 }
 

@@ -2,6 +2,9 @@
 #include "sim/cli/deployment_options.h"
 
 #include "reports/text.h"
+#include "sim/base/memory.h"
+#include "sim/os/files.h"
+#include "sim/scenario/region_rehearsal.h"
 #include "sim/scenario/scenario_load.h"
 
 #include <ctype.h>
@@ -105,6 +108,48 @@ bool cli_deployment_scenario_of(const struct cli_deployment_options *options, co
     bool is_input = path == options->files[0].path; /* whose lines are not the scenario's */
     return require(is_valid(is_input ? "(derived scenario)" : path, ret->text),
                    "the scenario would be invalid; nothing was written");
+}
+
+static char *failover_text(const struct cli_deployment_options *options, const char *path,
+                           struct sim_deployment *deployment, const struct sim_scenario *scenario) {
+    struct sim_scenario_wishes wishes = options->wishes;
+    char name[NAME_BYTES], *steps, *summary;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&steps, &len));
+    name_after(path, name);
+    wishes.name = name;
+    wishes.load_seconds = sim_write_region_rehearsal(scenario, 1 - deployment->region, out);
+    fclose(out);
+    char *start = sim_deployment_scenario(deployment, &wishes, &summary);
+    char *text = start != NULL ? cli_text("%s%s", start, steps) : NULL;
+    free(start);
+    free(steps);
+    free(summary);
+    return text;
+}
+
+char *cli_failover_scenario_of(const struct cli_deployment_options *options, const char *path,
+                               struct cli_deployment_scenario *made) {
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *scenario = NULL;
+    char *text = NULL;
+    (void)sim_scenario_parse(path, made->text, strlen(made->text), &scenario, &diagnostics);
+    sim_diagnostics_done(&diagnostics);
+    uint64_t pods = made->deployment.replicas; /* a region's StatefulSet has half of the brokers */
+    if (scenario != NULL &&
+        (made->deployment.has_two_regions || scenario->cluster.brokers == 2 * pods)) {
+        bool is_even = scenario->cluster.brokers % 2 == 0;
+        text = is_even ? failover_text(options, path, &made->deployment, scenario) : NULL;
+        if (text == NULL || !is_valid(path, text)) {
+            fprintf(stderr, "waggle: warning: no failover is written, because %s\n",
+                    is_even ? "its scenario would be invalid"
+                            : "two regions need an even clusterSize");
+            free(text);
+            text = NULL;
+        }
+    }
+    sim_scenario_free(scenario);
+    return text;
 }
 
 void cli_deployment_scenario_done(struct cli_deployment_scenario *scenario) {

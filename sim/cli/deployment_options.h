@@ -32,6 +32,10 @@ struct cli_deployment_scenario {
  * must be released in both cases. */
 bool cli_deployment_scenario_of(const struct cli_deployment_options *options, const char *path,
                                 struct cli_deployment_scenario *ret);
+/* For a deployment with two regions: the scenario of their failover and failback, named after the
+ * file `path`, and to be freed. Otherwise NULL, after a warning if it cannot be written. */
+char *cli_failover_scenario_of(const struct cli_deployment_options *options, const char *path,
+                               struct cli_deployment_scenario *made);
 void cli_deployment_scenario_done(struct cli_deployment_scenario *scenario);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "sim/base/text.h"
 #include "sim/scenario/builtin_args.h"
+#include "sim/scenario/exporter_pitfalls.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/world/spec/word_list.h"
 #include "sim/zeebe/spring/spring.h"
@@ -159,6 +160,25 @@ static void add_storage_exporter(struct sim_deployment *deployment, json_t *boun
     json_decref(unified);
 }
 
+/* Call it before add_storage_exporter, which copies one place of the retention to the other. */
+static void check_retention(struct sim_deployment *deployment, json_t *bound, bool is_search) {
+    char *automatic = sim_deployment_value(deployment, STORAGE "autoconfigure-camunda-exporter");
+    bool lacks_args = is_search && sim_deployment_flag(automatic) != 0;
+    const char *id;
+    json_t *exporter;
+    json_object_foreach(bound, id, exporter) {
+        if (is_alike(id, CAMUNDA_ID) ||
+            is_text(text_at(exporter, "className"), SIM_CAMUNDA_CLASS)) {
+            sim_note_partial_retention(deployment, sim_spring_get(exporter, "args"));
+            lacks_args = lacks_args && !is_alike(id, CAMUNDA_ID);
+        }
+    }
+    if (lacks_args) {
+        sim_note_partial_retention(deployment, NULL);
+    }
+    free(automatic);
+}
+
 /* --- built-in exporters ----------------------------------------------------------------------- */
 
 static const char *url_of(const struct sim_broker_exporter *exporter) {
@@ -193,6 +213,13 @@ static void map_to_built_in(struct sim_broker_exporters *exporters,
     exporter->dropped = json_object();
     exporter->args =
         sim_builtin_args(exporter->type, exporter->configured_args, version, exporter->dropped);
+    for (const struct sim_broker_exporter *other = exporters->items; other < exporter; other++) {
+        if (other->type != NULL && url_of(other) != NULL &&
+            is_text(url_of(exporter), url_of(other)) &&
+            can_share(exporters, exporter, other->service)) {
+            exporter->service = other->service;
+        }
+    }
     while (!can_share(exporters, exporter, exporter->service)) {
         exporter->service++;
     }
@@ -251,6 +278,10 @@ bool sim_broker_exporters_of(struct sim_broker_exporters *exporters,
     bool is_search = is_text(type, "elasticsearch") || is_text(type, "opensearch");
     exporters->has_search_storage =
         is_search || (type == NULL && has_class(bound, SIM_CAMUNDA_CLASS));
+    sim_note_debug_exporter(deployment, bound);
+    if (version == WG_ZEEBE_8_8 && exporters->has_search_storage) {
+        check_retention(deployment, bound, is_search);
+    }
     if (is_search || is_text(type, "rdbms")) {
         add_storage_exporter(deployment, bound, type);
     } else if (type != NULL && !is_text(type, "none")) {

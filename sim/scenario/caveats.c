@@ -8,10 +8,13 @@ enum { CAVEATS_MAX = 1000 };
 static const char *const effect_names[] = {"same", "higher", "lower", "unknown"};
 static const struct sim_words effect_words = {effect_names, SIM_COUNT_OF(effect_names)};
 
+static const char *const switch_names[] = {"false", "true"};
+static const struct sim_words switches = {switch_names, SIM_COUNT_OF(switch_names)};
+
 #define EFFECT(figure) offsetof(struct sim_caveat, effects[figure])
 
-/* The text, and then the figures in their order. */
-static const struct sim_field rows[1 + SIM_CAVEAT_FIGURES] = {
+/* The figures follow the text, in their order. */
+static const struct sim_field rows[2 + SIM_CAVEAT_FIGURES] = {
     {"text", sim_read_text, offsetof(struct sim_caveat, text), 0, 0, true, NULL,
      "What was assumed or left out.", NULL, NULL, 0},
     {"disk", sim_read_word, EFFECT(SIM_CAVEAT_DISK), 0, 0, false, &effect_words,
@@ -24,6 +27,10 @@ static const struct sim_field rows[1 + SIM_CAVEAT_FIGURES] = {
      "The same for the number of duplicates.", "same", NULL, 0},
     {"sink", sim_read_word, EFFECT(SIM_CAVEAT_SINK), 0, 0, false, &effect_words,
      "The same for the growth and steady size of the sinks.", "same", NULL, 0},
+    {"ignored", sim_read_word, offsetof(struct sim_caveat, ignored), 0, 0, false, &switches,
+     "The scenario lacks a real setting. If that may make them worse, the disks are not called "
+     "large enough, and steady sizes are unknown.",
+     "false", NULL, 0},
 };
 SIM_TABLE(sim_caveat_keys, rows);
 
@@ -41,16 +48,18 @@ void sim_read_caveats(struct sim_loader *loader, const struct sim_yaml_node *nod
                                       read_caveat, &scenario->caveat_count);
 }
 
-void sim_write_caveat(const char *text, const uint32_t effects[static SIM_CAVEAT_FIGURES],
-                      FILE *out) {
+void sim_write_caveat(const struct sim_caveat *caveat, FILE *out) {
     fputs("  - { text: ", out);
-    sim_yaml_write_text(text, out);
+    sim_yaml_write_text(caveat->text, out);
     const char *before = ",\n      ";
     for (size_t i = 0; i < SIM_CAVEAT_FIGURES; i++) {
-        if (effects[i] != SIM_EFFECT_NONE) {
-            fprintf(out, "%s%s: %s", before, rows[1 + i].key, effect_names[effects[i]]);
+        if (caveat->effects[i] != SIM_EFFECT_NONE) {
+            fprintf(out, "%s%s: %s", before, rows[1 + i].key, effect_names[caveat->effects[i]]);
             before = ", ";
         }
+    }
+    if (caveat->ignored != 0) {
+        fprintf(out, "%signored: true", before);
     }
     fputs(" }\n", out);
 }

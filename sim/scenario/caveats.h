@@ -7,7 +7,6 @@
 extern const struct sim_table sim_caveat_keys;
 SIM_READER(sim_read_caveats);
 /* Writes one entry of the list. */
-void sim_write_caveat(const char *text, const uint32_t effects[static SIM_CAVEAT_FIGURES],
-                      FILE *out);
+void sim_write_caveat(const struct sim_caveat *caveat, FILE *out);
 
 #endif

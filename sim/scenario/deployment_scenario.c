@@ -85,6 +85,8 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
         [SIM_IMPACT_SPEED] = {SAME, SAME, ANY, SAME, SAME},
         [SIM_IMPACT_SLOWER] = {SAME, SAME, UP, SAME, SAME},
         [SIM_IMPACT_EXPORTING] = {SAME, SAME, ANY, ANY, ANY},
+        [SIM_IMPACT_BATCHING] = {SAME, SAME, ANY, ANY, SAME},
+        [SIM_IMPACT_OTHER_EXPORTER] = {ANY, ANY, ANY, ANY, SAME},
         [SIM_IMPACT_SINK] = {SAME, SAME, SAME, SAME, ANY}};
     fputs("\n# `waggle capacity` shows these with its figures. Delete those that you resolve.\n"
           "caveats:\n",
@@ -94,9 +96,12 @@ static void put_caveats(const struct sim_deployment *deployment, FILE *out) {
             const char *note = json_string_value(json_array_get(deployment->notes[kind], i));
             enum sim_impact impact = sim_deployment_impact(deployment, kind, note);
             if (kind == SIM_NOTE_WARNING || kind == SIM_NOTE_ASSUMED || impact != SIM_IMPACT_NONE) {
-                char *text = caveat_text(kind, note);
-                sim_write_caveat(text, effects[impact], out);
-                free(text);
+                struct sim_caveat caveat = {.text = caveat_text(kind, note),
+                                            .ignored =
+                                                sim_deployment_ignores(deployment, kind, note)};
+                memcpy(caveat.effects, effects[impact], sizeof caveat.effects);
+                sim_write_caveat(&caveat, out);
+                free(caveat.text);
             }
         }
     }
@@ -286,7 +291,7 @@ static void put_exporter(struct sim_deployment *deployment,
                                                "a recorder stands in for the exporter %s, without "
                                                "its arguments; `exportersFrom` runs its JAR",
                                                id);
-        sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
+        sim_deployment_replace(deployment, note, SIM_IMPACT_OTHER_EXPORTER);
         return;
     }
     fputs("    sink: { service: ", out);
@@ -340,7 +345,11 @@ static void put_workload(struct sim_deployment *deployment,
     put_without_commas(rate, out);
     fputs(", variables: ", out);
     put_without_commas(variables, out);
-    fputs(", until: 2m }\n", out);
+    if (wishes->load_seconds > 0) {
+        fprintf(out, ", until: %us }\n", wishes->load_seconds);
+    } else {
+        fputs(", until: 2m }\n", out);
+    }
     const char *note = sim_deployment_note(
         deployment, SIM_NOTE_ASSUMED, "instances of a process with one task%s%s",
         wishes->rate != NULL ? "" : "; " SIM_DEFAULT_RATE " of them (--rate)",

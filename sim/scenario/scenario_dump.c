@@ -642,7 +642,7 @@ void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *fol
     }
     fputs(scenario->caveat_count == 0 ? "" : "caveats:\n", out);
     for (uint32_t i = 0; i < scenario->caveat_count; i++) {
-        sim_write_caveat(scenario->caveats[i].text, scenario->caveats[i].effects, out);
+        sim_write_caveat(&scenario->caveats[i], out);
     }
     put_settings(&copy, out);
     sim_copy_write_origin(&copy, out);

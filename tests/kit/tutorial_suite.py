@@ -102,6 +102,9 @@ class Guides(Installed):
     def test_duplicates(self):
         self.follow("docs/guides/duplicates.md", 6)
 
+    def test_two_regions(self):
+        self.follow("docs/guides/two-regions.md", 2)
+
     def test_disk_size(self):
         self.follow("docs/guides/disk-size.md", 6, wanted=lambda line: " run " not in line)
 

@@ -4,6 +4,7 @@ set(sample SAMPLE full in_an_entry in_a_brokers_file metadata)
 wg_suite(programs_keys keys_suite.py ${waggle} ${sample})
 wg_suite(programs_protocol protocol_suite.py ${waggle} ${sample})
 wg_suite(deployments deployment_suite.py ${waggle} SANITIZED)
+wg_suite(deployment_warnings deployment_warnings_suite.py ${waggle})
 
 foreach(suite lint templates init java java_api community)
   wg_suite(languages_${suite} ${python_in_root} tests/programs/${suite}_suite.py ${waggle}

@@ -159,6 +159,14 @@ void sim_sink_growth_restored(struct sim_sink_growth *growth) {
     }
 }
 
+static bool ignores_sink_setting(const struct sim_scenario *scenario) {
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->caveat_count; i++) {
+        found = found || sim_caveat_undermines(&scenario->caveats[i], SIM_CAVEAT_SINK);
+    }
+    return found;
+}
+
 void sim_sink_growth_note_tasks(struct sim_sink_growth *growth) {
     for (uint32_t e = 0; e < growth->c->scenario->exporter_count; e++) {
         struct wg_growth so_far = {0};
@@ -182,6 +190,10 @@ void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage
             sim_per_day(growth->end.instances - growth->start.instances, window);
         sink->is_lower_bound = window > 0 && instances_accumulate(growth);
         sim_meter_read(growth->meters[e], window, sink);
+        if (sink->retention == WG_STEADY_BOUNDED && ignores_sink_setting(c->scenario)) {
+            sink->retention = WG_STEADY_UNKNOWN;
+            sink->kept_ms = 0;
+        }
         sink->task.largest_backlog = growth->tasks[e].largest_backlog;
         sink->task.longest_delay_ns = growth->tasks[e].longest_delay_ns;
     }

@@ -69,6 +69,10 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     }
     const char *purpose = f->outage > 0 ? outage.text : "normal operation";
     const char *doubt = doubt_of(answer);
+    if (capacity_note_against_disks(answer) != 0) {
+        return bad(wg_phrase("It is unknown whether the disks suffice for %s, because the "
+                             "estimate ignores a setting", purpose));
+    }
     if (doubt != NULL) {
         return bad(wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
                              wg_size(cluster->disk_bytes).text, purpose, doubt));

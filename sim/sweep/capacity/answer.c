@@ -85,7 +85,8 @@ static void print_exporters(const struct capacity_answer *answer, FILE *out) {
         const struct wg_growth *sink = &answer->rates.exporters[e].sink;
         struct wg_phrase growth = wg_phrase("%s: %s", sink->exporter, wg_growth_phrase(sink).text);
         if (sink->state == WG_GROWTH_MEASURED) {
-            wg_phrase_add(&growth, "; steady size %s", wg_steady_phrase(sink).text);
+            wg_phrase_add(&growth, "; steady size %s",
+                          capacity_steady_sink_phrase(answer, sink).text);
         }
         print_row(e == 0 ? "sink growth" : "", growth, out);
         if (sink->task.kind != WG_TASK_NONE) {
@@ -116,10 +117,13 @@ static void print_deployment(const struct capacity_answer *answer, FILE *out) {
               out);
 }
 
-static void print_notes(const struct capacity_answer *answer, FILE *out) {
-    for (uint32_t i = 0; i < answer->note_count; i++) {
+static void print_notes(const struct capacity_answer *answer, bool decisive, FILE *out) {
+    for (uint32_t i = 0, printed = 0; i < answer->note_count; i++) {
+        if (capacity_note_is_decisive(&answer->notes[i]) != decisive) {
+            continue;
+        }
         struct wg_phrase effects = capacity_effects_phrase(answer, &answer->notes[i]);
-        fprintf(out, "%snote %u: ", i == 0 ? "\n" : "", i + 1);
+        fprintf(out, "%snote %u: ", printed++ == 0 && !decisive ? "\n" : "", i + 1);
         wg_print_safe(answer->notes[i].text.text, out);
         fprintf(out, "%s%s\n", effects.text[0] != '\0' ? "\n       " : "", effects.text);
     }
@@ -139,7 +143,9 @@ void capacity_print(const struct capacity_answer *answer, FILE *out) {
     fprintf(out, "%s: estimates, extrapolated from %s (%s of load) with `costs: production`\n\n",
             answer->scenario->name, wg_counted(answer->rates.runs, "short run").text,
             capacity_time(answer->rates.load_time).text);
-    fprintf(out, "%s.\n\n", capacity_verdict_of(answer).text.text);
+    fprintf(out, "%s.\n", capacity_verdict_of(answer).text.text);
+    print_notes(answer, true, out);
+    fputc('\n', out);
     if (answer->deployment != NULL) {
         print_deployment(answer, out);
     }
@@ -153,6 +159,6 @@ void capacity_print(const struct capacity_answer *answer, FILE *out) {
         print_exporters(answer, out);
     }
     print_changes(answer, out);
-    print_notes(answer, out);
+    print_notes(answer, false, out);
     print_next_step(answer, out);
 }

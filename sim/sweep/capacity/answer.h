@@ -11,6 +11,7 @@ struct capacity_note {
     struct wg_phrase text;
     struct wg_phrase sentence;            /* the text as it stands on the page */
     uint32_t effects[SIM_CAVEAT_FIGURES]; /* enum sim_caveat_effect */
+    const struct sim_caveat *caveat;      /* of the scenario, or NULL */
 };
 
 struct capacity_answer {
@@ -29,6 +30,13 @@ void capacity_add_notes(struct capacity_answer *answer);
 /* " The real disk use may be higher.": a space and a sentence for each direction, or nothing. */
 struct wg_phrase capacity_effects_phrase(const struct capacity_answer *answer,
                                          const struct capacity_note *note);
+
+/* The number, from 1, of the first note on an ignored setting that undermines the figure; or 0. */
+uint32_t capacity_note_against(const struct capacity_answer *answer, enum sim_caveat_figure figure);
+/* The same for either figure on which the verdict rests. */
+uint32_t capacity_note_against_disks(const struct capacity_answer *answer);
+/* Whether the note withholds the verdict or a steady size. It is then shown with the verdict. */
+bool capacity_note_is_decisive(const struct capacity_note *note);
 
 /* advice.c */
 #define CAPACITY_CHANGES (4 + 3 * SIM_EXPORTERS_MAX)
@@ -59,6 +67,8 @@ struct capacity_figure {
 /* Those about disks and outages; returns their number. */
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]);
+struct wg_phrase capacity_steady_sink_phrase(const struct capacity_answer *answer,
+                                             const struct wg_growth *sink);
 /* How many records are stored twice, in words. */
 const char *capacity_copies_phrase(enum capacity_copies copies);
 /* "if a broker that leads 2 partitions fails" */

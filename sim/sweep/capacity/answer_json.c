@@ -56,11 +56,14 @@ static json_t *ranges_json(const struct capacity_forecast *f) {
     return object;
 }
 
-static json_t *outage_json(const struct capacity_forecast *f) {
+static json_t *outage_json(const struct capacity_answer *answer) {
+    const struct capacity_forecast *f = &answer->forecast;
     if (f->outage == 0) {
         return json_null();
     }
-    json_t *fills_disk = f->longest_outage < 0 ? json_null() : json_boolean(f->fills_disk);
+    bool is_unknown =
+        f->longest_outage < 0 || (!f->fills_disk && capacity_note_against_disks(answer) != 0);
+    json_t *fills_disk = is_unknown ? json_null() : json_boolean(f->fills_disk);
     json_t *catches_up = f->catch_up_with_room == CAPACITY_UNKNOWN
                              ? json_null()
                              : json_boolean(f->catch_up_with_room != CAPACITY_NEVER);
@@ -147,12 +150,23 @@ static json_t *caveats_json(const struct capacity_answer *answer) {
     return object;
 }
 
+static json_t *ignored_json(const struct capacity_answer *answer) {
+    json_t *list = sim_must(json_array());
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        if (capacity_note_is_decisive(&answer->notes[i])) {
+            json_array_append_new(list, wg_json_text(answer->notes[i].text.text));
+        }
+    }
+    return list;
+}
+
 void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
     const struct capacity_forecast *f = &answer->forecast;
     json_t *texts = sim_must(json_array());
     for (uint32_t i = 0; i < answer->note_count; i++) {
         json_array_append_new(texts, wg_json_text(answer->notes[i].text.text));
     }
+    bool has_steady = capacity_note_against(answer, SIM_CAVEAT_DISK) == 0;
     json_t *exact_path =
         answer->exact_path != NULL ? wg_json_text(answer->exact_path) : json_null();
     const struct {
@@ -165,14 +179,14 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
                                         nanoseconds(answer->rates.load_time))},
         {"measured", rates_json(&answer->rates)},
         {"disk_bytes", json_integer((json_int_t)answer->scenario->cluster.disk_bytes)},
-        {"steady_bytes", whole(f->steady)},
-        {"steady_max_bytes", whole(f->steady_at_most)},
+        {"steady_bytes", has_steady ? whole(f->steady) : json_null()},
+        {"steady_max_bytes", has_steady ? whole(f->steady_at_most) : json_null()},
         {"snapshot_bytes", whole(f->snapshots)},
         {"longest_outage_ns", nanoseconds(f->longest_outage)},
         {"safe_outage_ns", nanoseconds(f->safe_outage)},
         {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
         {"full_without_outage_range", full_range_json(f)},
-        {"outage", outage_json(f)},
+        {"outage", outage_json(answer)},
         {"peak_bytes", whole(f->peak)},
         {"needed_disk_bytes", whole(f->disk_needed)},
         {"ranges", ranges_json(f)},
@@ -182,6 +196,7 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
         {"sinks", sinks_json(answer)},
         {"changes", changes_json(answer)},
         {"notes", texts},
+        {"ignored_settings", ignored_json(answer)},
         {"caveats", caveats_json(answer)},
         {"exact_run", json_pack("{s:o, s:o, s:o}", "path", exact_path,
                                 "outage_at_ns", nanoseconds(f->outage > 0 ? f->outage_at : -1),

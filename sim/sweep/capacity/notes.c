@@ -53,6 +53,7 @@ static void add(struct capacity_answer *answer, effects on, const char *text) {
     struct capacity_note *note = &answer->notes[answer->note_count++];
     note->text = wg_phrase("%s", text);
     note->sentence = sentence_of(text);
+    note->caveat = NULL;
     memcpy(note->effects, on, sizeof note->effects);
 }
 
@@ -256,6 +257,7 @@ void capacity_add_notes(struct capacity_answer *answer) {
         const struct sim_caveat *caveat = &scenario->caveats[i];
         add(answer, caveat->effects, caveat->text);
         answer->notes[answer->note_count - 1].sentence = caveat_sentence(caveat->text);
+        answer->notes[answer->note_count - 1].caveat = caveat;
     }
     add_measurement_notes(answer);
     add_workload_notes(answer);
@@ -269,6 +271,30 @@ void capacity_add_notes(struct capacity_answer *answer) {
     if (answer->forecast.is_shortened) {
         add(answer, no_effect, "the exact run is shortened, and may not reach the peak");
     }
+}
+
+static bool undermines(const struct capacity_note *note, enum sim_caveat_figure figure) {
+    return note->caveat != NULL && sim_caveat_undermines(note->caveat, figure);
+}
+
+uint32_t capacity_note_against(const struct capacity_answer *answer,
+                               enum sim_caveat_figure figure) {
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        if (undermines(&answer->notes[i], figure)) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+uint32_t capacity_note_against_disks(const struct capacity_answer *answer) {
+    uint32_t note = capacity_note_against(answer, SIM_CAVEAT_DISK);
+    return note != 0 ? note : capacity_note_against(answer, SIM_CAVEAT_OUTAGE);
+}
+
+bool capacity_note_is_decisive(const struct capacity_note *note) {
+    return undermines(note, SIM_CAVEAT_DISK) || undermines(note, SIM_CAVEAT_OUTAGE) ||
+           undermines(note, SIM_CAVEAT_SINK);
 }
 
 static bool affects(const struct capacity_answer *answer, const struct capacity_note *note,

@@ -24,6 +24,12 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
     if (!answer->rates.known) {
         return;
     }
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        if (capacity_note_is_decisive(&answer->notes[i])) {
+            wg_html(out, "<p class=\"caveat\">Note %s: %-s</p>\n", wg_count(i + 1).text,
+                    answer->notes[i].sentence.text);
+        }
+    }
     wg_html(out, "<p class=\"lead\">%s, at %s process instances per second.%s</p>\n"
                  "<dl class=\"figures\">\n",
             sim_cluster_phrase(scenario).text, capacity_count(answer->rates.instances).text,
@@ -204,7 +210,7 @@ static void put_sinks(const struct capacity_answer *answer, FILE *out) {
     for (uint32_t e = 0; e < answer->scenario->exporter_count; e++) {
         const struct wg_growth *sink = &answer->rates.exporters[e].sink;
         struct wg_phrase cells[] = {wg_phrase("%s", sink->exporter), wg_growth_phrase(sink),
-                                    wg_steady_phrase(sink)};
+                                    capacity_steady_sink_phrase(answer, sink)};
         struct wg_phrase task = {""};
         if (sink->task.kind != WG_TASK_NONE) {
             task = wg_phrase("%s %s.", wg_sentence(wg_task_name(sink)).text,

@@ -139,16 +139,39 @@ static struct capacity_figure needed_figure(const struct capacity_forecast *f) {
     return (struct capacity_figure){"disk size needed", capacity_size(f->disk_needed), detail};
 }
 
+/* `note` may be 0. */
+static struct capacity_figure qualified(struct capacity_figure figure, uint32_t note) {
+    if (note != 0 && figure.detail.text[0] != '\0') {
+        wg_phrase_add(&figure.detail, "; but see note %u", note);
+    }
+    return figure;
+}
+
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]) {
     uint32_t count = 0;
+    uint32_t against_use = capacity_note_against(answer, SIM_CAVEAT_DISK);
     figures[count++] = steady_figure(answer);
+    if (against_use != 0 && answer->forecast.steady >= 0) {
+        figures[0].detail = wg_phrase("because of note %u; %s without that setting", against_use,
+                                      figures[0].value.text);
+        figures[0].value = wg_phrase("unknown");
+    }
     if (answer->scenario->exporter_count > 0) {
-        figures[count++] = longest_figure(&answer->forecast);
+        figures[count++] = qualified(longest_figure(&answer->forecast),
+                                     capacity_note_against(answer, SIM_CAVEAT_OUTAGE));
         figures[count++] = catch_up_figure(&answer->forecast);
     }
-    figures[count++] = needed_figure(&answer->forecast);
+    figures[count++] = qualified(needed_figure(&answer->forecast), against_use);
     return count;
+}
+
+struct wg_phrase capacity_steady_sink_phrase(const struct capacity_answer *answer,
+                                             const struct wg_growth *sink) {
+    uint32_t note = capacity_note_against(answer, SIM_CAVEAT_SINK);
+    return note != 0 && sink->state == WG_GROWTH_MEASURED && sink->retention == WG_STEADY_UNKNOWN
+               ? wg_phrase("unknown (see note %u)", note)
+               : wg_steady_phrase(sink);
 }
 
 const char *capacity_copies_phrase(enum capacity_copies copies) {

@@ -2,6 +2,7 @@
 #ifndef SIM_SPEC_CAVEAT_H
 #define SIM_SPEC_CAVEAT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum sim_caveat_figure {
@@ -19,6 +20,16 @@ enum sim_caveat_effect { SIM_EFFECT_NONE, SIM_EFFECT_HIGHER, SIM_EFFECT_LOWER, S
 struct sim_caveat {
     char *text;
     uint32_t effects[SIM_CAVEAT_FIGURES]; /* enum sim_caveat_effect */
+    uint32_t ignored; /* 1: the deployment has a setting that the scenario lacks */
 };
+
+/* Whether the real figure may be worse because of an ignored setting. Waggle then neither calls
+ * the disks large enough nor gives a steady size. */
+static inline bool sim_caveat_undermines(const struct sim_caveat *caveat,
+                                         enum sim_caveat_figure figure) {
+    uint32_t worse = figure == SIM_CAVEAT_OUTAGE ? SIM_EFFECT_LOWER : SIM_EFFECT_HIGHER;
+    return caveat->ignored != 0 &&
+           (caveat->effects[figure] == worse || caveat->effects[figure] == SIM_EFFECT_UNKNOWN);
+}
 
 #endif

@@ -44,6 +44,7 @@ enum row_id {
     MINIMUM_LIMIT,
     RESOLUTION,
     DISTRIBUTION,
+    ELECTION,
     REQUEST_LIMITED,
     BATCH,
     BACKUP_STORE,
@@ -160,6 +161,12 @@ static const struct row {
                       UNSET,
                       {"camunda.data.export.distribution-interval",
                        OLD "exporting.distribution-interval"}},
+    [ELECTION] = {"electionTimeout",
+                  DURATION,
+                  SECOND,
+                  15 * SECOND,
+                  UNSET,
+                  {"camunda.cluster.raft.election-timeout", OLD "cluster.election-timeout"}},
     [REQUEST_LIMITED] = {"flowControl.request.enabled",
                          FLAG,
                          0,
@@ -252,6 +259,7 @@ static enum sim_impact impact_of(const struct row *row, bool is_larger) {
     case BROKERS:
         return is_larger ? SIM_IMPACT_LESS_DISK_USE : SIM_IMPACT_MORE_DISK_USE;
     case BACKUP_KEEP:
+    case ELECTION:
         return SIM_IMPACT_NONE;
     default:
         return SIM_IMPACT_ANY;
@@ -270,7 +278,7 @@ static void adjust(struct cluster *cluster, const struct row *row, uint64_t *val
         const char *note = sim_deployment_note(
             cluster->deployment, SIM_NOTE_ASSUMED, "%s %s instead of %s, %s", row->name,
             format(row->kind, wanted, to), format(row->kind, *value, from), reason);
-        sim_deployment_set_impact(cluster->deployment, note, impact_of(row, *value > wanted));
+        sim_deployment_replace(cluster->deployment, note, impact_of(row, *value > wanted));
         *value = wanted;
     }
 }
@@ -401,6 +409,15 @@ static bool read_disk(struct cluster *cluster) {
     cluster->disk = disk_row.standard;
     const char *name = json_string_value(json_object_get(deployment->value_names, "storage"));
     name = name != NULL ? name : "volumeClaimTemplates.spec.resources.requests.storage";
+    if (deployment->no_volume != NULL) {
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_WARNING,
+            "the brokers have no volume (%s), so each loses its log with its pod or container, and "
+            "the space is unknown; disk.size 32GiB is a placeholder",
+            deployment->no_volume);
+        sim_deployment_set_impact(deployment, note, SIM_IMPACT_VOLUME);
+        return true;
+    }
     if (text != NULL && strchr(text, '$') != NULL) {
         const char *note = sim_deployment_note(
             deployment, SIM_NOTE_UNREAD,
@@ -479,8 +496,10 @@ static void settle_backups(struct cluster *cluster, uint32_t version) {
     uint64_t *values = cluster->values;
     bool is_continuous = values[CONTINUOUS] == 1, is_scheduled = values[BACKUP_EVERY] != UNSET;
     if ((is_continuous || is_scheduled) && !wg_zeebe_traits[version].continuous_backups) {
-        assume(cluster, SIM_IMPACT_MORE_DISK_USE,
-               "no continuous or scheduled backups, as they need version 8.9");
+        const char *note =
+            sim_deployment_note(cluster->deployment, SIM_NOTE_ASSUMED,
+                                "no continuous or scheduled backups, as they need version 8.9");
+        sim_deployment_replace(cluster->deployment, note, SIM_IMPACT_MORE_DISK_USE);
         is_continuous = is_scheduled = false;
     }
     if ((is_continuous || is_scheduled) && values[BACKUP_STORE] != 1) {

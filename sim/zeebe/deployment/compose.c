@@ -328,6 +328,14 @@ static void add_variables(struct compose *compose, json_t *broker) {
     }
 }
 
+/* `mount` is PATH[:OPTIONS], or NULL. */
+static void note_tmpfs(struct compose *compose, const char *mount) {
+    if (mount != NULL && (fnmatch("/usr/local/*/data", mount, FNM_LEADING_DIR) == 0 ||
+                          fnmatch("/usr/local/*/data:*", mount, 0) == 0)) {
+        compose->container->deployment->no_volume = "the data folder is a tmpfs";
+    }
+}
+
 static void add_broker(struct compose *compose, json_t *broker) {
     struct sim_container *container = compose->container;
     json_t *entry;
@@ -339,6 +347,13 @@ static void add_broker(struct compose *compose, json_t *broker) {
     add_variables(compose, broker);
     json_array_foreach(sim_tree_at(broker, "volumes"), index, entry) {
         add_volume(compose, entry);
+        if (sim_tree_is(entry, "type", "tmpfs")) {
+            note_tmpfs(compose, sim_tree_text(entry, "target"));
+        }
+    }
+    note_tmpfs(compose, sim_tree_text(broker, "tmpfs"));
+    json_array_foreach(sim_tree_at(broker, "tmpfs"), index, entry) {
+        note_tmpfs(compose, json_string_value(entry));
     }
     json_array_foreach(sim_tree_at(broker, "configs"), index, entry) {
         add_config(compose, entry);

@@ -94,6 +94,7 @@ static json_t *with_references(json_t *variables, const char *text) {
 
 static bool can_carry_settings(const char *name) {
     return fnmatch("*JAVA*_OPT*S", name, 0) == 0 || strcmp(name, "SPRING_APPLICATION_JSON") == 0 ||
+           strcmp(name, "ZEEBE_DEBUG") == 0 ||
            sim_spring_variable_below(name, "spring.config") != NULL ||
            sim_spring_variable_below(name, "camunda.database") != NULL ||
            sim_spring_variable_below(name, "camunda.processing") != NULL;

@@ -237,6 +237,7 @@ bool sim_deployment_read(struct sim_deployment *deployment,
                                           .texts = json_object(),
                                           .value_names = json_object(),
                                           .impacts = json_object(),
+                                          .replacements = json_object(),
                                           .files = json_array()};
     for (size_t i = 0; i < SIM_NOTE_KINDS; i++) {
         deployment->notes[i] = json_array();
@@ -268,6 +269,7 @@ void sim_deployment_done(struct sim_deployment *deployment) {
     json_decref(deployment->texts);
     json_decref(deployment->value_names);
     json_decref(deployment->impacts);
+    json_decref(deployment->replacements);
     json_decref(deployment->files);
     for (size_t i = 0; i < SIM_NOTE_KINDS; i++) {
         json_decref(deployment->notes[i]);

@@ -45,6 +45,8 @@ enum sim_impact {
     SIM_IMPACT_SPEED,
     SIM_IMPACT_SLOWER,
     SIM_IMPACT_EXPORTING,
+    SIM_IMPACT_BATCHING,
+    SIM_IMPACT_OTHER_EXPORTER, /* anything but the sinks of the simulated ones */
     SIM_IMPACT_SINK,
     SIM_IMPACTS
 };
@@ -55,6 +57,9 @@ struct sim_deployment {
     uint32_t minor;                /* of version 8.x, by the image; 0 if the files do not say */
     uint32_t likely_minor;         /* by the chart's keys or the image's name; may be 0 */
     char *volume_size;             /* as written; may be NULL */
+    const char *no_volume;         /* the setting that leaves the log without one; or NULL */
+    bool has_two_regions;          /* by the Helm values */
+    uint32_t region;               /* 0 or 1: the one that the files deploy */
     uint32_t replicas;             /* of the StatefulSet; 0 if unknown */
     json_t *mounts;                /* path in the container -> path on this machine */
     json_t *variables;             /* of the container and of .env: name -> string */
@@ -64,6 +69,7 @@ struct sim_deployment {
     json_t *value_names;           /* property, or "storage" -> the Helm value that sets it */
     json_t *notes[SIM_NOTE_KINDS]; /* lists of strings */
     json_t *impacts;               /* note -> enum sim_impact, where one was set */
+    json_t *replacements;          /* its keys are the notes of sim_deployment_replace */
     char why[SIM_SPRING_MESSAGE_BYTES]; /* after a failure */
 };
 
@@ -104,6 +110,12 @@ void sim_deployment_set_impact(struct sim_deployment *deployment, const char *no
                                enum sim_impact impact);
 enum sim_impact sim_deployment_impact(const struct sim_deployment *deployment,
                                       enum sim_note_kind kind, const char *note);
+/* Sets the impact of an assumption that takes the place of a setting in the files. */
+void sim_deployment_replace(struct sim_deployment *deployment, const char *note,
+                            enum sim_impact impact);
+/* Whether the note is about a setting that the scenario lacks, and not one that the files lack. */
+bool sim_deployment_ignores(const struct sim_deployment *deployment, enum sim_note_kind kind,
+                            const char *note);
 /* Sets `why`, and returns false. */
 bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

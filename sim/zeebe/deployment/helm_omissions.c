@@ -92,7 +92,7 @@ static void note_unused(struct chart *chart) {
         add_unused(names, nested[i][0], sim_tree_at(chart->section, nested[i][0]), nested[i][1]);
     }
     add_unused(names, "global", sim_tree_at(chart->values, "global"),
-               " image elasticsearch opensearch noSecondaryStorage multiregion ");
+               " image elasticsearch opensearch noSecondaryStorage multiregion compatibility ");
     json_object_foreach(chart->values, key, value) {
         if (value != chart->section && strcmp(key, "global") != 0 && !json_is_null(value)) {
             json_object_set_new(names, key,
@@ -105,9 +105,9 @@ static void note_unused(struct chart *chart) {
     json_decref(names);
     if (sim_tree_at(chart->values, "global.multiregion.regions") != NULL &&
         !sim_tree_is(chart->values, "global.multiregion.regions", "1")) {
-        const char *note =
-            sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                                "global.multiregion, as all brokers are simulated in one network");
+        const char *note = sim_deployment_note(
+            deployment, SIM_NOTE_IGNORED, "%s, as all brokers are simulated in one network",
+            deployment->has_two_regions ? "the latency between the regions" : "global.multiregion");
         sim_deployment_set_impact(deployment, note, SIM_IMPACT_SLOWER);
     }
 }
@@ -181,7 +181,7 @@ static void note_other_chart(struct chart *chart) {
             deployment, SIM_NOTE_ASSUMED,
             "the values under `%s` apply, although the chart for 8.%u expects `%s`",
             chart->section_name, minor, minor >= 8 ? "orchestration" : "zeebe");
-        sim_deployment_set_impact(deployment, note, SIM_IMPACT_ANY);
+        sim_deployment_replace(deployment, note, SIM_IMPACT_ANY);
     }
 }
 

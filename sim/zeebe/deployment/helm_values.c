@@ -61,6 +61,47 @@ static void set_text(struct chart *chart, const char *prefix, const char *key, c
     json_decref(value);
 }
 
+/* The 8.x of the chart, or else of the image; 0 if unknown. Notes nothing. */
+static uint32_t named_minor(const struct chart *chart) {
+    static const char *const tags[] = {"orchestration.image.tag", "zeebe.image.tag",
+                                       "global.image.tag"};
+    struct sim_deployment probe = {.minor = chart->container->deployment->minor};
+    for (size_t i = 0; i < COUNT_OF(tags); i++) {
+        sim_container_take_version(&(struct sim_container){.deployment = &probe},
+                                   sim_tree_text(chart->values, tags[i]));
+    }
+    return chart->container->chart_minor != 0 ? chart->container->chart_minor : probe.minor;
+}
+
+/* The chart for 8.8 merges `zeebe` over `orchestration` if it is enabled, and else ignores it. */
+static void migrate_old_section(struct chart *chart) {
+    json_t *old = sim_tree_at(chart->values, "zeebe");
+    json_t *current = sim_tree_at(chart->values, "orchestration");
+    uint32_t minor = named_minor(chart);
+    bool has_both = current != NULL && is_on(chart, chart->values, "orchestration.enabled", true) &&
+                    is_on(chart, chart->values, "zeebe.enabled", false);
+    if (!json_is_object(old) || (current != NULL && !json_is_object(current)) ||
+        (minor != 8 && (minor != 0 || !has_both))) {
+        return;
+    }
+    struct sim_deployment *deployment = chart->container->deployment;
+    json_t *section = current != NULL ? json_deep_copy(current) : json_object();
+    if (is_on(chart, chart->values, "zeebe.enabled", false) &&
+        is_on(chart, chart->values, "global.compatibility.orchestration.enabled", true)) {
+        json_object_update_recursive(section, old);
+        sim_deployment_note(deployment, SIM_NOTE_ASSUMED,
+                            "`zeebe` overrides `orchestration`, as in the chart for 8.8");
+    } else {
+        sim_deployment_note(deployment, SIM_NOTE_WARNING,
+                            "the values under `zeebe` have no effect: the chart for 8.8 reads them "
+                            "only with zeebe.enabled and its compatibility mode; move them to "
+                            "`orchestration`");
+        deployment->minor = deployment->minor == 0 && current == NULL ? minor : deployment->minor;
+    }
+    json_object_set_new(chart->values, "orchestration", section);
+    json_object_del(chart->values, "zeebe");
+}
+
 static void find_section(struct chart *chart) {
     static const char *const names[] = {"orchestration", "core", "zeebe"};
     static const char *const of_old_charts[] = {"zeebe", "zeebeGateway", "zeebe-gateway", "operate",
@@ -148,13 +189,16 @@ static void add_cluster(struct chart *chart) {
     }
     name_value(chart, "storage", "pvcSize");
     const char *size = sim_tree_text(chart->section, "pvcSize");
-    if (size != NULL && (sim_tree_text(chart->section, "persistenceType") == NULL ||
-                         sim_tree_is(chart->section, "persistenceType", "disk"))) {
-        deployment->volume_size = sim_must_copy(size);
+    if (sim_tree_is(chart->section, "persistenceType", "memory")) {
+        deployment->no_volume = "persistenceType is memory";
+    } else if (sim_tree_text(chart->section, "persistenceType") != NULL &&
+               !sim_tree_is(chart->section, "persistenceType", "disk")) {
+        deployment->no_volume = "persistenceType is not disk";
     } else if (size != NULL) {
-        sim_deployment_note(deployment, SIM_NOTE_IGNORED,
-                            "%s.pvcSize, as persistenceType is not `disk`", chart->section_name);
+        deployment->volume_size = sim_must_copy(size);
     }
+    deployment->has_two_regions = sim_tree_is(chart->values, "global.multiregion.regions", "2");
+    deployment->region = sim_tree_is(chart->values, "global.multiregion.regionId", "1");
 }
 
 /* --- exporters -------------------------------------------------------------------------------- */
@@ -238,22 +282,35 @@ static void add_storage_settings(struct chart *chart, const char *type) {
     }
 }
 
-/* It is asked for, or Optimize needs it in a single region. From 8.10, it also needs a search
- * engine: the secondary storage in the first case, and Optimize's own in the second. */
+static bool has_engine_under(struct chart *chart, const char *place) {
+    char elasticsearch[64], opensearch[64];
+    snprintf(elasticsearch, sizeof elasticsearch, "%s.elasticsearch.enabled", place);
+    snprintf(opensearch, sizeof opensearch, "%s.opensearch.enabled", place);
+    return is_on(chart, chart->values, elasticsearch, false) ||
+           is_on(chart, chart->values, opensearch, false);
+}
+
+/* It is asked for, or Optimize needs it in a single region. From 8.9, it also needs a search
+ * engine: in the first case one under `global`, or from 8.10 the secondary storage. */
 static bool has_record_exporter(struct chart *chart, bool has_search_storage) {
-    static const char *const engines[] = {
-        "optimize.database.elasticsearch.enabled", "optimize.database.opensearch.enabled",
-        "global.elasticsearch.enabled", "global.opensearch.enabled"};
     const char *regions = sim_tree_text(chart->values, "global.multiregion.regions");
-    bool has_engine = chart->minor < 10;
-    for (size_t i = 0; i < COUNT_OF(engines); i++) {
-        has_engine = has_engine || is_on(chart, chart->values, engines[i], false);
-    }
+    bool has_global = chart->minor < 9 || has_engine_under(chart, "global");
+    bool has_engine =
+        has_global || has_engine_under(chart, "optimize.database") ||
+        (chart->minor == 9 && is_on(chart, chart->section, "exporters.rdbms.enabled", false));
     bool for_optimize = has_engine && is_on(chart, chart->values, "optimize.enabled", false);
-    if (is_on(chart, chart->section, "exporters.zeebe.enabled", false)) {
-        return for_optimize || has_search_storage || chart->minor < 10;
+    if (!is_on(chart, chart->section, "exporters.zeebe.enabled", false)) {
+        return for_optimize && (regions == NULL || strcmp(regions, "1") == 0);
     }
-    return for_optimize && (regions == NULL || strcmp(regions, "1") == 0);
+    if (for_optimize || (chart->minor < 10 ? has_global : has_search_storage)) {
+        return true;
+    }
+    sim_deployment_note(chart->container->deployment, SIM_NOTE_WARNING,
+                        "%s.exporters.zeebe.enabled has no effect without %s", chart->section_name,
+                        chart->minor < 10 ? "global.elasticsearch.enabled or "
+                                            "global.opensearch.enabled"
+                                          : "a search engine as secondary storage");
+    return false;
 }
 
 static void add_unified_exporters(struct chart *chart) {
@@ -271,6 +328,11 @@ static void add_unified_exporters(struct chart *chart) {
         add_storage_settings(chart, type);
     } else if (is_search && has_camunda) {
         add_camunda_exporter(chart, type);
+    } else if (is_search && chart->minor == 8 &&
+               is_on(chart, chart->section, "history.retention.enabled", false)) {
+        set_text(chart, "camunda.database.", "retention.enabled", "true");
+        set(chart, "camunda.database.", "retention.minimum-age",
+            sim_tree_at(chart->section, "history.retention.minimumAge"));
     } else if (sim_tree_at(chart->section, "history") != NULL) {
         sim_deployment_note(chart->container->deployment, SIM_NOTE_IGNORED,
                             "%s.history, which applies only to the chart's Camunda exporter",
@@ -371,6 +433,7 @@ static void add_default_variables(struct chart *chart) {
 
 bool sim_read_helm_values(struct sim_container *container, json_t *documents) {
     struct chart chart = {.container = container, .values = merged_values(documents)};
+    migrate_old_section(&chart);
     find_section(&chart);
     if (!check_section(&chart)) {
         json_decref(chart.values);

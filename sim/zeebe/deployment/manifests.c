@@ -199,6 +199,22 @@ static void take_volume_size(struct manifests *manifests) {
     manifests->container->deployment->volume_size = size == NULL ? NULL : sim_must_copy(size);
 }
 
+static bool has_lasting_volume(struct manifests *manifests) {
+    static const char *const transient[] = {"emptyDir", "configMap", "secret", "projected",
+                                            "downwardAPI"};
+    bool found = json_array_size(sim_tree_at(manifests->workload, "spec.volumeClaimTemplates")) > 0;
+    json_t *volume;
+    size_t index;
+    json_array_foreach(sim_tree_at(manifests->pod, "volumes"), index, volume) {
+        bool lasts = true;
+        for (size_t i = 0; i < sizeof transient / sizeof transient[0]; i++) {
+            lasts = lasts && json_object_get(volume, transient[i]) == NULL;
+        }
+        found = found || lasts;
+    }
+    return found;
+}
+
 static void add_workload(struct manifests *manifests) {
     struct sim_container *container = manifests->container;
     const char *replicas = sim_tree_text(manifests->workload, "spec.replicas");
@@ -211,6 +227,9 @@ static void add_workload(struct manifests *manifests) {
         container->deployment->replicas = (uint32_t)count;
     }
     take_volume_size(manifests);
+    if (!has_lasting_volume(manifests)) {
+        container->deployment->no_volume = "their pods claim none";
+    }
     json_array_foreach(sim_tree_at(manifests->pod, "volumes"), index, entry) {
         add_volume(manifests, entry);
     }

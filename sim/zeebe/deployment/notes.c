@@ -69,6 +69,18 @@ enum sim_impact sim_deployment_impact(const struct sim_deployment *deployment,
     return kind == SIM_NOTE_UNREAD ? SIM_IMPACT_ANY : SIM_IMPACT_NONE;
 }
 
+void sim_deployment_replace(struct sim_deployment *deployment, const char *note,
+                            enum sim_impact impact) {
+    sim_deployment_set_impact(deployment, note, impact);
+    json_object_set_new(deployment->replacements, note, json_true());
+}
+
+bool sim_deployment_ignores(const struct sim_deployment *deployment, enum sim_note_kind kind,
+                            const char *note) {
+    return sim_deployment_impact(deployment, kind, note) != SIM_IMPACT_NONE &&
+           (kind != SIM_NOTE_ASSUMED || json_object_get(deployment->replacements, note) != NULL);
+}
+
 bool sim_deployment_fail(struct sim_deployment *deployment, const char *format, ...) {
     va_list values;
     va_start(values, format);

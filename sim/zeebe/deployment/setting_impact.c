@@ -23,7 +23,7 @@ static const struct {
     {SIM_IMPACT_SINK, "retention history archiv inclusion exclusion auditlog"},
     {SIM_IMPACT_SPEED, "thread backpressure flowcontrol raft compression cache connectionpool "
                        "timeout heartbeat indexdensity"},
-    {SIM_IMPACT_EXPORTING, "bulk flush queue skiprecords"},
+    {SIM_IMPACT_BATCHING, "bulk flush queue skiprecords"},
     {SIM_IMPACT_NONE, "network"},
     {SIM_IMPACT_ANY, "physicaltenants"}};
 

@@ -29,7 +29,8 @@ static bool is_used(const struct sim_spring_source *source, const char *name, js
 }
 
 /* Sections that could change disk use or throughput are listed key by key, others as a whole. */
-static void add_name(const struct sim_spring_source *source, const char *name, json_t *names) {
+static void add_name(const struct sim_deployment *deployment,
+                     const struct sim_spring_source *source, const char *name, json_t *names) {
     static const char *const detailed[] = {"zeebe.broker.cluster",      "zeebe.broker.data",
                                            "zeebe.broker.flow-control", "zeebe.broker.experimental",
                                            "zeebe.broker.exporting",    "zeebe.broker.processing",
@@ -37,7 +38,9 @@ static void add_name(const struct sim_spring_source *source, const char *name, j
                                            "camunda.processing",        NULL};
     const char *rest = sim_spring_below(source, name, "zeebe.broker");
     rest = rest != NULL ? rest : sim_spring_below(source, name, "camunda");
-    rest = rest != NULL || !source->is_file ? rest : sim_spring_below(source, name, "zeebe");
+    /* An application.yaml gets the variables of this process, which need not be a broker's. */
+    bool is_brokers = source->is_file || deployment->form != SIM_APPLICATION;
+    rest = rest != NULL || !is_brokers ? rest : sim_spring_below(source, name, "zeebe");
     bool is_detailed = is_below_any(source, name, detailed);
     enum sim_impact impact =
         sim_setting_impact(name, is_detailed ? SIM_IMPACT_ANY : SIM_IMPACT_NONE);
@@ -65,7 +68,7 @@ void sim_note_unused_settings(struct sim_deployment *deployment) {
         const struct sim_spring_source *source = &deployment->config->sources[i];
         json_object_foreach(source->values, name, value) {
             if (!is_used(source, name, deployment->used)) {
-                add_name(source, name, names);
+                add_name(deployment, source, name, names);
             }
         }
     }

@@ -1,0 +1,210 @@
+#!/usr/bin/env python3
+"""What `init` and `capacity` say about ignored settings, the chart's rules, and two regions."""
+
+import json
+
+import yaml
+from deployment_tools import Made, attempt, written
+from harness import WAGGLE, case, execute, main, new_folder
+
+CAMUNDA = "io.camunda.exporter.CamundaExporter"
+SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
+DEBUG = "io.camunda.zeebe.broker.exporter.debug.DebugLogExporter"
+URLS = {CAMUNDA: "ARGS_CONNECT_URL", SEARCH: "ARGS_URL"}
+RETENTION = {"enabled": True, "minimumAge": "7d"}
+
+
+def compose(**keys):
+    return written({"services": {"broker": {"image": "camunda/zeebe:8.7.12", **keys}}})
+
+
+def values(tag="8.8.9", others=None, **keys):
+    return written({"orchestration": {"image": {"tag": tag}, **keys}, **(others or {})})
+
+
+def application(database=None, exporter=None):
+    keys = {"camunda": {"cluster": {"size": 1}, "database": {"retention": database or {}}}}
+    keys["camunda"]["data"] = {"secondary-storage": {"type": "elasticsearch"}}
+    if exporter:
+        own = {"className": CAMUNDA, "args": {"history": {"retention": exporter}}}
+        keys["zeebe"] = {"broker": {"exporters": {"camundaexporter": own}}}
+    return written(keys)
+
+
+def stateful_set(volume, replicas=1, env=()):
+    container = {"name": "zeebe", "image": "camunda/zeebe:8.7.12", "env": list(env)}
+    pod = {"containers": [container], "volumes": [{"name": "data", **volume}]}
+    spec = {"replicas": replicas, "template": {"spec": pod}}
+    return written({"kind": "StatefulSet", "metadata": {"name": "zeebe"}, "spec": spec})
+
+
+def ignored(made):
+    return " ".join(one["text"] for one in made.keys["caveats"] if one.get("ignored"))
+
+
+def capacity(made):
+    """The text, the page and the JSON."""
+    folder = made.path.parent
+    words = (WAGGLE, "capacity", made.path, "--out", folder / "exact.yaml")
+    done = execute(*words, "--reporter", f"html={folder}/page.html")
+    assert done.returncode == 0, done.stderr
+    answer = json.loads(execute(*words, "--format", "json").stdout)
+    return done.stdout, (folder / "page.html").read_text(), answer
+
+
+@case
+def settings_that_keep_more_data_are_marked_as_ignored():
+    debug = {"ZEEBE_BROKER_EXPORTERS_D_CLASSNAME": DEBUG}
+    for file, phrase in (
+        (compose(environment=["ZEEBE_DEBUG=true"]), "ZEEBE_DEBUG loads a debug exporter"),
+        (compose(environment=debug), "loads a debug exporter"),
+        (compose(tmpfs=["/usr/local/zeebe/data:size=1g"]), "no volume"),
+        (values(persistenceType="memory"), "no volume"),
+        (values(persistenceType="local", pvcSize="1Ti"), "no volume"),
+        (values(envFrom=[{"secretRef": {"name": "more"}}]), "envFrom"),
+        (stateful_set({"emptyDir": {}}), "no volume"),
+        (application(database=RETENTION), "off in the second"),
+        (application(exporter=RETENTION), "off in the first"),
+        (application(RETENTION, {"enabled": True}), "minimumAge differs"),
+    ):
+        assert phrase in ignored(Made(file)), phrase
+
+
+@case
+def their_correct_forms_are_not():
+    for words in (
+        [compose(environment=["ZEEBE_DEBUG=false"], tmpfs="/tmp")],
+        [values(persistenceType="disk", history={"retention": RETENTION})],
+        [stateful_set({"persistentVolumeClaim": {"claimName": "data"}})],
+        [application(RETENTION, RETENTION)],
+        [application(database=RETENTION), "--zeebe-version=8.9"],
+    ):
+        made = Made(*words)
+        assert not ignored(made) and "warning" not in made.said, made.said
+    Made(compose(environment=["ZEEBE_UNHEARD_OF=1"])).says("ZEEBE_UNHEARD_*")
+
+
+@case
+def an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
+    made = Made(compose(environment=["ZEEBE_DEBUG=true"]), "--rate=1/s")
+    text, page, answer = capacity(made)
+    assert "large enough" not in text + page and "ZEEBE_DEBUG" in text.splitlines()[3], text
+    assert answer["steady_bytes"] is None and len(answer["ignored_settings"]) == 1
+    made.keys["caveats"] = [one for one in made.keys["caveats"] if not one.get("ignored")]
+    made.path.write_text(json.dumps(made.keys))
+    text, page, answer = capacity(made)
+    assert "large enough" in text and "large enough" in page and answer["steady_bytes"] > 0
+
+
+@case
+def brokers_without_a_volume_get_a_steady_size_but_no_verdict():
+    made = Made(compose(tmpfs="/usr/local/zeebe/data"), "--rate=1/s")
+    text, _, answer = capacity(made)
+    assert "It is unknown whether the disks suffice" in text and answer["steady_bytes"] > 0
+
+
+@case
+def half_of_the_retention_gives_no_steady_size_of_the_sink():
+    for exporter, size in ((None, "unknown (see note 1)"), (RETENTION, "after 7 days")):
+        made = Made(application(RETENTION, exporter), "--rate=1/s")
+        text, page, answer = capacity(made)
+        assert size in text and size in page.replace("\xa0", " ") and "large enough" in text, text
+        assert (answer["sinks"][0].get("steady_bytes") is None) == (exporter is None), answer
+
+
+@case
+def the_chart_for_8_8_reads_the_old_key_only_if_it_is_enabled():
+    old = {"clusterSize": "5", "partitionCount": "5", "pvcSize": "50Gi"}
+    enabled = {"zeebe": {**old, "enabled": True}}
+    tag = {"image": {"tag": "8.8.9"}}
+    for file in (values(others=enabled, clusterSize="7"), written({**enabled, "global": tag})):
+        made = Made(file)
+        assert made.shape == [5, 5, 3] and made.cluster["disk"]["size"] == "50GiB"
+        assert list(made.types) == ["camundaexporter"] and "warning" not in made.said
+    off = {**enabled, "global": {"compatibility": {"orchestration": {"enabled": False}}}}
+    for file in (values(others={"zeebe": old}), values(others=off), written({"zeebe": old | tag})):
+        made = Made(file).says("the values under `zeebe` have no effect")
+        assert (made.shape, list(made.types)) == ([3, 3, 3], ["camundaexporter"])
+
+
+@case
+def the_chart_for_8_9_needs_a_global_engine_for_the_record_exporter():
+    wanted = {"exporters": {"zeebe": {"enabled": True}}}
+    made = Made(values("8.9.3", **wanted)).says("has no effect without global.elasticsearch")
+    assert list(made.types) == ["camundaexporter"]
+    engine = {"global": {"elasticsearch": {"enabled": True}}}
+    for file in (values("8.9.3", engine, **wanted), values("8.8.9", **wanted)):
+        assert set(Made(file).types) == {"camundaexporter", "elasticsearch"}
+
+
+@case
+def the_election_timeout_is_read_under_both_names():
+    old, new = "ZEEBE_BROKER_CLUSTER_ELECTIONTIMEOUT", "CAMUNDA_CLUSTER_RAFT_ELECTIONTIMEOUT"
+    for variables, expected in (
+        ({}, None),
+        ({old: "5000"}, "5s"),
+        ({old: "5s", new: "PT8S"}, "8s"),
+        ({old: "1m"}, "15s"),
+    ):
+        made = Made(compose(environment=variables))
+        assert made.cluster.get("electionTimeout") == expected and not ignored(made), made.said
+    made.says("electionTimeout 15s instead of 1m")
+
+
+def two_regions(region=0, classes=(CAMUNDA,), **keys):
+    env = [
+        {"name": f"ZEEBE_BROKER_EXPORTERS_E{kind}REGION{i}_{key}", "value": value}
+        for kind, name in enumerate(classes)
+        for i in (1, 0)
+        for key, value in (("CLASSNAME", name), (URLS[name], f"http://region{i}.invalid"))
+    ]
+    keys = {"clusterSize": "4", "partitionCount": "1", "replicationFactor": "4", **keys}
+    regions = {"global": {"multiregion": {"regions": 2, "regionId": region}}}
+    return values("8.9.3", regions, env=env, **keys)
+
+
+def failover_of(path):
+    return path.with_name("made-failover.yaml")
+
+
+@case
+def two_regions_get_their_failover_and_failback():
+    made = Made(two_regions(1, (CAMUNDA, SEARCH)), "--rate=10/m")
+    assert "steps" not in made.keys
+    keys = yaml.safe_load(failover_of(made.path).read_text())
+    targets = [(one["fault"], one["target"]["broker"]) for one in keys["faults"] if "target" in one]
+    assert targets == [
+        ("broker.wipe", 0),
+        ("broker.wipe", 2),
+        ("broker.stop", 3),
+        ("broker.stop", 1),
+    ]
+    disabled = [one["exporter"] for one in keys["steps"] if one["do"] == "disableExporter"]
+    assert disabled == ["e0region0", "e1region0"], disabled
+    words = ("--seed", "1", "--format", "json", "--out", new_folder() / "out")
+    done = execute(WAGGLE, "run", failover_of(made.path), *words)
+    assert done.returncode == 0, done.stdout[:3000]
+    (run,) = json.loads(done.stdout)["runs"]
+    assert run["cluster_changes"][-1]["sinks_equal"] and "warnings" not in run
+
+
+@case
+def unsafe_or_impossible_regions_cause_a_warning():
+    path, done = attempt(two_regions(replicationFactor="3", partitionCount="2"))
+    assert "can lose committed records" in done.stderr and failover_of(path).exists()
+    path, done = attempt(two_regions(clusterSize="5"))
+    assert "an even clusterSize" in done.stderr and list(path.parent.iterdir()) == [path]
+    assert not failover_of(Made(values()).path).exists()
+    size = [{"name": "ZEEBE_BROKER_CLUSTER_CLUSTERSIZE", "value": "4"}]
+    assert failover_of(Made(stateful_set({"hostPath": {}}, 2, size)).path).exists()
+
+
+@case
+def an_existing_failover_is_not_replaced():
+    existing = written("mine", "made-failover.yaml")
+    done = execute(WAGGLE, "init", f"--from={two_regions()}", existing.with_name("made.yaml"))
+    assert done.returncode == 2 and "nothing was written" in done.stderr
+    assert list(existing.parent.iterdir()) == [existing] and existing.read_text() == "mine"
+
+
+main()

@@ -11,11 +11,11 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
-#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/run/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
 #include "sim/exporter_host/close_limit.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/stored.h"
 #include "sim/run/cluster/error_streak.h"
 #include "sim/run/convergence.h"

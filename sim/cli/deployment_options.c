@@ -138,6 +138,11 @@ char *cli_failover_scenario_of(const struct cli_deployment_options *options, con
     uint64_t pods = made->deployment.replicas; /* a region's StatefulSet has half of the brokers */
     if (scenario != NULL &&
         (made->deployment.has_two_regions || scenario->cluster.brokers == 2 * pods)) {
+        if (!made->deployment.has_two_regions) {
+            sim_deployment_note(&made->deployment, SIM_NOTE_ASSUMED,
+                                "two regions, of which the files deploy region 0, as clusterSize "
+                                "is twice the StatefulSet's replicas");
+        }
         bool is_even = scenario->cluster.brokers % 2 == 0;
         text = is_even ? failover_text(options, path, &made->deployment, scenario) : NULL;
         if (text == NULL || !is_valid(path, text)) {

@@ -28,8 +28,8 @@ static const struct sim_field rows[2 + SIM_CAVEAT_FIGURES] = {
     {"sink", sim_read_word, EFFECT(SIM_CAVEAT_SINK), 0, 0, false, &effect_words,
      "The same for the growth and steady size of the sinks.", "same", NULL, 0},
     {"ignored", sim_read_word, offsetof(struct sim_caveat, ignored), 0, 0, false, &switches,
-     "The scenario lacks a real setting. If that may make them worse, the disks are not called "
-     "large enough, and steady sizes are unknown.",
+     "The scenario lacks a real setting. If it may make a figure worse, the disks are not called "
+     "large enough, or the affected steady size is unknown.",
      "false", NULL, 0},
 };
 SIM_TABLE(sim_caveat_keys, rows);

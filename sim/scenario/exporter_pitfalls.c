@@ -46,28 +46,38 @@ static bool is_true(const json_t *value) {
     return json_is_true(value) || sim_deployment_flag(json_string_value(value)) == 1;
 }
 
+/* A value of the database's retention, to be freed; or NULL. One Helm value sets both places, but
+ * only the exporter's is among the chart's properties, and other sources override each alone. */
+static char *database_value(struct sim_deployment *deployment, const char *key,
+                            const char *exporter_key) {
+    struct sim_spring_config *config = deployment->config;
+    char *text = sim_deployment_value(deployment, key);
+    for (size_t i = 0; text == NULL && i < config->count; i++) {
+        if (strcmp(config->sources[i].label, SIM_CHART_VALUES) == 0) {
+            const json_t *value = sim_spring_find_in(&config->sources[i], exporter_key).value;
+            text = value == NULL ? NULL : sim_spring_resolve(config, value);
+        }
+    }
+    return text;
+}
+
 static bool has_same_age(struct sim_deployment *deployment, json_t *retention) {
-    char *age = sim_deployment_value(deployment, DATABASE ".minimum-age");
+    char *age = database_value(deployment, DATABASE ".minimum-age", EXPORTER ".minimum-age");
     const char *own = json_string_value(sim_spring_get(retention, "minimumAge"));
     bool is_same = strcmp(age != NULL ? age : DEFAULT_AGE, own != NULL ? own : DEFAULT_AGE) == 0;
     free(age);
     return is_same;
 }
 
-/* One Helm value sets both places. */
-static bool is_set_by_chart(const struct sim_deployment *deployment) {
-    struct sim_spring_property property = sim_spring_find(deployment->config, EXPORTER ".enabled");
-    return property.source != NULL && strcmp(property.source->label, SIM_CHART_VALUES) == 0;
-}
-
 void sim_note_partial_retention(struct sim_deployment *deployment, json_t *args) {
     json_t *retention = sim_spring_get(sim_spring_get(args, "history"), "retention");
     bool in_exporter = is_true(sim_spring_get(retention, "enabled"));
-    bool in_database = is_set(deployment, DATABASE ".enabled");
+    char *enabled = database_value(deployment, DATABASE ".enabled", EXPORTER ".enabled");
+    bool in_database = sim_deployment_flag(enabled) == 1;
+    free(enabled);
     bool is_wanted = in_exporter || in_database ||
                      is_set(deployment, "camunda.data.secondary-storage.retention.enabled");
-    if (!is_wanted || is_set_by_chart(deployment) ||
-        (in_exporter && in_database && has_same_age(deployment, retention))) {
+    if (!is_wanted || (in_exporter && in_database && has_same_age(deployment, retention))) {
         return;
     }
     const char *note = sim_deployment_note(

@@ -12,6 +12,7 @@ SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
 DEBUG = "io.camunda.zeebe.broker.exporter.debug.DebugLogExporter"
 URLS = {CAMUNDA: "ARGS_CONNECT_URL", SEARCH: "ARGS_URL"}
 RETENTION = {"enabled": True, "minimumAge": "7d"}
+HOME, DATA = "/usr/local/zeebe", "/usr/local/zeebe/data"
 
 
 def compose(**keys):
@@ -38,14 +39,33 @@ def stateful_set(volume, replicas=1, env=()):
     return written({"kind": "StatefulSet", "metadata": {"name": "zeebe"}, "spec": spec})
 
 
+def mounted(mounts, volumes=(), env=()):
+    """A StatefulSet with the claims `data` and `other`, unless `volumes` has these names."""
+    mounts = [{"name": name, "mountPath": path} for name, path in mounts.items()]
+    container = {"image": "camunda/zeebe:8.7.12", "volumeMounts": mounts, "env": list(env)}
+    claims = [
+        {"metadata": {"name": name}, "spec": {"resources": {"requests": {"storage": size}}}}
+        for name, size in (("data", "10Gi"), ("other", "20Gi"))
+        if name not in [one["name"] for one in volumes]
+    ]
+    pod = {"containers": [container], "volumes": list(volumes)}
+    spec = {"template": {"spec": pod}, "volumeClaimTemplates": claims}
+    return written({"kind": "StatefulSet", "metadata": {"name": "zeebe"}, "spec": spec})
+
+
+def retention_with(**variables):
+    env = [{"name": name, "value": value} for name, value in variables.items()]
+    return values(history={"retention": RETENTION}, env=env)
+
+
 def ignored(made):
     return " ".join(one["text"] for one in made.keys["caveats"] if one.get("ignored"))
 
 
-def capacity(made):
+def capacity(made, *options):
     """The text, the page and the JSON."""
     folder = made.path.parent
-    words = (WAGGLE, "capacity", made.path, "--out", folder / "exact.yaml")
+    words = (WAGGLE, "capacity", made.path, "--out", folder / "exact.yaml", *options)
     done = execute(*words, "--reporter", f"html={folder}/page.html")
     assert done.returncode == 0, done.stderr
     answer = json.loads(execute(*words, "--format", "json").stdout)
@@ -54,6 +74,7 @@ def capacity(made):
 
 @case
 def settings_that_keep_more_data_are_marked_as_ignored():
+    exporter_flag = "ZEEBE_BROKER_EXPORTERS_CAMUNDAEXPORTER_ARGS_HISTORY_RETENTION_ENABLED"
     debug = {"ZEEBE_BROKER_EXPORTERS_D_CLASSNAME": DEBUG}
     for file, phrase in (
         (compose(environment=["ZEEBE_DEBUG=true"]), "ZEEBE_DEBUG loads a debug exporter"),
@@ -63,6 +84,16 @@ def settings_that_keep_more_data_are_marked_as_ignored():
         (values(persistenceType="local", pvcSize="1Ti"), "no volume"),
         (values(envFrom=[{"secretRef": {"name": "more"}}]), "envFrom"),
         (stateful_set({"emptyDir": {}}), "no volume"),
+        (stateful_set({}), "no volume"),
+        (mounted({"data": DATA, "other": "/logs"}, [{"name": "data"}]), "no volume"),
+        (mounted({"data": HOME, "log": DATA}, [{"name": "log", "emptyDir": {}}]), "no volume"),
+        (mounted({"data": DATA + "base"}), "no volume"),
+        (compose(tmpfs=HOME), "no volume"),
+        (compose(volumes=[{"type": "tmpfs", "target": DATA + "/"}]), "no volume"),
+        (compose(tmpfs="/tmp", environment=["ZEEBE_BROKER_DATA_DIRECTORY=/tmp/a"]), "no volume"),
+        (retention_with(CAMUNDA_DATABASE_RETENTION_ENABLED="false"), "off in the first"),
+        (retention_with(CAMUNDA_DATABASE_RETENTION_MINIMUMAGE="9d"), "minimumAge differs"),
+        (retention_with(**{exporter_flag: "false"}), "off in the second"),
         (application(database=RETENTION), "off in the second"),
         (application(exporter=RETENTION), "off in the first"),
         (application(RETENTION, {"enabled": True}), "minimumAge differs"),
@@ -76,6 +107,9 @@ def their_correct_forms_are_not():
         [compose(environment=["ZEEBE_DEBUG=false"], tmpfs="/tmp")],
         [values(persistenceType="disk", history={"retention": RETENTION})],
         [stateful_set({"persistentVolumeClaim": {"claimName": "data"}})],
+        [compose(tmpfs=DATA + "/scratch")],
+        [compose(tmpfs=HOME, volumes=[f"log:{DATA}"])],
+        [retention_with(CAMUNDA_DATABASE_RETENTION_MINIMUMAGE="7d")],
         [application(RETENTION, RETENTION)],
         [application(database=RETENTION), "--zeebe-version=8.9"],
     ):
@@ -85,11 +119,20 @@ def their_correct_forms_are_not():
 
 
 @case
+def the_disk_has_the_size_of_the_claim_around_the_data_folder():
+    mounts = {"data": HOME, "other": "/mnt"}
+    moved = [{"name": "ZEEBE_BROKER_DATA_DIRECTORY", "value": "/mnt/zeebe"}]
+    for file, size in ((mounted(mounts), "10GiB"), (mounted(mounts, env=moved), "20GiB")):
+        assert Made(file).cluster["disk"]["size"] == size
+
+
+@case
 def an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
     made = Made(compose(environment=["ZEEBE_DEBUG=true"]), "--rate=1/s")
     text, page, answer = capacity(made)
     assert "large enough" not in text + page and "ZEEBE_DEBUG" in text.splitlines()[3], text
     assert answer["steady_bytes"] is None and len(answer["ignored_settings"]) == 1
+    assert "unknown because of note 1\n" in text and "steady_bytes" not in answer["ranges"], text
     made.keys["caveats"] = [one for one in made.keys["caveats"] if not one.get("ignored")]
     made.path.write_text(json.dumps(made.keys))
     text, page, answer = capacity(made)
@@ -98,9 +141,13 @@ def an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
 
 @case
 def brokers_without_a_volume_get_a_steady_size_but_no_verdict():
-    made = Made(compose(tmpfs="/usr/local/zeebe/data"), "--rate=1/s")
-    text, _, answer = capacity(made)
+    made = Made(values("8.8.9", persistenceType="memory"), "--rate=2/s", "--variables=64KiB")
+    text, page, answer = capacity(made, "--outage", "48h")
     assert "It is unknown whether the disks suffice" in text and answer["steady_bytes"] > 0
+    assert answer["needed_disk_bytes"] > answer["disk_bytes"], text
+    for phrase in ("pvcSize", "32.0 GiB", "are full", "fills the disks"):
+        assert phrase not in text + page.replace("\xa0", " "), phrase
+    assert answer["outage"]["fills_disk"] is None and answer["longest_outage_ns"] is None
 
 
 @case
@@ -170,7 +217,7 @@ def failover_of(path):
 @case
 def two_regions_get_their_failover_and_failback():
     made = Made(two_regions(1, (CAMUNDA, SEARCH)), "--rate=10/m")
-    assert "steps" not in made.keys
+    assert "steps" not in made.keys and "is twice" not in made.said
     keys = yaml.safe_load(failover_of(made.path).read_text())
     targets = [(one["fault"], one["target"]["broker"]) for one in keys["faults"] if "target" in one]
     assert targets == [
@@ -196,7 +243,8 @@ def unsafe_or_impossible_regions_cause_a_warning():
     assert "an even clusterSize" in done.stderr and list(path.parent.iterdir()) == [path]
     assert not failover_of(Made(values()).path).exists()
     size = [{"name": "ZEEBE_BROKER_CLUSTER_CLUSTERSIZE", "value": "4"}]
-    assert failover_of(Made(stateful_set({"hostPath": {}}, 2, size)).path).exists()
+    made = Made(stateful_set({"hostPath": {}}, 2, size))
+    assert "two regions" in made.said.split("Assumed:")[1] and failover_of(made.path).exists()
 
 
 @case

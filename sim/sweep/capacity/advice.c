@@ -49,6 +49,13 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     if (!answer->rates.known) {
         return bad(wg_phrase("Nothing could be measured"));
     }
+    const char *purpose = f->outage > 0 ? outage.text : "normal operation";
+    if (capacity_note_against_size(answer) != 0) {
+        return bad(f->steady == CAPACITY_NEVER
+                       ? wg_phrase("The log grows without limit, even without an outage")
+                       : wg_phrase("It is unknown whether the disks suffice for %s, because their "
+                                   "size is unknown", purpose));
+    }
     if (f->rejects_from_start) {
         return bad(wg_phrase("These brokers reject every command from the start, because their %s "
                              "disks cannot keep %s free", wg_size(cluster->disk_bytes).text,
@@ -67,7 +74,6 @@ struct capacity_verdict capacity_verdict_of(const struct capacity_answer *answer
     if (f->peak > room) {
         return bad(wg_phrase("%s can fill up just after %s", disks.text, outage.text));
     }
-    const char *purpose = f->outage > 0 ? outage.text : "normal operation";
     const char *doubt = doubt_of(answer);
     if (capacity_note_against_disks(answer) != 0) {
         return bad(wg_phrase("It is unknown whether the disks suffice for %s, because the "
@@ -105,7 +111,7 @@ static void add_disk_changes(const struct capacity_answer *answer,
     double needed =
         capacity_disk_for(cluster, answer->rates.replicas, most(f->peak, f->steady_at_most));
     double unit = needed > GIB ? GIB : MIB;
-    bool grows = f->steady >= 0 && needed > disk;
+    bool grows = f->steady >= 0 && needed > disk && capacity_note_against_size(answer) == 0;
     if (grows) {
         struct wg_phrase outage = wg_phrase("for an outage of %s", capacity_time(f->outage).text);
         const char *usual = f->held[CAPACITY_BACKUPS] > f->outage ? "the log between two backups"

@@ -35,6 +35,10 @@ struct wg_phrase capacity_effects_phrase(const struct capacity_answer *answer,
 uint32_t capacity_note_against(const struct capacity_answer *answer, enum sim_caveat_figure figure);
 /* The same for either figure on which the verdict rests. */
 uint32_t capacity_note_against_disks(const struct capacity_answer *answer);
+/* The same for a note that makes the size of the disks a placeholder. */
+uint32_t capacity_note_against_size(const struct capacity_answer *answer);
+/* The forecast without the figures that would rest on such a placeholder. */
+struct capacity_forecast capacity_stated_forecast(const struct capacity_answer *answer);
 /* Whether the note withholds the verdict or a steady size. It is then shown with the verdict. */
 bool capacity_note_is_decisive(const struct capacity_note *note);
 

@@ -36,7 +36,7 @@ static json_t *full_range_json(const struct capacity_forecast *f) {
 }
 
 /* By the key of the figure. */
-static json_t *ranges_json(const struct capacity_forecast *f) {
+static json_t *ranges_json(const struct capacity_forecast *f, bool has_steady) {
     static const struct {
         const char *key;
         json_t *(*of)(double value);
@@ -47,7 +47,7 @@ static json_t *ranges_json(const struct capacity_forecast *f) {
                                {"catch_up_with_needed_disk_ns", nanoseconds}};
     json_t *object = sim_must(json_object());
     for (uint32_t i = 0; i < CAPACITY_RANGES; i++) {
-        if (f->ranges[i].is_wide) {
+        if (f->ranges[i].is_wide && (has_steady || i != CAPACITY_STEADY)) {
             json_object_set_new(object, rows[i].key,
                                 json_pack("{s:o, s:o}", "min", rows[i].of(f->ranges[i].low), "max",
                                           rows[i].of(f->ranges[i].high)));
@@ -56,8 +56,8 @@ static json_t *ranges_json(const struct capacity_forecast *f) {
     return object;
 }
 
-static json_t *outage_json(const struct capacity_answer *answer) {
-    const struct capacity_forecast *f = &answer->forecast;
+static json_t *outage_json(const struct capacity_answer *answer,
+                           const struct capacity_forecast *f) {
     if (f->outage == 0) {
         return json_null();
     }
@@ -161,7 +161,7 @@ static json_t *ignored_json(const struct capacity_answer *answer) {
 }
 
 void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
-    const struct capacity_forecast *f = &answer->forecast;
+    const struct capacity_forecast stated = capacity_stated_forecast(answer), *f = &stated;
     json_t *texts = sim_must(json_array());
     for (uint32_t i = 0; i < answer->note_count; i++) {
         json_array_append_new(texts, wg_json_text(answer->notes[i].text.text));
@@ -186,10 +186,10 @@ void capacity_print_json(const struct capacity_answer *answer, FILE *out) {
         {"safe_outage_ns", nanoseconds(f->safe_outage)},
         {"full_without_outage_ns", nanoseconds(f->full_without_outage)},
         {"full_without_outage_range", full_range_json(f)},
-        {"outage", outage_json(answer)},
+        {"outage", outage_json(answer, f)},
         {"peak_bytes", whole(f->peak)},
         {"needed_disk_bytes", whole(f->disk_needed)},
-        {"ranges", ranges_json(f)},
+        {"ranges", ranges_json(f, has_steady)},
         {"failover_duplicates", duplicates_json(answer)},
         {"rejects_from_start", json_boolean(f->rejects_from_start)},
         {"log_held_by", holders_json(answer)},

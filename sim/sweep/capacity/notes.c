@@ -139,7 +139,7 @@ static void add_event_notes(struct capacity_answer *answer) {
     }
 }
 
-static void add_cluster_notes(struct capacity_answer *answer) {
+static void add_full_disk_notes(struct capacity_answer *answer) {
     const struct sim_cluster_options *cluster = &answer->scenario->cluster;
     const struct capacity_forecast *f = &answer->forecast;
     double room = (double)cluster->disk_bytes - (double)sim_disk_reserve(cluster);
@@ -162,7 +162,11 @@ static void add_cluster_notes(struct capacity_answer *answer) {
             "instances arrive and snapshots begin at random times, which decides when the disks "
             "are full");
     }
-    if (f->has_slow_backups) {
+}
+
+static void add_backup_notes(struct capacity_answer *answer) {
+    const struct sim_cluster_options *cluster = &answer->scenario->cluster;
+    if (answer->forecast.has_slow_backups) {
         add(answer, more_disk,
             wg_phrase("at %s/s (cluster.backup.bandwidth), a backup takes more than half of its "
                       "interval; each upload then enlarges the next, possibly without limit",
@@ -262,7 +266,10 @@ void capacity_add_notes(struct capacity_answer *answer) {
     add_measurement_notes(answer);
     add_workload_notes(answer);
     add_event_notes(answer);
-    add_cluster_notes(answer);
+    if (capacity_note_against_size(answer) == 0) {
+        add_full_disk_notes(answer);
+    }
+    add_backup_notes(answer);
     add_write_limit_notes(answer);
     if (scenario->exporter_count > 0) {
         add_export_notes(answer);
@@ -290,6 +297,28 @@ uint32_t capacity_note_against(const struct capacity_answer *answer,
 uint32_t capacity_note_against_disks(const struct capacity_answer *answer) {
     uint32_t note = capacity_note_against(answer, SIM_CAVEAT_DISK);
     return note != 0 ? note : capacity_note_against(answer, SIM_CAVEAT_OUTAGE);
+}
+
+/* If disks that are used the same may last for any other time, it is their size that is unknown. */
+uint32_t capacity_note_against_size(const struct capacity_answer *answer) {
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        const struct capacity_note *note = &answer->notes[i];
+        if (undermines(note, SIM_CAVEAT_OUTAGE) && note->effects[SIM_CAVEAT_OUTAGE] == ANY &&
+            note->effects[SIM_CAVEAT_DISK] == SAME) {
+            return i + 1;
+        }
+    }
+    return 0;
+}
+
+struct capacity_forecast capacity_stated_forecast(const struct capacity_answer *answer) {
+    struct capacity_forecast f = answer->forecast;
+    if (capacity_note_against_size(answer) != 0) {
+        f.longest_outage = f.safe_outage = f.full_without_outage = f.catch_up = CAPACITY_UNKNOWN;
+        f.rejects_from_start = f.fills_disk = f.is_borderline = false;
+        f.ranges[CAPACITY_LONGEST_OUTAGE].is_wide = f.ranges[CAPACITY_CATCH_UP].is_wide = false;
+    }
+    return f;
 }
 
 bool capacity_note_is_decisive(const struct capacity_note *note) {

@@ -115,15 +115,20 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
     m->outage_at = f->outage_at;
     m->outage_end = f->outage_at + (has_outage ? f->outage : 0);
     struct wg_curve hit = curve_of(m, end);
-    bool is_far = m->room > FAR_LIMIT * wg_curve_most(&hit);
+    bool has_limit = capacity_note_against_size(answer) == 0;
+    bool is_far = !has_limit || m->room > FAR_LIMIT * wg_curve_most(&hit);
     double level = is_far ? 1.3 * wg_curve_most(&hit) : m->room;
     struct wg_scale scale = {0, 1.12 * most(wg_curve_most(&hit), level), CHART_HEIGHT};
     struct wg_phrase limit = wg_phrase("limit: %s%s", capacity_size(most(0, m->room)).text,
                                        is_far ? ", far above ↑" : "");
-    wg_html(out, "<h2>Disk use over time</h2>\n<p>The space that the fullest broker needs. It "
-                 "rejects commands above the limit, because %s of its %s must stay free.</p>\n"
-                 "<div class=\"chart\"><ul class=\"key\">",
-            wg_size(sim_disk_reserve(m->cluster)).text, wg_size(m->cluster->disk_bytes).text);
+    fputs("<h2>Disk use over time</h2>\n<p>The space that the fullest broker needs.", out);
+    if (has_limit) {
+        wg_html(out, " It rejects commands above the limit, because %s of its %s must stay free.",
+                wg_size(sim_disk_reserve(m->cluster)).text, wg_size(m->cluster->disk_bytes).text);
+    } else {
+        limit = wg_phrase("limit: unknown");
+    }
+    fputs("</p>\n<div class=\"chart\"><ul class=\"key\">", out);
     wg_chart_key(out, "mid", "normal operation");
     if (has_outage) {
         wg_chart_key(out, "band", wg_phrase("outage of %s", capacity_time(f->outage).text).text);

@@ -65,6 +65,8 @@ static struct capacity_figure steady_figure(const struct capacity_answer *answer
     if (f->steady == CAPACITY_NEVER) {
         detail = wg_phrase("because %s", f->is_overloaded ? "exporting is slower than the load"
                                                           : "continuous backups have no schedule");
+    } else if (f->steady >= 0 && capacity_note_against_size(answer) != 0) {
+        detail = wg_phrase("per broker (snapshots: %s)", capacity_size(f->snapshots).text);
     } else if (f->steady >= 0) {
         detail = wg_phrase("of %s per broker (snapshots: %s)",
                            wg_size(answer->scenario->cluster.disk_bytes).text,
@@ -149,18 +151,21 @@ static struct capacity_figure qualified(struct capacity_figure figure, uint32_t 
 
 uint32_t capacity_figures_of(const struct capacity_answer *answer,
                              struct capacity_figure figures[static CAPACITY_FIGURES]) {
-    uint32_t count = 0;
+    struct capacity_forecast stated = capacity_stated_forecast(answer);
+    uint32_t count = 0, against_size = capacity_note_against_size(answer);
     uint32_t against_use = capacity_note_against(answer, SIM_CAVEAT_DISK);
     figures[count++] = steady_figure(answer);
     if (against_use != 0 && answer->forecast.steady >= 0) {
-        figures[0].detail = wg_phrase("because of note %u; %s without that setting", against_use,
-                                      figures[0].value.text);
+        figures[0].detail = wg_phrase("because of note %u", against_use);
         figures[0].value = wg_phrase("unknown");
     }
     if (answer->scenario->exporter_count > 0) {
-        figures[count++] = qualified(longest_figure(&answer->forecast),
+        figures[count++] = qualified(longest_figure(&stated),
                                      capacity_note_against(answer, SIM_CAVEAT_OUTAGE));
-        figures[count++] = catch_up_figure(&answer->forecast);
+        if (against_size != 0) {
+            figures[count - 1].detail = wg_phrase("because of note %u", against_size);
+        }
+        figures[count++] = catch_up_figure(&stated);
     }
     figures[count++] = qualified(needed_figure(&answer->forecast), against_use);
     return count;

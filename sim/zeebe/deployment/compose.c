@@ -271,6 +271,11 @@ static void add_volume(struct compose *compose, json_t *volume) {
         target = colon + 1;
         target[strcspn(target, ":")] = '\0';
     }
+    const char *place = line != NULL && colon == NULL ? source : target;
+    if (place[0] != '\0') {
+        sim_container_add_volume(compose->container, place, !sim_tree_is(volume, "type", "tmpfs"),
+                                 NULL);
+    }
     if (target[0] != '\0' && (strchr(source, '/') != NULL || sim_is_yaml_name(source))) {
         mount(compose, source, target);
     }
@@ -329,11 +334,13 @@ static void add_variables(struct compose *compose, json_t *broker) {
 }
 
 /* `mount` is PATH[:OPTIONS], or NULL. */
-static void note_tmpfs(struct compose *compose, const char *mount) {
-    if (mount != NULL && (fnmatch("/usr/local/*/data", mount, FNM_LEADING_DIR) == 0 ||
-                          fnmatch("/usr/local/*/data:*", mount, 0) == 0)) {
-        compose->container->deployment->no_volume = "the data folder is a tmpfs";
+static void add_tmpfs(struct compose *compose, const char *mount) {
+    char *path = sim_compose_interpolate(&compose->scope, mount);
+    path[strcspn(path, ":")] = '\0';
+    if (path[0] != '\0') {
+        sim_container_add_volume(compose->container, path, false, NULL);
     }
+    free(path);
 }
 
 static void add_broker(struct compose *compose, json_t *broker) {
@@ -347,13 +354,10 @@ static void add_broker(struct compose *compose, json_t *broker) {
     add_variables(compose, broker);
     json_array_foreach(sim_tree_at(broker, "volumes"), index, entry) {
         add_volume(compose, entry);
-        if (sim_tree_is(entry, "type", "tmpfs")) {
-            note_tmpfs(compose, sim_tree_text(entry, "target"));
-        }
     }
-    note_tmpfs(compose, sim_tree_text(broker, "tmpfs"));
+    add_tmpfs(compose, sim_tree_text(broker, "tmpfs"));
     json_array_foreach(sim_tree_at(broker, "tmpfs"), index, entry) {
-        note_tmpfs(compose, json_string_value(entry));
+        add_tmpfs(compose, json_string_value(entry));
     }
     json_array_foreach(sim_tree_at(broker, "configs"), index, entry) {
         add_config(compose, entry);

@@ -1,7 +1,9 @@
 /* See container.h. */
 #include "sim/zeebe/deployment/container.h"
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/os/files.h"
 #include "sim/zeebe/deployment/setting_impact.h"
 #include "sim/zeebe/spring/spring_names.h"
 
@@ -161,6 +163,78 @@ bool sim_has_broker_settings(json_t *root) {
            sim_tree_has_property(root, "camunda.data") || sim_tree_has_property(camunda, "data") ||
            sim_tree_has_property(root, "camunda.cluster") ||
            sim_tree_has_property(camunda, "cluster");
+}
+
+/* --- volumes ---------------------------------------------------------------------------------- */
+
+void sim_container_add_volume(struct sim_container *container, const char *path, bool lasts,
+                              const char *size) {
+    json_object_set_new_nocheck(container->volumes, path,
+                                json_pack("{s:b, s:s*}", "lasts", lasts, "size", size));
+}
+
+static text_view next_name(text_view *path) {
+    while (path->len > 0) {
+        text_view name = text_cut(path, '/');
+        if (name.len > 0 && !text_is(name, ".")) {
+            return name;
+        }
+    }
+    return text_of("");
+}
+
+/* The number of names in `mount` if it is `folder` or one of its parents, and otherwise -1. */
+static int depth_around(text_view mount, text_view folder) {
+    int depth = 0;
+    for (text_view name = next_name(&mount); name.len > 0; name = next_name(&mount), depth++) {
+        text_view other = next_name(&folder);
+        if (name.len != other.len || memcmp(name.ptr, other.ptr, name.len) != 0) {
+            return -1;
+        }
+    }
+    return depth;
+}
+
+/* To be freed. It may be relative to the broker's home. */
+static char *data_folder(struct sim_spring_config *config) {
+    json_t *value = sim_spring_find(config, "camunda.data.primary-storage.directory").value;
+    value = value != NULL ? value : sim_spring_find(config, "zeebe.broker.data.directory").value;
+    char *folder = value == NULL ? NULL : sim_spring_resolve(config, value);
+    if (folder != NULL && folder[0] != '\0' && strchr(folder, '$') == NULL) {
+        return folder;
+    }
+    free(folder);
+    return sim_must_copy("data");
+}
+
+void sim_container_take_data_volume(struct sim_container *container) {
+    /* An image's name does not tell which of these it has, as it may have been renamed. */
+    static const char *const homes[] = {"/usr/local/zeebe", "/usr/local/camunda"};
+    struct sim_deployment *deployment = container->deployment;
+    if (json_object_size(container->volumes) == 0) {
+        return;
+    }
+    char *folder = data_folder(deployment->config);
+    json_t *chosen = NULL, *volume;
+    const char *mount;
+    int deepest = -1;
+    for (size_t i = 0; i < sizeof homes / sizeof homes[0]; i++) {
+        char *path = cli_text("%s/%s", folder[0] == '/' ? "" : homes[i], folder);
+        json_object_foreach(container->volumes, mount, volume) {
+            int depth = depth_around(text_of(mount), text_of(path));
+            chosen = depth > deepest ? volume : chosen;
+            deepest = depth > deepest ? depth : deepest;
+        }
+        free(path);
+    }
+    free(folder);
+    if (json_is_false(json_object_get(chosen, "lasts"))) {
+        deployment->no_volume = deployment->form == SIM_COMPOSE
+                                    ? "the data folder is on a tmpfs"
+                                    : "their pods claim none for the data folder";
+    } else if (sim_tree_text(chosen, "size") != NULL) {
+        deployment->volume_size = sim_must_copy(sim_tree_text(chosen, "size"));
+    }
 }
 
 /* --- files ------------------------------------------------------------------------------------ */

@@ -11,6 +11,7 @@ struct sim_container {
     json_t *loaded;       /* list of the names that a broker reads, lowest precedence first */
     json_t *variables;    /* name -> string */
     uint32_t chart_minor; /* the 8.x that the chart of a release belongs to; 0 if unknown */
+    json_t *volumes;      /* mount path -> what sim_container_add_volume was told */
 };
 
 /* Each takes the list of all documents of its form, in the order of the files. False: `why`. */
@@ -31,6 +32,13 @@ void sim_container_note_gaps(struct sim_container *container, json_t *broker, js
                              json_t *known);
 /* Notes the files with broker settings that the assembled configuration does not include. */
 void sim_container_note_unloaded(struct sim_container *container);
+/* Records a volume that is mounted at `path`. The one at "" holds whatever no other covers. `size`
+ * may be NULL. */
+void sim_container_add_volume(struct sim_container *container, const char *path, bool lasts,
+                              const char *size);
+/* Sets `no_volume` or `volume_size` by the innermost mount around the data folder, which the
+ * assembled configuration may have moved. */
+void sim_container_take_data_volume(struct sim_container *container);
 /* Takes the version from a tag such as 8.6.3, unless it is known already. `tag` may be NULL. */
 void sim_container_take_version(struct sim_container *container, const char *tag);
 /* The same for a whole image name. */

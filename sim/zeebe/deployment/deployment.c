@@ -243,7 +243,8 @@ bool sim_deployment_read(struct sim_deployment *deployment,
         deployment->notes[i] = json_array();
     }
     struct reading reading = {
-        .container = {deployment, input, json_object(), json_array(), json_object(), 0},
+        .container = {deployment, input, json_object(), json_array(), json_object(), 0,
+                      json_object()},
         .documents = json_array(),
         .applications = json_object()};
     bool good = true;
@@ -252,6 +253,10 @@ bool sim_deployment_read(struct sim_deployment *deployment,
         good = add_file(&reading, &input->files[i]);
     }
     good = good && fill_container(&reading) && assemble(&reading);
+    if (good) {
+        sim_container_take_data_volume(&reading.container);
+    }
+    json_decref(reading.container.volumes);
     json_decref(reading.container.files);
     json_decref(reading.container.loaded);
     json_decref(reading.container.variables);

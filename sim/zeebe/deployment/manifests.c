@@ -186,33 +186,56 @@ static void add_volume(struct manifests *manifests, json_t *volume) {
     }
 }
 
-static void take_volume_size(struct manifests *manifests) {
-    const char *size = NULL;
-    json_t *claim;
+/* The entry of `list` that has `name` at `path`, or NULL. */
+static json_t *entry_named(json_t *list, const char *path, const char *name) {
+    json_t *entry;
     size_t index;
-    json_array_foreach(sim_tree_at(manifests->workload, "spec.volumeClaimTemplates"), index,
-                       claim) {
-        if (index == 0 || sim_tree_is(claim, "metadata.name", "data")) {
-            size = sim_tree_text(claim, "spec.resources.requests.storage");
+    json_array_foreach(list, index, entry) {
+        if (name != NULL && sim_tree_is(entry, path, name)) {
+            return entry;
         }
     }
-    manifests->container->deployment->volume_size = size == NULL ? NULL : sim_must_copy(size);
+    return NULL;
 }
 
-static bool has_lasting_volume(struct manifests *manifests) {
-    static const char *const transient[] = {"emptyDir", "configMap", "secret", "projected",
-                                            "downwardAPI"};
-    bool found = json_array_size(sim_tree_at(manifests->workload, "spec.volumeClaimTemplates")) > 0;
-    json_t *volume;
-    size_t index;
-    json_array_foreach(sim_tree_at(manifests->pod, "volumes"), index, volume) {
-        bool lasts = true;
-        for (size_t i = 0; i < sizeof transient / sizeof transient[0]; i++) {
-            lasts = lasts && json_object_get(volume, transient[i]) == NULL;
-        }
-        found = found || lasts;
+/* A volume without a source is an emptyDir. */
+static bool lasts(json_t *volume) {
+    static const char *const transient[] = {"emptyDir", "ephemeral", "configMap",
+                                            "secret",   "projected", "downwardAPI"};
+    bool is_lasting = json_object_size(volume) > 1;
+    for (size_t i = 0; i < sizeof transient / sizeof transient[0]; i++) {
+        is_lasting = is_lasting && json_object_get(volume, transient[i]) == NULL;
     }
-    return found;
+    return is_lasting;
+}
+
+/* A claim of the StatefulSet replaces the pod's volume of the same name. */
+static void add_mount(struct manifests *manifests, const char *path, json_t *claim,
+                      json_t *volume) {
+    sim_container_add_volume(manifests->container, path, claim != NULL || lasts(volume),
+                             sim_tree_text(claim, "spec.resources.requests.storage"));
+}
+
+static void add_mounts(struct manifests *manifests) {
+    json_t *claims = sim_tree_at(manifests->workload, "spec.volumeClaimTemplates");
+    json_t *volumes = sim_tree_at(manifests->pod, "volumes");
+    json_t *mounts = sim_tree_at(manifests->broker, "volumeMounts"), *mount;
+    /* Excerpts often lack the mount, so a likely volume counts unless it is mounted elsewhere. */
+    json_t *claim = entry_named(claims, "metadata.name", "data");
+    json_t *volume = entry_named(volumes, "name", "data");
+    claim = claim == NULL && volume == NULL ? json_array_get(claims, 0) : claim;
+    const char *name = claim != NULL ? sim_tree_text(claim, "metadata.name") : "data";
+    bool is_free = entry_named(mounts, "name", name) == NULL;
+    add_mount(manifests, "", is_free ? claim : NULL, is_free ? volume : NULL);
+    size_t index;
+    json_array_foreach(mounts, index, mount) {
+        const char *path = sim_tree_text(mount, "mountPath");
+        name = sim_tree_text(mount, "name");
+        if (path != NULL) {
+            add_mount(manifests, path, entry_named(claims, "metadata.name", name),
+                      entry_named(volumes, "name", name));
+        }
+    }
 }
 
 static void add_workload(struct manifests *manifests) {
@@ -226,10 +249,7 @@ static void add_workload(struct manifests *manifests) {
     if (replicas != NULL && cli_parse_u64(replicas, UINT32_MAX, &count)) {
         container->deployment->replicas = (uint32_t)count;
     }
-    take_volume_size(manifests);
-    if (!has_lasting_volume(manifests)) {
-        container->deployment->no_volume = "their pods claim none";
-    }
+    add_mounts(manifests);
     json_array_foreach(sim_tree_at(manifests->pod, "volumes"), index, entry) {
         add_volume(manifests, entry);
     }

@@ -21,6 +21,7 @@ struct wg_container {
     bool created;           /* the instance exists at the host (CONFIGURE was asked for) */
     bool opened;            /* OPEN returned OK, CLOSE not asked for yet */
     bool closed;            /* CLOSE was asked for */
+    bool failed_open;       /* the last OPEN failed, of this instance or an earlier one */
     uint32_t open_failures; /* in a row; with the quirk that opening is tried again */
     wg_time open_at;        /* ... and not before then */
     wg_position owed_behind; /* the same, enabled at run time: what came later is owed to it */

@@ -245,6 +245,14 @@ static void make_timer_due(struct wg_director *director, uint32_t instance, uint
     }
 }
 
+static void note_disabled_while_failing(const struct wg_director *director) {
+    for (uint32_t i = 0; i < director->options->exporter_count; i++) {
+        if (director->containers[i].failed_open && !wg_setting_of(director->options, i).enabled) {
+            wg_quirk_reached(director->env, WG_QUIRK_OPEN_TRIED_AGAIN);
+        }
+    }
+}
+
 static void on_post(struct wg_director *director, const struct wg_event *event) {
     switch (event->u.post.what) {
     case WG_POST_WAKE:
@@ -265,10 +273,7 @@ static void on_post(struct wg_director *director, const struct wg_event *event) 
         wg_director_set_exporting(director, (enum wg_exporting_phase)event->u.post.value);
         break;
     case WG_POST_SETTINGS:
-        if (director->failed_open != 0 &&
-            !wg_setting_of(director->options, director->failed_open - 1).enabled) {
-            wg_quirk_reached(director->env, WG_QUIRK_OPEN_TRIED_AGAIN);
-        }
+        note_disabled_while_failing(director);
         director->settings_changed = true;
         break;
     case WG_POST_PLUGIN_TIMER:

@@ -63,7 +63,6 @@ struct wg_director {
     enum wg_exporting_phase exporting;
     bool stalled;    /* quirk: reads nothing until the next commit */
     uint32_t failures; /* in a row, since the director was last live */
-    uint32_t failed_open; /* 1 + the exporter whose last open failed; 0 = none */
     wg_time restart_at;
     struct wg_pending_call pending;
 

@@ -195,7 +195,8 @@ static bool concerns(const struct apply *apply, uint32_t exporter,
                      const struct wg_exporter_row *received, const struct wg_exporter_row *stored) {
     struct wg_exporter_setting setting = wg_setting_of(apply->options, exporter);
     bool has_row = setting.enabled || setting.held;
-    if (!has_row) {
+    /* A higher version is of an enabling that the leader has heard of first, so it is not stale. */
+    if (!has_row && received->metadata_version <= setting.version) {
         wg_quirk_reached(apply->env, WG_QUIRK_BROADCAST_REVIVES);
     }
     /* A new exporter starts where the leader's log begins, which may be before this one. With that

@@ -89,11 +89,7 @@ __attribute__((noinline))
 void wg_director_opened(struct wg_director *director, struct wg_container *container,
                         const struct wg_plugin_return *returned) {
     container->opened = returned->result == WG_PLUGIN_OK;
-    if (!container->opened) {
-        director->failed_open = container->exporter + 1;
-    } else if (director->failed_open == container->exporter + 1) {
-        director->failed_open = 0;
-    }
+    container->failed_open = !container->opened;
     if (container->opened) {
         container->open_failures = 0;
         wg_director_apply(director, container->exporter, returned);

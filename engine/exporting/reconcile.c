@@ -258,6 +258,7 @@ void wg_director_change_returned(struct wg_director *director, struct wg_contain
         break;
     default:
         container->opened = ok;
+        container->failed_open = !ok;
         director->change = WG_CHANGE_OPENED;
         if (ok) {
             wg_director_apply(director, director->changing, returned);

@@ -5,6 +5,8 @@
 #include "sim/run/operator/scaling.h"
 #include "sim/world/spec/quirk_releases.h"
 
+#include <string.h>
+
 static void add_known_defects(const struct sim_cluster *c, uint32_t version,
                               struct wg_warnings *warnings) {
     uint64_t reached = c->quirks_reached[version] & sim_quirks_of_version(version);
@@ -13,9 +15,12 @@ static void add_known_defects(const struct sim_cluster *c, uint32_t version,
             continue;
         }
         bool is_on = (sim_cluster_quirks(c) & wg_quirk_bit(quirk)) != 0;
-        struct wg_phrase message = wg_phrase(
-            "%s had a defect here (%s); quirk %s %s", wg_zeebe_version_names[version],
-            sim_quirk_releases_of(quirk)->fix, wg_quirk_name(quirk), is_on ? "is on" : "shows it");
+        const char *name = wg_zeebe_version_names[version];
+        const char *fix = sim_quirk_releases_of(quirk)->fix;
+        bool was_released = strcmp(fix, wg_phrase("fixed in %s.0", name).text) != 0;
+        struct wg_phrase message = wg_phrase("%s%s had a defect here (%s); quirk %s %s",
+                                             was_released ? "" : "pre-releases of ", name, fix,
+                                             wg_quirk_name(quirk), is_on ? "is on" : "shows it");
         wg_warnings_add(warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk), message.text);
     }
 }

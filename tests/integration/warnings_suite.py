@@ -123,6 +123,35 @@ class KnownDefects(Case):
         )
         harmless = {"faults": [{**outage, "for": "4s"}, stop(0, 2)]}
         self.assert_reaches("failed-open-is-tried-again", document, harmless)
+        (warning,) = self.run_one(document)["warnings"]
+        self.assertIn("pre-releases of 8.8 had a defect here (fixed in 8.8.0)", warning["message"])
+
+    def failing_to_open(self, actions, faults, **cluster):
+        """Exporters a and b cannot open during an outage from the first second."""
+        exporters = [{"id": one, "type": "camunda", "sink": {"service": one}} for one in "ab"]
+        outage = {"at": "1s", "fault": "service.refused", "for": "20s"}
+        document = brief(
+            "8.7",
+            [{"at": f"{at}s", "do": action, "exporter": one} for at, action, one in actions],
+            cluster={"brokers": 1, "replicationFactor": 1, **cluster},
+            exporters=exporters,
+            services=[{"id": one, "type": "search"} for one in "ab"],
+            faults=[{**outage, "service": one} for one in "ab"] + faults,
+        )
+        return subjects(self.result_of(document))
+
+    def test_disabling_either_of_two_exporters_that_cannot_open(self):
+        quirk = "failed-open-is-tried-again"
+        for one in "ab":
+            actions = [(15, "disableExporter", one)]
+            self.assertIn(quirk, self.failing_to_open(actions, [stop(0, 2)], quirks=[quirk]))
+
+    def test_disabling_an_exporter_that_cannot_open_when_it_is_enabled(self):
+        quirk = "failed-open-is-tried-again"
+        actions = [(3, "disableExporter", "a"), (5, "enableExporter", "a")]
+        self.assertNotIn(quirk, self.failing_to_open(actions, [], quirks=[quirk]))
+        actions.append((10, "disableExporter", "a"))
+        self.assertIn(quirk, self.failing_to_open(actions, [], quirks=[quirk]))
 
     def test_a_position_of_a_disabled_exporter(self):
         document = brief(
@@ -133,6 +162,17 @@ class KnownDefects(Case):
             faults=[stop(1, 2, "10s")],
         )
         self.assert_reaches("broadcast-revives-disabled", document, {"steps": []})
+
+    def test_a_position_of_an_exporter_that_is_being_enabled(self):
+        actions = (("2s", "disableExporter"), ("7s", "enableExporter"))
+        document = brief(
+            "8.7",
+            [{"at": at, "do": action, "exporter": "other"} for at, action in actions],
+            cluster={"partitions": 3, "distributionInterval": "5s"},
+            exporters=RECORDERS,
+            faults=[stop(1, 6, "15s")],
+        )
+        self.assertNotIn("broadcast-revives-disabled", subjects(self.run_one(document)))
 
     def test_an_exporter_returns(self):
         absence = {"at": "1s", "fault": "exporter.unconfigure", "exporter": "other", "for": "5s"}

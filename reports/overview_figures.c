@@ -29,27 +29,55 @@ static const struct wg_run_result *first_measured(const struct wg_report *part) 
 
 /* --- outages and changes ---------------------------------------------------------------------- */
 
-/* A line can have several faults. `name` may be NULL for any of them. */
-static bool has_fault(const struct wg_recovery *faults, uint32_t count, uint32_t line,
-                      const char *name) {
-    for (uint32_t i = 0; i < count; i++) {
-        if (faults[i].line == line && (name == NULL || strcmp(faults[i].fault, name) == 0)) {
+/* Faults that start together, in one run. */
+struct fault_group {
+    const struct wg_availability *all;
+    uint32_t first, end;
+};
+
+static bool has_random_fault(const struct wg_availability *all) {
+    for (uint32_t i = 0; i < all->recovery_count; i++) {
+        if (all->recoveries[i].line == 0) {
             return true;
         }
     }
-    return faults == NULL;
+    return false;
+}
+
+static bool is_alike(const struct wg_recovery *a, const struct wg_recovery *b) {
+    return a->line == b->line && strcmp(a->fault, b->fault) == 0;
+}
+
+/* A line can have several faults, also of one kind. This counts the earlier ones of that kind. */
+static uint32_t ordinal_of(const struct wg_availability *all, uint32_t index) {
+    uint32_t ordinal = 0;
+    for (uint32_t i = 0; i < index; i++) {
+        ordinal += is_alike(&all->recoveries[i], &all->recoveries[index]);
+    }
+    return ordinal;
+}
+
+/* Whether the group has the counterpart of a fault of any run. */
+static bool has_fault(const struct fault_group *faults, const struct wg_availability *all,
+                      uint32_t index) {
+    for (uint32_t i = faults->first; i < faults->end; i++) {
+        if (is_alike(&faults->all->recoveries[i], &all->recoveries[index]) &&
+            ordinal_of(faults->all, i) == ordinal_of(all, index)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The slowest recovery of any run from these faults, or (NULL) from any. The text says whether it
  * counts from the start or the end of the fault, because limits exist for both. */
 static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
-                         const struct wg_recovery *faults, uint32_t count,
-                         enum wg_activity activity) {
+                         const struct fault_group *faults, enum wg_activity activity) {
     struct wg_figure from_start = {0, true}, from_end = {0, true};
     for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
         for (uint32_t i = 0; run->availability && i < run->availability->recovery_count; i++) {
             const struct wg_recovery *own = &run->availability->recoveries[i];
-            if (has_fault(faults, count, own->line, own->fault)) {
+            if (faults == NULL || has_fault(faults, run->availability, i)) {
                 from_start = wg_figure_max(from_start, wg_recovery_time(own, activity, false));
                 from_end = wg_figure_max(from_end, wg_recovery_time(own, activity, true));
             }
@@ -67,13 +95,13 @@ static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
 }
 
 static void add_outage(struct wg_overview *overview, const struct wg_report *part,
-                       struct wg_phrase text, const struct wg_recovery *faults, uint32_t count) {
+                       struct wg_phrase text, const struct fault_group *faults) {
     const struct wg_run_result *run = first_measured(part);
     if (run->usage != NULL && run->usage->requests.sent > 0) {
         struct wg_phrase recovery = {""};
-        add_recovery(&recovery, part, faults, count, WG_OF_PROCESSING);
+        add_recovery(&recovery, part, faults, WG_OF_PROCESSING);
         if (run->export_count > 0) {
-            add_recovery(&recovery, part, faults, count, WG_OF_EXPORTING);
+            add_recovery(&recovery, part, faults, WG_OF_EXPORTING);
         }
         wg_phrase_add(&text, ": %s%s", recovery.text,
                       recovery.text[0] == '\0'                ? "no interruption"
@@ -94,7 +122,7 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
         if (all != NULL) {
             wg_range_add(&faults, each,
                          (struct wg_figure){all->recovery_count + all->unlisted, true});
-            is_scripted = is_scripted && !has_fault(all->recoveries, all->recovery_count, 0, NULL);
+            is_scripted = is_scripted && !has_random_fault(all);
         }
     }
     if (run == NULL || faults.most == 0) {
@@ -107,7 +135,7 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
     if (!is_scripted || starts > OUTAGES_LISTED || faults.least != faults.most) {
         struct wg_phrase text =
             wg_phrase("%s injected%s", wg_range_phrase(faults).text, wg_per_run(faults));
-        add_outage(overview, part, text, NULL, 0);
+        add_outage(overview, part, text, NULL);
         return;
     }
     for (uint32_t first = 0, next; first < all->recovery_count; first = next) {
@@ -115,7 +143,7 @@ static void add_outages(struct wg_overview *overview, const struct wg_report *pa
         if (starts > 1 && faults.runs == 1) {
             wg_phrase_add(&text, " at %s", wg_clock(all->recoveries[first].at_ns).text);
         }
-        add_outage(overview, part, text, &all->recoveries[first], next - first);
+        add_outage(overview, part, text, &(struct fault_group){all, first, next});
     }
 }
 

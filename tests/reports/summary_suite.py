@@ -236,6 +236,14 @@ class Summary(Case):
             self.assertNotIn("\n", progress)
             self.assertTrue(rest.startswith("PASSED" if no_color else "\033[1;32mPASSED"), shown)
 
+    def test_faults_on_one_line_have_their_own_recoveries(self):
+        kills = [
+            {"at": "3s", "fault": "broker.kill", "target": {"followerOf": 1}, "for": "1s"},
+            {"at": "8s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"},
+        ]
+        out = self.run_scenario(GOOD.replace(KILL, f"faults: {json.dumps(kills)}\n"))
+        self.assertRegex(out, r"at 0:03: no interruption\n.* at 0:08: processing back")
+
     def test_details_come_before_the_summary_on_request(self):
         out = self.run_scenario(GOOD, *SEEDS, "--verbose")
         self.assertRegex(out, r"(?s)^scenario .*sums over 3 runs.*\nPASSED .*\n3 passed, ")

@@ -241,7 +241,8 @@ static const struct wg_figure_source
     brokers = {read_brokers, false, NULL},
     growth = {read_sink, true, "the growth could not be measured"},
     steady_sizes = {read_sink, true, "the size is unbounded, or could not be measured"},
-    tasks = {read_sink, true, "the exporter has no such task, or nothing became due in the scenario"},
+    tasks = {read_sink, true,
+             "the exporter has no such task, or nothing became due in the scenario"},
     instances = {read_instances, false, "the workload has no general BPMN model"};
 
 const struct wg_named_figure wg_named_figures[] = {

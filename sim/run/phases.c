@@ -283,7 +283,7 @@ static bool finish_scenario(struct sim_cluster *c) {
     while (continues && !ends_scenario(c)) {
         if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
             sim_end_scenario(c);
-            c->scenario_end->has_work_left = true;
+            sim_delays_await_rest(c->delays);
             sim_proxies_note_progress(c->port); /* the second wait gets its own real time */
         } else {
             continues = wait_a_second(c);

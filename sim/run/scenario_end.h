@@ -13,7 +13,6 @@ struct sim_deliveries {
 struct sim_scenario_end {
     wg_time at;
     uint64_t committed;
-    bool has_work_left; /* the wait for it was given up */
     struct sim_deliveries *deliveries; /* by exporter, then by partition */
     bool has_instances;                /* of general processes */
     struct sim_instance_counts instances;

@@ -6,7 +6,6 @@
 #include "sim/base/grow.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
-#include "sim/run/scenario_end.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,6 +40,7 @@ struct arrival {
 };
 
 struct sim_delays {
+    wg_time unfinished_at; /* when the scenario ended with work left; otherwise 0 */
     const struct sim_cluster *c;
     uint32_t exporter_count;
     struct partition *partitions;
@@ -168,12 +168,13 @@ void sim_delays_call(struct sim_delays *delays, wg_partition_id p, uint32_t expo
     }
 }
 
-/* If the scenario has ended with work left, its slowest records are still to come. */
+void sim_delays_await_rest(struct sim_delays *delays) { delays->unfinished_at = delays->c->now; }
+
 static inline bool is_measured(const struct sim_delays *delays, wg_partition_id p,
                                wg_position position) {
-    const struct sim_scenario_end *end = delays->c->scenario_end;
-    return end == NULL ||
-           (end->has_work_left && sim_delays_committed_at(delays, p, position) <= end->at);
+    return delays->c->scenario_end == NULL ||
+           (delays->unfinished_at > 0 &&
+            sim_delays_committed_at(delays, p, position) <= delays->unfinished_at);
 }
 
 static inline void arrive(struct sim_delays *delays, wg_partition_id p, uint32_t e,

@@ -84,7 +84,8 @@ bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit
 
 /* The sink is opened in the child too, so that the caller holds nothing for which others wait. */
 struct kit_probing kit_probe_begin(const struct sim_scenario *scenario, unsigned seconds) {
-    struct kit_probing probing = {.traits = share_with_child(&(struct kit_traits){0})};
+    static const struct kit_traits none;
+    struct kit_probing probing = {.traits = share_with_child(&none)};
     fflush(NULL);
     probing.child = fork();
     if (probing.child == 0) {

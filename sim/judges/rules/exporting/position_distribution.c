@@ -3,13 +3,14 @@
  * (export-position).
  *
  * Evidence: claims EXPORTER_START and EXPORTER_POSITION of leader and followers, causes.h.
- * Memory: 24 bytes per partition and exporter. */
+ * Memory: one sample per partition and exporter. */
 #include "sim/judges/rule.h"
 
 struct sample {
     wg_time at; /* 0 = there is none */
     wg_position position;
     wg_node_id leader;
+    struct wg_partition_options partition; /* the leader sends nothing to those that join later */
 };
 
 /* A distribution waits for a thread on both brokers, behind a short call of each partition. */
@@ -54,6 +55,14 @@ static void check_follower(struct sim_judges *b, wg_node_id node, wg_partition_i
                   (long long)sample->position, (long long)((b->now - sample->at) / WG_SECOND));
 }
 
+static bool was_member(const struct sample *sample, wg_node_id node) {
+    bool is_found = false;
+    for (uint32_t i = 0; i < sample->partition.member_count; i++) {
+        is_found |= sample->partition.members[i] == node;
+    }
+    return is_found;
+}
+
 static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
                     struct sample *sample) {
     const struct wg_partition_options *members = judge_members(b, p);
@@ -67,11 +76,14 @@ static void look_at(struct sim_judges *b, wg_partition_id p, uint32_t exporter,
             return;
         }
         for (uint32_t i = 0; i < members->member_count; i++) {
-            check_follower(b, members->members[i], p, exporter, sample);
+            if (was_member(sample, members->members[i])) {
+                check_follower(b, members->members[i], p, exporter, sample);
+            }
         }
     }
     sample->at = b->now;
     sample->leader = leader;
+    sample->partition = *members;
     sample->position = judge_ledger(b, p, exporter)->slots[leader].stored;
 }
 

@@ -68,15 +68,19 @@ static bool ask(struct sim_waiter waiter) {
                               syscall(SYS_tgkill, clock->pid, thread, PYTHON_SIGNAL) == 0);
 }
 
-/* Python writes in small pieces, so the stack is complete only when the process sleeps again. */
+/* Python writes in small pieces, so the stack is complete only when the process sleeps again. It
+ * may look asleep in its signal handler too, but not after a whole line has stayed the last. */
 static void receive(struct sim_plugin_port *port, const struct sim_program_clock *clock,
                     char stack[static STACK_BYTES]) {
     int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT;
     for (bool is_complete = false; !is_complete && cli_monotonic_ns() < deadline;) {
         sim_traced_files_wait(port->options.files, CHECK_EVERY_MS);
-        is_complete = stack[0] != '\0' && (clock->is_java || sim_sleepers_time_left(clock) > 0);
+        size_t before = strlen(stack);
+        is_complete = before > 0 && (clock->is_java || sim_sleepers_time_left(clock) > 0);
         ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, 1);
         stack[len > 0 ? len : 0] = '\0';
+        is_complete = is_complete && (clock->is_java || before == STACK_BYTES - 1 ||
+                                      (len == (ssize_t)before && stack[before - 1] == '\n'));
     }
 }
 

@@ -1,7 +1,7 @@
 /* Finds violations that repeat an accepted one (see repeats.h).
  *
  * A checker that is added after a release, and reports a defect that an older one also reports,
- * needs a row in the table below. Update docs/reference/results.md with it. */
+ * needs a row in the table below. */
 #include "sim/run/repeats.h"
 
 #include "sim/run/cluster/cluster.h"

@@ -76,6 +76,7 @@ static bool begin_without_nemesis(struct shrink_search *search, struct sim_scena
         *fault = i < own ? input->scenario->faults[i] : input->drawn[i - own];
         const struct sim_fault_row *row = sim_fault_row(fault->kind);
         fault->duration = row->is_momentary ? 0 : fault->duration;
+        /* Otherwise, shrinking could turn drawn damage into a loss that no system survives. */
         fault->keeps_budget |= i >= own && row->destroys && !scenario.budget_exceed;
     }
     if (scenario.nemesis.until > scenario.duration && scenario.nemesis.until >= WG_SECOND) {

@@ -25,7 +25,6 @@ RED_ON_PURPOSE = r"^waggle (run|replay|swarm) my-exporter"
 # A pattern for "PAGE: COMMAND", and the test that runs such commands with all that it needs.
 ELSEWHERE = {
     r"waggle live-api": "tests/integration/live_api.py",
-    r"^programs.md: ": "tests/programs/templates_suite.py",
     r"waggle plugin test \S+.jar": "tests/programs/java_suite.py",
     r"waggle plugin (info|test) libmine": "tests/kit/card_suite.py",
     r"waggle plugin fuzz libmine": "tests/kit/fuzz_suite.py",

@@ -26,7 +26,8 @@ class Poster:
         self.batch.append(call.given["record"])
 
     def timer(self, call):
-        call.do("schedule", timer=1, delayNs=host.SECOND)
+        backs_off = self.has_failed and self.args["defect"] == "none-but-backs-off"
+        call.do("schedule", timer=1, delayNs=(40 if backs_off else 1) * host.SECOND)
         if not self.batch:
             return
         was_stuck = self.is_stuck

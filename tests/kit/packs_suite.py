@@ -27,19 +27,25 @@ class Packs(Bench):
         card = self.json(code, "plugin", "test", self.target(defect), *words)
         return {mark["name"]: mark for mark in card["situations"]}
 
-    def run_two_faults(self, code, defect, since):
+    def run_two_faults(self, code, defect, since, *words):
         first = {"after": {"event": "http.sent", "nth": 2}, **ERROR}
         second = {"after": {"event": "http.sent", "nth": 6, "since": since}, **RESET}
         load = [{"process": "one-task", "rate": "1/s", "until": "12s", "trickle": "4s"}]
         cluster = {"brokers": 1, "replicationFactor": 1}
         keys = {"faults": [first, second], "workload": load, "cluster": cluster, "verify": "brief"}
-        words = ("--seed", 1, "--shrink", "off", "--repeat", 0, "--verbose")
+        words = ("--seed", 1, "--shrink", "off", "--repeat", 0, "--verbose", *words)
         return self.waggle(code, "run", self.target(defect, **keys), *words).stdout
 
     def test_a_fault_that_waits_for_the_recovery_cannot_free_a_stuck_exporter(self):
         self.run_two_faults(0, "stuck-until-reset", "start")
         self.assertIn("liveness", self.run_two_faults(1, "stuck-until-reset", "recovery"))
         self.run_two_faults(0, "none", "recovery")
+
+    def test_a_stuck_exporter_whose_requests_succeed_is_blamed(self):
+        text = self.run_two_faults(1, "stuck-until-reset", "recovery", "--format", "json")
+        violations = json.loads(text)["runs"][0]["violations"]
+        blamed = [each["blame"] for each in violations if each["invariant"] == "liveness"]
+        self.assertEqual(blamed, ["plugin"])
 
     def test_a_correct_exporter_passes_with_far_fewer_runs_than_points(self):
         mark = self.marks(0, "none")[FAMILY]
@@ -48,6 +54,13 @@ class Packs(Bench):
         tried = mark["fault_points"]["tried"]
         self.assertGreater(tried, 40)
         self.assertLess(opens, 2 * tried)  # a run of each point would open two partitions
+
+    def test_points_that_a_pack_does_not_reach_get_their_own_runs(self):
+        mark = self.marks(0, "none-but-backs-off")[FAMILY]  # the load ends before it has recovered
+        opens = len((self.folder / "opens").read_text().splitlines())
+        self.assertEqual(mark["verdict"], "passed")
+        self.assertGreater(mark["fault_points"]["tried"], 40)
+        self.assertGreater(opens, 2 * mark["fault_points"]["tried"])
 
     def test_a_failed_pack_comes_first_and_is_shrunk_to_its_cause(self):
         marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY},each-restart")

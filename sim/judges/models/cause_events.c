@@ -4,7 +4,6 @@
 #include <string.h>
 
 #define SLOW_JOB (250 * WG_MS) /* with SIM_SLOW_MESSAGE, a request is still answered in time */
-#define STALLING_CALL (30 * WG_SECOND)
 #define CORRUPTED_FILES (sizeof((struct judge_replica_life *)0)->corrupted / sizeof(uint64_t))
 
 static void hit(struct sim_judges *b, wg_node_id node, wg_partition_id p, enum sim_cause cause) {
@@ -31,12 +30,7 @@ void sim_judges_long_job(struct sim_judges *judges, wg_node_id node, wg_time unt
 }
 
 void sim_judges_exporter_works(struct sim_judges *judges, wg_node_id node, wg_time until) {
-    if (until - judges->now >= JUDGE_LONG_CALL) {
-        sim_judges_hit(judges, node, 0, SIM_CAUSE_LONG_CALL, until);
-        if (until - judges->now >= STALLING_CALL) {
-            sim_judges_hit(judges, node, 0, SIM_CAUSE_STALLED_CALL, until);
-        }
-    }
+    judge_call_lasts(judges, node, judges->now, until);
 }
 
 /* --- disks ------------------------------------------------------------------------------------ */

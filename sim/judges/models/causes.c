@@ -4,6 +4,7 @@
 
 /* A follower delays commits only if it cannot store entries. */
 #define OF_FOLLOWERS (JUDGE_DELAYS_RAFT | JUDGE_CATCHING_UP)
+#define STALLING_CALL (30 * WG_SECOND)
 
 _Static_assert(SIM_CAUSE_COUNT <= 64, "a set of causes is one word");
 
@@ -61,22 +62,32 @@ void judge_causes_process_ended(struct sim_judges *b, wg_node_id node) {
     }
 }
 
-wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node) {
-    return times_of(judges, node, 0)->until[SIM_CAUSE_STALLED_CALL];
+void judge_call_lasts(struct sim_judges *b, wg_node_id node, wg_time began, wg_time until) {
+    if (until - began >= JUDGE_LONG_CALL) {
+        sim_judges_hit(b, node, 0, SIM_CAUSE_LONG_CALL, until);
+    }
+    if (until - began >= STALLING_CALL) {
+        sim_judges_hit(b, node, 0, SIM_CAUSE_STALLED_CALL, until);
+    }
 }
 
 /* --- causes that continue; cause_events.c records their end ----------------------------------- */
 
 /* Of any partition, because they share the broker's threads. */
-static bool is_in_long_call(const struct sim_judges *b, wg_node_id node) {
+static bool is_in_call_for(const struct sim_judges *b, wg_node_id node, wg_time at_least) {
     for (uint32_t i = 0; i < b->partition_count * b->exporter_count; i++) {
         const struct judge_slot *slot = &b->ledgers[i].slots[node];
-        if (slot->call_began != 0 && b->now - slot->call_began >= JUDGE_LONG_CALL &&
+        if (slot->call_began != 0 && b->now - slot->call_began >= at_least &&
             slot->incarnation == b->brokers[node].incarnation) {
             return true;
         }
     }
     return false;
+}
+
+wg_time sim_judges_stalled_until(const struct sim_judges *judges, wg_node_id node) {
+    wg_time until = times_of(judges, node, 0)->until[SIM_CAUSE_STALLED_CALL];
+    return is_in_call_for(judges, node, STALLING_CALL) ? judge_later(until, judges->now) : until;
 }
 
 /* A leader that keeps the services of an earlier term is not, unless an exporter holds them. */
@@ -100,7 +111,9 @@ static uint64_t continuing_on_broker(const struct sim_judges *b, wg_node_id node
            WHILE(SLOW, broker->slow_faults > 0 || broker->is_frozen) |
            WHILE(DISK_SHORT, judge_lacks_space(b, node)) |
            WHILE(WATERMARK, (broker->space & SIM_SPACE_NO_PROCESSING) != 0) |
-           WHILE(LONG_CALL, is_in_long_call(b, node)) | WHILE(SINK, b->causes.sink_faults > 0) |
+           WHILE(LONG_CALL, is_in_call_for(b, node, JUDGE_LONG_CALL)) |
+           WHILE(STALLED_CALL, is_in_call_for(b, node, STALLING_CALL)) |
+           WHILE(SINK, b->causes.sink_faults > 0) |
            WHILE(WRITE_LIMIT, judge_limits_writes(b, node));
 }
 

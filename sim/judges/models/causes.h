@@ -101,6 +101,8 @@ void judge_causes_init(struct sim_judges *b);
 /* Records RAFT_FAULT or RAFT_NETWORK for the link between two replicas. */
 void judge_link_hit(struct sim_judges *b, struct judge_place link, enum sim_cause cause,
                     wg_time until);
+/* Records an exporter call as a cause, if it is long enough. */
+void judge_call_lasts(struct sim_judges *b, wg_node_id node, wg_time began, wg_time until);
 /* Long steps and calls end with their process. */
 void judge_causes_process_ended(struct sim_judges *b, wg_node_id node);
 

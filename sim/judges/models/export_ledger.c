@@ -435,8 +435,8 @@ static void note_answer(struct sim_judges *b, const struct sim_fact *fact) {
     bool is_reopened = ledger->slots[fact->node].ended; /* then its export is still failing */
     wg_time began = ledger->slots[fact->node].call_began; /* other brokers call meanwhile */
     began = began != 0 ? began : ledger->called_at;
-    if (began != 0 && fact->at - began >= JUDGE_LONG_CALL) {
-        sim_judges_hit(b, fact->node, 0, SIM_CAUSE_LONG_CALL, fact->at);
+    if (began != 0) {
+        judge_call_lasts(b, fact->node, began, fact->at);
     }
     if (kind == WG_PLUGIN_OPEN && judge_has_quirk(b, WG_QUIRK_OPEN_TRIED_AGAIN)) {
         sim_judges_hit(b, fact->node, fact->partition, SIM_CAUSE_DIRECTOR, fact->at);

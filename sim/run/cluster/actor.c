@@ -302,6 +302,9 @@ await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
     }
     if (c->brokers[broker->id] == broker) {
         sim_situations_call(c->situations, broker->id, actor->partition, c->now + outcome->spent);
+    }
+    /* For a call that waits, `spent` is only its timeout. */
+    if (c->brokers[broker->id] == broker && !outcome->waits) {
         sim_judges_exporter_works(c->judges, broker->id, c->now + outcome->spent);
     }
 }

@@ -18,6 +18,7 @@
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/stored.h"
 #include "sim/run/cluster/error_streak.h"
+#include "sim/run/cluster/run_folder.h"
 #include "sim/run/convergence.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/file_checks.h"
@@ -317,21 +318,33 @@ static void converge(struct sim_cluster *c) {
 static bool add_load(struct sim_cluster *c) {
     wg_time until = c->now + 2 * c->scenario->cluster.snapshot_period +
                     2 * c->scenario->cluster.distribution_interval + 15 * WG_SECOND;
-    sim_workload_resume(c->workload, c->now);
     while (c->now < until) {
         if (!wait_a_second(c)) {
             return false;
         }
     }
+    return true;
+}
+
+/* Up to 0.5.0, the load continued without a pause. Its recordings fit only such a run. */
+static bool replays_continuous_load(const struct sim_cluster *c) {
+    return c->run->folder != NULL && sim_plugin_tape_is_undated(c->run->folder->tape);
+}
+
+static bool pause_load(struct sim_cluster *c) {
     sim_workload_quiesce(c->workload, c->now);
+    if (!finish_scenario(c)) {
+        return false;
+    }
+    sim_workload_resume(c->workload, c->now);
     return true;
 }
 
 static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
-    sim_workload_quiesce(c->workload, c->now);
     bool is_brief = c->run->brief || c->scenario->verify == SIM_VERIFY_BRIEF;
-    if (is_brief || (finish_scenario(c) && add_load(c))) {
+    if (is_brief || ((replays_continuous_load(c) || pause_load(c)) && add_load(c))) {
+        sim_workload_quiesce(c->workload, c->now);
         converge(c);
     }
 }

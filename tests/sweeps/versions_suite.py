@@ -1,5 +1,6 @@
 """Stored data of another version opens, and whoever repeats a run from it is told."""
 
+import gzip
 import json
 import shutil
 import sys
@@ -96,6 +97,15 @@ class Versions(Case):
             self.assertIn(recorded, self.waggle(f"replay mine.yaml --seed 3 {answers}", 1))
             hashes.add(recorded)
         self.assertEqual(len(hashes), 2)
+
+    def test_a_recording_of_0_5_0_is_replayed_with_its_continuous_load(self):
+        stored = HERE / "stored-0.5.0"
+        shutil.copy(stored / "mine.yaml", self.folder)
+        self.write("late.py", "")  # a replay does not start it
+        answers = gzip.decompress((stored / "answers.bin.gz").read_bytes())
+        (self.folder / "answers.bin").write_bytes(answers)
+        said = self.waggle("replay mine.yaml --seed 3 --answers answers.bin", 1)
+        self.assertIn("4374151ff1511639", said)  # the hash that 0.5.0 gave
 
     def test_diff_names_what_went_in_differently(self):
         self.scenario("mine")

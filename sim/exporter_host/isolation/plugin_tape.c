@@ -18,7 +18,7 @@
 
 struct sim_plugin_tape {
     FILE *file;
-    bool replays, is_abridged, is_paused;
+    bool replays, is_dated, is_abridged, is_paused;
     int64_t date_ms;
     uint8_t *bytes; /* of the entry taken last */
     size_t room;
@@ -50,6 +50,7 @@ static void read_preface(struct sim_plugin_tape *tape) {
     if (sim_plugin_tape_next_is(tape, SIM_TAPE_DATE) &&
         sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof tape->date_ms) {
         memcpy(&tape->date_ms, bytes, len);
+        tape->is_dated = true;
     }
     if (sim_plugin_tape_next_is(tape, SIM_TAPE_ABRIDGED)) {
         tape->is_abridged = true;
@@ -97,6 +98,10 @@ bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape) {
 
 int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape) {
     return tape->date_ms;
+}
+
+bool sim_plugin_tape_is_undated(const struct sim_plugin_tape *tape) {
+    return sim_plugin_tape_replays(tape) && !tape->is_dated;
 }
 
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused) {

@@ -25,6 +25,8 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape);
 /* The `present_ms` of the recorded run's cluster. */
 int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape);
+/* Whether it replays a recording of 0.5.0 or earlier, which has no date. Accepts NULL. */
+bool sim_plugin_tape_is_undated(const struct sim_plugin_tape *tape);
 /* While it is paused, nothing is recorded. Accepts NULL. */
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused);
 

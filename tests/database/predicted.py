@@ -2,6 +2,7 @@
 """Jobs, variables and orders in PostgreSQL. `defect` names a mistake, and `designs` lists correct
 variations for which a rule holds in the sample log, but not in every log."""
 
+import hashlib
 import json
 import re
 import time
@@ -17,6 +18,7 @@ CREATE TABLE IF NOT EXISTS variables (id text PRIMARY KEY, instance bigint, name
     number float8);
 CREATE TABLE IF NOT EXISTS blobs (id text PRIMARY KEY, value text);
 CREATE TABLE IF NOT EXISTS latest (process text PRIMARY KEY, instance bigint);
+CREATE TABLE IF NOT EXISTS changes (id text PRIMARY KEY, job bigint, timeout bigint);
 CREATE TABLE IF NOT EXISTS orders (key bigint PRIMARY KEY, work text, today date)"""
 ENDS = ("COMPLETED", "CANCELED")
 
@@ -71,6 +73,9 @@ class Tables(to_database.Postgres):
             or (intent in ENDS and "!" in job["worker"] and self.has("misses-end"))
         ):
             return ""
+        if self.has("logs-changes"):
+            name = hashlib.sha256(f"{key} {record['position']}".encode()).hexdigest()
+            return upsert("changes", {"id": name, "job": key, "timeout": job["timeout"]}, ["job"])
         if intent in ENDS and self.has("deletes"):
             return f"DELETE FROM jobs WHERE key = {key}"
         pattern = "%G-%m-%d" if self.has("week-year") else "%Y-%m-%d"

@@ -133,6 +133,12 @@ def a_prediction_that_no_experiment_confirms_is_a_note():
 
 
 @case
+def a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
+    done = run(predicted(None, "logs-changes")).passes()
+    assert not notes(done, "sink-prediction"), done.result["not_checked"]
+
+
+@case
 def an_ignored_event_that_ends_nothing_is_a_note():
     workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]

@@ -114,6 +114,28 @@ static void narrow(const struct study *study, const struct sighting *sighting, t
     }
 }
 
+/* If the event that seemed to set the cell has happened, and the cell is still unset, another event
+ * counts. So it is in a table with a row for each event. */
+static void narrow_by_unset(const struct study *study, const struct sighting *sighting,
+                            json_t *fields) {
+    const json_t *subject = json_array_get(sighting->subjects, 0);
+    const char *field, *at;
+    json_t *rule, *unused;
+    void *next;
+    if (json_array_size(sighting->subjects) != 1) {
+        return;
+    }
+    json_object_foreach(fields, field, rule) {
+        json_object_foreach_safe(json_object_get(rule, "at"), next, at, unused) {
+            size_t event =
+                sim_event_at(study->log, subject, sim_subject_count(subject, sighting->end), at);
+            if (event != SIM_NO_EVENT && !sim_is_unset(sim_log_value(study->log, event, field))) {
+                json_object_del(json_object_get(rule, "at"), at);
+            }
+        }
+    }
+}
+
 /* Whether the cell is unset, and not because an event is. */
 static bool is_withheld(const struct study *study, const struct sighting *sighting,
                         const char *column, json_t *fields) {
@@ -166,9 +188,11 @@ static json_t *learn_copy(const struct study *study, const char *column) {
     }
     json_t *rule = sim_must(json_pack("{so}", "fields", fields));
     FOR_SIGHTINGS(each, study) {
-        if (sim_is_unset(sim_only_value(each->row, column)) &&
-            is_withheld(study, each, column, fields)) {
+        text_view cell = sim_only_value(each->row, column);
+        if (sim_is_unset(cell) && is_withheld(study, each, column, fields)) {
             sim_set_add(rule, "optional");
+        } else if (sim_is_unset(cell) && cell.len > 0) {
+            narrow_by_unset(study, each, fields);
         }
     }
     return rule;

@@ -1,4 +1,4 @@
-/* The command line: commands, their options, exit codes (DESIGN section 4). */
+/* The command line: commands, their options, exit codes. */
 #ifndef SIM_CLI_CLI_H
 #define SIM_CLI_CLI_H
 

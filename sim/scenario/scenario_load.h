@@ -1,4 +1,4 @@
-/* Scenario files to plain data (DESIGN section 5). */
+/* Scenario files to plain data. */
 #ifndef SIM_SCENARIO_SCENARIO_LOAD_H
 #define SIM_SCENARIO_SCENARIO_LOAD_H
 

@@ -1,4 +1,4 @@
-/* The run directory (DESIGN D15): everything about one call of `waggle run`, wall times apart. */
+/* The run directory: everything about one call of `waggle run`, wall times apart. */
 #ifndef SIM_CLI_RUN_DIR_H
 #define SIM_CLI_RUN_DIR_H
 

@@ -1,4 +1,4 @@
-/* The one door for choices (DESIGN D3): numbers from named streams. Each stream is its own
+/* The one door for choices: numbers from named streams. Each stream is its own
  * generator keyed by (seed, concern, entity), so a new draw in one moves no other. 0 is always the
  * dullest outcome; a replayed list that runs out yields 0. */
 #ifndef SIM_KERNEL_CHOICE_H

@@ -38,10 +38,14 @@
 
 /* --- steady ----------------------------------------------------------------------------------- */
 
-/* Without `verify: brief`: the long load after healing lets logs be compacted. */
+/* Without `verify: brief`, the long load after healing lets logs be compacted. */
 static json_t *steady_keys(const struct kit_case *test, const struct kit_target *target) {
-    json_t *keys = kit_case_keys(test, target);
-    json_object_del(keys, "verify");
+    struct kit_case sized = *test;
+    sized.workload = target->is_slow ? "rate: 30/m, until: 20s" : NULL;
+    json_t *keys = kit_case_keys(&sized, target);
+    if (!target->is_slow) {
+        json_object_del(keys, "verify");
+    }
     return keys;
 }
 
@@ -312,6 +316,7 @@ static const struct kit_case rows[] = {
                               "too few records")},
      .claim = KIT_CLAIM_STATE},
     {.name = "metadata-round-trip",
+     .needs_full_load = true, /* a light one cannot show that it does not apply */
      .rank = 350,
      .expected = "reads the metadata that it stored with a position",
      .advice = "Metadata is as old as the stored position." KIT_IN_C "it has no closing NUL, and "

@@ -311,13 +311,15 @@ json_t *kit_card_json(const struct kit_card *card) {
         json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
     }
     bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
-                       card->unchecked_sink == NULL && card->shard.text[0] == '\0';
-    return json_pack("{sssosssbsbso?soso*sosO*so*}", "schema", "waggle.plugin-test/1",
+                       card->unchecked_sink == NULL && card->shard.text[0] == '\0' &&
+                       !card->has_reduced_load;
+    return json_pack("{sssosssbsbso?soso*sosO*so*sb}", "schema", "waggle.plugin-test/1",
                      "unchecked_sink", wg_json_text(card->unchecked_sink),
                      "zeebe_version", card->zeebe_version,
                      "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",
                      card->is_enumerated ? points_json(card->points, card->tried) : NULL,
                      "situations", list, "code_coverage", kit_coverage_json(card->coverage),
                      "sink_model", kit_card_model(card), "unvaried_settings", card->unvaried,
-                     "known_failures", kit_known_json(card->known));
+                     "known_failures", kit_known_json(card->known), "reduced_load",
+                     card->has_reduced_load);
 }

@@ -27,6 +27,7 @@ struct kit_card {
     char steady_invariant[64]; /* that it violates, or "" */
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     char *sink_model;          /* that of `steady`, or NULL */
+    bool has_reduced_load;     /* because the target is slow */
     bool is_exhaustive, requires_complete, is_interrupted;
     const char *unwritten;       /* the path of a report that could not be written, or NULL */
     const char *missed_handlers; /* why --require-handlers fails the card, or NULL */

@@ -6,6 +6,7 @@
 #include "sim/kit/own_load.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define USUAL_RATE "2/s"
 
@@ -148,7 +149,7 @@ uint64_t kit_enough_instances(const struct kit_target *target) {
     uint64_t count =
         kept == 0 ? USUAL_INSTANCES
                   : kit_instances_for(target, ENOUGH_RECORDS * target->steady_records / kept);
-    return count > FEWEST_INSTANCES ? count : FEWEST_INSTANCES;
+    return MAX(count, FEWEST_INSTANCES) / (target->is_slow && kept > 0 ? 2 : 1);
 }
 
 static bool has_usual_rate(const struct kit_case *test) {
@@ -158,17 +159,24 @@ static bool has_usual_rate(const struct kit_case *test) {
 }
 
 bool kit_case_is_light(const struct kit_case *test, const struct kit_target *target) {
-    return !test->needs_full_load && target->has_external_storage &&
+    return !test->needs_full_load && (target->has_external_storage || target->is_slow) &&
            kit_target_can_repeat(target) && has_usual_rate(test) &&
            kit_enough_instances(target) < USUAL_INSTANCES;
 }
 
+/* Generated records replace the first ones of the log, and some of those must be left. */
+static unsigned light_instances(const struct kit_target *target, const json_t *generated) {
+    uint64_t for_room = kit_instances_for(target, json_array_size(generated) * 5 / 4);
+    return (unsigned)MAX(kit_enough_instances(target), MIN(for_room, USUAL_INSTANCES));
+}
+
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = (test->keys != NULL ? test->keys : kit_case_keys)(test, target);
+    json_t *records = test->records == NULL ? NULL : test->records(target);
     if (kit_case_is_light(test, target)) {
         for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
             KIT_SET(kit_entry(keys, "workload", i), "rate: %u/m",
-                    3 * (unsigned)kit_enough_instances(target));
+                    3 * light_instances(target, records));
         }
     } else if (test->records != NULL) {
         json_object_del(keys, "verify"); /* they find a place in the long load after healing */
@@ -178,6 +186,6 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         .exporter = test->exporter == NULL ? NULL : test->exporter(target),
         .neighbour = test->neighbour,
         .may_store_nothing = test->may_store_nothing,
-        .records = test->records == NULL ? NULL : test->records(target),
+        .records = records,
         .checks_leaks = test->claim == KIT_CLAIM_RESOURCES && target->checks_leaks};
 }

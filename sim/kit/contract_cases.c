@@ -70,6 +70,7 @@ static const struct kit_case rows[] = {
                               "acceptRecord rejected no record of this load"),
                     KIT_CONTINUED}},
     {.name = "replay",
+     .needs_full_load = true,
      .rank = 600,
      .expected = "stores the records that it requests again",
      .advice = "Request a replay only in open, and from the last position that the sink has.",
@@ -78,6 +79,7 @@ static const struct kit_case rows[] = {
              "  - { at: 18s, fault: broker.stop, target: all, for: 1s }\n",
      .conditions = {ONLY_IF("replaysGranted", "the exporter requested no replay")}},
     {.name = "reopen",
+     .needs_full_load = true,
      .rank = 610,
      .expected = "loses nothing when it is reopened at its own request",
      .advice = "Only the failed record is delivered again. Keep the batch across close and open, "
@@ -95,6 +97,7 @@ static const struct kit_case rows[] = {
      .conditions = {ONLY_IF("strictConfigurationsChecked", "the configuration is not strict")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "context",
+     .needs_full_load = true,
      .rank = 630,
      .expected = "works with a licence key in its context, and keeps it out of `log` messages",
      .limits = "Standard error is not searched.",

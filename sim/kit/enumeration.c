@@ -130,10 +130,17 @@ static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     }
 }
 
+/* No case of the quick card has points on the last log, which starts three brokers. */
+static uint32_t count_logs(const struct cli_bench *bench) {
+    if (bench->is_quick) {
+        return bench->only == NULL ? KIT_LOG_REPLICATED : KIT_LOG_COUNT;
+    }
+    return bench->target.exporter->proxy != NULL ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT;
+}
+
 static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *logs) {
-    bool runs_twice = test->bench->target.exporter->proxy != NULL && !test->bench->is_quick;
     struct kit_trials trials = {.mark = mark,
-                                .count = runs_twice ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT,
+                                .count = count_logs(test->bench),
                                 .make = make_log,
                                 .starts_more = has_failed_log,
                                 .take = take_log,
@@ -358,8 +365,10 @@ static void prepare_families(struct kit_enumeration *all, const struct wg_run_re
         struct kit_mark *mark = &run->first_mark;
         uint64_t count = points_in(&all->points, family);
         bool is_blocked = obstacle != NULL && kit_family_needs_database(family);
+        bool is_uncounted = family->injections->logs == 1u << KIT_LOG_REPLICATED &&
+                            all->logs.usable == KIT_LOG_REPLICATED;
         if (kit_test_wants(test, family->name) &&
-            (count > 0 || is_blocked || test->bench->only != NULL) &&
+            (count > 0 || is_blocked || is_uncounted || test->bench->only != NULL) &&
             !kit_test_leaves_out(test, family->name, family->rank)) {
             *mark = kit_new_mark(family->name, family->expected, family->advice);
             mark->points = count;

@@ -223,6 +223,7 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
 }
 
 static void end_steady(struct kit_test *test, const struct kit_trials *trials) {
+    test->card.has_reduced_load = test->bench->target.is_slow;
     kit_card_note_steady(&test->card, trials->mark, &test->bench->target);
     kit_output_unchecked_sink(test->bench, &test->card);
 }

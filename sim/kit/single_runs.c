@@ -8,6 +8,18 @@
 #include "sim/os/files.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+#define LEAST_PACE_LIMIT (10 * WG_SECOND) /* a program may need that long to start */
+#define PACE_PART 5                       /* of --case-timeout */
+
+/* The real time after which `steady` starts again with a reduced load; 0 = never. */
+static int64_t pace_limit(const struct cli_bench *bench) {
+    bool can_reduce = !bench->target.is_slow && !bench->requires_complete && !bench->debug &&
+                      kit_target_can_repeat(&bench->target) &&
+                      bench->case_timeout_ns > LEAST_PACE_LIMIT;
+    return can_reduce ? MAX(bench->case_timeout_ns / PACE_PART, LEAST_PACE_LIMIT) : 0;
+}
 
 static bool make_named(struct cli_bench *bench, const struct kit_case *single, const char *name,
                        struct cli_job *ret_job) {
@@ -15,6 +27,7 @@ static bool make_named(struct cli_bench *bench, const struct kit_case *single, c
     plan.seed = bench->seed;
     bool is_made = cli_bench_job(bench, &plan, name, true, ret_job);
     ret_job->is_fresh = single->needs_new_processes || single->claim == KIT_CLAIM_RESOURCES;
+    ret_job->pace_limit_ns = single->name == kit_case_at(0)->name ? pace_limit(bench) : 0;
     kit_plan_done(&plan);
     return is_made;
 }
@@ -77,10 +90,16 @@ static bool was_too_light(const struct kit_target *target, const struct kit_case
     struct kit_mark probe = {.job = *job};
     kit_mark_case(&probe, single, target);
     free(probe.happened);
-    /* Generated records replace the first ones of the log, so some of those must be left. */
     uint64_t placed = kit_counter(&job->result, KIT_GENERATED_RECORDS);
     bool lacked_room = 4 * placed > 3 * job->result.exported;
-    return probe.verdict == WG_SKIPPED || (probe.verdict == WG_PASSED && lacked_room);
+    bool is_decided =
+        probe.verdict == WG_PASSED ||
+        (probe.does_not_apply && kit_first_unmet(single->conditions, target, &job->result) == NULL);
+    return is_decided ? lacked_room : probe.verdict == WG_SKIPPED;
+}
+
+static bool was_too_heavy(const struct cli_job *job) {
+    return job->pace_limit_ns != 0 && kit_outcome_of(job) == KIT_TOO_SLOW;
 }
 
 /* Whether the run leaves the case undecided, and a run of *ret_next may decide it. */
@@ -89,7 +108,7 @@ static bool find_next_run(const struct kit_target *target, const struct kit_tria
     const struct kit_case *single = trials->subject;
     *ret_next = *single;
     ret_next->needs_full_load = true;
-    if (was_too_light(target, single, job)) {
+    if (was_too_light(target, single, job) || was_too_heavy(job)) {
         return true;
     }
     ret_next->round++;
@@ -119,6 +138,7 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
         find_next_run(target, trials, &mark->job, &next)) {
         kit_mark_not_tested(mark, "not run to its end", NULL);
         mark->does_not_apply = false;
+        test->bench->target.is_slow |= was_too_heavy(&mark->job);
         struct kit_trials again = kit_single_trials(&next, mark);
         again.mark = NULL; /* the end of the first run shows it */
         kit_run_trials(test, &again, 1);

@@ -55,6 +55,7 @@ struct kit_target {
     uint64_t steady_skipped;    /* records that it left out on purpose */
     uint64_t steady_unselected; /* those of them for which it did not call `skip` */
     bool has_external_storage, writes_files;
+    bool is_slow;        /* in real time, so cases that need no large load get less */
     bool has_queue;      /* a stream, list or topic with records */
     uint64_t size_limit; /* of a request to its sink; 0 = unknown, or too high to reach */
 };

@@ -85,6 +85,11 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
     return watch->used_ns >= limit_ns ? CLI_TOO_SLOW : CLI_IN_TIME;
 }
 
+bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns) {
+    return limit_ns != 0 && watch->used_ns >= limit_ns && watch->wasted_ns < WG_SECOND &&
+           watch->errors == 0;
+}
+
 static char *describe_stuck(const struct cli_time_watch *watch, const char *id, int64_t sim_ns) {
     if (watch->keeps_failing) {
         return cli_text("exporter \"%s\" keeps failing without any fault: \"%.*s\"; it reported %u "

@@ -32,6 +32,8 @@ struct cli_time_watch {
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);
+/* Whether the run has taken `limit_ns`, if that is not 0, and shows no sign of being stuck. */
+bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns);
 /* Gives the result of the stopped run its verdict. It fails with the violation that it already had,
  * and with `liveness` if it was stuck. Otherwise it is skipped, with an explanation. */
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,

@@ -10,6 +10,7 @@ foreach(suite concurrency conditions contract evidence fuzz gateway histories or
               confirmation findings generator packs queues shards storage time tutorial)
   wg_suite(kit_${suite} ${suite}_suite.py PART card ${card})
 endforeach()
+wg_suite(kit_pace pace_suite.py PART card ONLY full ${card})
 wg_suite(kit_summary card_summary_suite.py PART card ${card})
 wg_suite(kit_protocol record_kinds_suite.py PART card ${card})
 wg_suite(kit_own_scenarios own_scenarios_suite.py PART card ${card})

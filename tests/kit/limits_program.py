@@ -63,7 +63,9 @@ def main():
             instances[call["instance"]] = (call["args"], [])
             answer["features"] = ["instances"]
         elif call["do"] == "export":
-            instances[call["instance"]][1].append(call["record"])
+            args, queue = instances[call["instance"]]
+            time.sleep(args.get("perRecord", 0))
+            queue.append(call["record"])
         elif call["do"] in ("open", "timer"):
             try:
                 flush(*instances[call["instance"]], answer["actions"])

@@ -80,6 +80,7 @@ static bool read_observations(struct merge *merge, json_t *seen) {
     }
     merge->is_whole &= flag(seen, "is_whole");
     card->steady_sees_sink |= flag(seen, "sees_sink");
+    card->has_reduced_load |= flag(seen, "reduced_load");
     card->is_enumerated |= flag(seen, "is_enumerated");
     keep_first(&card->unchecked_sink, json_object_get(seen, "unchecked_sink"));
     keep_first(&card->sink_model, json_object_get(seen, "sink_model"));

@@ -151,6 +151,16 @@ static void add_documents_only(struct wg_overview *overview, const struct kit_ca
     }
 }
 
+static void add_reduced_load(struct wg_overview *overview, const struct kit_card *card) {
+    if (card->has_reduced_load) {
+        add_limit(overview, "load",
+                  kit_word_options("reduced, because steady was slow, so it did not check "
+                                   "compaction; a higher --case-timeout D keeps the full load",
+                                   false),
+                  GRAVE);
+    }
+}
+
 static void add_fault_points(struct wg_overview *overview, const struct kit_card *card) {
     if (card->is_enumerated && card->tried < card->points) {
         char *hint = kit_word_options("; --exhaustive tries all", false);
@@ -204,6 +214,7 @@ void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *ca
     }
     kit_add_known_failures(overview, card->known);
     add_left_out(overview, card);
+    add_reduced_load(overview, card);
     add_fault_points(overview, card);
     kit_add_unvaried(overview, card->unvaried);
     add_coverage(overview, card->coverage);

@@ -1,0 +1,33 @@
+"""The report card reduces its load for an exporter that is slow in real time."""
+
+import json
+import sys
+
+from bench import ROOT, Bench, cases
+
+PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
+FILE = "${run.folder}/records"
+
+
+class Pace(Bench):
+    def card(self, seconds, *words):
+        args = json.dumps({"file": FILE, "perRecord": seconds})
+        words = ["--only", "steady,pause", "--case-timeout", "50s", "--out", "out", *words]
+        words += ["--args", args, "--contents", f'cat "{FILE}" 2>/dev/null || true']
+        return self.json(0, "plugin", "test", *words, "--", *PROGRAM)
+
+    def test_a_slow_exporter_passes_with_a_smaller_load_and_the_card_says_so(self):
+        card = self.card(0.02)  # the full load of `steady` would take more than a minute
+        self.assertTrue(card["reduced_load"])
+        self.assertEqual([mark["verdict"] for mark in card["situations"]], ["passed", "passed"])
+        self.assertFalse(card["complete"])
+        self.assertIn("rate: 12/m,", (self.folder / "out/pause.yaml").read_text())
+        self.assertIn("reduced", (self.folder / "out/card-summary.txt").read_text())
+
+    def test_a_quick_exporter_keeps_the_full_load(self):
+        self.assertFalse(self.card(0, "--case-timeout", "5m")["reduced_load"])
+        self.assertIn("rate: 2/s,", (self.folder / "out/steady.yaml").read_text())
+
+
+if __name__ == "__main__":
+    cases.main()

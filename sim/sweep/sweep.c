@@ -4,6 +4,7 @@
  * a virtual clock that stands still for run_timeout_ns means that it hangs. A death or a hang while
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
+#include "sim/sweep/idle_processors.h"
 #include "sim/sweep/sweep.h"
 #include "reports/failure.h"
 #include "reports/replay_line.h"
@@ -56,6 +57,7 @@ struct state {
     bool has_lost_runs; /* whose workers could not remove their temporary folders */
     uint32_t slot_count, count, next, done, failed;
     int64_t started_ns;
+    struct cli_idle_watch idle;
 };
 
 static volatile sig_atomic_t caught_signal;
@@ -533,12 +535,26 @@ static uint32_t count_working(const struct state *state) {
     return count;
 }
 
+static bool needs_worker(const struct state *state) {
+    return state->sweep->spare_workers == 0 ||
+           count_working(state) < state->sweep->workers + state->idle.more_workers;
+}
+
+/* Fewer workers than processors were chosen on purpose. Runs that share a sink take turns. */
+static void watch_processors(struct state *state) {
+    bool could_use_more =
+        !needs_worker(state) && state->sweep->workers >= sysconf(_SC_NPROCESSORS_ONLN);
+    for (const struct slot *slot = state->slots; slot < state->slots + state->slot_count; slot++) {
+        could_use_more &= slot->job == NULL || !cli_waits_for_sink(slot->process.box);
+    }
+    cli_idle_check(&state->idle, cli_monotonic_ns(), could_use_more, cli_machine_idle_ns);
+}
+
 static bool start_jobs(struct state *state) {
     bool busy = false;
     for (uint32_t i = 0; i < state->slot_count; i++) {
         struct slot *slot = &state->slots[i];
-        if (slot->job == NULL && may_start(state) &&
-            (state->sweep->spare_workers == 0 || count_working(state) < state->sweep->workers)) {
+        if (slot->job == NULL && may_start(state) && needs_worker(state)) {
             struct cli_sweep *sweep = state->sweep;
             struct cli_job *job = sweep->next_job != NULL ? sweep->next_job(sweep->source)
                                                           : &sweep->jobs[state->next];
@@ -802,6 +818,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     state->count = sweep->next_job != NULL ? sweep->pending : sweep->job_count;
     cli_progress_start(&progress, state->count, sweep->quiet);
     while (start_jobs(state) && !must_stop(state)) {
+        watch_processors(state);
         remind(state, running_of(state));
         wait_for_answers(state);
         sim_launcher_check();

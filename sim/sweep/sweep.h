@@ -45,7 +45,7 @@ struct cli_sweep {
     uint32_t pending;
     const struct cli_drawer *drawer; /* draws each job's scenario, or NULL; needs a run directory */
     uint32_t workers;
-    /* So many further runs may start in place of those that only wait for a client's timeout. */
+    /* So many further runs may start while others only wait, or processors are idle. */
     uint32_t spare_workers;
     uint32_t max_fail;      /* 0 = no limit */
     bool is_enough;         /* set by `finished`: no further job starts */

@@ -57,14 +57,17 @@ static bool keeps_failing(struct cli_time_watch *watch, int64_t allowed_ns,
            lasted >= scenario->exporters[streak.last.exporter].reconnect_limit;
 }
 
+bool cli_waits_for_sink(const struct sim_black_box *box) {
+    return box->waits != 0 && box->sim_ns == 0;
+}
+
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box) {
     int64_t now = cli_monotonic_ns(), mark = box->stall_mark;
     int64_t elapsed = watch->checked_ns == 0 ? 0 : now - watch->checked_ns;
-    bool waits_for_sink = box->waits != 0 && box->sim_ns == 0; /* which another run is using */
     watch->checked_ns = now;
-    watch->used_ns += waits_for_sink ? 0 : elapsed;
+    watch->used_ns += cli_waits_for_sink(box) ? 0 : elapsed;
     int64_t part = limit_ns / STUCK_AFTER_PART;
     int64_t allowed = limit_ns != 0 && part < run_timeout_ns ? part : run_timeout_ns;
     watch->keeps_failing = keeps_failing(watch, allowed, scenario, box->errors);

@@ -27,6 +27,8 @@ struct cli_time_watch {
     struct sim_log_line last_error;
 };
 
+/* Whether the run waits for a sink that another one is using. */
+bool cli_waits_for_sink(const struct sim_black_box *box);
 /* To be called several times a second while the run lasts. `limit_ns` is for the whole run, and
  * may be 0 for none. */
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,

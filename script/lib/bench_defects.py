@@ -15,9 +15,9 @@ import tempfile
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 KIT = Path(__file__).resolve().parents[2] / "tests/kit"
-FAILED = 1
 REPORTED = {
     "http": ("500-permanent", "no-timeout", "queue-full-drops"),
     "redis-streams": ("close-unopened", "timestamp-id", "trim-on-open"),
@@ -31,47 +31,57 @@ def defects() -> list[tuple[str, str]]:
     return sorted({(row[1], row[2]) for row in rows} | others)
 
 
-def quick_card(waggle: str, scenario: dict[str, object]) -> tuple[bool, float]:
-    """Whether it has failed, and after how many seconds it has ended."""
+class Card(NamedTuple):
+    failed: list[str]  # cases
+    seconds: float
+
+
+def quick_card(waggle: str, scenario: dict[str, object], *options: str) -> Card:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "target.yaml").write_text(json.dumps(scenario))
-        command = [waggle, "plugin", "test", "target.yaml", "--quick", "--fail-fast"]
+        command = [waggle, "plugin", "test", "target.yaml", "--quick", "--format", "json", *options]
         began = time.monotonic()
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
         seconds = time.monotonic() - began
-    if done.returncode not in (0, FAILED):
+    if not done.stdout:
         sys.exit(f"the card ended with {done.returncode}: {done.stderr[-2000:]}")
-    return done.returncode == FAILED, seconds
+    marks = json.loads(done.stdout)["situations"]
+    return Card([mark["name"] for mark in marks if mark["verdict"] == "failed"], seconds)
 
 
-def time_to_failure(waggle: str, scenario: dict[str, object]) -> float:
-    """Infinite if the card passes."""
-    has_failed, seconds = quick_card(waggle, scenario)
-    return seconds if has_failed else math.inf
+def find(waggle: str, scenario: dict[str, object], correct: Card) -> Card:
+    """Skips the cases that the exporter fails even without its defect."""
+    skip = ["--skip", ",".join(correct.failed)] if correct.failed else []
+    return quick_card(waggle, scenario, "--fail-fast", *skip)
 
 
 def measure(programs: dict[str, str], row: Callable[..., None], only: Sequence[str] = ()) -> None:
-    """`only` names exporters. An older program gives the time of a whole quick card for each."""
+    """`only` names exporters. An older program gives the time of a whole quick card for each, and
+    tries the defects that this one misses."""
     waggle = os.environ["WAGGLE"] = programs["this"]
+    older = programs.get("older")
     sys.path.insert(0, str(KIT))
-    import table_targets  # type: ignore  # noqa: PLC0415
+    from table_targets import scenario  # type: ignore  # noqa: PLC0415
 
-    chosen = [(target, defect) for target, defect in defects() if not only or target in only]
-    whole = {}
-    for target in sorted({target for target, _ in chosen}):
-        correct = table_targets.scenario(target, "none")
-        has_failed, whole[target] = quick_card(programs.get("older", waggle), correct)
-        if has_failed:
-            sys.exit(f"{target} fails without a defect")
-    times, early = [], 0
-    for target, defect in chosen:
-        times.append(time_to_failure(waggle, table_targets.scenario(target, defect)))
-        early += times[-1] <= whole[target] / 4
-        if math.isinf(times[-1]):
-            print(f"the quick card misses {defect} in {target}", file=sys.stderr)
+    correct: dict[str, Card] = {}
+    times, early, lost = [], 0, 0
+    for target, defect in (each for each in defects() if not only or each[0] in only):
+        if target not in correct:
+            plain = scenario(target, "none")
+            correct[target] = quick_card(older or waggle, plain, "--shrink", "off")
+            print(f"{target} without a defect: {correct[target]}", file=sys.stderr)
+        card = find(waggle, scenario(target, defect), correct[target])
+        times.append(card.seconds if card.failed else math.inf)
+        early += times[-1] <= correct[target].seconds / 4
+        print(f"{target} with {defect}: {card}", file=sys.stderr)
+        if older and not card.failed:
+            before = find(older, scenario(target, defect), correct[target])
+            lost += bool(before.failed)
+            print(f"  the older program: {before}", file=sys.stderr)
     found = sum(map(math.isfinite, times))
     row(f"quick card, defects found of {len(times)}", 100 * found / len(times), "%", 90)
     row("quick card, median time to the first failure", statistics.median(times), "s", 10, True)
-    if "older" in programs and found > 0:
-        name = "quick card, of those: within a quarter of the older program's whole time"
+    if older and found > 0:
+        row("quick card, defects that only the older program finds", lost, "defects", 0, True)
+        name = "quick card, of those found: within a quarter of the older one's time"
         row(name, 100 * early / found, "%", 90)

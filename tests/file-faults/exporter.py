@@ -47,7 +47,8 @@ class Exporter:
         self.pending = {}
         return [] if last is None else [{"do": "ack", "position": last}]
 
-    close = timer
+    def close(self, call):
+        return [action for action in self.timer(call) if action != LATER]
 
     def lines(self):
         return "".join(json.dumps(each) + "\n" for each in self.pending.values()).encode()

@@ -93,6 +93,11 @@ static char *describe_unchecked_sink(const struct kit_card *card, const struct k
     return worded;
 }
 
+bool kit_card_is_too_incomplete(const struct kit_card *card) {
+    return card->requires_complete &&
+           (kit_card_totals(card).not_tested > 0 || card->has_reduced_load);
+}
+
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target) {
     const struct wg_result_violation *violation = kit_mark_violation(steady);

@@ -50,6 +50,8 @@ struct kit_card_totals {
     uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
+/* Whether --require-complete fails it. Shards that ran without that may have a reduced load. */
+bool kit_card_is_too_incomplete(const struct kit_card *card);
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target);
 /* Whether `steady` is on the card, and this other run fails in the same way. */

@@ -97,7 +97,7 @@ static void put_suite(const struct kit_card *card, const struct kit_mark *mark, 
 }
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
-    bool is_incomplete = card->requires_complete && kit_card_totals(card).not_tested > 0;
+    bool is_incomplete = kit_card_is_too_incomplete(card);
     struct kit_mark own[] = { /* tests of the whole card, which are listed only if they fail */
         {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
         {.name = "--require-complete",

@@ -149,7 +149,7 @@ uint64_t kit_enough_instances(const struct kit_target *target) {
     uint64_t count =
         kept == 0 ? USUAL_INSTANCES
                   : kit_instances_for(target, ENOUGH_RECORDS * target->steady_records / kept);
-    return MAX(count, FEWEST_INSTANCES) / (target->is_slow && kept > 0 ? 2 : 1);
+    return MAX(count, FEWEST_INSTANCES);
 }
 
 static bool has_usual_rate(const struct kit_case *test) {

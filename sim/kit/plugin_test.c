@@ -317,7 +317,7 @@ static int exit_of(const struct kit_test *test) {
     for (uint32_t i = 0; i < test->card.count; i++) {
         status = cli_worse(status, exit_of_case(&test->card.marks[i]));
     }
-    bool is_incomplete = test->bench->requires_complete && totals.not_tested > 0;
+    bool is_incomplete = kit_card_is_too_incomplete(&test->card);
     return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 

@@ -12,17 +12,19 @@ FILE = "${run.folder}/records"
 class Pace(Bench):
     def card(self, seconds, *words):
         args = json.dumps({"file": FILE, "perRecord": seconds})
-        words = ["--only", "steady,pause", "--case-timeout", "50s", "--out", "out", *words]
+        words = ["--only", "steady,pause", "--case-timeout", "100s", "--out", "out", *words]
         words += ["--args", args, "--contents", f'cat "{FILE}" 2>/dev/null || true']
         return self.json(0, "plugin", "test", *words, "--", *PROGRAM)
 
     def test_a_slow_exporter_passes_with_a_smaller_load_and_the_card_says_so(self):
-        card = self.card(0.02)  # the full load of `steady` would take more than a minute
+        card = self.card(0.01, "--shard", "1/1")  # the full `steady` would take over 30 s
         self.assertTrue(card["reduced_load"])
         self.assertEqual([mark["verdict"] for mark in card["situations"]], ["passed", "passed"])
         self.assertFalse(card["complete"])
-        self.assertIn("rate: 12/m,", (self.folder / "out/pause.yaml").read_text())
+        self.assertIn("/m, until: 20s", (self.folder / "out/pause.yaml").read_text())
         self.assertIn("reduced", (self.folder / "out/card-summary.txt").read_text())
+        self.waggle(0, "merge", "out", "--out", "merged")
+        self.waggle(1, "merge", "out", "--out", "complete", "--require-complete")
 
     def test_a_quick_exporter_keeps_the_full_load(self):
         self.assertFalse(self.card(0, "--case-timeout", "5m")["reduced_load"])

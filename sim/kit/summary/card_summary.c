@@ -124,7 +124,7 @@ static void describe_outcome(struct wg_overview *summary, const struct kit_card 
     summary->verdict = WG_OVERVIEW_NOT_TESTED;
     if (card->is_interrupted) {
         answer = wg_phrase("interrupted; %s", answer.text);
-    } else if (card->requires_complete && totals.not_tested > 0) {
+    } else if (kit_card_is_too_incomplete(card)) {
         summary->verdict = WG_OVERVIEW_FAILED;
         wg_phrase_add(&answer, "; --require-complete fails the card");
     } else if (card->missed_handlers != NULL) {

@@ -23,8 +23,8 @@ struct study {
 };
 
 #define FOR_SIGHTINGS(each, study)                                                                 \
-    for (struct sighting *each = (study)->sightings; each != (study)->sightings + (study)->count;  \
-         each++)
+    for (struct sighting *each = (study)->sightings;                                               \
+         each != NULL && each != (study)->sightings + (study)->count; each++)
 
 static void collect_sightings(struct study *study) {
     struct sim_table_run run = study->table->runs[0];

@@ -31,7 +31,8 @@ uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
 
 uint32_t sim_row_layout(const struct sim_db_cell *cells, size_t count) {
     uint64_t hash = 0;
-    for (const struct sim_db_cell *cell = cells; cell < cells + count; cell++) {
+    for (size_t i = 0; i < count; i++) {
+        const struct sim_db_cell *cell = &cells[i];
         if ((cell->flags & SIM_CELL_DETAIL) == 0) {
             hash = wg_hash_bytes(cell->name, strcspn(cell->name, DIGITS), hash + cell->is_key);
         }

@@ -1,6 +1,7 @@
 /* PROCESS_INSTANCE and PROCESS_EVENT events change the state (step 6): element instances, the flows
  * that were taken between them, and what has reached them. Used when the event is appended and when
  * it is replayed. */
+#include "processing/errors.h"
 #include "processing/instance_change.h"
 #include "processing/start_event.h"
 
@@ -308,14 +309,17 @@ static wg_key holder_of(const struct wg_value_process_event *value) {
                                                              : value->scope_key;
 }
 
-/* An event sub-process that is to come keeps its scope from completing, as a flow does. */
+/* An event sub-process that is to come keeps its scope from completing, as a flow does. In a banned
+ * instance none ever comes, so there is no bound on their number. */
 static wg_status expect_sub_process(struct wg_state *state, wg_key key,
                                     struct wg_element_row *scope,
                                     const struct wg_model_element *start) {
     if ((start->flags & WG_MODEL_NON_INTERRUPTING) == 0) {
         interrupt(state, key, scope, start->scope);
     }
-    if (scope->flows++ == UINT8_MAX) {
+    if (scope->flows < UINT8_MAX) {
+        scope->flows++;
+    } else if (!wg_is_banned(state, scope->process_instance_key)) {
         return WG_CORRUPT;
     }
     wg_element_put(state, key, scope);

@@ -415,6 +415,32 @@ static void met_condition_ends_a_large_body(void **unused) {
     bpmn_all_is_over(h);
 }
 
+/* Each signal triggers an event sub-process that never starts. */
+static void banned_instance_accepts_any_number_of_signals(void **unused) {
+    (void)unused;
+    struct harness *h = bpmn_deployed(
+        WG_ZEEBE_8_6, 100,
+        START("s") FLOW("s", "t") NODE("intermediateCatchEvent", "t", TIMER("PT1S"))
+            EVENT_SUB("each", "false", "<signalEventDefinition signalRef='S'/>", ""));
+    harness_create_of(h, "p", "waggle:poison", 1);
+    harness_settle(h);
+    harness_advance(h, 2000);
+    bpmn_expect(h, "ERROR CREATED");
+    struct wg_value_signal signal;
+    assert_int_equal(wg_value_init(WG_VT_SIGNAL, &signal), WG_OK);
+    signal.signal_name = wg_bytes_str("S");
+    for (int i = 0; i < 300; i++) {
+        harness_request(h, WG_VT_SIGNAL, WG_SIGNAL_BROADCAST, WG_KEY_NONE, &signal);
+        harness_settle(h);
+        assert_int_equal(h->replies[0].record_type, WG_EVENT);
+    }
+    harness_cancel(h, instance_of(h));
+    bpmn_expect(h, "p TERMINATED");
+    wg_key left;
+    assert_int_equal(bpmn_keys(h, WG_CF_SCOPE_TRIGGER, &left, 1), 0);
+    harness_free(h);
+}
+
 static void reader_names_versions_and_mistakes(void **unused) {
     (void)unused;
     static const struct {
@@ -486,6 +512,7 @@ int main(void) {
         cmocka_unit_test(worker_drives_the_sub_process),
         cmocka_unit_test(event_sub_processes_recall_or_dismiss_the_worker),
         cmocka_unit_test(met_condition_ends_a_large_body),
+        cmocka_unit_test(banned_instance_accepts_any_number_of_signals),
         cmocka_unit_test(header_keys_are_reserved_only_for_task_listeners),
         cmocka_unit_test(reader_names_versions_and_mistakes),
     };

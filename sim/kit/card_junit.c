@@ -98,11 +98,12 @@ static void put_suite(const struct kit_card *card, const struct kit_mark *mark, 
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     bool is_incomplete = kit_card_is_too_incomplete(card);
+    const char *lack = card->has_reduced_load ? "the load was reduced" : "a case was not tested";
     struct kit_mark own[] = { /* tests of the whole card, which are listed only if they fail */
         {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
         {.name = "--require-complete",
          .verdict = WG_FAILED,
-         .happened = is_incomplete ? (char[]){"a case was not tested"} : NULL},
+         .happened = is_incomplete ? (char *)lack : NULL},
         {.name = "--require-handlers",
          .verdict = WG_FAILED,
          .happened = (char *)card->missed_handlers}};

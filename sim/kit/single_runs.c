@@ -99,7 +99,7 @@ static bool was_too_light(const struct kit_target *target, const struct kit_case
 }
 
 static bool was_too_heavy(const struct cli_job *job) {
-    return job->pace_limit_ns != 0 && kit_outcome_of(job) == KIT_TOO_SLOW;
+    return job->was_stopped_for_pace && kit_outcome_of(job) == KIT_TOO_SLOW;
 }
 
 /* Whether the run leaves the case undecided, and a run of *ret_next may decide it. */

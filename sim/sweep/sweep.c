@@ -638,8 +638,9 @@ static void check_time_limit(struct state *state, struct slot *slot) {
     const struct sim_black_box *box = slot->process.box;
     job->time_verdict = cli_time_check(&slot->time_watch, state->sweep->run_limit_ns,
                                        state->sweep->run_timeout_ns, job->scenario, box);
-    if (job->time_verdict == CLI_IN_TIME &&
-        cli_time_is_slow(&slot->time_watch, job->pace_limit_ns)) {
+    job->was_stopped_for_pace = job->time_verdict == CLI_IN_TIME &&
+                                cli_time_is_slow(&slot->time_watch, job->pace_limit_ns, box);
+    if (job->was_stopped_for_pace) {
         job->time_verdict = CLI_TOO_SLOW;
     }
     if (job->time_verdict != CLI_IN_TIME) {

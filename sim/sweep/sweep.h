@@ -28,6 +28,7 @@ struct cli_job {
     bool has_sequence; /* it ran with `writes_sequence`; set by the caller */
     const struct wg_run_result *baseline; /* for `revise`: a run whose failures are no news */
     int64_t pace_limit_ns; /* a run that makes progress is stopped after it; 0 = none */
+    bool was_stopped_for_pace;
     enum cli_time_verdict time_verdict;
     int status;       /* enum sim_run_status */
     struct wg_run_result result; /* SKIPPED until done */

@@ -74,7 +74,8 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
     if (watch->keeps_failing || limit_ns == 0) {
         return watch->keeps_failing ? CLI_STUCK : CLI_IN_TIME;
     }
-    if (mark == 0 || mark != watch->stall_mark) {
+    watch->has_advanced = mark == 0 || mark != watch->stall_mark;
+    if (watch->has_advanced) {
         watch->stall_mark = mark;
         watch->stall_began_at = box->sim_ns;
         watch->wasted_ns = 0;
@@ -88,9 +89,11 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
     return watch->used_ns >= limit_ns ? CLI_TOO_SLOW : CLI_IN_TIME;
 }
 
-bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns) {
-    return limit_ns != 0 && watch->used_ns >= limit_ns && watch->wasted_ns < WG_SECOND &&
-           watch->errors == 0;
+bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
+                      const struct sim_black_box *box) {
+    bool may_show_bug =
+        !watch->has_advanced || watch->errors > 0 || box->violations_seen > 0 || box->waits != 0;
+    return limit_ns != 0 && watch->used_ns >= limit_ns && !may_show_bug;
 }
 
 static char *describe_stuck(const struct cli_time_watch *watch, const char *id, int64_t sim_ns) {

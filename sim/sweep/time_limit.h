@@ -16,6 +16,7 @@ enum cli_time_verdict {
 struct cli_time_watch {
     int64_t checked_ns, used_ns; /* real time */
     int64_t stall_mark;          /* of the black box, at the last check */
+    bool has_advanced;           /* that mark was new, or nothing was owed */
     int64_t stall_began_at;      /* virtual time at which that mark was first seen */
     int64_t wasted_ns;           /* real time in slow calls since then */
     int64_t call_at, call_ns;    /* the current call: its virtual time, and its real duration */
@@ -34,8 +35,10 @@ bool cli_waits_for_sink(const struct sim_black_box *box);
 enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit_ns,
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);
-/* Whether the run has taken `limit_ns`, if that is not 0, and shows no sign of being stuck. */
-bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns);
+/* Whether the run has taken `limit_ns`, if that is not 0, and can be given up without hiding a bug:
+ * not during a stall, after errors or a violation, or while the sink is being checked. */
+bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
+                      const struct sim_black_box *box);
 /* Gives the result of the stopped run its verdict. It fails with the violation that it already had,
  * and with `liveness` if it was stuck. Otherwise it is skipped, with an explanation. */
 void cli_time_explain(const struct cli_time_watch *watch, enum cli_time_verdict verdict,

@@ -20,7 +20,8 @@ def store(args, records):
             os.fsync(out.fileno())
         return
     with socket.create_connection((args["host"], int(args["port"])), timeout=0.5) as server:
-        server.sendall(("SADD records " + " ".join(map(json.dumps, lines)) + "\r\n").encode())
+        words = [f"${len(word)}\r\n{word}\r\n" for word in ["SADD", "records", *lines]]
+        server.sendall(f"*{len(words)}\r\n{''.join(words)}".encode())
         if server.recv(1) != b":":
             raise ConnectionError("the batch was not confirmed")
 
@@ -44,6 +45,8 @@ def flush(args, queue, actions):
         raise ValueError(f"a message of {len(queue)} records exceeds the limit")
     while queue and "stuck" not in mode:
         batch = queue[:BATCH]
+        if batch[0]["position"] > args.get("stopsAfter", sys.maxsize):
+            return
         try:
             store(args, [record for record in batch if is_kept(mode, record)])
         except OSError:

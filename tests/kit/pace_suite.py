@@ -10,11 +10,11 @@ FILE = "${run.folder}/records"
 
 
 class Pace(Bench):
-    def card(self, seconds, *words):
-        args = json.dumps({"file": FILE, "perRecord": seconds})
+    def card(self, seconds, *words, code=0, **more):
+        args = json.dumps({"file": FILE, "perRecord": seconds, **more})
         words = ["--only", "steady,pause", "--case-timeout", "100s", "--out", "out", *words]
         words += ["--args", args, "--contents", f'cat "{FILE}" 2>/dev/null || true']
-        return self.json(0, "plugin", "test", *words, "--", *PROGRAM)
+        return self.json(code, "plugin", "test", *words, "--", *PROGRAM)
 
     def test_a_slow_exporter_passes_with_a_smaller_load_and_the_card_says_so(self):
         card = self.card(0.01, "--shard", "1/1")  # the full `steady` would take over 30 s
@@ -25,6 +25,13 @@ class Pace(Bench):
         self.assertIn("reduced", (self.folder / "out/card-summary.txt").read_text())
         self.waggle(0, "merge", "out", "--out", "merged")
         self.waggle(1, "merge", "out", "--out", "complete", "--require-complete")
+        (junit,) = (self.folder / "complete").glob("*.xml")
+        self.assertIn("load was reduced", junit.read_text())
+
+    def test_a_smaller_load_does_not_hide_a_stall(self):
+        card = self.card(0.01, "--shrink", "off", code=1, stopsAfter=1000)
+        self.assertFalse(card["reduced_load"])
+        self.assertEqual(card["situations"][0]["invariant"], "liveness")
 
     def test_a_quick_exporter_keeps_the_full_load(self):
         self.assertFalse(self.card(0, "--case-timeout", "5m")["reduced_load"])

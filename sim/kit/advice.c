@@ -22,11 +22,23 @@ bool kit_is_backlog(const struct wg_result_violation *violation) {
     return violation != NULL && strcmp(violation->reason, "backlog-unbounded") == 0;
 }
 
+/* A failure of the reference run quotes the error that keeps the exporter from acknowledging. */
+static bool is_explained(const struct wg_run_result *run,
+                         const struct wg_result_violation *violation) {
+    bool has_cause = false;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        has_cause |= wg_violation_counts(&run->violations[i]) &&
+                     strcmp(run->violations[i].reason, "fails-without-faults") == 0;
+    }
+    return has_cause && strcmp(violation->reason, "never-acknowledges") == 0;
+}
+
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run) {
     const struct wg_result_violation *first = NULL, *backlog = NULL;
     for (uint32_t i = 0; i < run->violation_count; i++) {
         const struct wg_result_violation *violation = &run->violations[i];
-        if (!wg_violation_counts(violation) || is_unobserved(run, violation)) {
+        if (!wg_violation_counts(violation) || is_unobserved(run, violation) ||
+            is_explained(run, violation)) {
             continue;
         }
         if (kit_is_backlog(violation)) {

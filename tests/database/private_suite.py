@@ -186,6 +186,14 @@ def a_wrong_password_is_rejected() -> None:
 
 
 @case
+def a_swallowed_error_of_redis_is_quoted() -> None:
+    program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
+    mine = exporter(private("redis"), host="${sink.host}", port="${sink.port}")
+    done = card(mine | {"command": program}, "--only", "steady")
+    assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
+
+
+@case
 def mariadb_has_no_account_without_a_password() -> None:
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"

@@ -68,7 +68,9 @@ struct feeder {
     struct sim_director director;
     struct real_sink *real_sink;
     bool is_settling; /* only timers run, until the records so far are acknowledged */
-    uint32_t errors;  /* and warnings, in that time */
+    uint32_t errors;  /* and warnings, in that time and since `acknowledged` */
+    wg_partition_id awaited;
+    wg_position acknowledged;
     int64_t first_error_at;
     uint32_t server_errors;
 };
@@ -140,6 +142,7 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
 static bool await_fails(struct feeder *feeder, wg_partition_id p, wg_position last) {
     feeder->is_settling = true;
     feeder->errors = 0;
+    feeder->awaited = p;
     sim_director_await(&feeder->director, p, last);
     feeder->is_settling = false;
     return feeder->errors >= REPEATED_ERRORS &&
@@ -352,6 +355,9 @@ static void drop_fact(void *ctx, const struct sim_fact *fact) {
  * for an earlier partition. */
 static void count_error(struct feeder *feeder) {
     int64_t now = cli_monotonic_ns();
+    wg_position acknowledged = sim_director_acknowledged(&feeder->director, feeder->awaited);
+    feeder->errors = acknowledged == feeder->acknowledged ? feeder->errors : 0;
+    feeder->acknowledged = acknowledged;
     feeder->first_error_at = feeder->errors++ == 0 ? now : feeder->first_error_at;
     feeder->director.has_failed |=
         feeder->errors >= MOST_ERRORS && !feeder->change->is_reversed &&

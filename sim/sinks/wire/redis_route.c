@@ -161,12 +161,28 @@ void sim_redis_route_request(struct sim_wire_session *session, struct sim_redis_
     }
 }
 
+/* Correct clients provoke many other errors, such as BUSYGROUP or NOSCRIPT. A long command without
+ * a login gets a protocol error. */
+static void note_error(struct sim_wire_session *session, text_view reply) {
+    static const char *const causes[] = {"NOAUTH", "WRONGPASS", "NOPERM", "WRONGTYPE",
+                                         "ERR Protocol error"};
+    text_view line = text_cut(&reply, '\r');
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
+        if (line.len >= strlen(causes[i]) && memcmp(line.ptr, causes[i], strlen(causes[i])) == 0) {
+            sim_wire_note_error(session, line);
+        }
+    }
+}
+
 bool sim_redis_route_takes(struct sim_wire_session *session, struct sim_redis_route *state,
                            text_view reply) {
     bool is_error = reply.ptr[0] == '-';
     if (!state->is_next) {
         state->is_next = state->unanswered > 0 && is_error &&
                          memmem(reply.ptr, reply.len, MARKER, strlen(MARKER)) != NULL;
+        if (is_error) {
+            note_error(session, (text_view){reply.ptr + 1, reply.len - 1});
+        }
         return state->is_next;
     }
     state->is_next = false;

@@ -190,6 +190,14 @@ def a_lost_record_is_found_and_replayed_without_the_server():
 
 
 @case
+def records_that_are_shed_from_a_backlog_are_no_filter():
+    mine = exporter(postgres().url, defect="sheds-jobs", batch=1000)
+    outage = {"at": "0s", "fault": "sink.down", "for": "8s"}
+    load = [{"process": "one-task", "rate": "2/s", "from": "1s", "until": "4s"}]
+    run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
+
+
+@case
 def projections_are_compared_but_not_taken_for_records():
     for layout in ("latest", "counts"):
         done = verified(run(exporter(postgres().url, layout=layout), KILL))

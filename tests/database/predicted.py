@@ -75,7 +75,8 @@ class Tables(to_database.Postgres):
             return ""
         if self.has("logs-changes"):
             name = hashlib.sha256(f"{key} {record['position']}".encode()).hexdigest()
-            return upsert("changes", {"id": name, "job": key, "timeout": job["timeout"]}, ["job"])
+            timeout = min(job["timeout"], 500_000) if self.has("caps-timeout") else job["timeout"]
+            return upsert("changes", {"id": name, "job": key, "timeout": timeout}, ["job"])
         if intent in ENDS and self.has("deletes"):
             return f"DELETE FROM jobs WHERE key = {key}"
         pattern = "%G-%m-%d" if self.has("week-year") else "%Y-%m-%d"

@@ -139,6 +139,13 @@ def a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
 
 
 @case
+def a_row_for_each_event_may_not_hold_a_value_of_no_event():
+    load = [{"process": "one-task", "rate": "2/s", "until": "2s", "workers": {"timeout": "10m"}}]
+    done = run(predicted("caps-timeout", "logs-changes"), workload=load)
+    violates(done, "wrong-copy", "timeout")
+
+
+@case
 def an_ignored_event_that_ends_nothing_is_a_note():
     workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]

@@ -15,7 +15,8 @@ If the database is behind, as after a failover, it requests a replay. Args:
   ignores   a record type that it does not store
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
-            first-once: it sends `first` only on its first connection; swallows-deadlocks"""
+            first-once: it sends `first` only on its first connection; swallows-deadlocks;
+            sheds-jobs: it leaves them out of a large backlog"""
 
 import contextlib
 import json
@@ -223,6 +224,8 @@ class Exporter:
             records = [one for one in records if one["recordType"] != self.args.get("ignores")]
             if self.args.get("defect") == "loses-one" and 0 < found < 2 * BATCH:
                 del records[1:2]
+            if self.args.get("defect") == "sheds-jobs" and len(records) > 60:
+                records = [one for one in records if one["valueType"] != "JOB"]
             self.connect().store(records, self.partition, max(self.pending))
             self.stored = self.flushed = max(self.pending)
             self.pending.clear()

@@ -419,13 +419,13 @@ bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim
     return false;
 }
 
-/* A brief run with faults has other batches and timing. If it lacks just the same records, it takes
- * the place of the second fault-free run, but only beside a rule and the sample log's check. */
+/* A fault point that lacks just the same records needs no second reference run, because the
+ * fault-free run of its log has had one. This counts only beside a rule and the sample log's check.
+ * Any other run may have had the same single backlog as the first reference run. */
 static bool run_confirms(const struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_reference *plain, const struct sim_feed *feed) {
-    const struct sim_scenario *scenario = subject->scenario;
-    bool is_same = scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
-                   !has_own_state(subject) && sim_set_has(subject->model, "tables");
+    bool is_same = sim_is_fault_point(subject->scenario) && !has_own_state(subject) &&
+                   sim_set_has(subject->model, "tables");
     for (size_t i = 0; is_same && i < feed->count; i++) {
         wg_partition_id partition = feed->records[i]->partition;
         wg_position position = feed->records[i]->record.position;

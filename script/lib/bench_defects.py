@@ -5,8 +5,8 @@ modelled on public bug reports. The default card finds each of them."""
 
 from __future__ import annotations
 
+import functools
 import json
-import math
 import os
 import statistics
 import subprocess
@@ -39,13 +39,16 @@ class Card(NamedTuple):
 def quick_card(waggle: str, scenario: dict[str, object], *options: str) -> Card:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "target.yaml").write_text(json.dumps(scenario))
-        command = [waggle, "plugin", "test", "target.yaml", "--quick", "--format", "json", *options]
+        command = [waggle, "plugin", "test", "target.yaml", "--quick", "--format", "json"]
+        command += ["--shrink", "off", *options]
         began = time.monotonic()
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
         seconds = time.monotonic() - began
     if not done.stdout:
         sys.exit(f"the card ended with {done.returncode}: {done.stderr[-2000:]}")
     marks = json.loads(done.stdout)["situations"]
+    for mark in (mark for mark in marks if mark["verdict"] == "error"):
+        print(f"  error in {mark['name']}: {mark['happened']}", file=sys.stderr)
     return Card([mark["name"] for mark in marks if mark["verdict"] == "failed"], seconds)
 
 
@@ -63,25 +66,33 @@ def measure(programs: dict[str, str], row: Callable[..., None], only: Sequence[s
     sys.path.insert(0, str(KIT))
     from table_targets import scenario  # type: ignore  # noqa: PLC0415
 
-    correct: dict[str, Card] = {}
+    if unknown := set(only) - {target for target, _ in defects()}:
+        sys.exit(f"no exporter with defects is named {', '.join(sorted(unknown))}")
+
+    @functools.cache
+    def correct(program: str, target: str) -> Card:
+        card = quick_card(program, scenario(target, "none"))
+        print(f"{target} without a defect, by {program}: {card}", file=sys.stderr)
+        return card
+
+    chosen = [each for each in defects() if not only or each[0] in only]
     times, early, lost = [], 0, 0
-    for target, defect in (each for each in defects() if not only or each[0] in only):
-        if target not in correct:
-            plain = scenario(target, "none")
-            correct[target] = quick_card(older or waggle, plain, "--shrink", "off")
-            print(f"{target} without a defect: {correct[target]}", file=sys.stderr)
-        card = find(waggle, scenario(target, defect), correct[target])
-        times.append(card.seconds if card.failed else math.inf)
-        early += times[-1] <= correct[target].seconds / 4
+    for target, defect in chosen:
+        card = find(waggle, scenario(target, defect), correct(waggle, target))
         print(f"{target} with {defect}: {card}", file=sys.stderr)
-        if older and not card.failed:
-            before = find(older, scenario(target, defect), correct[target])
+        if card.failed:
+            times.append(card.seconds)
+            early += card.seconds <= correct(older or waggle, target).seconds / 4
+        elif older:
+            before = find(older, scenario(target, defect), correct(older, target))
             lost += bool(before.failed)
             print(f"  the older program: {before}", file=sys.stderr)
-    found = sum(map(math.isfinite, times))
-    row(f"quick card, defects found of {len(times)}", 100 * found / len(times), "%", 90)
-    row("quick card, median time to the first failure", statistics.median(times), "s", 10, True)
-    if older and found > 0:
+    row(f"quick card, defects found of {len(chosen)}", 100 * len(times) / len(chosen), "%", 90)
+    if older:
         row("quick card, defects that only the older program finds", lost, "defects", 0, True)
+    if times:
+        name = "quick card, of those found: median time to the first failure"
+        row(name, statistics.median(times), "s", 10, True)
+    if older and times:
         name = "quick card, of those found: within a quarter of the older one's time"
-        row(name, 100 * early / found, "%", 90)
+        row(name, 100 * early / len(times), "%", 90)

@@ -21,7 +21,8 @@ const char *bpmn_problem_of(enum wg_zeebe_version version, const char *content) 
     snprintf(text, sizeof text,
              "<definitions xmlns='http://www.omg.org/spec/BPMN/20100524/MODEL' "
              "xmlns:z='http://camunda.org/schema/zeebe/1.0'><error id='E' errorCode='E'/>"
-             "<signal id='S' name='S'/><process id='p' isExecutable='true'>%s</process></definitions>",
+             "<signal id='S' name='S'/>"
+             "<process id='p' isExecutable='true'>%s</process></definitions>",
              content);
     sim_bpmn_compile(text, strlen(text), NULL, version, &bpmn);
     return bpmn.problems[0].message;

@@ -24,9 +24,8 @@ class Pace(Bench):
         self.assertIn("/m, until: 20s", (self.folder / "out/pause.yaml").read_text())
         self.assertIn("reduced", (self.folder / "out/card-summary.txt").read_text())
         self.waggle(0, "merge", "out", "--out", "merged")
-        self.waggle(1, "merge", "out", "--out", "complete", "--require-complete")
-        (junit,) = (self.folder / "complete").glob("*.xml")
-        self.assertIn("load was reduced", junit.read_text())
+        self.waggle(1, "merge", "out", "--out", "all", "--require-complete", "--junit", "all.xml")
+        self.assertIn("load was reduced", (self.folder / "all.xml").read_text())
 
     def test_a_smaller_load_does_not_hide_a_stall(self):
         card = self.card(0.01, "--shrink", "off", code=1, stopsAfter=1000)

@@ -191,9 +191,9 @@ def a_lost_record_is_found_and_replayed_without_the_server():
 
 @case
 def records_that_are_shed_from_a_backlog_are_no_filter():
-    mine = exporter(postgres().url, defect="sheds-jobs", batch=1000)
-    outage = {"at": "0s", "fault": "sink.down", "for": "8s"}
-    load = [{"process": "one-task", "rate": "2/s", "from": "1s", "until": "4s"}]
+    mine = exporter(postgres().url, defect="sheds-variables", batch=1000)
+    outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}
+    load = [{"process": "one-task", "rate": "2/s", "until": "4s", "variables": "9B"}]
     run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
 
 

@@ -16,7 +16,7 @@ If the database is behind, as after a failover, it requests a replay. Args:
   replays   false: it never requests a replay
   defect    ignores-rewind: it compares positions only in open; loses-one: it skips a record;
             first-once: it sends `first` only on its first connection; swallows-deadlocks;
-            sheds-jobs: it leaves them out of a large backlog"""
+            sheds-variables: it leaves them out of a large backlog"""
 
 import contextlib
 import json
@@ -224,8 +224,8 @@ class Exporter:
             records = [one for one in records if one["recordType"] != self.args.get("ignores")]
             if self.args.get("defect") == "loses-one" and 0 < found < 2 * BATCH:
                 del records[1:2]
-            if self.args.get("defect") == "sheds-jobs" and len(records) > 60:
-                records = [one for one in records if one["valueType"] != "JOB"]
+            if self.args.get("defect") == "sheds-variables" and len(records) > 60:
+                records = [one for one in records if one["valueType"] != "VARIABLE"]
             self.connect().store(records, self.partition, max(self.pending))
             self.stored = self.flushed = max(self.pending)
             self.pending.clear()

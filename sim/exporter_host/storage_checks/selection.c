@@ -1,6 +1,6 @@
-/* A record is left out on purpose if a fault-free run and one with other timing both leave it out,
- * together with every other record of some group: its record type, value type or intent, or the
- * value of a property by which exporters commonly select (selection.h).
+/* A record is left out on purpose if two fault-free runs both leave it out, together with every
+ * other record of some group: its record type, value type or intent, or the value of a property by
+ * which exporters commonly select (selection.h).
  *
  * One record alone proves no rule, and neither do the first record of a partition or records with
  * unusual text or size: those are what faulty exporters drop. With the user's own `state`, which
@@ -419,31 +419,12 @@ bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim
     return false;
 }
 
-/* A fault point that lacks just the same records needs no second reference run, because the
- * fault-free run of its log has had one. This counts only beside a rule and the sample log's check.
- * Any other run may have had the same single backlog as the first reference run. */
-static bool run_confirms(const struct sim_subject *subject, const struct sim_judges *judges,
-                         const struct sim_reference *plain, const struct sim_feed *feed) {
-    bool is_same = sim_is_fault_point(subject->scenario) && !has_own_state(subject) &&
-                   sim_set_has(subject->model, "tables");
-    for (size_t i = 0; is_same && i < feed->count; i++) {
-        wg_partition_id partition = feed->records[i]->partition;
-        wg_position position = feed->records[i]->record.position;
-        bool is_missing = sim_judges_is_lost(judges, subject->index, partition, position) ||
-                          sim_judges_is_filtered(judges, subject->index, partition, position);
-        is_same = holds(plain, feed->records[i]) != is_missing;
-    }
-    return is_same;
-}
-
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
     if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
         const struct sim_reference *plain = last;
-        if (!run_confirms(subject, judges, plain, feed)) {
-            last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
-        }
+        last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
         if (last->problem[0] == '\0') {
             judge(subject, feed, plain, last);
         }

@@ -173,6 +173,13 @@ static bool shows_export(const struct comparison *c) {
             json_is_true(json_object_get(c->subject->model, "removes")));
 }
 
+/* A brief run with a fault at one event is one of hundreds on the same log. What does not depend
+ * on the fault is left to the fault-free run of that log. */
+static bool is_fault_point(const struct sim_scenario *scenario) {
+    return scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
+           scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
+}
+
 static void check_against_log(struct comparison *c, bool is_brief) {
     if (!is_brief) {
         sim_check_timestamp_order(&c->study);
@@ -185,7 +192,7 @@ static void check_against_log(struct comparison *c, bool is_brief) {
 
 static void compare_settled(struct comparison *c, bool is_match) {
     struct sim_state_study *study = &c->study;
-    bool is_brief = sim_is_fault_point(c->subject->scenario);
+    bool is_brief = is_fault_point(c->subject->scenario);
     bool is_concurrent = sim_subject_is_concurrent(c->subject);
     if (!sim_study_contract(study) ||
         (!(is_match && (is_brief || is_concurrent)) && !sim_study_collisions(study)) ||

@@ -63,13 +63,6 @@ static inline struct sim_wording sim_wording_of(const struct sim_subject *subjec
 struct sim_feed sim_settled_feed(const struct sim_subject *subject,
                                  const struct sim_judges *judges);
 
-/* A brief run with a fault at one event is one of hundreds on the same log. What does not depend
- * on the fault is left to the fault-free run of that log. */
-static inline bool sim_is_fault_point(const struct sim_scenario *scenario) {
-    return scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
-           scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
-}
-
 static inline bool sim_subject_is_concurrent(const struct sim_subject *subject) {
     return subject->scenario->contract_check == SIM_CHECK_CONCURRENCY &&
            subject->options->bound_args_json != NULL; /* a JAR */

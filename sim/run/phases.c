@@ -58,6 +58,7 @@ void sim_phases_run(struct sim_cluster *c) {
     if (warm_up(c) && chaos(c) && liveness(c) && heal(c)) {
         verify(c);
     }
+    c->run->black_box->is_ending = 1;
     if (sim_until_is_reached(c)) {
         return;
     }

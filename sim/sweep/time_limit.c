@@ -92,7 +92,7 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
 bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
                       const struct sim_black_box *box) {
     bool may_show_bug =
-        !watch->has_advanced || watch->errors > 0 || box->violations_seen > 0 || box->waits != 0;
+        !watch->has_advanced || watch->errors > 0 || box->violations_seen > 0 || box->is_ending;
     return limit_ns != 0 && watch->used_ns >= limit_ns && !may_show_bug;
 }
 

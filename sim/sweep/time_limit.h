@@ -36,7 +36,7 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);
 /* Whether the run has taken `limit_ns`, if that is not 0, and can be given up without hiding a bug:
- * not during a stall, after errors or a violation, or while the sink is being checked. */
+ * not during a stall, after errors or a violation, or once the final checks have begun. */
 bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
                       const struct sim_black_box *box);
 /* Gives the result of the stopped run its verdict. It fails with the violation that it already had,

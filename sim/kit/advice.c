@@ -25,12 +25,17 @@ bool kit_is_backlog(const struct wg_result_violation *violation) {
 /* A failure of the reference run quotes the error that keeps the exporter from acknowledging. */
 static bool is_explained(const struct wg_run_result *run,
                          const struct wg_result_violation *violation) {
-    bool has_cause = false;
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        has_cause |= wg_violation_counts(&run->violations[i]) &&
-                     strcmp(run->violations[i].reason, "fails-without-faults") == 0;
+    if (violation->exporter == NULL || strcmp(violation->reason, "never-acknowledges") != 0) {
+        return false;
     }
-    return has_cause && strcmp(violation->reason, "never-acknowledges") == 0;
+    for (uint32_t i = 0; i < run->violation_count; i++) {
+        const struct wg_result_violation *other = &run->violations[i];
+        if (wg_violation_counts(other) && strcmp(other->reason, "fails-without-faults") == 0 &&
+            other->exporter != NULL && strcmp(other->exporter, violation->exporter) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 const struct wg_result_violation *kit_main_violation(const struct wg_run_result *run) {

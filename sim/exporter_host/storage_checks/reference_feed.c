@@ -145,8 +145,9 @@ static bool await_fails(struct feeder *feeder, wg_partition_id p, wg_position la
     feeder->awaited = p;
     sim_director_await(&feeder->director, p, last);
     feeder->is_settling = false;
-    return feeder->errors >= REPEATED_ERRORS &&
-           sim_director_acknowledged(&feeder->director, p) < last;
+    wg_position acknowledged = sim_director_acknowledged(&feeder->director, p);
+    return feeder->errors >= REPEATED_ERRORS && acknowledged == feeder->acknowledged &&
+           acknowledged < last;
 }
 
 static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p,

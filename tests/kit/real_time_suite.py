@@ -149,6 +149,7 @@ class RealTime(Card):
 
     def slow_card(self, *words):
         words = ["plugin", "test", "--only", "steady", "--case-timeout", "18s", *words]
+        words += ["--require-complete"]  # keeps the full load
         return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
 
     @full_tier

@@ -356,7 +356,9 @@ static void excuse_expired(struct sim_subject *subject, const struct sim_feed *f
 static json_t *confirmed_kinds(const struct sim_subject *subject) {
     static json_t *all;
     char name[17];
-    snprintf(name, sizeof name, "%" PRIx64, sim_storage_hash(subject->options));
+    uint64_t key = wg_hash_mix(sim_storage_hash(subject->options),
+                               (uint64_t)subject->scenario->cluster.version);
+    snprintf(name, sizeof name, "%" PRIx64, key);
     all = all != NULL ? all : sim_must(json_object());
     if (!sim_set_has(all, name)) {
         json_object_set_new(all, name, sim_must(json_object()));
@@ -483,8 +485,10 @@ static bool run_agrees(const struct sim_subject *subject, const struct sim_judge
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-    if (last->problem[0] == '\0' && drops_some(subject, last, feed) &&
-        !(run_agrees(subject, judges, last, feed) && judge(subject, feed, last, NULL))) {
+    bool drops = last->problem[0] == '\0' && drops_some(subject, last, feed);
+    if (drops && run_agrees(subject, judges, last, feed) && judge(subject, feed, last, NULL)) {
+        subject->reference_runs++; /* as for any cached result */
+    } else if (drops) {
         const struct sim_reference *plain = last;
         last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
         if (last->problem[0] == '\0') {

@@ -18,7 +18,6 @@
 #include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -121,21 +120,13 @@ static void describe(const struct sim_subject *subject, struct candidate *candid
     text_free(&json);
 }
 
-/* Equal for records that no rule can tell apart. */
-static uint64_t kind_of(const struct candidate *candidate) {
-    uint64_t hash = 0;
-    for (char *const *group = candidate->groups; group < candidate->groups + GROUPS; group++) {
-        hash = *group != NULL ? wg_hash_bytes(*group, strlen(*group), hash) : hash;
-    }
-    return hash;
-}
-
 uint64_t sim_selection_hash(const struct sim_subject *subject,
                             const struct sim_offered_record *offered, wg_key *ret_instance) {
     struct candidate candidate = {.offered = offered};
+    uint64_t hash = 0;
     describe(subject, &candidate);
-    uint64_t hash = kind_of(&candidate);
     for (char **group = candidate.groups; group < candidate.groups + GROUPS; group++) {
+        hash = *group != NULL ? wg_hash_bytes(*group, strlen(*group), hash) : hash;
         free(*group);
     }
     *ret_instance = candidate.instance;
@@ -352,54 +343,17 @@ static void excuse_expired(struct sim_subject *subject, const struct sim_feed *f
     }
 }
 
-/* For each exporter, the kinds of records that a rule has excused after two reference runs. */
-static json_t *confirmed_kinds(const struct sim_subject *subject) {
-    static json_t *all;
-    char name[17];
-    uint64_t key = wg_hash_mix(sim_storage_hash(subject->options),
-                               (uint64_t)subject->scenario->cluster.version);
-    snprintf(name, sizeof name, "%" PRIx64, key);
-    all = all != NULL ? all : sim_must(json_object());
-    if (!sim_set_has(all, name)) {
-        json_object_set_new(all, name, sim_must(json_object()));
-    }
-    return json_object_get(all, name);
-}
-
-/* Returns whether every dropped record is of a confirmed kind, after adding them if it `adds`. */
-static bool confirm_kinds(const struct census *census, bool adds) {
-    json_t *kinds = confirmed_kinds(census->subject);
-    bool has_all = true;
-    for (size_t i = 0; i < census->count; i++) {
-        const struct candidate *each = &census->candidates[i];
-        char name[17];
-        if (each->is_dropped) {
-            snprintf(name, sizeof name, "%" PRIx64, kind_of(each));
-            if (adds && each->rule != NULL && !each->is_trusted) {
-                sim_set_add(kinds, name);
-            }
-            has_all &= sim_set_has(kinds, name);
-        }
-    }
-    return has_all;
-}
-
-/* Without `varied`, it decides only on confirmed kinds. Returns whether it has excused records. */
-static bool judge(struct sim_subject *subject, const struct sim_feed *feed,
+static void judge(struct sim_subject *subject, const struct sim_feed *feed,
                   const struct sim_reference *plain, const struct sim_reference *varied) {
     struct census census = {subject, sim_must_zeros(feed->count * sizeof *census.candidates), 0,
                             sim_must(json_object()), false};
-    bool excuses = take_census(&census, feed, plain, varied != NULL ? varied : plain) &&
-                   (varied != NULL || confirm_kinds(&census, false)) &&
-                   is_systematic(&census, plain->state_changed && has_own_state(subject));
-    if (excuses) {
+    if (take_census(&census, feed, plain, varied) &&
+        is_systematic(&census, plain->state_changed && has_own_state(subject))) {
         distrust_drops_by_time(subject, feed, &census);
-        confirm_kinds(&census, varied != NULL);
         excuse_expired(subject, feed, &census);
         report(subject, &census);
     }
     census_done(&census);
-    return excuses;
 }
 
 /* Without a reference run, the run's own storage must tell. A missing record that some rule could
@@ -465,30 +419,10 @@ bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim
     return false;
 }
 
-/* Whether a brief run with faults lacks just the records that the reference run lacks. That alone
- * proves no filter, because an outage can give both the same backlog. */
-static bool run_agrees(const struct sim_subject *subject, const struct sim_judges *judges,
-                       const struct sim_reference *plain, const struct sim_feed *feed) {
-    const struct sim_scenario *scenario = subject->scenario;
-    bool is_same = scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
-                   !has_own_state(subject) && sim_set_has(subject->model, "tables");
-    for (size_t i = 0; is_same && i < feed->count; i++) {
-        wg_partition_id partition = feed->records[i]->partition;
-        wg_position position = feed->records[i]->record.position;
-        bool is_missing = sim_judges_is_lost(judges, subject->index, partition, position) ||
-                          sim_judges_is_filtered(judges, subject->index, partition, position);
-        is_same = holds(plain, feed->records[i]) != is_missing;
-    }
-    return is_same;
-}
-
 bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-    bool drops = last->problem[0] == '\0' && drops_some(subject, last, feed);
-    if (drops && run_agrees(subject, judges, last, feed) && judge(subject, feed, last, NULL)) {
-        subject->reference_runs++; /* as for any cached result */
-    } else if (drops) {
+    if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
         const struct sim_reference *plain = last;
         last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
         if (last->problem[0] == '\0') {

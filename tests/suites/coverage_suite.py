@@ -27,7 +27,11 @@ SCENARIOS = ["scenarios/processes", "scenarios/clients-and-workers.yaml",
 SEEDS = "1..2"
 IDENTITY_EVENTS = {"CREATE": "CREATED", "ADD_ENTITY": "ENTITY_ADDED"}
 VALUE_TYPES = {"creation": "PROCESS_INSTANCE_CREATION", "listener": "PROCESS_INSTANCE",
-               "user_task_change": "USER_TASK", "ad_hoc": "AD_HOC_SUB_PROCESS_INSTRUCTION"}
+               "user_task_change": "USER_TASK", "ad_hoc": "AD_HOC_SUB_PROCESS_INSTRUCTION",
+               "migration": "PROCESS_INSTANCE_MIGRATION", "modification": "PROCESS_INSTANCE_MODIFICATION"}
+# In the enum `migrated`, each enumerator starts with its value type, or with one of these short forms.
+SHORT_FORMS = {"PI": "PROCESS_INSTANCE", "PROCESS_SUBSCRIPTION": "PROCESS_MESSAGE_SUBSCRIPTION",
+               "COMPENSATION": "COMPENSATION_SUBSCRIPTION"}
 INTENT = r"\b(?:([EC])(?:8|10)?\((\w+)\)|GAP\b)"
 
 # name, or a pattern of names: why no scenario of ours reaches it.
@@ -74,6 +78,13 @@ def engine_sources(folder):
                      for p in sorted(glob.glob(os.path.join(ROOT, "engine", folder, "*.c"))))
 
 
+def value_type_of(tag, enumerator):
+    if tag != "migrated":
+        return VALUE_TYPES.get(tag, tag.upper())
+    prefix = re.match(r"WG_(PI|\w+(?=_MIGRATE))", enumerator).group(1)
+    return SHORT_FORMS.get(prefix, prefix)
+
+
 def intents():
     """Enumerators of record.h: (value type, intent, is an event)."""
     names = {}
@@ -85,8 +96,8 @@ def intents():
     for tag, body in re.findall(r"enum wg_intent_(\w+) \{(.*?)\}", headers, re.S):
         if tag == "identity":  # shared by several value types; writable() takes them from the handlers
             continue
-        value_type = VALUE_TYPES.get(tag, tag.upper())
         for place, (enumerator, number) in enumerate(re.findall(r"(WG_\w+)(?: = (\d+))?", body)):
+            value_type = value_type_of(tag, enumerator)
             name, event = names[value_type][int(number or place)]
             found[enumerator] = (value_type, name, event)
     return found
@@ -118,7 +129,7 @@ def writable():
         sys.exit("coverage_suite: the table of elements has another form now")
     for kind in kinds:
         if kind == "SEQUENCE_FLOW":
-            expected.add("ELEMENT.SEQUENCE_FLOW.SEQUENCE_FLOW_TAKEN")
+            expected |= {f"ELEMENT.SEQUENCE_FLOW.SEQUENCE_FLOW_{state}" for state in ("TAKEN", "DELETED")}
             continue
         states = ["ACTIVATING", "ACTIVATED", "COMPLETING", "COMPLETED"]
         if "WG_PI_ELEMENT_TERMINATED" in engine_sources("processing"):
@@ -146,7 +157,8 @@ def main():
     missing = sorted(n for n in expected - set(total) if not is_exception(n))
     unknown = sorted(p for p in EXCEPTIONS if not any(re.fullmatch(p, n) for n in expected))
     # Nothing is written that the sources do not show; otherwise the list above is not whole.
-    hidden = sorted(set(total) - expected)
+    # A migration is required as an event, but not for each kind of element.
+    hidden = sorted(n for n in set(total) - expected if not re.fullmatch(r"ELEMENT\.\w+\.\w+_MIGRATED", n))
     if "--list" in sys.argv:
         for name in sorted(expected):
             print(f"{total.get(name, 0):10} {name}")

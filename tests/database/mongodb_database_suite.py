@@ -192,6 +192,13 @@ def orphans_are_removed_and_the_databases_of_others_stay():
 
 
 @case
+def the_client_library_has_no_file_that_a_kill_would_leave():
+    with waiting_waggle() as (process, _):
+        maps = Path(f"/proc/{process.pid}/maps").read_text()
+    assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, maps
+
+
+@case
 def behind_mongos_a_run_leaves_the_database_of_another_one():
     router = mongodb_server.router()
     router.admin.shop.statuses.insert_one({"name": "open"})

@@ -2,8 +2,11 @@
 #include "sim/sinks/database/library.h"
 
 #include <dlfcn.h>
+#include <stdlib.h>
 
 bool sim_db_library_load(const struct sim_db_library *library, struct text *error) {
+    /* Loading libmongoc otherwise creates a file in /dev/shm, which stays after a kill. */
+    setenv("MONGOC_DISABLE_SHM", "1", 0);
     void *handle = dlopen(library->file, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {
         text_format(error, "%s is missing (Debian: %s)", library->file, library->debian_package);

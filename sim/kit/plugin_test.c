@@ -322,7 +322,7 @@ static int exit_of(const struct kit_test *test) {
 }
 
 static int write_card(struct kit_test *test) {
-    char summary[PATH_MAX];
+    static char summary[PATH_MAX]; /* `card.unwritten` may point to it */
     cli_bench_path(test->bench, SUMMARY_FILE, summary);
     int status = write_report(test, test->page, put_html);
     return cli_worse(status, write_report(test, summary, put_summary));

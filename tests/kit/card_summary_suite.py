@@ -213,6 +213,11 @@ class Limits(Summary):
         self.assertRegex(self.row(text, "error"), "^cannot write .*card.html$")
         self.assertNotIn("  page  ", text)
 
+    def test_a_summary_that_cannot_be_written_is_named(self):
+        (self.folder / "out/card-summary.txt/taken").mkdir(parents=True)
+        text = self.screen(None, "test", "recorder", "--only", "steady")
+        self.assertRegex(self.row(text, "error"), "^cannot write .*card-summary.txt$")
+
     def test_a_report_that_does_not_fit_is_removed(self):
         (self.folder / "small").mkdir()
         script = 'mount -t tmpfs -o size=4k none small && "$@"; echo "left: $(ls small)."'

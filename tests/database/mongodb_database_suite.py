@@ -194,7 +194,8 @@ def orphans_are_removed_and_the_databases_of_others_stay():
 @case
 def the_client_library_has_no_file_that_a_kill_would_leave():
     with waiting_waggle() as (process, _):
-        maps = Path(f"/proc/{process.pid}/maps").read_text()
+        children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+        maps = "".join(Path(f"/proc/{child}/maps").read_text() for child in children)
     assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, maps
 
 

@@ -33,8 +33,10 @@ void sim_row_write(const struct sim_row *row, enum sim_row_form form, struct tex
             }
             text_add(out, separator);
             put_on_one_line(out, text_of(sim_cell_name_in_text(cell)));
-            text_add(out, cell->value.ptr != NULL ? "=" : "");
-            put_on_one_line(out, cell->value);
+            if (cell->value.ptr != NULL) {
+                text_add(out, "=");
+                put_on_one_line(out, cell->value);
+            }
             separator = " | ";
         }
     }
@@ -95,12 +97,14 @@ void sim_rows_split(struct sim_rowset *rows, const char *line, bool finds_table)
     struct sim_db_cell cells[CELLS_MAX];
     char names[CELLS_MAX][NAME_BYTES], *copy = sim_must_copy(line);
     size_t count = 0, most = sizeof tables / sizeof tables[0];
-    for (char *cell = copy, *next; cell != NULL; cell = next, count++) {
-        cell += strspn(cell, " ");
+    char *next = copy;
+    do {
+        char *cell = next + strspn(next, " ");
         next = count + 1 < CELLS_MAX && *cell != '{' ? cut(cell, separator) : NULL;
         snprintf(names[count], NAME_BYTES, "#%u", (unsigned)(count % CELLS_MAX) + 1);
         cells[count] = (struct sim_db_cell){.name = names[count], .value = text_of(cell)};
-    }
+        count++;
+    } while (next != NULL);
     size_t first = finds_table && count > 1 && is_table_name(cells[0].value.ptr);
     const char *table = first == 1 ? cells[0].value.ptr : tables[(count < most ? count : most) - 1];
     sim_rows_add(rows, (struct sim_row_head){table, table, line, SIM_ROW_LINE}, cells + first,

@@ -157,7 +157,10 @@ static uint64_t hash_json(text_view json, unsigned depth) {
 
 uint64_t sim_value_hash(text_view decoded) {
     uint64_t hash = 1;
-    if (decoded.ptr != NULL && !has_only_documents(decoded)) {
+    if (decoded.ptr == NULL) {
+        return hash;
+    }
+    if (!has_only_documents(decoded)) {
         return wg_hash_bytes(decoded.ptr, decoded.len, 0);
     }
     for (text_view document; (document = next_document(&decoded)).len > 0;) {

@@ -31,7 +31,7 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON) # for clang-tidy
 set(WG_SANITIZE "" CACHE STRING "sanitizers, e.g. address,undefined")
 option(WG_COVERAGE "count line and branch coverage" OFF)
 option(WG_FUZZ "build libFuzzer targets (clang)" OFF)
-option(WG_WERROR "treat compiler warnings as errors, as script/test does" OFF)
+option(WG_WERROR "treat the warnings of a tested compiler as errors, as script/test does" OFF)
 option(WG_LTO "link-time optimisation" OFF)
 option(WG_QUICK_BUILD "do not optimise the libraries in which tests spend little time" OFF)
 # With link-time optimisation, each test program would optimise the libraries again.
@@ -41,7 +41,8 @@ set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build
 
 if(PROJECT_IS_TOP_LEVEL)
   add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes)
-  if(WG_WERROR)
+  include(packaging/compilers.cmake)
+  if(WG_WERROR AND WG_COMPILER_IS_TESTED)
     add_compile_options(-Werror)
   endif()
 endif()

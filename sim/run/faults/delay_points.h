@@ -19,7 +19,7 @@ enum sim_delay_point {
 extern const char *const sim_delay_point_names[SIM_DELAY_POINT_COUNT];
 
 /* A site is a kind of post, or the return from a kind of exporter call. */
-#define SIM_DELAY_SITES (WG_POST_COUNT + WG_PLUGIN_PURGE)
+#define SIM_DELAY_SITES ((int)WG_POST_COUNT + (int)WG_PLUGIN_PURGE)
 
 /* The actor is about to handle a post, or a return from its exporter call. */
 void sim_delay_point_visit(struct sim_actor *actor, const struct wg_event *event);

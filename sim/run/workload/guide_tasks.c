@@ -59,10 +59,11 @@ static uint8_t draw_intent(struct guide *g, struct thing *task) {
         return sim_choose(&g->stream, SITE_CLAIM, 2) == 1 ? WG_USER_TASK_CLAIM
                                                           : WG_USER_TASK_ASSIGN;
     }
-    return guide_has_listener(g, task, WG_AT_UPDATING) &&
-                   sim_chance(&g->stream, SITE_CHANGE, UPDATES)
-               ? WG_USER_TASK_UPDATE
-               : WG_USER_TASK_COMPLETE;
+    if (guide_has_listener(g, task, WG_AT_UPDATING) &&
+        sim_chance(&g->stream, SITE_CHANGE, UPDATES)) {
+        return WG_USER_TASK_UPDATE;
+    }
+    return WG_USER_TASK_COMPLETE;
 }
 
 void workload_guide_user(struct sim_workload *w, struct job_slot *j,

@@ -186,7 +186,8 @@ static void forward(struct sim_wire_session *session, text_view message) {
         return;
     }
     uint8_t shift = state->expected[state->first_expected % SIM_MYSQL_EXPECTED_MAX].shift;
-    sim_mysql_put_shifted(&session->to_server, message, state->is_sending_file ? -shift : 0);
+    sim_mysql_put_shifted(&session->to_server, message,
+                          (uint8_t)(state->is_sending_file ? -shift : 0));
     state->is_sending_file &= message.len > SIM_MYSQL_HEADER;
 }
 

@@ -40,8 +40,8 @@ missing_options() {
     has_library libmariadb ||
         echo "libmariadb-dev:libmariadb (optional, for sink.database with MySQL and MariaDB)"
     has_library hiredis || echo "libhiredis-dev:hiredis (optional, for sink.database with Redis)"
-    has_library libmongoc-1.0 ||
-        echo "libmongoc-dev:libmongoc 1.x (optional, for sink.database with MongoDB)"
+    has_library libmongoc-1.0 || has_library mongoc2 ||
+        echo "libmongoc-dev:libmongoc (optional, for sink.database with MongoDB)"
     has_library 'rdkafka >= 1.6' ||
         echo "librdkafka-dev:librdkafka 1.6 or later (optional, for sink.database with Kafka)"
 }

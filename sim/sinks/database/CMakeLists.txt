@@ -1,9 +1,9 @@
 wg_folder_library(sim_database SUBFOLDERS private DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
 
-# wg_database_driver(name package): builds drivers/NAME*.c if pkg-config finds the headers of the client library,
-# which is loaded when first needed (library.h).
+# wg_database_driver(name package...): builds drivers/NAME*.c if pkg-config finds the headers of one of these client
+# libraries, which is loaded when first needed (library.h).
 function(wg_database_driver name package)
-  pkg_check_modules(CLIENT_${name} QUIET ${package})
+  pkg_search_module(CLIENT_${name} QUIET ${package} ${ARGN})
   if(CLIENT_${name}_FOUND)
     file(GLOB sources CONFIGURE_DEPENDS drivers/${name}*.c)
     target_sources(sim_database PRIVATE ${sources})
@@ -17,5 +17,5 @@ endfunction()
 wg_database_driver(postgresql libpq)
 wg_database_driver(mysql libmariadb)
 wg_database_driver(redis hiredis)
-wg_database_driver(mongodb libmongoc-1.0)
+wg_database_driver(mongodb libmongoc-1.0 mongoc2)
 wg_database_driver(kafka rdkafka>=1.6)

@@ -28,7 +28,11 @@
     X(mongoc_uri_set_appname)                                                                      \
     X(mongoc_uri_set_option_as_bool)                                                               \
     X(mongoc_uri_set_option_as_int32)
+#if MONGOC_MAJOR_VERSION == 2
+SIM_DB_LIBRARY(mongoc, FUNCTIONS, "libmongoc2.so.2", "libmongoc2-2");
+#else
 SIM_DB_LIBRARY(mongoc, FUNCTIONS, "libmongoc-1.0.so.0", "libmongoc-1.0-0");
+#endif
 
 struct sim_mongodb_client {
     mongoc_client_t *client;

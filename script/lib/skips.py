@@ -17,7 +17,10 @@ from collections import Counter
 from pathlib import Path
 
 KINDS = ("data", "tool", "tier", "platform", "optional")
-FAIL_WHEN_STRICT = ("data", "tool")
+SHARED = Path(__file__).resolve().parents[2].parent / "shared"
+# A plain clone cannot have other people's files.
+EXPECTS_DATA = "WAGGLE_REAL_DATA" in os.environ or SHARED.exists()
+FAIL_WHEN_STRICT = ("data", "tool") if EXPECTS_DATA else ("tool",)
 
 
 def record(kind: str, reason: str, test: str) -> None:
@@ -54,7 +57,7 @@ def main() -> int:
     )
     parser.add_argument("log", metavar="LOG", type=Path)
     parser.add_argument(
-        "--strict", action="store_true", help="exit with 1 if data or a tool was missing"
+        "--strict", action="store_true", help="exit with 1 if a tool or expected data was missing"
     )
     options = parser.parse_args()
     try:

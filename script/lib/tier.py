@@ -38,7 +38,10 @@ def parse_arguments() -> argparse.Namespace:
     ):
         group.add_argument(flag, action="store_true", help=text)
     parser.add_argument(
-        "--strict", action="store_true", help="a skip for missing data or tools is a failure"
+        "--strict",
+        action="store_true",
+        help="a skip for a missing tool is a failure; so is one for missing data, "
+        "if ../shared exists or WAGGLE_REAL_DATA is set",
     )
     parser.add_argument(
         "--changed",
@@ -133,6 +136,9 @@ class Tier:
         log = self.results.folder / "skips.tsv"
         log.write_text("".join(result.skips for result in known.values()))
         skips.print_counts(skips.count(log))
+        for test, result in known.items():
+            if any(line.startswith("data\t") for line in result.skips.splitlines()):
+                print(f"NO DATA {test}: some cases need files that are not in the repository")
         if older := sum(result.sources != self.results.sources for result in known.values()):
             print(f"Results from before the last change to the sources: {older}")
         for test, result in known.items():

@@ -18,7 +18,7 @@ FILES = ["bin/waggle", "include/waggle/exporter.h", "share/waggle/template/expor
          "share/waggle/template/exporter.cpp", "share/waggle/template/scenario.yaml",
          "share/waggle/python/exporter.py", "share/waggle/javascript/exporter.mjs",
          "share/waggle/go/exporter.go", "share/waggle/java-host/build"]
-STRICT = ["-Wall", "-Wextra", "-Werror", "-pedantic"]
+STRICT = ["-Wall", "-Wextra", "-pedantic"]
 # compiler, its standards, a file that is nothing but the header
 COMPILERS = [("cc", ["-std=c99", "-std=c11"], "alone.c"), ("clang", ["-std=c11"], "alone.c"),
              ("c++", ["-std=c++11", "-std=c++17", "-std=c++20"], "alone.cpp"),
@@ -41,9 +41,18 @@ class Suite:
         if shutil.which(compiler) is None:
             cases.skip_part(what, f"tool: {compiler} is missing")
             return False
-        done = run([compiler, *arguments], folder)
+        done = run([compiler, *arguments, *werror_if_tested(compiler)], folder)
         self.check(what, done.returncode == 0, done.stderr)
         return done.returncode == 0
+
+
+def werror_if_tested(compiler: str) -> list[str]:
+    """The same rule as in the build."""
+    name = "Clang" if "clang" in run([compiler, "--version"], ".").stdout else "GNU"
+    version = run([compiler, "-dumpversion"], ".").stdout.strip()
+    done = run(["cmake", f"-DCMAKE_C_COMPILER_ID={name}", f"-DCMAKE_C_COMPILER_VERSION={version}",
+                "-P", "packaging/compilers.cmake"], cases.ROOT)
+    return [] if "warnings are not errors" in done.stdout else ["-Werror"]
 
 
 def run(arguments, folder, **more):

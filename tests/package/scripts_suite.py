@@ -11,7 +11,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
 from searches import Findings  # type: ignore
 
-BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm"
+BASIC_TOOLS = "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm mktemp sleep"
 
 
 class Scripts(unittest.TestCase):
@@ -101,6 +101,38 @@ class Scripts(unittest.TestCase):
         self.script(0, "build", "release")
         self.assertIn("-Werror", self.script(1, "build", "release", WAGGLE_WERROR="1"))
         self.script(0, "build", "release")
+
+    def test_warnings_are_errors_only_with_a_tested_compiler(self):
+        probe = self.root / "probe.cmake"
+        rules = cases.ROOT / "packaging/compilers.cmake"
+        probe.write_text(f'include("{rules}")\nmessage(${{WG_COMPILER_IS_TESTED}})')
+        for row in ("GNU 12.2 ON", "Clang 19.1.7 ON", "GNU 99.1 OFF", "Clang 100 OFF", "New 1 OFF"):
+            name, version, expected = row.split()
+            compiler = [f"-DCMAKE_C_COMPILER_ID={name}", f"-DCMAKE_C_COMPILER_VERSION={version}"]
+            command = ["cmake", *compiler, "-P", probe]
+            done = subprocess.run(command, capture_output=True, text=True, check=True)
+            self.assertEqual(done.stderr.strip(), expected, row)
+
+    def test_the_log_of_apt_is_shown_only_if_it_fails(self):
+        self.lacks("jansson")
+        self.fake("bin/apt-get", "echo Unpacking; echo no space >&2; exit 100")
+        printed = self.script(1, "bootstrap", "--program")
+        self.assertRegex(printed, r"(?s) failed\nUnpacking\nno space\n.*install .* libjansson-dev")
+        self.fake("bin/apt-get", "echo Unpacking; echo warning >&2; : >absent")
+        printed = self.script(0, "bootstrap", "--program")
+        self.assertRegex(printed, r"\Ascript/bootstrap: installing libjansson-dev\.+ done\n\Z")
+
+    def test_a_slow_build_shows_progress_in_a_pipe(self):
+        ticks = self.root / "ticks"
+        self.fake("bin/sleep", f"printf x >>{ticks}")
+        self.fake("script/build", f"until grep -qs xxx {ticks}; do :; done; echo broken; exit 3")
+        self.assertRegex(self.script(3, "run"), r"\Abuilding .*\.{5} failed\nbroken\n\Z")
+
+    def test_either_version_of_libmongoc_is_enough(self):
+        self.lacks("libmongoc-1.0")
+        self.assertNotIn("libmongoc-dev", self.installed_by())
+        self.lacks("libmongoc-1.0", "mongoc2")
+        self.assertIn("libmongoc-dev", self.installed_by())
 
     def search(self, status, name):
         command = [sys.executable, self.root / "script/search", name, "--time-budget", "1s"]

@@ -11,6 +11,7 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import cases  # type: ignore
@@ -46,7 +47,7 @@ cases.run_functions([abs, all, any], lambda f: print(f.__name__, file=open("../r
 
 class Tiers(unittest.TestCase):
     def setUp(self):
-        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())) / "clone"
         shutil.copytree(cases.ROOT / "script", self.root / "script")
         self.write("tests/suites.cmake", (cases.ROOT / "tests/suites.cmake").read_text())
         presets = [
@@ -130,6 +131,15 @@ class Tiers(unittest.TestCase):
         self.assertIn("1 skipped (tool)", self.expect("--full", 0, ALL))
         self.assertIn("because Redis is missing", self.expect("--full --strict", 1, ""))
         self.expect("--full --strict --retry", 0, "third")
+
+    def test_missing_data_fails_a_strict_run_only_where_data_is_expected(self):
+        self.enterContext(mock.patch.dict(os.environ)).pop("WAGGLE_REAL_DATA", None)
+        self.write("build/third.sh", r"printf 'data\tno journal\tthird\n' >>$WAGGLE_SKIP_LOG")
+        self.assertIn("NO DATA asan-ubsan/third", self.expect("--full --strict", 0, ALL))
+        with mock.patch.dict(os.environ, WAGGLE_REAL_DATA="elsewhere"):
+            self.assertIn("because no journal", self.expect("--full --strict", 1, ""))
+        (self.root.parent / "shared").mkdir()
+        self.assertIn("because no journal", self.expect("--full --strict", 1, ""))
 
     def test_shards_run_each_case_once(self):
         self.write("sharded.py", SHARDED)

@@ -14,7 +14,7 @@ class Demo(Case):
             self.write(f"script/{name}", "#!/bin/sh\n").chmod(0o755)
         for name in "run", "demo":
             shutil.copy(ROOT / "script" / name, self.folder / "script")
-        for name in "scenarios", "docs":
+        for name in "scenarios", "docs", "script/lib":
             (self.folder / name).symlink_to(ROOT / name)
         (self.folder / "build/release").mkdir(parents=True)
 

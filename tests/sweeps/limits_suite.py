@@ -125,6 +125,7 @@ class Real(Case):
         self.write("script/bootstrap", "#!/bin/sh\n").chmod(0o755)
         self.write("script/build", "#!/bin/sh\n").chmod(0o755)
         shutil.copy(ROOT / "script/run", self.folder / "script/run")
+        (self.folder / "script/lib").symlink_to(ROOT / "script/lib")
         (self.folder / "build/release").mkdir(parents=True)
         (self.folder / "build/release/waggle").symlink_to(self.program)
         lines = self.waggle("help").splitlines()

@@ -53,7 +53,7 @@ install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright
         DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${top}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
-        FILES_MATCHING PATTERN "*.md" PATTERN "*.png")
+        FILES_MATCHING PATTERN "*.md" PATTERN "*.png" PATTERN "*.yaml")
 
 # `cpack` in the build folder makes a .deb and a .tar.gz.
 set(CPACK_GENERATOR DEB TGZ)

@@ -61,7 +61,12 @@ class Guides(Installed):
         (self.folder / "build").mkdir()
         (self.folder / "build" / "release").symlink_to(WAGGLE.parent)
         self.environment["PATH"] = "/usr/bin:/bin"
-        self.follow("README.md", 1)
+        (self.folder / "docs").symlink_to(ROOT / "docs")
+        self.follow("README.md", 4)
+        scenario = (ROOT / "docs/examples/outage.yaml").read_text()
+        self.assertIn(f"```yaml\n{scenario}```", (ROOT / "README.md").read_text())
+        for name in "junit.xml", "outage.html":
+            self.assertIn("outage", (self.folder / "waggle-out" / name).read_text())
 
     def test_first_run(self):
         self.follow("docs/getting-started/first-run.md", 4)

@@ -139,7 +139,7 @@ static const char *migrate(const char *plan, const char *events) {
         } else if (*events == 'c') {
             timer(&h, WG_TIMER_CANCELED, TIMER, "late");
         } else {
-            timer(&h, *events == 't' ? WG_TIMER_MIGRATED : WG_TIMER_CREATED,
+            timer(&h, *events == 't' ? (uint8_t)WG_TIMER_MIGRATED : (uint8_t)WG_TIMER_CREATED,
                   *events == 't' ? TIMER : ADDED, "due");
         }
     }

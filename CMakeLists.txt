@@ -100,7 +100,7 @@ if(PROJECT_IS_TOP_LEVEL)
   pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
   # Suites import what script/bootstrap installs, which another Python on the path would lack.
   find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
-  pkg_check_modules(MSGPACK IMPORTED_TARGET msgpack) # tests and benchmarks compare with it
+  pkg_search_module(MSGPACK IMPORTED_TARGET msgpack-c msgpack) # tests and benchmarks compare with it
   pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
 

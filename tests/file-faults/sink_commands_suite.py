@@ -91,7 +91,7 @@ class FullDisk(Case):
         script = 'mount -t tmpfs -o size=256k none "$0" && fallocate -l 128k "$0/x" && exec "$@"'
         wrapper = ["unshare", "-rm", "sh", "-c", script, folder]
         if not shutil.which("unshare") or subprocess.call([*wrapper, "true"]) != 0:
-            self.skipTest("tool: unshare cannot mount a file system")
+            self.skipTest("platform: unshare cannot mount a file system")
         return folder, wrapper
 
     def is_named(self, code, said, folder):

@@ -222,7 +222,7 @@ class Limits(Summary):
         (self.folder / "small").mkdir()
         script = 'mount -t tmpfs -o size=4k none small && "$@"; echo "left: $(ls small)."'
         if self.shell(None, "unshare -rm mount -t tmpfs none small").returncode != 0:
-            self.skipTest("tool: unshare cannot mount a file system")
+            self.skipTest("platform: unshare cannot mount a file system")
         words = ["plugin", "test", "recorder", "--only", "steady", "--html", "small/card.html"]
         done = self.command(0, "unshare", "-rm", "sh", "-c", script, "sh", WAGGLE, *words)
         self.assertIn("cannot write small/card.html: No space left", done.stderr)

@@ -101,6 +101,10 @@ if(PROJECT_IS_TOP_LEVEL)
   # Suites import what script/bootstrap installs, which another Python on the path would lack.
   find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
   pkg_search_module(MSGPACK IMPORTED_TARGET msgpack-c msgpack) # tests and benchmarks compare with it
+  if(MSGPACK_FOUND) # Debian 13's msgpack-c.pc has a relative path, which CMake rejects
+    list(FILTER MSGPACK_INCLUDE_DIRS INCLUDE REGEX "^/")
+    set_property(TARGET PkgConfig::MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${MSGPACK_INCLUDE_DIRS})
+  endif()
   pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
 

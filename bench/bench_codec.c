@@ -201,7 +201,7 @@ static void measure(struct bench *bench, const char *what, void (*all)(struct be
         best = spent < best ? spent : best;
     }
     printf("{\"bench\":\"codec\",\"what\":\"%s\",\"gb_per_s\":%.3f,\"records_per_s\":%.0f}\n", what,
-           (double)*bytes / best / 1e9, RECORDS / best);
+           (double)*bytes / best / 1e9, (double)RECORDS / best);
 }
 
 int main(void) {

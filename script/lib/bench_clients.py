@@ -48,11 +48,11 @@ def timed_card(waggle: str, scenario: Path, *options: str) -> Times:
 
 def measure(programs: dict[str, str], kinds: list[str], row: Callable[..., None]) -> None:
     sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/designs"))
-    import designs  # type: ignore  # noqa: PLC0415
+    import benchmark_exporters  # type: ignore  # noqa: PLC0415
 
     for kind in kinds:
         try:
-            scenario = designs.with_client(kind)
+            scenario = benchmark_exporters.with_client(kind)
         except unittest.SkipTest as reason:
             print(f"quick card, {kind}: not measured: {reason}", file=sys.stderr)
             continue

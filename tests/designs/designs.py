@@ -41,16 +41,19 @@ ORDERS = {
 
 
 @functools.cache
-def class_path():
+def class_path(profile: str | None, *patterns: str) -> list[str]:
+    """Compiles the matching sources of this folder with the libraries of a Maven profile."""
     folder = harness.new_folder()
-    libraries = sorted(map(str, java_tools.fetch("designs").glob("*.jar")))
-    sources = HERE.glob("java/*.java")
+    libraries = sorted(map(str, java_tools.fetch(profile).glob("*.jar"))) if profile else []
+    sources = [source for pattern in patterns for source in HERE.glob(pattern)]
     java_tools.javac(":".join([java_tools.host(VERSION), *libraries]), folder, *sources)
-    return [str(folder), str(HERE / "resources"), *libraries]
+    return [str(folder), *libraries]
 
 
 def java(name, sink, **args):
-    return {"className": f"example.{name}", "classPath": class_path(), "args": args, "sink": sink}
+    classes, *libraries = class_path("designs", "java/*.java")
+    path = [classes, str(HERE / "resources"), *libraries]
+    return {"className": f"example.{name}", "classPath": path, "args": args, "sink": sink}
 
 
 def python(name, packages, sink, **args):
@@ -136,17 +139,3 @@ def scenario(name, drop_every=0):
     exporter = {"id": "mine", **DESIGNS[name]()}
     exporter["args"]["dropEvery"] = drop_every
     return harness.scenario(exporter, cluster={"version": VERSION}, **ORDERS)
-
-
-def with_client(kind: str) -> Path:
-    """A scenario for script/lib/bench_clients.py."""
-    exporter = {
-        "pool": lambda: with_jdbc("PooledExporter", "outbox"),
-        "thread": DESIGNS["redis_protobuf"],
-        "http": lambda: java("HttpExporter", {"service": "topic"}, url="${sink.url}/records"),
-        "mongodb": embedded_history,
-        "kafka": kafka_protobuf,
-    }[kind]()
-    exporter["args"]["dropEvery"] = 0
-    keys = {"services": [{"id": "topic", "type": "topic"}]} if kind == "http" else {}
-    return Path(harness.scenario({"id": "mine", **exporter}, cluster={"version": VERSION}, **keys))

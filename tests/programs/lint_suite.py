@@ -18,6 +18,7 @@ def checkstyle():
     folders += [SOURCE.parent / "junit" / "src", HERE.parent / "kit" / "code-coverage"]
     folders += [HERE.parent / "junit" / "cards", HERE.parent / "junit" / "gradle"]
     folders += [HERE.parent / "designs" / "java", HERE.parent / "junit" / "tasks"]
+    folders += [HERE.parent / "designs" / "lettuce"]
     told = must(*program, "-c", "/google_checks.xml", *folders)
     assert "[WARN]" not in told, told
 

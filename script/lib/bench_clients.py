@@ -1,68 +1,124 @@
-"""The rows of `script/bench --exporters` on the quick card with each kind of client library."""
+"""The rows of `script/bench --exporters` on the cards and the fuzzer with each kind of client."""
 
 from __future__ import annotations
 
-import json
 import os
-import subprocess
 import sys
-import time
+import tempfile
 import unittest
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple
 
-# The highest ratio to the wall time of 0.5.0.
-TARGETS = {"pool": 0.5, "thread": 1 / 3, "http": 0.65, "mongodb": 0.65, "kafka": 0.65}
+import correct_exporters
+from bench_cards import OPTIONS, Card, fuzz_rate, prepare, run_card
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/designs"))
+import benchmark_exporters  # type: ignore
 
-class Times(NamedTuple):
-    """In seconds. The last two are of the whole machine, so that the server counts too."""
+PLAIN = {
+    "c": correct_exporters.c_sqlite,
+    "python": correct_exporters.python_sqlite,
+    "jdbc": correct_exporters.java_postgres,
+}
+STUCK = "stuck"
+KINDS = [*PLAIN, *benchmark_exporters.CLIENTS, STUCK]
+MODES = [*OPTIONS, "fuzz"]
+DEFAULT_MODES = ("smoke", "steady", "quick")
+WITHOUT_JVM = ("c", "python", "mongodb")
 
-    wall: float
-    cpu: float
-    waiting: float  # how long the average processor was idle
-
-
-def clocks() -> Times:
-    fields = Path("/proc/stat").read_text().split()[1:8]
-    seconds = [int(ticks) / os.sysconf("SC_CLK_TCK") for ticks in fields]
-    idle = sum(seconds[3:5])
-    return Times(time.monotonic(), sum(seconds) - idle, idle / (os.cpu_count() or 1))
-
-
-def timed_card(waggle: str, scenario: Path, *options: str) -> Times:
-    """Names the cases that fail: an older program may have false alarms, which cost time."""
-    command = [waggle, "plugin", "test", scenario.name, "--format", "json", *options]
-    os.environ.pop("WAGGLE_JAVA_HOST", None)  # each program builds and uses its own
-    before = clocks()
-    done = subprocess.run(command, cwd=scenario.parent, capture_output=True, text=True, check=False)
-    times = Times(*(end - start for start, end in zip(before, clocks(), strict=True)))
-    if done.returncode not in (0, 1):
-        sys.exit(f"{' '.join(command)}: exit code {done.returncode}\n{done.stderr[-2000:]}")
-    for case in json.loads(done.stdout)["situations"]:
-        if case["verdict"] in ("failed", "error"):
-            print(f"{waggle}: {case['name']} FAILED: {case['happened']}", file=sys.stderr)
-    return times
+MAX_PERCENT_OF_OLDER = {
+    "steady": {"jpa": 50, "lettuce": 50, STUCK: 15},
+    "quick": {"jpa": 25, "lettuce": 25, "pool": 60, "thread": 60, "http": 60},
+}
 
 
-def measure(programs: dict[str, str], kinds: list[str], row: Callable[..., None]) -> None:
-    sys.path.append(str(Path(__file__).resolve().parents[2] / "tests/designs"))
-    import benchmark_exporters  # type: ignore  # noqa: PLC0415
+def target_of(kind: str, folder: Path) -> list[str]:
+    if kind in PLAIN:
+        return PLAIN[kind](folder)
+    if kind == STUCK:
+        return [str(benchmark_exporters.with_defect("tally", "ignored-not-acknowledged"))]
+    return [str(benchmark_exporters.with_client(kind))]
 
-    for kind in kinds:
-        try:
-            scenario = benchmark_exporters.with_client(kind)
-        except unittest.SkipTest as reason:
-            print(f"quick card, {kind}: not measured: {reason}", file=sys.stderr)
-            continue
-        walls = {}
-        for label, waggle in programs.items():
-            timed_card(waggle, scenario, "--only", "close-without-open")  # builds the host
-            times = timed_card(waggle, scenario, "--quick")
-            walls[label] = times.wall
-            for name, seconds in zip(("wall time", "CPU time", "waiting"), times, strict=True):
-                row(f"quick card, {kind}, {label}: {name}", seconds, "s")
-        if "older" in walls:
-            share, most = 100 * walls["this"] / walls["older"], round(100 * TARGETS[kind])
-            row(f"quick card, {kind}: wall time against the older program", share, "%", most, True)
+
+def limits_of(kind: str, mode: str) -> dict[str, int]:
+    if mode != "smoke" or kind == "kafka":
+        return {}
+    jvms = {} if kind in WITHOUT_JVM else {"process_starts": 2 * len(os.sched_getaffinity(0))}
+    return {"wall time": 20 if kind == "jpa" else 15, "runs": 25, **jvms}
+
+
+@dataclass
+class Benchmark:
+    programs: dict[str, str]
+    row: Callable[..., None]
+    stop_older_at: float | None  # a multiple of this program's time
+    kind: str
+    target: list[str]
+
+    def card(self, label: str, mode: str, limit: float | None = None) -> Card:
+        """Names the cases that fail, because confirming and shrinking them costs time."""
+        card = run_card(self.programs[label], [*OPTIONS[mode], *self.target], limit)
+        name = f"{mode}, {self.kind}, {label}{', stopped' if card.was_stopped else ''}"
+        limits = limits_of(self.kind, mode)
+        for metric, seconds in zip(("wall time", "CPU time", "waiting"), card.times, strict=True):
+            self.row(f"{name}: {metric}", seconds, "s", limits.get(metric), True)
+        for metric, count in card.work.get("total", {}).items():
+            self.row(f"{name}: {metric}", count, "", limits.get(metric), True)
+        for case, seconds in card.failed.items():
+            self.row(f"{name}: failure of {case} printed", seconds, "s")
+        return card
+
+    def seconds(self, card: Card) -> float:
+        if self.kind != STUCK or card.was_stopped:
+            return card.times.wall
+        if not card.failed:
+            sys.exit("the stuck exporter did not fail")
+        return min(card.failed.values())
+
+    def compare_cards(self, mode: str) -> None:
+        seconds = self.seconds(self.card("this", mode))
+        if "older" not in self.programs or mode == "smoke":
+            return
+        older = self.card("older", mode, self.stop_older_at and self.stop_older_at * seconds)
+        name = f"{mode}, {self.kind}: time against the older program"
+        unit = "% or less" if older.was_stopped else "%"
+        most = MAX_PERCENT_OF_OLDER.get(mode, {}).get(self.kind)
+        self.row(name, 100 * seconds / self.seconds(older), unit, most, True)
+
+    def compare_fuzzers(self) -> None:
+        rates = {label: fuzz_rate(waggle, self.target) for label, waggle in self.programs.items()}
+        for label, rate in rates.items():
+            self.row(f"fuzz, {self.kind}, {label}", rate, "runs/CPU min")
+        if rates.get("older"):
+            name = f"fuzz, {self.kind}: rate against the older program"
+            self.row(name, rates["this"] / rates["older"], "x")
+
+    def run(self, modes: Sequence[str]) -> None:
+        for waggle in self.programs.values():
+            prepare(waggle, self.target)
+        for mode in modes:
+            if mode == "fuzz":
+                self.compare_fuzzers()
+            else:
+                self.compare_cards(mode)
+
+
+def measure(
+    programs: dict[str, str],
+    row: Callable[..., None],
+    kinds: Sequence[str],
+    modes: Sequence[str],
+    stop_older_at: float | None,
+) -> None:
+    """The stuck exporter is measured only with `steady`, until its failure is printed."""
+    modes = modes or DEFAULT_MODES
+    for kind in kinds or [each for each in KINDS if each != STUCK or "steady" in modes]:
+        with tempfile.TemporaryDirectory() as folder:
+            try:
+                target = target_of(kind, Path(folder))
+            except unittest.SkipTest as reason:
+                print(f"{kind}: not measured: {reason}", file=sys.stderr)
+                continue
+            benchmark = Benchmark(programs, row, stop_older_at, kind, target)
+            benchmark.run(["steady"] if kind == STUCK else modes)

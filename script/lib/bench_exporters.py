@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
 import sys
 import tempfile
@@ -13,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import bench_clients
+import bench_cards
 import bench_defects
 import bench_waits
 import correct_exporters as exporters
@@ -33,14 +32,8 @@ def timed(waggle: str, verb: str, out: Path, words: list[str]) -> tuple[float, d
 
 def measure_java(label: str, waggle: str, out: Path, words: list[str], row: Row) -> None:
     name = f"Java with PostgreSQL, {label}"
-    os.environ.pop("WAGGLE_JAVA_HOST", None)  # each program builds and uses its own
-    timed(waggle, "test", out, ["--only", "close-without-open", *words])
-    before = bench_clients.clocks().cpu
-    result = timed(waggle, "fuzz", out, ["--time", "1m", *words])[1]
-    checked = result["seeded_runs"] - result["unchecked_runs"] - result["unfit_runs"]
-    spent = bench_clients.clocks().cpu - before
-    row(f"plugin fuzz, {name}", 60 * checked / spent, "runs/CPU min", 228)
-    row(f"quick card, {name}", timed(waggle, "test", out, ["--quick", *words])[0], "s", 32, True)
+    bench_cards.prepare(waggle, words)
+    row(f"plugin fuzz, {name}", bench_cards.fuzz_rate(waggle, words), "runs/CPU min", 228)
     row(f"default card, {name}", timed(waggle, "test", out, words)[0], "s", 120, True)
 
 

@@ -19,6 +19,7 @@ enum { LEAST_MESSAGES = 2, EXAMPLE_WIDTH = 100 };
 struct survey {
     const struct sim_subject *subject;
     json_t *bodies;          /* for each body's name, the set of the columns in its documents */
+    json_t *positions;       /* those columns that hold a position; a rare queue has no model */
     struct judge_map stored; /* the records whose rows are not empty */
     bool has_other_rows;     /* than empty ones and the exporter's position */
 };
@@ -26,15 +27,18 @@ struct survey {
 /* What one cell holds. */
 struct content {
     const struct sim_table_model *model;
+    json_t *positions;      /* the survey's */
     const json_t *envelope; /* may be NULL */
     json_t *columns;        /* receives those of its leaves; may be NULL */
     bool has_value, has_position, exceeds_envelope;
 };
 
-static bool is_position(const struct sim_table_model *model, const struct sim_leaf *leaf) {
+static bool is_position(const struct content *content, const struct sim_leaf *leaf) {
+    const struct sim_table_model *model = content->model;
     const char *name = strrchr(leaf->column, '.');
     return (model->position.column != NULL && strcmp(leaf->column, model->position.column) == 0) ||
-           (name != NULL && strcmp(name, ".position") == 0);
+           (name != NULL && strcmp(name, ".position") == 0) ||
+           (content->envelope != NULL && sim_set_has(content->positions, leaf->column));
 }
 
 static void visit(void *ctx, const struct sim_leaf *leaf) {
@@ -47,8 +51,10 @@ static void visit(void *ctx, const struct sim_leaf *leaf) {
         sim_set_add(content->columns, leaf->column);
     }
     content->has_value = true;
-    content->has_position |=
-        leaf->is_nested && is_position(content->model, leaf) && sim_nth_number(value, 0) > 0;
+    if (leaf->is_nested && is_position(content, leaf) && sim_nth_number(value, 0) > 0) {
+        content->has_position = true;
+        sim_set_add(content->positions, leaf->column);
+    }
     content->exceeds_envelope |=
         !sim_set_has(content->envelope, leaf->column) || sim_next_key(&value).len > 0;
 }
@@ -75,7 +81,7 @@ static void find_bodies(struct survey *survey, const struct sim_row *row) {
     struct sim_table_model model = model_of(survey, row);
     struct text name = {0};
     SIM_FOR_CELLS(cell, row) {
-        struct content content = {&model, .columns = sim_must(json_object())};
+        struct content content = {&model, survey->positions, .columns = sim_must(json_object())};
         if (is_payload(cell) && (model.is_queue || model.lists_records)) {
             sim_leaves_visit(cell->name, cell->value, visit, &content);
         }
@@ -95,8 +101,8 @@ static bool is_empty(const struct survey *survey, const struct sim_row *row) {
     bool has_value = false, has_position = false, has_empty_body = false, has_cell = false;
     SIM_FOR_CELLS(cell, row) {
         if (is_payload(cell) && cell->value.ptr != NULL) {
-            struct content content = {
-                &model, .envelope = json_object_get(survey->bodies, body_name(row, cell, &name))};
+            const json_t *envelope = json_object_get(survey->bodies, body_name(row, cell, &name));
+            struct content content = {&model, survey->positions, .envelope = envelope};
             sim_leaves_visit(cell->name, cell->value, visit, &content);
             has_cell = true;
             has_value |= content.has_value;
@@ -206,7 +212,8 @@ void sim_check_empty_messages(struct sim_subject *subject, const struct sim_feed
         subject->scenario->nemesis.on) {
         return;
     }
-    struct survey survey = {subject, .bodies = sim_must(json_object())};
+    struct survey survey = {subject, .bodies = sim_must(json_object()),
+                            .positions = sim_must(json_object())};
     const struct sim_row *example = NULL;
     for (size_t i = 0; i < state->count; i++) {
         find_bodies(&survey, state->items[i]);
@@ -219,5 +226,6 @@ void sim_check_empty_messages(struct sim_subject *subject, const struct sim_feed
         report(subject, &survey, feed, count, example);
     }
     json_decref(survey.bodies);
+    json_decref(survey.positions);
     judge_map_free(&survey.stored);
 }

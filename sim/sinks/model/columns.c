@@ -174,7 +174,7 @@ static json_t *learn_copy(const struct study *study, const char *column) {
     json_t *fields = NULL;
     FOR_SIGHTINGS(each, study) {
         text_view cell = sim_only_value(each->row, column);
-        if (!sim_is_unset(cell) && (each->subjects != NULL || study->is_related)) {
+        if (!sim_is_unset(cell) && (fields == NULL || json_object_size(fields) > 0)) {
             fields = fields != NULL ? fields : propose_fields(study, each, cell);
             narrow(study, each, cell, fields);
         }
@@ -248,14 +248,24 @@ static json_t *observed_intents(const struct study *study) {
     return intents;
 }
 
-static void add_source(struct study *study, const char *type, const char *link) {
+/* The sightings that say something about this source. To be freed. */
+static struct study study_of_source(const struct study *all, const char *type, const char *link) {
+    struct study study = {all->table, all->log, .is_related = strchr(link, '.') != NULL};
+    study.sightings = sim_must_zeros((all->count + 1) * sizeof *study.sightings);
+    FOR_SIGHTINGS(each, all) {
+        each->subjects = sim_log_linked(all->log, type, link, each->trace->number);
+        if (each->subjects != NULL || study.is_related) {
+            study.sightings[study.count++] = *each;
+        }
+    }
+    return study;
+}
+
+static void add_source(const struct study *all, const char *type, const char *link) {
+    struct study own = study_of_source(all, type, link), *study = &own;
     struct sim_table *table = study->table;
     json_t *columns = sim_must(json_object()), *unused;
     const char *column;
-    study->is_related = strchr(link, '.') != NULL;
-    FOR_SIGHTINGS(each, study) {
-        each->subjects = sim_log_linked(study->log, type, link, each->trace->number);
-    }
     json_object_foreach(table->runs[0].table->columns, column, unused) {
         if (sim_set_has(table->generated, column) ||
             (study->is_related && is_explained(table, column))) {
@@ -274,6 +284,7 @@ static void add_source(struct study *study, const char *type, const char *link) 
                                         columns, "observed", observed_intents(study)));
     }
     json_decref(columns);
+    free(own.sightings);
 }
 
 /* For each value type, the set of the fields in which its events name the key of some row. */

@@ -309,6 +309,20 @@ static bool needs_recording(const struct worker *worker, const struct sim_run_op
            !(run->timeline && result->committed >= SIM_LONG_RUN_RECORDS);
 }
 
+/* Without the sequence, each failure would have to be repeated to assign it to a finding. */
+static void open_sequence(const struct worker *worker, const char *folder) {
+    char *path = NULL;
+    if (worker->writes_sequence && folder[0] != '\0' && cli_make_folders(folder)) {
+        path = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
+    } else if (worker->records && worker->reuses) {
+        path = cli_text("%s" CLI_WORKER_SEQUENCE, worker->scenario->path);
+    }
+    if (path != NULL) {
+        sim_sequence_open(path);
+    }
+    free(path);
+}
+
 static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const char *path) {
     struct wg_run_result result = {0};
     if (!load(worker, path)) {
@@ -352,9 +366,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     if (files && !timeline && !worker->histories && may_store(worker->scenario)) {
         run.timeline = run.history = run.record_choices = run.only_failed = true;
     }
-    if (worker->writes_sequence && folder[0] != '\0' && cli_make_folders(folder)) {
-        sim_sequence_open(folder);
-    }
+    open_sequence(worker, folder);
     int64_t began = monotonic_ns();
     int status = worker->live ? run_live(worker, &run, &result) : run_once(worker, run, &result);
     int64_t wall_ns = monotonic_ns() - began;

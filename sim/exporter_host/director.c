@@ -4,6 +4,7 @@
 #include "sim/base/epoch.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/sinks/services/services.h"
 
@@ -13,6 +14,7 @@
 enum { ATTEMPTS = 8 };
 #define BACK_OFF (2 * WG_SECOND)
 #define ROUND (30 * WG_SECOND)
+#define RARE_FLUSH (15 * WG_SECOND)
 #define PATIENCE (30 * WG_MINUTE)
 
 struct sim_director_timer {
@@ -244,9 +246,21 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
     return WG_PLUGIN_FAILED;
 }
 
+/* An exporter whose timer flushes rarely needs only virtual time until that timer is due. */
+static void await_flush(struct sim_director *d, wg_partition_id partition, wg_position position) {
+    struct sim_jumps *jumps = &d->port->jumps;
+    wg_time due = jumps->next_flush;
+    jumps->awaits_flush = due > d->now + RARE_FLUSH && due < d->now + PATIENCE;
+    while (jumps->awaits_flush && d->instances[partition].acknowledged < position &&
+           sim_director_fire_timer(d, due)) {
+    }
+    jumps->awaits_flush = false;
+}
+
 /* A client library may complete its writes in the background, which takes real time. */
 void sim_director_await(struct sim_director *d, wg_partition_id partition, wg_position position) {
     const struct sim_director_instance *instance = &d->instances[partition];
+    await_flush(d, partition, position);
     wg_time start = d->now;
     wg_position seen = instance->acknowledged;
     for (wg_time until = start + ROUND; instance->acknowledged < position; until += ROUND) {

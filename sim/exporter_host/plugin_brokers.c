@@ -144,13 +144,21 @@ void sim_plugin_port_beside(struct sim_plugin_port *port, wg_node_id process, wg
     broker->node = node;
 }
 
+/* A JVM that survives an imitated kill must not reach its sink any more. */
+static void kill_process(struct sim_plugin_port *port, struct sim_plugin_broker *broker) {
+    sim_plugin_process_kill(broker->process);
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        sim_door_stop_listening(&broker->doors[i]);
+    }
+}
+
 void sim_plugin_port_finish(struct sim_plugin_port *port) {
     sim_proxies_check_use(port);
     for (uint32_t i = 0; i < port->broker_count; i++) {
         if (port->brokers[i].process != NULL) {
             sim_programs_retire(sim_plugin_process_programs(port->brokers[i].process));
             sim_plugin_port_cut_off(port, i); /* a waiting call still refers to its process */
-            sim_plugin_process_kill(port->brokers[i].process);
+            kill_process(port, &port->brokers[i]);
         }
     }
     sim_proxies_finish(port);
@@ -184,7 +192,7 @@ void sim_plugin_port_end_broker(struct sim_plugin_port *port, wg_node_id node) {
         return;
     }
     if (broker->process != NULL) {
-        sim_plugin_process_kill(broker->process);
+        kill_process(port, broker);
     }
     sim_proxies_end_broker(port, node);
     sim_program_pool_settle();

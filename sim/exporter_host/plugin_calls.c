@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
+#include "sim/os/work.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -290,6 +291,11 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
     if (ctx->process != NULL && port->options.files != NULL && call->kind == WG_PLUGIN_EXPORT) {
         sim_crash_contents_before_export(port->options.files, ctx, call->record->position);
     }
+    if (port->options.counts_work && call->exporter == 0 &&
+        (call->kind == WG_PLUGIN_EXPORT || call->kind == WG_PLUGIN_OPEN)) {
+        sim_work_add(call->kind == WG_PLUGIN_OPEN ? SIM_WORK_OPENS : SIM_WORK_RECORDS, 1);
+    }
+    port->jumps.opens += call->kind == WG_PLUGIN_OPEN;
     begin_call(ctx, call, now, wall_ms);
     leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);
 }

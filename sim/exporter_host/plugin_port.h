@@ -24,6 +24,7 @@ struct sim_plugin_exporter {
     const char *place;    /* folder in which it is run */
     const char *program_json; /* of an isolated one that is a program or a JAR, else NULL */
     enum sim_sink_kind sink;
+    bool is_java;
     bool has_files;      /* it is isolated, and may write to the run's folder */
     bool is_untraced;    /* sink.fileTracing is off */
     uint32_t power_loss; /* enum sim_power_loss */
@@ -87,6 +88,7 @@ struct sim_plugin_port_options {
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
     bool checks_close;                   /* instance_checks.h */
+    bool counts_work;                    /* sim/os/work.h */
     bool checks_growth;                  /* program_memory.h */
     uint32_t zeebe_version;              /* enum wg_zeebe_version of brokers that start */
     bool has_license_key;                /* in the exporters' context */

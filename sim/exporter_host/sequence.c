@@ -2,7 +2,6 @@
 #include "sim/exporter_host/sequence.h"
 
 #include "sim/exporter_host/plugin_port.h"
-#include "sim/os/files.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -20,10 +19,8 @@ static struct {
     uint32_t lines;
 } sequence = {.fd = -1};
 
-void sim_sequence_open(const char *folder) {
-    char *path = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
+void sim_sequence_open(const char *path) {
     sequence.fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-    free(path);
 }
 
 void sim_sequence_close(void) {

@@ -21,9 +21,8 @@ enum sim_sequence_kind {
     SIM_SEQUENCE_CLUSTER = 'e'
 };
 
-/* Between these two, this process writes to that folder. Otherwise the functions below do nothing.
- */
-void sim_sequence_open(const char *folder);
+/* Between these two, this process writes to that file. Otherwise the functions below do nothing. */
+void sim_sequence_open(const char *path);
 void sim_sequence_close(void);
 /* Starts over for a cluster with these clocks. Returns whether the file is open. */
 bool sim_sequence_begin(const wg_time *now, const wg_time *t0);

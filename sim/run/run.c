@@ -5,6 +5,7 @@
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/whole_file.h"
+#include "sim/os/work.h"
 #include "sim/run/assembly.h"
 #include "sim/run/cluster/plugins.h"
 #include "sim/run/cluster/run_folder.h"
@@ -130,14 +131,23 @@ static enum sim_spill_mode spill_mode(uint32_t flags) {
     return (flags & SIM_ALWAYS_SPILL) != 0 ? SIM_SPILL_FORCED : SIM_SPILL_AUTO;
 }
 
-static void run_sample(const struct sim_scenario *scenario, struct sim_offered *ret_records) {
+/* It depends only on the version, so a worker keeps it for its next runs. */
+static const struct sim_offered *records_of_sample(const struct sim_scenario *scenario) {
+    static struct sim_offered records;
+    static uint32_t version;
+    if (records.partition_count > 0 && version == scenario->cluster.version) {
+        return &records;
+    }
     struct sim_black_box box = {0};
     struct sim_run_options options = {
-        .scenario = scenario, .seed = 1, .black_box = &box, .exported = ret_records};
+        .scenario = scenario, .seed = 1, .black_box = &box, .exported = &records};
     struct wg_run_result result;
-    sim_offered_init(ret_records, 1, true);
+    version = scenario->cluster.version;
+    sim_offered_done(&records);
+    sim_offered_init(&records, 1, true);
     sim_run(&options, &result);
     wg_run_result_done(&result);
+    return &records;
 }
 
 int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_result) {
@@ -147,10 +157,9 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
     memset(ret_result, 0, sizeof *ret_result);
     options->black_box->seed = options->seed;
     own.folder = &folder;
-    struct sim_offered sample = {0};
+    sim_work_add(SIM_WORK_RUNS, sim_run_counts_work(options));
     if (options->scenario->sample != NULL && options->answers_path == NULL) {
-        run_sample(options->scenario->sample, &sample);
-        own.sample = &sample;
+        own.sample = records_of_sample(options->scenario->sample);
     }
     sim_scratch_reset(spill_mode(options->env_flags));
     /* A recovery, a search, a purge or the final checks may read all that a long run has stored,
@@ -164,7 +173,6 @@ int sim_run(const struct sim_run_options *options, struct wg_run_result *ret_res
         ret_result->error = strdup(message);
     }
     sim_run_folder_close(&folder);
-    sim_offered_done(&sample);
     sim_scratch_reset(SIM_SPILL_AUTO);
     return status;
 }

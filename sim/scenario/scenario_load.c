@@ -101,7 +101,7 @@ static const struct sim_field top_fields[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"records", sim_read_records, 0, 0, 0, false, NULL,
      "Records that each exporter receives in each partition instead of the next real ones, if its "
-     "filter accepts them; up to 1000 entries.",
+     "filter accepts them; up to 2000 entries.",
      NULL, &sim_record_keys, SIM_SHAPE_LIST},
     {"rewrite", sim_read_rewrites, 0, 0, 0, false, NULL,
      "Changes to the values that exporters receive; the cluster keeps the original ones "

@@ -80,16 +80,21 @@ void cli_progress_switch_off(void) { output.is_off = true; }
 
 void cli_progress_redirect(int fd) { output.fd = fd; }
 
-void cli_progress_say(const char *format, ...) {
-    char line[400];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(line, sizeof line, format, arguments);
-    va_end(arguments);
+void cli_progress_line(const char *line) {
     output.shown_ns = cli_monotonic_ns();
     if (!output.is_off) {
-        dprintf(output.fd, "%swaggle: %s\n", isatty(output.fd) == 1 ? ERASE_LINE : "", line);
+        dprintf(output.fd, "%s%s\n", isatty(output.fd) == 1 ? ERASE_LINE : "", line);
     }
+}
+
+void cli_progress_say(const char *format, ...) {
+    char line[400] = "waggle: ";
+    size_t len = strlen(line);
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line + len, sizeof line - len, format, arguments);
+    va_end(arguments);
+    cli_progress_line(line);
 }
 
 void cli_progress_remind(const char *activity, const char *subject,
@@ -139,7 +144,7 @@ void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quie
                                       .total = total,
                                       .started_ns = cli_monotonic_ns()};
     progress->color = progress->terminal && sim_allows_color();
-    progress->shown_ns = progress->started_ns;
+    progress->shown_ns = progress->counted_from_ns = progress->started_ns;
     note_work(progress->started_ns);
 }
 
@@ -154,9 +159,9 @@ static struct wg_phrase outlook(const struct cli_progress *progress, int64_t now
                                wg_clock(running->heals_at_ns).text)
                    : wg_phrase(", at %s, verifying", wg_clock(running->virtual_ns).text);
     }
-    if (running->started_ns != 0 && now - progress->started_ns >= LONG_AFTER_NS &&
+    if (running->started_ns != 0 && now - progress->counted_from_ns >= LONG_AFTER_NS &&
         done > 1e-4 && done < progress->total) {
-        double seconds = (double)(now - progress->started_ns) / SECOND_NS;
+        double seconds = (double)(now - progress->counted_from_ns) / SECOND_NS;
         double left = seconds * (progress->total - done) / done + 1;
         wg_phrase_add(&text, ", about %s left",
                       wg_clock((int64_t)(left < 1e9 ? left : 1e9) * SECOND_NS).text);

@@ -19,6 +19,7 @@ struct cli_progress {
     bool quiet, terminal, color;
     uint32_t total, done, failed;
     int64_t started_ns, shown_ns;
+    int64_t counted_from_ns; /* when the runs in `total` began */
     int shown_len;
     struct cli_running running;
 };
@@ -45,6 +46,8 @@ void cli_progress_redirect(int fd);
 void cli_progress_status(const char *line);
 void cli_progress_clear(void);
 /* Prints one line of progress. */
+void cli_progress_line(const char *line);
+/* The same, after the name of the program. */
 void cli_progress_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

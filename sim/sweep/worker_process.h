@@ -12,6 +12,7 @@
 
 /* Appended to a scenario's path: the responses of its isolated exporters, unless the run passes. */
 #define CLI_WORKER_RECORDING ".answers"
+#define CLI_WORKER_SEQUENCE ".sequence" /* likewise, if it also reuses programs */
 
 /* What workers need to know besides their jobs; handed over as arguments. */
 struct cli_worker_options {

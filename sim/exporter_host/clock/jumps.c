@@ -1,21 +1,26 @@
 /* Decides when the clocks jump, and how far (jumps.h).
  *
- * A server's clock does not jump. So a run jumps only once a fault has hit its sink, or in `close`,
- * and it stops when the client seems to poll the server, perhaps until a lease expires. */
+ * A server's clock does not jump. So a run jumps only once a fault has hit its sink, in `close`,
+ * or while Waggle grants time to threads. It stops when the client seems to poll the server,
+ * perhaps until a lease expires. */
 #include "sim/exporter_host/clock/jumps.h"
 
 #include "exporters/loader/debugger.h"
 #include "sim/exporter_host/clock/sleepers.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
+#include "sim/os/work.h"
 
 #include <sys/param.h>
 
 #define USUAL_LIMIT (30 * WG_SECOND) /* a lower `sink.stallLimit` also holds with jumps */
 #define LONG_LIMIT (10 * WG_MINUTE)
 #define LONGEST_JUMP (5 * WG_SECOND) /* limits are checked between jumps */
-/* After the usual timeouts, threads that tick quickly may wake late, or they would take long. */
-#define EXACT_FOR (130 * WG_SECOND)
+/* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
+#define MAX_SKIPPED_WITHOUT_FAULT (10 * WG_MINUTE)
+/* Threads that tick quickly would make a long wait slow. So a thread may wake late by this part of
+ * the time waited so far, up to COARSE_JUMP. */
+#define COARSENESS 32
 #define COARSE_JUMP (2 * WG_SECOND)
 #define SHORTEST_PAUSE (100 * WG_US)
 #define FIRST_PAUSE WG_MS
@@ -55,6 +60,13 @@ void sim_jumps_note_response(struct sim_jumps *jumps) {
     jumps->responses++;
 }
 
+void sim_jumps_note_progress(struct sim_jumps *jumps) { jumps->idle_polls = 0; }
+
+int64_t sim_jumps_unexplained_polling(const struct sim_jumps *jumps) {
+    bool is_unexplained = jumps->idle_polls >= POLLS && jumps->faults == 0 && jumps->opens == 1;
+    return is_unexplained ? cli_monotonic_ns() - jumps->first_poll : 0;
+}
+
 /* All processes of a run agree on the wall clock, which starts at the real time. */
 static void join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
     for (const struct sim_program_clock *each = jumps->clocks; each != NULL; each = each->next) {
@@ -76,7 +88,10 @@ static void join(struct sim_jumps *jumps, struct sim_program_clock *clock) {
 
 void sim_jumps_begin_call(struct sim_jumps *jumps, struct sim_program_clock *clock, bool is_close) {
     join(jumps, clock);
-    jumps->pause = FIRST_PAUSE;
+    if (jumps->quiet_since == 0) {
+        jumps->quiet_since = sim_jumps_now(jumps);
+    }
+    jumps->pause = jumps->is_granting ? 2 * SHORTEST_PAUSE : FIRST_PAUSE;
     jumps->is_closing = is_close;
     jumps->has_hang = false;
     if (is_close) {
@@ -129,10 +144,16 @@ bool sim_jumps_show_hang(struct sim_plugin_port *port, wg_time lasted) {
 
 /* --- one jump --------------------------------------------------------------------------------- */
 
+static bool has_reason(const struct sim_jumps *jumps) {
+    return ((jumps->faults > 0 || jumps->is_closing) && jumps->polls_left > 0) ||
+           (jumps->is_granting && jumps->idle_polls < POLLS &&
+            (jumps->faults > 0 || jumps->skipped < MAX_SKIPPED_WITHOUT_FAULT));
+}
+
 static bool is_allowed(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
-    if ((jumps->faults == 0 && !jumps->is_closing) || jumps->clocks == NULL ||
-        port->options.is_concurrent || jumps->polls_left == 0 || jumps->has_hang) {
+    if (!has_reason(jumps) || jumps->clocks == NULL || port->options.is_concurrent ||
+        jumps->has_hang) {
         return false;
     }
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
@@ -180,8 +201,8 @@ static wg_time length_of_jump(const struct sim_plugin_port *port) {
     if (length <= 0 || (length > WG_SECOND && cli_monotonic_ns() - jumps->http_at < NAGLE_DELAY)) {
         return 0;
     }
-    bool is_exact = sim_jumps_now(jumps) - jumps->quiet_since < EXACT_FOR;
-    length = is_exact ? length : MAX(length, COARSE_JUMP);
+    wg_time waited = sim_jumps_now(jumps) - jumps->quiet_since;
+    length = MAX(length, MIN(waited / COARSENESS, COARSE_JUMP));
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         length = MIN(length, stall_limit(port, i) / 4);
     }
@@ -206,14 +227,16 @@ static void jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, w
     advance(port, caller, length);
     jumps->last_jump_at = sim_jumps_now(jumps);
     jumps->polls_left -= jumps->had_response && jumps->polls_left > 0;
+    jumps->first_poll = jumps->idle_polls == 0 ? cli_monotonic_ns() : jumps->first_poll;
+    jumps->idle_polls += jumps->had_response;
     jumps->had_response = false;
     if (port->options.heartbeats != NULL) {
         __atomic_fetch_add(port->options.heartbeats, 1, __ATOMIC_RELAXED);
     }
 }
 
-bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
-                    short events, int limit_ms) {
+static bool wait_or_jump(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
+                         short events, int limit_ms) {
     struct sim_jumps *jumps = &port->jumps;
     if (!is_allowed(port)) {
         return sim_watchers_wait(&port->watchers, caller, fd, events, limit_ms);
@@ -229,6 +252,19 @@ bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller
         }
     }
     return sim_watchers_wait(&port->watchers, caller, fd, events, 0);
+}
+
+bool sim_jumps_wait(struct sim_plugin_port *port, struct wg_exporter_ctx *caller, int fd,
+                    short events, int limit_ms) {
+    if (!port->jumps.is_granting) {
+        return wait_or_jump(port, caller, fd, events, limit_ms);
+    }
+    int64_t began = cli_monotonic_ns(), skipped = port->jumps.skipped;
+    bool is_ready = wait_or_jump(port, caller, fd, events, limit_ms);
+    if (port->jumps.skipped == skipped) {
+        sim_work_add(SIM_WORK_WAITING_NS, cli_monotonic_ns() - began);
+    }
+    return is_ready;
 }
 
 wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_running) {

@@ -21,8 +21,13 @@ struct sim_jumps {
     int64_t http_at;     /* real time of the latest transfer at a loopback port */
     int64_t pause;       /* real time before the next attempt */
     uint32_t polls_left; /* sleeps after a response that may still be skipped */
-    uint64_t faults, responses;
+    uint32_t idle_polls; /* such sleeps that were skipped since the last acknowledgement */
+    int64_t first_poll;  /* the real time of the first of those */
+    uint64_t faults, responses, opens;
     bool had_response; /* since the last jump */
+    bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
+    wg_time next_flush; /* virtual; expected from the interval of a timer that has just flushed */
+    bool awaits_flush;  /* a fault-free run waits only for that timer, and grants no time */
     bool is_closing, has_hang;
 };
 
@@ -34,6 +39,11 @@ void sim_jumps_note_own_port(uint16_t number);
 /* An operation on the sink has met a fault, or has got its response. */
 void sim_jumps_note_fault(struct wg_exporter_ctx *ctx);
 void sim_jumps_note_response(struct sim_jumps *jumps);
+/* The exporter has acknowledged more. */
+void sim_jumps_note_progress(struct sim_jumps *jumps);
+/* The real time for which the exporter has been polling in vain, if no fault and no other instance
+ * can have left a lease on its server; otherwise 0. */
+int64_t sim_jumps_unexplained_polling(const struct sim_jumps *jumps);
 /* Waggle has ended a silence; the client may back off now. */
 void sim_jumps_expect_wait(struct sim_jumps *jumps);
 /* A fault still affects a connection, so the client is not merely polling its server. */

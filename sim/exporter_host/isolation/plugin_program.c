@@ -3,7 +3,6 @@
  * A process serves one instance and ends with it, unless it has asked for all of its broker. */
 #include "sim/exporter_host/isolation/plugin_program.h"
 
-#include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/isolation/program_actions.h"
@@ -28,7 +27,7 @@ struct process {
     struct instance *living;
     struct sim_program_memory memory;
     int64_t heap_bytes; /* in its latest response */
-    uint16_t proxy_port;
+    uint16_t sink_port;
     bool is_shared, measures_heap;
 };
 
@@ -47,6 +46,7 @@ struct instance {
     struct process *process;
     int64_t number;
     wg_position accepted, acknowledged;
+    wg_time last_timer; /* or the time of open */
     bool wants_idle, idle_is_scheduled, is_open;
 };
 
@@ -198,6 +198,9 @@ static void check_memory(struct instance *instance) {
 static int32_t work(struct instance *instance, struct stdio_call call) {
     wg_position acknowledged = instance->acknowledged;
     int32_t result = converse(instance, call);
+    if (instance->acknowledged > acknowledged) {
+        sim_jumps_note_progress(&instance->ctx->port->jumps);
+    }
     if (!instance->programs->port->checks_growth || result != WG_EXPORTER_OK ||
         instance->ctx->wait.is_cut_off) {
         return result;
@@ -230,7 +233,8 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
         return NULL;
     }
     ctx->pid = process->talk.pipe.pid;
-    process->proxy_port = sim_door_of(ctx)->proxy_port;
+    const struct sim_plugin_door *door = sim_door_of(ctx);
+    process->sink_port = door->proxy_port != 0 ? door->proxy_port : door->http_port;
     struct instance *instance = sim_must(malloc(sizeof *instance));
     *instance = (struct instance){.next = process->living,
                                   .ctx = ctx,
@@ -300,6 +304,7 @@ static int32_t open_it(void *self) {
                               .metadata_base64 = view_of(encoded)};
     int32_t result = converse(instance, call);
     instance->is_open = true;
+    instance->last_timer = instance->ctx->now;
     instance->idle_is_scheduled = false; /* a reopened instance has lost its timers */
     if (result == WG_EXPORTER_OK) {
         schedule_idle(instance);
@@ -332,13 +337,24 @@ static int32_t purge(void *self) {
     return converse(self, (struct stdio_call){.kind = STDIO_PURGE});
 }
 
+static int32_t on_own_timer(struct instance *instance, uint32_t timer) {
+    wg_time now = instance->ctx->now;
+    bool had_backlog = instance->accepted > instance->acknowledged;
+    int32_t result = work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
+    if (had_backlog && instance->accepted <= instance->acknowledged) {
+        instance->ctx->port->jumps.next_flush = now + (now - instance->last_timer);
+    }
+    instance->last_timer = now;
+    return result;
+}
+
 static int32_t on_timer(void *self, uint32_t timer) {
     struct instance *instance = self;
     if (timer != IDLE_TIMER || !instance->wants_idle) {
-        return work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
+        return on_own_timer(instance, timer);
     }
     int32_t result = WG_EXPORTER_OK;
-    if (instance->accepted > instance->acknowledged) {
+    if (instance->accepted > instance->acknowledged && !instance->ctx->port->jumps.awaits_flush) {
         result = work(instance, (struct stdio_call){.kind = STDIO_IDLE});
     }
     instance->idle_is_scheduled = false;
@@ -396,7 +412,7 @@ static bool empty_out(struct process *process) {
 
 static bool spare(struct process *process) {
     return process->is_shared && sim_program_pool_spare(&process->talk, process->program,
-                                                        process->proxy_port, is_busy(process));
+                                                        process->sink_port, is_busy(process));
 }
 
 /* A busy process is left to the kill, because a waiting call still refers to it. */
@@ -425,12 +441,6 @@ void sim_programs_retire(struct sim_programs *programs) {
     sim_plugin_tape_pause(programs->port->tape, true);
     hand_over(programs, retire);
     sim_plugin_tape_pause(programs->port->tape, false);
-}
-
-/* Each broker process then has its own port, whose closing cuts the JVM off. */
-static bool is_resettable(const struct sim_plugin_port_options *port, uint32_t exporter) {
-    return sim_program_pool_serves(port) && port->exporters[exporter].proxy != NULL &&
-           port->exporters[exporter].proxy_port == 0 && !wg_debugger_is_enabled();
 }
 
 /* --- a broker's programs ---------------------------------------------------------------------- */
@@ -492,7 +502,8 @@ enum wg_loader_code sim_programs_find(struct sim_programs *programs, uint32_t ex
         json_object_set_new(programs->described[exporter], WG_LAUNCH_CONCURRENT,
                             json_boolean(programs->port->is_concurrent));
         json_object_set_new(programs->described[exporter], WG_LAUNCH_RESETTABLE,
-                            json_boolean(is_resettable(programs->port, exporter)));
+                            json_boolean(sim_program_pool_serves(programs->port) &&
+                                         sim_program_pool_can_reset(options)));
     }
     *ret_plugin = &plugin;
     return process_for(programs, exporter, message, size) != NULL ? WG_LOADER_OK

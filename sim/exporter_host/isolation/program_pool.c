@@ -1,6 +1,7 @@
 /* See program_pool.h. */
 #include "sim/exporter_host/isolation/program_pool.h"
 
+#include "exporters/loader/debugger.h"
 #include "exporters/loader/launch.h"
 #include "sim/exporter_host/isolation/program_reset.h"
 #include "sim/exporter_host/sink_access/traced_files.h"
@@ -41,6 +42,14 @@ bool sim_program_pool_serves(const struct sim_plugin_port_options *port) {
            (port->hooks == NULL || !pool.only_references);
 }
 
+/* Each broker process needs its own port, whose closing disconnects the JVM. */
+bool sim_program_pool_can_reset(const struct sim_plugin_exporter *exporter) {
+    bool has_own_port =
+        exporter->proxy != NULL ? exporter->proxy_port == 0 : exporter->sink != SIM_SINK_OWN;
+    return sim_program_pool_is_enabled() && exporter->is_java && has_own_port &&
+           !wg_debugger_is_enabled();
+}
+
 static bool is_traced(const struct sim_program_pipe *pipe) {
     return sim_traced_files_traces(pipe->files, pipe->exporter);
 }
@@ -73,10 +82,10 @@ bool sim_program_pool_put(const struct sim_program_talk *talk, const json_t *pro
 }
 
 bool sim_program_pool_spare(const struct sim_program_talk *talk, const json_t *program,
-                            uint16_t proxy_port, bool is_busy) {
+                            uint16_t sink_port, bool is_busy) {
     if (!json_is_true(json_object_get(program, WG_LAUNCH_RESETTABLE)) ||
         pool.refusals[is_busy] >= REFUSALS_MAX || talk->pipe.hangs ||
-        !sim_tracer_uses_only(talk->pipe.pid, proxy_port) ||
+        !sim_tracer_uses_only(talk->pipe.pid, sink_port) ||
         !sim_program_pool_put(talk, program, 0)) {
         return false;
     }
@@ -99,8 +108,8 @@ void sim_program_pool_settle(void) {
     }
 }
 
-bool sim_program_pool_is_clean(void) {
-    bool is_clean = sim_program_pool_is_enabled() && pool.count > 0;
+bool sim_program_pool_is_clean(const struct sim_plugin_exporter *exporter) {
+    bool is_clean = sim_program_pool_can_reset(exporter);
     for (uint32_t i = 0; i < pool.count; i++) {
         is_clean = is_clean && pool.all[i].state == RESET;
     }

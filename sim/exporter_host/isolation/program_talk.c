@@ -195,12 +195,14 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
         json_array_append_new(json_object_get(talk->pipe.history, "lines"),
                               json_stringn_nocheck(line, len));
     }
+    struct sim_jumps *jumps = &talk->pipe.caller->port->jumps;
+    jumps->is_granting = call->kind == STDIO_IDLE;
     if (call->kind != STDIO_RESULTS) {
-        sim_jumps_begin_call(&talk->pipe.caller->port->jumps, talk->pipe.clock,
-                             call->kind == STDIO_CLOSE);
+        sim_jumps_begin_call(jumps, talk->pipe.clock, call->kind == STDIO_CLOSE);
     }
     leave_words(talk, talk->is_java ? SILENT_JVM : SILENT_PROGRAM);
     struct wg_exporter_str answer = ask_live(talk, (struct wg_exporter_str){line, len});
+    jumps->is_granting = false;
     leave_words(talk, "");
     free(line);
     if (answer.ptr == NULL) {

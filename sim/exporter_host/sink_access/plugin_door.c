@@ -59,6 +59,7 @@ bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_op
             return false;
         }
         snprintf(door->url, sizeof door->url, "http://127.0.0.1:%u", number);
+        door->http_port = number;
         sim_jumps_note_own_port(number);
         door->watcher = (struct sim_watcher){
             .fd = http_door_descriptor(door->server), .serve = transfer, .self = door->server};
@@ -70,11 +71,16 @@ bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_op
     return true;
 }
 
-void sim_door_close(struct sim_plugin_door *door) {
+void sim_door_stop_listening(struct sim_plugin_door *door) {
     if (door->server != NULL) {
         sim_watchers_remove(door->watchers, &door->watcher);
         http_door_close(door->server);
+        door->server = NULL;
     }
+}
+
+void sim_door_close(struct sim_plugin_door *door) {
+    sim_door_stop_listening(door);
     text_free(&door->last_request);
     free(door->args_json);
     free(door->program_json);

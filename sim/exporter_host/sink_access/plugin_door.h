@@ -13,6 +13,7 @@
 struct sim_plugin_door {
     char url[32];
     uint16_t proxy_port; /* 0 = it has no TCP proxy */
+    uint16_t http_port;  /* 0 = it has no HTTP listener */
     char *args_json, *program_json; /* with the URL in them; NULL where the exporter has none */
     struct http_door *server;       /* NULL = nobody listens */
     struct sim_watcher watcher;     /* of the server, ... */
@@ -25,6 +26,8 @@ struct sim_plugin_door {
 /* false: `message` says why not. */
 bool sim_door_open(struct sim_plugin_door *door, const struct sim_plugin_port_options *port,
                    uint32_t exporter, char *message, size_t size);
+/* Also closes the connections. */
+void sim_door_stop_listening(struct sim_plugin_door *door);
 void sim_door_close(struct sim_plugin_door *door);
 struct sim_plugin_door *sim_door_of(const struct wg_exporter_ctx *ctx);
 

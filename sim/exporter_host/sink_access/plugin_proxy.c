@@ -229,18 +229,22 @@ void sim_proxies_skip(struct sim_plugin_port *port, wg_time span) {
     }
 }
 
-/* Skipped time is cheap, so a client may back off for longer in it. */
-static wg_time granted_clock(const struct sim_plugin_port *port) {
-    return cli_monotonic_ns() + port->jumps.skipped / SKIPPED_PER_GRANTED;
+/* Skipped time is cheap, so after a fault a client may back off for longer in it. */
+static wg_time granted_clock(const struct sim_plugin_port *port, bool had_fault) {
+    return cli_monotonic_ns() + port->jumps.skipped / (had_fault ? SKIPPED_PER_GRANTED : 1);
 }
 
 /* A client that gets responses may be waiting for a lease, which expires by the server's clock. */
 static wg_time time_to_grant(struct sim_plugin_proxy *proxy) {
     const struct sim_jumps *jumps = &proxy->port->jumps;
+    if (sim_jumps_unexplained_polling(jumps) > options_of(proxy)->reconnect_limit) {
+        return 0;
+    }
     if (proxy->granted == 0) {
         proxy->responses = jumps->responses;
     }
-    wg_time lag = jumps->responses > proxy->responses ? jumps->skipped_in_calls : 0;
+    wg_time skipped = jumps->faults > 0 ? jumps->skipped_in_calls : jumps->skipped;
+    wg_time lag = jumps->responses > proxy->responses ? skipped : 0;
     return options_of(proxy)->reconnect_limit + MIN(lag, CATCH_UP_LIMIT);
 }
 
@@ -258,12 +262,13 @@ static bool wait_for_client(struct sim_plugin_proxy *proxy) {
     } else {
         return false;
     }
-    proxy->is_stuck = true;
-    for (wg_time now = granted_clock(proxy->port), end = now + slice;
-         now < end && !proxy->ignored_silence; now = granted_clock(proxy->port)) {
+    bool had_fault = proxy->port->jumps.faults > 0;
+    proxy->is_stuck = proxy->port->jumps.is_granting = true;
+    for (wg_time now = granted_clock(proxy->port, had_fault), end = now + slice;
+         now < end && !proxy->ignored_silence; now = granted_clock(proxy->port, had_fault)) {
         sim_jumps_wait(proxy->port, NULL, -1, 0, (int)((end - now) / WG_MS) + 1);
     }
-    proxy->is_stuck = false;
+    proxy->is_stuck = proxy->port->jumps.is_granting = false;
     return true;
 }
 

@@ -10,6 +10,7 @@
  * however busy the machine is, and ends as soon as none can act within it. */
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
+#include "sim/os/work.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
 #include <sys/param.h>
@@ -72,6 +73,7 @@ static bool serve(struct sim_plugin_proxy *proxy, struct wg_exporter_ctx *ctx, s
                   wg_time pause) {
     uint64_t before = proxy->operations;
     if (sim_watchers_stay_idle(&ctx->port->watchers, -1, 0, pause)) {
+        sim_work_add(SIM_WORK_WAITING_NS, pause);
         return false;
     }
     sim_watchers_wait(&ctx->port->watchers, ctx, -1, 0, 0);

@@ -4,10 +4,12 @@
  * it. Any other one, such as that of a background thread on another broker, goes ahead at once: its
  * thread may hold a lock that the awaited call needs. The crash model sees all of them. */
 #include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/traced_files_internal.h"
 #include "sim/os/real_time.h"
+#include "sim/os/work.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -114,7 +116,7 @@ static void serve(void *self, struct wg_exporter_ctx *caller) {
     if (!sim_tracer_next(&files->tracer, &stop)) {
         return;
     }
-    if (!is_callers(stop.owner, caller)) {
+    if (!files->has_files || !is_callers(stop.owner, caller)) {
         sim_tracer_release(&files->tracer, &stop, 0, false);
     } else if (announce(files, caller, &stop)) {
         release(files, caller, &stop);
@@ -144,21 +146,29 @@ void sim_traced_files_wait(struct sim_traced_files *files, int limit_ms) {
 
 /* --- processes -------------------------------------------------------------------------------- */
 
+/* An imitated kill needs the tracer too, even if the exporter has no files. */
+static bool needs_tracing(const struct sim_plugin_port_options *port, uint32_t exporter) {
+    const struct sim_plugin_exporter *own = &port->exporters[exporter];
+    return own->has_files || (sim_program_pool_serves(port) && sim_program_pool_can_reset(own));
+}
+
 struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     const struct sim_plugin_port_options *options = &port->options;
-    bool has_files = false, is_switched_off = false;
+    bool has_files = false, is_needed = false, is_switched_off = false;
     uint32_t power_loss = SIM_POWER_LOSS_ANY;
     for (uint32_t i = 0; i < options->exporter_count; i++) {
         const struct sim_plugin_exporter *exporter = &options->exporters[i];
         has_files |= exporter->has_files;
+        is_needed |= needs_tracing(options, i);
         is_switched_off |= exporter->is_untraced;
         power_loss = power_loss == SIM_POWER_LOSS_ANY ? exporter->power_loss : power_loss;
     }
-    if (!has_files || options->folder == NULL) {
+    if (!is_needed || options->folder == NULL) {
         return NULL;
     }
     struct sim_traced_files *files = sim_must_zeros(sizeof *files);
     files->port = port;
+    files->has_files = has_files;
     files->power_loss = power_loss;
     files->exported = sim_must_zeros((options->partition_count + 1u) * sizeof *files->exported);
     files->partitions = sim_must_zeros((size_t)options->exporter_count * options->partition_count *
@@ -195,14 +205,14 @@ bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t expo
         return false;
     }
     const struct sim_plugin_port_options *options = &files->port->options;
-    bool has_files = false;
+    bool is_needed = false;
     for (uint32_t i = 0; i < options->exporter_count; i++) {
         const struct sim_plugin_exporter *each = &options->exporters[i];
         bool is_in_process = exporter == SIM_SHARED_OBJECTS ? each->program_json == NULL
                                                             : i == exporter;
-        has_files |= is_in_process && each->has_files;
+        is_needed |= is_in_process && needs_tracing(options, i);
     }
-    return files->is_live && has_files;
+    return files->is_live && is_needed;
 }
 
 pid_t sim_traced_files_start(struct sim_traced_files *files,
@@ -213,6 +223,7 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
         errno = EPERM;
         return -1;
     }
+    sim_work_add(SIM_WORK_PROCESS_STARTS, 1);
     if (files == NULL || !sim_traced_files_traces(files, exporter)) {
         return sim_child_start(options);
     }
@@ -279,7 +290,7 @@ const struct sim_files_report *sim_plugin_port_files(struct sim_plugin_port *por
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
-    if (files == NULL) {
+    if (files == NULL || !files->has_files) {
         return NULL;
     }
     struct sim_files_report *report = &files->report;
@@ -353,7 +364,7 @@ static void roll_back(struct sim_traced_files *files, struct sim_crash crash, wg
 
 void sim_plugin_port_power_loss(struct sim_plugin_port *port, wg_node_id node, wg_time now) {
     struct sim_traced_files *files = port->options.files;
-    if (files == NULL || files->report.keeps_all) {
+    if (files == NULL || !files->has_files || files->report.keeps_all) {
         return;
     }
     uint32_t before = files->report.power_losses;

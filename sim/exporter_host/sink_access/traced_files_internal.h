@@ -13,6 +13,7 @@ struct sim_stored_partition {
 
 struct sim_traced_files {
     struct sim_plugin_port *port;
+    bool has_files; /* otherwise processes are traced only for imitated kills */
     bool is_live; /* `tracer` is in use: this is no replay, and tracing is not switched off */
     struct sim_tracer tracer;
     struct sim_watcher watcher;

@@ -3,17 +3,17 @@
  * `ignored` says that no instance was stored. */
 #include "sim/exporter_host/storage_checks/learning.h"
 
+#include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
 #include "sim/exporter_host/storage_checks/experiment.h"
 #include "sim/exporter_host/storage_checks/predictions.h"
+#include "sim/exporter_host/storage_checks/profile.h"
 #include "sim/judges/stored.h"
-#include "sim/os/real_time.h"
-#include "sim/os/shared_values.h"
+#include "sim/os/files.h"
+#include "sim/os/work.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/model/model.h"
-#include "waggle/base/hash.h"
 
-#include <poll.h>
 #include <stdlib.h>
 
 #define STORES_NOTHING "the exporter stores none of its records"
@@ -58,8 +58,7 @@ static bool run_first(struct learning *l) {
 
 /* A column with the real time in seconds must not look the same in both runs. */
 static bool run_second(struct learning *l) {
-    int64_t left_ms = CLOCK_TICK_MS - (cli_monotonic_ns() - l->first.began_ns) / WG_MS;
-    poll(NULL, 0, left_ms > 0 ? (int)left_ms : 0);
+    sim_work_sleep_until(l->first.began_ns + CLOCK_TICK_MS * WG_MS);
     return sim_experiment_run(&l->second);
 }
 
@@ -179,9 +178,8 @@ static bool has_instances(const json_t *model, const struct learning *l) {
            l->first.seen.current != SIM_LAST_STEP; /* unknown, because the run has failed */
 }
 
-static json_t *learn(const struct sim_subject *subject, const struct sim_offered *originals,
+static json_t *learn(const struct sim_subject *subject, const struct sim_feed *log,
                      const char *process_id) {
-    const struct sim_offered_partition *log = &originals->partitions[0];
     const struct wg_record **records = sim_must_zeros(log->count * sizeof(void *));
     int64_t present_ms = subject->scenario->cluster.present_ms;
     struct learning l = {.subject = subject,
@@ -211,28 +209,39 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_offered
     return model;
 }
 
-/* Returns whether this run has learned it, and so has used its sink. */
-static bool obtain(struct sim_subject *subject, const struct sim_offered *originals,
-                   const char *process_id) {
-    uint64_t key =
-        wg_hash_mix(sim_storage_hash(subject->options),
-                    2u * subject->scenario->cluster.version + wants_all_relations(subject));
-    key = process_id != NULL ? wg_hash_bytes(process_id, strlen(process_id), key) : key;
-    key = wg_hash_mix(key, (uint64_t)subject->scenario->cluster.present_ms);
-    key += wants_all_relations(subject) && sim_steps_reuse_program(subject);
-    json_decref(subject->model);
-    int lock = sim_shared_lock(key);
-    char *text = sim_shared_get(key);
-    bool is_new = text == NULL;
-    subject->model =
-        is_new ? learn(subject, originals, process_id) : sim_must(json_loads(text, 0, NULL));
-    if (is_new) {
-        text = sim_must(json_dumps(subject->model, JSON_COMPACT));
-        sim_shared_put(key, text);
+struct request {
+    const char *process_id; /* NULL = that of the fixed log */
+    bool was_learned;
+};
+
+/* A library's static state may have spoiled the runs in a reused process. */
+static json_t *learn_part(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+    struct request *request = ctx;
+    json_t *model = learn(subject, log, request->process_id);
+    bool blames = json_is_true(json_object_get(model, "failure")) ||
+                  json_array_size(json_object_get(model, "violations")) > 0;
+    if (!blames && (sim_set_has(model, "problem") || sim_set_has(model, "error")) &&
+        sim_program_pool_can_reset(subject->hosted) && !subject->needs_new_processes) {
+        json_decref(model);
+        subject->needs_new_processes = true;
+        return learn_part(subject, log, ctx);
     }
-    sim_shared_unlock(lock);
-    free(text);
-    return is_new;
+    json_object_set_new(model, SIM_PROFILE_BLAMES, json_boolean(blames));
+    request->was_learned = true;
+    return model;
+}
+
+/* Returns whether this run has learned it, and so has used its sink. */
+static bool obtain(struct sim_subject *subject, const char *process_id) {
+    struct request request = {process_id, false};
+    char *name = cli_text("%s of %s", wants_all_relations(subject) ? "relations" : "model",
+                          process_id != NULL ? process_id : "");
+    json_decref(subject->model);
+    subject->model = NULL;
+    subject->model =
+        sim_profile_get(subject, (struct sim_profile_part){name, learn_part, &request});
+    free(name);
+    return request.was_learned;
 }
 
 /* The exporter may store only the instances of the user's processes. */
@@ -350,9 +359,10 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     if (originals == NULL || !sim_exporter_has_model(subject->scenario, subject->options)) {
         return true;
     }
-    bool was_used = obtain(subject, originals, NULL);
+    subject->fixed_log = originals;
+    bool was_used = obtain(subject, NULL);
     if (json_is_true(json_object_get(subject->model, "ignored")) && own_process(subject) != NULL) {
-        was_used |= obtain(subject, originals, own_process(subject));
+        was_used |= obtain(subject, own_process(subject));
     }
     const char *error = json_string_value(json_object_get(subject->model, "error"));
     if (error != NULL) {

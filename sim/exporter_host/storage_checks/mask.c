@@ -118,7 +118,7 @@ static struct sim_difference compare_regrouped(const struct sim_mask *mask,
     return difference;
 }
 
-static void add_columns(struct sim_mask *mask, json_t *left_out) {
+void sim_mask_add_columns(struct sim_mask *mask, json_t *left_out) {
     const char *kind;
     json_t *columns;
     json_object_foreach(left_out, kind, columns) {
@@ -128,8 +128,8 @@ static void add_columns(struct sim_mask *mask, json_t *left_out) {
 
 struct sim_difference sim_mask_compare(struct sim_mask *mask, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match) {
-    add_columns(mask, expected->left_out);
-    add_columns(mask, actual->left_out);
+    sim_mask_add_columns(mask, expected->left_out);
+    sim_mask_add_columns(mask, actual->left_out);
     struct sim_rowset one = sim_rows_without(expected, mask->columns);
     struct sim_rowset other = sim_rows_without(actual, mask->columns);
     struct sim_difference difference = json_object_size(mask->regrouped) > 0

@@ -25,6 +25,8 @@ struct sim_mask {
 
 struct sim_mask sim_mask_new(const json_t *model);
 void sim_mask_done(struct sim_mask *mask);
+/* `left_out`: a set for each kind of table, or NULL. */
+void sim_mask_add_columns(struct sim_mask *mask, json_t *left_out);
 /* First adds the columns that reading either state has left out. */
 struct sim_difference sim_mask_compare(struct sim_mask *mask, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match);

@@ -11,12 +11,12 @@
 #include "sim/os/real_time.h"
 #include "sim/os/scratch.h"
 #include "sim/os/secrets/encodings.h"
+#include "sim/os/work.h"
 #include "sim/sinks/database/database.h"
 #include "waggle/base/hash.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -50,6 +50,7 @@ static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed 
     uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
                                 (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
     hash = wg_hash_mix(hash, 2 * (uint64_t)subject->sink.source + subject->needs_listings);
+    hash = wg_hash_mix(hash, subject->needs_new_processes);
     return wg_hash_mix(hash, sim_storage_hash(subject->options)) | 1;
 }
 
@@ -118,8 +119,8 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     hosted.args_json = args;
     hosted.program_json = program;
     hosted.contents = NULL;
-    /* No fault will hit its files, but only tracing keeps it away from the user's database, and
-     * allows a reset. */
+    /* No fault will hit its files, but only tracing keeps it away from the user's database. A
+     * reused process was traced in its earlier runs. */
     hosted.has_files = hosted.has_files && (hosted.database != NULL ||
                                             (request->reuses_program && hosted.proxy != NULL));
     struct sim_feed_options options = {.scenario = subject->scenario,
@@ -134,6 +135,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .documents = request->documents,
                                        .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
+    sim_work_add(SIM_WORK_RUNS, 1);
     enum sim_feed_end end = sim_reference_feed(&options, error);
     sim_run_id_export(subject->run.id);
     free(args);
@@ -270,8 +272,7 @@ static void let_real_clock_tick(const struct request *request) {
             has_time = has_time || may_be_seconds(cell->value);
         }
     }
-    int64_t left_ms = (last_ended_ns + WG_SECOND - cli_monotonic_ns()) / WG_MS;
-    poll(NULL, 0, has_time && left_ms > 0 ? (int)left_ms : 0);
+    sim_work_sleep_until(has_time ? last_ended_ns + WG_SECOND : 0);
 }
 
 static void replace(const struct sim_subject *subject, const struct request *request,
@@ -293,8 +294,10 @@ static void replace(const struct sim_subject *subject, const struct request *req
     struct text documents = {0};
     struct request listed = *request;
     listed.documents = &documents;
+    sim_work_begin(SIM_FOR_REFERENCES);
     let_real_clock_tick(request);
     perform(subject, (struct sim_run_names){.folder = folder, .id = id}, &listed, reference);
+    sim_work_end();
     if (request->variant == SIM_REFERENCE_PLAIN || request->variant == SIM_REFERENCE_TWICE) {
         last_ended_ns = cli_monotonic_ns();
     }
@@ -313,9 +316,10 @@ static bool may_reuse(const struct sim_subject *subject, enum sim_reference_vari
     bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
                         variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES &&
                         variant < SIM_REFERENCE_OLD_CLOCK;
-    return (sim_program_pool_is_clean() ||
+    return (sim_program_pool_is_clean(subject->hosted) ||
             (should_agree && after_run != NULL && globals != GLOBALS_MATTER)) &&
            subject->hosted->program_json != NULL && sim_program_pool_is_enabled() &&
+           !subject->needs_new_processes &&
            !wg_debugger_is_enabled(); /* or its JVM would wait for a debugger too */
 }
 
@@ -343,9 +347,10 @@ static void repeat_in_new_process(const struct sim_subject *subject, struct requ
  * after a process that has had the records before has stored the same as a new one. */
 static void obtain(const struct sim_subject *subject, const struct request *request,
                    struct sim_reference *reference) {
-    bool is_clean = sim_program_pool_is_clean();
+    bool is_clean = sim_program_pool_is_clean(subject->hosted);
     replace(subject, request, reference);
-    if (request->reuses_program && is_clean && reference->problem[0] != '\0') {
+    bool is_inconclusive = reference->problem[0] != '\0' && !reference->is_blamed;
+    if (request->reuses_program && is_clean && is_inconclusive) { /* failures get confirmed */
         struct request again = *request;
         again.reuses_program = false;
         replace(subject, &again, reference);
@@ -387,19 +392,13 @@ const struct sim_reference *sim_reference_run(struct sim_subject *subject,
     return reference;
 }
 
-bool sim_steps_reuse_program(const struct sim_subject *subject) {
-    uint32_t check = subject->scenario->contract_check;
-    return (check == SIM_CHECK_SAMPLE_LOG || check == SIM_CHECK_BATCH_ENDS) &&
-           may_reuse(subject, SIM_REFERENCE_PLAIN, NULL);
-}
-
 void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_feed *feed,
                             enum sim_reference_variant variant, struct sim_feed_steps *steps,
                             struct sim_reference *ret_reference) {
     *ret_reference = (struct sim_reference){0};
     struct request request = {.feed = feed,
                               .variant = variant,
-                              .reuses_program = sim_steps_reuse_program(subject),
+                              .reuses_program = may_reuse(subject, variant, NULL),
                               .steps = steps};
     replace(subject, &request, ret_reference);
 }

@@ -42,7 +42,5 @@ void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_
 void sim_reference_of_stream(const struct sim_subject *subject, struct sim_feed_stream *stream,
                              enum sim_reference_variant variant,
                              struct sim_reference *ret_reference);
-/* Never for the usual model, on which the confirmation of a failure relies too. */
-bool sim_steps_reuse_program(const struct sim_subject *subject);
 
 #endif

@@ -540,6 +540,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     }
     port.exporters = options->hosted;
     port.exporter_count = 1;
+    port.counts_work = true;
     port.zeebe_version = alone.cluster.version;
     port.has_license_key = alone.contract_check == SIM_CHECK_CONTEXT;
     port.fact = drop_fact;

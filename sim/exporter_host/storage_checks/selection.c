@@ -1,6 +1,7 @@
 /* A record is left out on purpose if two fault-free runs both leave it out, together with every
  * other record of some group: its record type, value type or intent, or the value of a property by
- * which exporters commonly select (selection.h).
+ * which exporters commonly select (selection.h). The second run is not needed for groups that the
+ * exporter also leaves out of the fixed log (profile.h).
  *
  * One record alone proves no rule, and neither do the first record of a partition or records with
  * unusual text or size: those are what faulty exporters drop. With the user's own `state`, which
@@ -10,6 +11,7 @@
 
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
+#include "sim/exporter_host/storage_checks/profile.h"
 #include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/exporter_host/storage_checks/timestamp_order.h"
 #include "sim/judges/stored.h"
@@ -158,23 +160,25 @@ static void add_to_groups(struct census *census, struct candidate *candidate) {
     }
 }
 
-/* false: the two runs do not drop the same records, or drop none. */
-static bool take_census(struct census *census, const struct sim_feed *feed,
-                        const struct sim_reference *plain, const struct sim_reference *varied) {
-    size_t dropped = 0;
+static bool drop_the_same(const struct sim_feed *feed, const struct sim_reference *one,
+                          const struct sim_reference *other) {
+    size_t i = 0;
+    while (i < feed->count && holds(one, feed->records[i]) == holds(other, feed->records[i])) {
+        i++;
+    }
+    return i == feed->count;
+}
+
+static void take_census(struct census *census, const struct sim_feed *feed,
+                        const struct sim_reference *plain) {
     for (size_t i = 0; i < feed->count; i++) {
         struct candidate *candidate = &census->candidates[census->count++];
         candidate->offered = feed->records[i];
         candidate->is_first =
             i == 0 || feed->records[i - 1]->partition != feed->records[i]->partition;
         candidate->is_dropped = !holds(plain, feed->records[i]);
-        if (candidate->is_dropped == holds(varied, feed->records[i])) {
-            return false;
-        }
-        dropped += candidate->is_dropped;
         add_to_groups(census, candidate);
     }
-    return dropped > 0;
 }
 
 /* A command is the user's word that records are omitted on purpose. */
@@ -343,25 +347,76 @@ static void excuse_expired(struct sim_subject *subject, const struct sim_feed *f
     }
 }
 
-static void judge(struct sim_subject *subject, const struct sim_feed *feed,
-                  const struct sim_reference *plain, const struct sim_reference *varied) {
-    struct census census = {subject, sim_must_zeros(feed->count * sizeof *census.candidates), 0,
-                            sim_must(json_object()), false};
-    if (take_census(&census, feed, plain, varied) &&
+static struct census census_for(const struct sim_subject *subject, const struct sim_feed *feed) {
+    return (struct census){subject, sim_must_zeros(feed->count * sizeof(struct candidate)), 0,
+                           sim_must(json_object()), false};
+}
+
+/* The set of the groups of which two runs on the fixed log store no record. */
+static json_t *learn_omissions(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+    const struct sim_reference *plain = sim_reference_run(subject, log, SIM_REFERENCE_PLAIN, NULL);
+    const struct sim_reference *varied =
+        plain->stored_count > 0 ? sim_reference_run(subject, log, SIM_REFERENCE_VARIED, NULL)
+                                : NULL;
+    struct census census = census_for(subject, log);
+    json_t *omitted = sim_must(json_object());
+    (void)ctx;
+    if (varied != NULL && drop_the_same(log, plain, varied)) {
+        take_census(&census, log, plain);
+    }
+    for (size_t i = 0; i < census.count; i++) {
+        struct candidate *each = &census.candidates[i];
+        if (each->is_dropped) {
+            find_rule(&census, each, false);
+        }
+        if (each->rule != NULL) {
+            sim_set_add(omitted, each->rule);
+        }
+    }
+    census_done(&census);
+    return omitted;
+}
+
+static bool is_explained_by_profile(const struct census *census) {
+    json_t *omitted = sim_profile_get(
+        census->subject, (struct sim_profile_part){"omissions", learn_omissions, NULL});
+    bool is_explained = true;
+    for (size_t i = 0; i < census->count && is_explained; i++) {
+        const struct candidate *each = &census->candidates[i];
+        is_explained = !each->is_dropped;
+        for (size_t k = 0; k < GROUPS && !is_explained; k++) {
+            is_explained = each->groups[k] != NULL && sim_set_has(omitted, each->groups[k]);
+        }
+    }
+    json_decref(omitted);
+    return is_explained;
+}
+
+/* Returns the last reference run that it has used. */
+static const struct sim_reference *excuse_omissions(struct sim_subject *subject,
+                                                    const struct sim_feed *feed,
+                                                    const struct sim_reference *plain) {
+    struct census census = census_for(subject, feed);
+    take_census(&census, feed, plain);
+    const struct sim_reference *last =
+        is_explained_by_profile(&census)
+            ? plain
+            : sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
+    if (last->problem[0] == '\0' && drop_the_same(feed, plain, last) &&
         is_systematic(&census, plain->state_changed && has_own_state(subject))) {
         distrust_drops_by_time(subject, feed, &census);
         excuse_expired(subject, feed, &census);
         report(subject, &census);
     }
     census_done(&census);
+    return last;
 }
 
 /* Without a reference run, the run's own storage must tell. A missing record that some rule could
  * explain is not reported as lost; any other would be lost whatever the reference run showed. */
 static void doubt_losses(struct sim_subject *subject, const struct sim_judges *judges,
                          const struct sim_feed *feed, const char *problem) {
-    struct census census = {subject, sim_must_zeros(feed->count * sizeof *census.candidates), 0,
-                            sim_must(json_object()), false};
+    struct census census = census_for(subject, feed);
     for (size_t i = 0; i < feed->count; i++) {
         wg_partition_id partition = feed->records[i]->partition;
         wg_position position = feed->records[i]->record.position;
@@ -423,11 +478,7 @@ bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *j
                          const struct sim_feed *feed, char *message, size_t size) {
     const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
     if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
-        const struct sim_reference *plain = last;
-        last = sim_reference_run(subject, feed, SIM_REFERENCE_VARIED, NULL);
-        if (last->problem[0] == '\0') {
-            judge(subject, feed, plain, last);
-        }
+        last = excuse_omissions(subject, feed, last);
     }
     if (last->is_misconfigured) {
         snprintf(message, size, "%s", last->problem);

@@ -16,6 +16,7 @@
 
 struct sim_subject {
     bool needs_listings; /* reference runs also read `contents` */
+    bool needs_new_processes; /* for its reference runs */
     const struct sim_scenario *scenario;
     uint32_t index;
     const struct sim_exporter_options *options;
@@ -27,6 +28,7 @@ struct sim_subject {
     struct sim_offered offered; /* without partitions if records are not kept */
     struct sim_matchers state_ignore, content_ignore;
     uint64_t documents_compared, large_keys_compared, documents_differing;
+    const struct sim_offered *fixed_log; /* for its profile (profile.h), or NULL */
     json_t *model; /* of its sink (learning.h), or NULL */
     uint32_t reference_runs;
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */

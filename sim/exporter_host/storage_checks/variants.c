@@ -4,8 +4,10 @@
 #include "sim/base/calendar.h"
 #include "sim/base/epoch.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/prefixes.h"
+#include "sim/exporter_host/storage_checks/profile.h"
 #include "sim/judges/stored.h"
 
 const struct sim_reference *sim_study_run(struct sim_state_study *study,
@@ -172,7 +174,54 @@ static void learn_from_restarts(struct sim_state_study *study, bool has_position
     }
 }
 
+/* A library may give each process its own value, such as a client ID. */
+static bool learn_from_new_process(struct sim_state_study *study) {
+    study->subject->needs_new_processes = true;
+    return learn_from_clock(study);
+}
+
+struct variation {
+    const char *name;
+    bool (*learn)(struct sim_state_study *study);
+};
+
+static json_t *learn_columns(struct sim_subject *subject, const struct sim_feed *log, void *ctx) {
+    const struct variation *variation = ctx;
+    struct sim_state_study study = {subject, log, .mask = sim_mask_new(subject->model)};
+    json_t *part = sim_must(json_object());
+    study.plain = sim_reference_run(subject, log, SIM_REFERENCE_PLAIN, NULL);
+    study.state = study.plain->state; /* borrowed */
+    if (study.plain->problem[0] == '\0' && variation->learn(&study) && !study.mask.hides_more) {
+        json_object_set(part, "columns", study.mask.columns);
+    }
+    sim_mask_done(&study.mask);
+    return part;
+}
+
+/* Leaves out the columns that vary in this way on the fixed log. */
+static bool matches_with_profile(struct sim_state_study *study, struct variation variation) {
+    json_t *part = sim_profile_get(
+        study->subject, (struct sim_profile_part){variation.name, learn_columns, &variation});
+    sim_mask_add_columns(&study->mask, json_object_get(part, "columns"));
+    json_decref(part);
+    return sim_study_matches(study);
+}
+
+/* No column explains rows that only one side has. */
+static bool is_explained_by_profile(struct sim_state_study *study) {
+    struct sim_difference rest = sim_study_compare(study);
+    bool has_changes = rest.after.count > 0 || (rest.missing.count > 0 && rest.extra.count > 0);
+    sim_difference_done(&rest);
+    return has_changes &&
+           (matches_with_profile(study, (struct variation){"timing", learn_from_timing}) ||
+            (sim_program_pool_can_reset(study->subject->hosted) &&
+             matches_with_profile(study, (struct variation){"process", learn_from_new_process})));
+}
+
 bool sim_study_variations(struct sim_state_study *study) {
+    if (is_explained_by_profile(study)) {
+        return true;
+    }
     if (!learn_from_timing(study)) {
         return false;
     }

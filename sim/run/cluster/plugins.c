@@ -391,6 +391,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .sink = sink_of(e),
                                          .isolated = e->isolated,
                                          .has_files = has_files(e),
+                                         .is_java = e->bound_args_json != NULL,
                                          .is_untraced = e->untraced != 0,
                                          .power_loss = e->power_loss,
                                          .proxy = e->proxy,
@@ -412,6 +413,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     sim_plugin_port_options_init(&options);
     options.exporters = c->plugins.exporters;
     options.exporter_count = count;
+    options.counts_work = sim_run_counts_work(c->run);
     options.choices = c->choices;
     options.fact = c->plugins.stand_ins == NULL && c->run->until == NULL ? take_fact : take_any;
     options.fact = sim_sequence_begin(&c->now, &c->t0) ? take_any : options.fact;

@@ -55,4 +55,9 @@ struct sim_run_options {
     bool brief;               /* no trickle of load after healing: for searching, not for proof */
 };
 
+/* A replay and the run that writes the sample log call no exporter of the user. */
+static inline bool sim_run_counts_work(const struct sim_run_options *options) {
+    return options->answers_path == NULL && options->exported == NULL;
+}
+
 #endif

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#define SIM_STAND_INS_MAX 1000
+#define SIM_STAND_INS_MAX 2000
 
 struct sim_scenario;
 

@@ -2,6 +2,7 @@ package waggle.host;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -28,10 +29,12 @@ final class Reset {
 
   private static final int MOST = 500; // libraries may hold on to the classes of each life
   private static final int THREAD_POLLS = 100;
+  private static final int MOST_THREADS = 64; // each one slows clock jumps down
 
   private static volatile boolean isUnderWay;
   private static int count;
   private static List<Thread> survivors = List.of();
+  private static final Set<String> LEAKED_KINDS = new HashSet<>();
 
   private Reset() {}
 
@@ -60,26 +63,32 @@ final class Reset {
     return isClean;
   }
 
-  /** A library may keep a thread for all its users, but none for each life. */
+  /**
+   * A library may keep a thread for all its users. One that it leaves behind in each life is
+   * tolerated too, because its sink is gone; the case `leaks` reports it.
+   */
   private static boolean awaitThreads() {
-    for (int i = 0; i < THREAD_POLLS; i++) {
-      List<Thread> threads = otherThreads();
-      Set<String> known =
-          survivors.stream().filter(Thread::isAlive).map(Reset::kindOf).collect(Collectors.toSet());
-      List<Thread> unwanted = threads.stream().filter(thread -> !survivors.contains(thread)
-          && (known.contains(kindOf(thread)) || runsOwnCode(thread))).toList();
-      if (unwanted.isEmpty()) {
-        survivors = threads;
-        return true;
-      }
+    List<Thread> unwanted = unwantedThreads();
+    for (int i = 0; i < THREAD_POLLS && !unwanted.isEmpty(); i++) {
       unwanted.forEach(Thread::interrupt);
       try {
         unwanted.getFirst().join(2);
       } catch (InterruptedException interruption) {
         return false;
       }
+      unwanted = unwantedThreads();
     }
-    return false;
+    unwanted.forEach(thread -> LEAKED_KINDS.add(kindOf(thread)));
+    survivors = otherThreads();
+    return unwanted.stream().noneMatch(Reset::runsOwnCode)
+        && (LEAKED_KINDS.isEmpty() || survivors.size() <= MOST_THREADS);
+  }
+
+  private static List<Thread> unwantedThreads() {
+    Set<String> known = survivors.stream().filter(Thread::isAlive).map(Reset::kindOf)
+        .filter(kind -> !LEAKED_KINDS.contains(kind)).collect(Collectors.toSet());
+    return otherThreads().stream().filter(thread -> !survivors.contains(thread)
+        && (known.contains(kindOf(thread)) || runsOwnCode(thread))).toList();
   }
 
   private static List<Thread> otherThreads() {

@@ -62,6 +62,7 @@ enum option {
     SCENARIO,
     ONLY,
     SKIP,
+    SMOKE,
     QUICK,
     EXHAUSTIVE,
     SHARD,
@@ -196,6 +197,8 @@ static const struct cli_option options[] = {
     [ONLY] = {"only", 0, "NAME,...", "Run only these test cases", CLI_ON_SELECTION, "test"},
     [SKIP] = {"skip", 0, "NAME,...", "Leave out these test cases, and do not draw their inputs",
               CLI_ON_SELECTION, "test, fuzz, approve"},
+    [SMOKE] = {"smoke", 0, NULL, "Run only the first pass: a few runs with many faults each",
+               CLI_ON_SELECTION, "test"},
     [QUICK] = {"quick", 0, NULL, "Run a fixed selection of the cases, with fewer fault points",
                CLI_ON_SELECTION, "test"},
     [EXHAUSTIVE] = {"exhaustive", 0, NULL, "Try every fault point", CLI_ON_SELECTION, "test"},
@@ -365,6 +368,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return bench->debug = true;
     case DISPOSABLE:
         return bench->given.disposable = true;
+    case SMOKE:
+        return bench->is_smoke = bench->is_quick = true;
     case QUICK:
         return bench->is_quick = true;
     case EXHAUSTIVE:
@@ -519,6 +524,9 @@ static int run_verb(struct arguments *arguments) {
     }
     if (arguments->bench.ndjson && verb->run == cli_plugin_info) {
         return cli_usage_error("--format of plugin %s takes human|json, not 'ndjson'", verb->name);
+    }
+    if (arguments->bench.is_smoke && arguments->bench.is_exhaustive) {
+        return cli_usage_error("--smoke tries no fault points, so it contradicts --exhaustive");
     }
     if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->bench.known)) {
         return CLI_USAGE;

@@ -79,7 +79,7 @@ bool cli_explain_figure(const char *word, FILE *out) {
 
 struct description {
     const char *name, *expected, *advice, *limits;
-    bool is_quick;
+    struct wg_phrase quick;
 };
 
 /* Single cases, then enumerated ones; `name` is NULL after the last. */
@@ -87,16 +87,16 @@ static struct description case_at(uint32_t index) {
     if (index < kit_case_count()) {
         const struct kit_case *row = kit_case_at(index);
         return (struct description){row->name, row->expected, row->advice, row->limits,
-                                    index == 0 || kit_is_quick(row->rank)};
+                                    kit_quick_text(row, row->rank)};
     }
     index -= kit_case_count();
     if (index < kit_family_count) {
         const struct kit_family *row = &kit_families[index];
         return (struct description){row->name, row->expected, row->advice, row->limits,
-                                    kit_is_quick(row->rank)};
+                                    kit_quick_text(NULL, row->rank)};
     }
     return (struct description){index == kit_family_count ? KIT_LOGS_CASE : NULL,
-                                KIT_LOGS_EXPECTED, NULL, NULL, true};
+                                KIT_LOGS_EXPECTED, NULL, NULL, wg_phrase("Yes")};
 }
 
 bool cli_explain_case(const char *word, FILE *out) {
@@ -115,8 +115,8 @@ bool cli_explain_case(const char *word, FILE *out) {
     if (one.limits != NULL) {
         fprintf(out, "- Details: %s\n", one.limits);
     }
-    fprintf(out, "- It is %s of --quick.\n\n    waggle test EXPORTER --only %s\n",
-            one.is_quick ? "part" : "not part", word);
+    fprintf(out, "- Part of --quick: %s.\n\n    waggle test EXPORTER --only %s\n",
+            one.quick.text, word);
     return true;
 }
 

@@ -164,6 +164,7 @@ static const struct kit_case rows[] = {
              "  - { at: 10300ms, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
      .conditions = {CLOSED, KIT_CONTINUED}},
     {.name = "kill",
+     .is_slow_with_jar = true,
      .needs_new_processes = true,
      .rank = 20,
      .expected = "loses nothing when its broker is killed",
@@ -452,6 +453,7 @@ static const struct kit_case rows[] = {
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "leaks",
+     .is_slow_with_jar = true,
      .rank = 390,
      .expected = "releases its resources when it is closed, also after failed calls",
      .limits = "Ten instances are closed in one process, most of them after the sink has failed. "

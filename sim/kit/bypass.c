@@ -12,18 +12,10 @@ static const char *bypass_in(const struct wg_run_result *run) {
     return kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
 }
 
-static const struct kit_case *outage_case(void) {
-    uint32_t i = 0;
-    while (strcmp(kit_case_at(i)->name, "sink-down") != 0) {
-        i++;
-    }
-    return kit_case_at(i);
-}
-
 /* Runs it before its turn, so that a failure counts. NULL if the card does not run it. */
 static const struct wg_run_result *run_outage_case(struct kit_test *test) {
     struct kit_trials trials;
-    test->early_case = outage_case();
+    test->early_case = kit_case_named("sink-down");
     if (!kit_single_add(test, test->early_case, &trials)) {
         return NULL;
     }
@@ -33,7 +25,7 @@ static const struct wg_run_result *run_outage_case(struct kit_test *test) {
 }
 
 static void run_hidden_outage(struct cli_bench *bench, struct cli_job *ret_job) {
-    struct kit_plan plan = kit_case_plan(outage_case(), &bench->target);
+    struct kit_plan plan = kit_case_plan(kit_case_named("sink-down"), &bench->target);
     plan.seed = bench->seed;
     if (cli_bench_job(bench, &plan, "proxy-check", true, ret_job)) {
         struct cli_sweep sweep = {.jobs = ret_job, .job_count = 1};

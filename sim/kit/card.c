@@ -20,8 +20,18 @@ void kit_card_done(struct kit_card *card) {
     free(card->unchecked_sink);
     free(card->sink_model);
     json_decref(card->unvaried);
+    json_decref(card->work);
     free(card->marks);
     text_free(&card->left_out);
+}
+
+const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name) {
+    for (uint32_t i = 0; i < card->count; i++) {
+        if (strcmp(card->marks[i].name, name) == 0) {
+            return &card->marks[i];
+        }
+    }
+    return NULL;
 }
 
 bool kit_mark_is_not_tested(const struct kit_mark *mark) {
@@ -290,6 +300,7 @@ json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) 
                                               "logged", logged_json(run)));
         json_object_update_new(one, cause_json(&mark->cause));
         json_object_set_new(one, "failure", wg_json_text(mark->failure));
+        json_object_set_new(one, "unconfirmed", json_boolean(mark->is_unconfirmed));
         json_object_set_new(one, "flaky", kit_flaky_json(mark));
         char *headline = kit_story_headline(&card->naming, mark);
         json_object_set_new(one, "headline", wg_json_text(wg_phrase("%s.", headline).text));
@@ -318,7 +329,7 @@ json_t *kit_card_json(const struct kit_card *card) {
     bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
                        card->unchecked_sink == NULL && card->shard.text[0] == '\0' &&
                        !card->has_reduced_load;
-    return json_pack("{sssosssbsbso?soso*sosO*so*sb}", "schema", "waggle.plugin-test/1",
+    return json_pack("{sssosssbsbso?soso*sosO*so*sbsO*}", "schema", "waggle.plugin-test/1",
                      "unchecked_sink", wg_json_text(card->unchecked_sink),
                      "zeebe_version", card->zeebe_version,
                      "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",
@@ -326,5 +337,5 @@ json_t *kit_card_json(const struct kit_card *card) {
                      "situations", list, "code_coverage", kit_coverage_json(card->coverage),
                      "sink_model", kit_card_model(card), "unvaried_settings", card->unvaried,
                      "known_failures", kit_known_json(card->known), "reduced_load",
-                     card->has_reduced_load);
+                     card->has_reduced_load, "work", card->work);
 }

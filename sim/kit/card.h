@@ -9,6 +9,7 @@
 #include "sim/kit/summary/naming.h"
 
 #define KIT_LOGS_SHOWN 3u
+#define KIT_SMOKE_EXTENT "smoke test"
 #define KIT_CARD_FILE "card.html"
 
 struct kit_card {
@@ -34,6 +35,7 @@ struct kit_card {
     struct text left_out; /* by --quick: names, each after ", " */
     bool is_enumerated;     /* `points` is known */
     uint64_t points, tried; /* fault points */
+    json_t *work;           /* see work_json.h; NULL until the last case has ended */
     size_t variants_tried;
     json_t *unvaried; /* the names of settings; NULL until the last case has ended */
     const struct kit_coverage *coverage;
@@ -41,6 +43,9 @@ struct kit_card {
 };
 
 void kit_card_done(struct kit_card *card);
+
+/* NULL if the card has no such case. */
+const struct kit_mark *kit_card_mark(const struct kit_card *card, const char *name);
 
 struct kit_card_totals {
     uint32_t passed, failed, skipped;

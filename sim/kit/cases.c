@@ -3,6 +3,7 @@
 
 #include "sim/base/capabilities.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/kit/first_pass.h"
 #include "sim/kit/own_load.h"
 
 #include <string.h>
@@ -18,8 +19,9 @@ enum { USUAL_INSTANCES = 40, FEWEST_INSTANCES = 8, ENOUGH_RECORDS = 250 }; /* in
      WG_EXPORTER_CAN_STRICT_ARGS)
 
 const struct kit_case_table *const kit_case_tables[] = {
-    &kit_broker_cases, &kit_history_cases,  &kit_entity_cases, &kit_sink_cases,     &kit_size_cases,
-    &kit_time_cases,   &kit_contract_cases, &kit_drawn_cases,  &kit_baseline_cases, NULL};
+    &kit_broker_cases,   &kit_history_cases, &kit_entity_cases,   &kit_sink_cases,
+    &kit_size_cases,     &kit_time_cases,    &kit_contract_cases, &kit_drawn_cases,
+    &kit_baseline_cases, &kit_mixed_cases,   NULL};
 
 uint32_t kit_case_count(void) {
     uint32_t count = 0;
@@ -35,6 +37,15 @@ const struct kit_case *kit_case_at(uint32_t index) {
         index -= (*table)->count;
     }
     return &(*table)->rows[index];
+}
+
+const struct kit_case *kit_case_named(const char *name) {
+    for (uint32_t i = 0; i < kit_case_count(); i++) {
+        if (strcmp(kit_case_at(i)->name, name) == 0) {
+            return kit_case_at(i);
+        }
+    }
+    return NULL;
 }
 
 struct kit_fit kit_require(bool is_met, enum kit_fit_kind otherwise, const char *reason) {
@@ -71,6 +82,9 @@ static struct kit_fit fit_of_capability(uint32_t capability, const struct kit_ta
 }
 
 struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target *target) {
+    if (test->parts != NULL) {
+        return kit_mixed_fit(test, target);
+    }
     struct kit_fit fit = kit_require(test->records == NULL || !target->log_only, KIT_UNRELATED,
                                      "the exporter gets no generated records");
     if (fit.kind == KIT_FITS && kit_case_service_fault(test) != NULL) {
@@ -172,7 +186,9 @@ static unsigned light_instances(const struct kit_target *target, const json_t *g
 
 struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_target *target) {
     json_t *keys = (test->keys != NULL ? test->keys : kit_case_keys)(test, target);
-    json_t *records = test->records == NULL ? NULL : test->records(target);
+    json_t *records = test->parts != NULL     ? kit_mixed_records(test, target)
+                      : test->records != NULL ? test->records(target)
+                                              : NULL;
     if (kit_case_is_light(test, target)) {
         for (size_t i = 0; kit_entry(keys, "workload", i) != NULL; i++) {
             KIT_SET(kit_entry(keys, "workload", i), "rate: %u/m",

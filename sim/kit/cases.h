@@ -36,6 +36,7 @@ struct kit_fit {
 #define KIT_RANK_LAST (UINT32_MAX - 1) /* in --quick, but after the cases without a rank */
 
 struct kit_mark;
+struct kit_part;
 struct kit_test;
 struct kit_trials;
 
@@ -45,7 +46,10 @@ struct kit_case {
     const char *name, *expected, *advice;
     const char *limits; /* Markdown for the manual, or NULL */
     uint32_t rank;
+    bool is_in_first_pass;    /* its rank then applies only if it fails */
+    const struct kit_part *parts; /* of a mixed case (first_pass.h), or NULL */
     bool needs_new_processes; /* it neither reuses a program nor imitates its kill */
+    bool is_slow_with_jar;    /* for what it finds, so the quick card of a JAR leaves it out */
     bool runs_beside_first;   /* its plan needs nothing from `steady`; only for a ranked case */
 
     /* YAML, which is parsed before it is used (document.h). Each may be NULL. */
@@ -95,11 +99,14 @@ struct kit_case_table {
 extern const struct kit_case_table kit_broker_cases, kit_sink_cases, kit_time_cases;
 extern const struct kit_case_table kit_entity_cases, kit_contract_cases, kit_drawn_cases;
 extern const struct kit_case_table kit_baseline_cases, kit_history_cases, kit_size_cases;
+extern const struct kit_case_table kit_mixed_cases;
 extern const struct kit_case_table *const kit_case_tables[]; /* ends with NULL */
 
 /* Over all tables. The first one has no faults. */
 uint32_t kit_case_count(void);
 const struct kit_case *kit_case_at(uint32_t index);
+/* NULL if it is an enumerated case, or none. */
+const struct kit_case *kit_case_named(const char *name);
 struct kit_fit kit_case_fit(const struct kit_case *test, const struct kit_target *target);
 /* Whether the case gets fewer instances than it names, because each record costs real time. If that
  * run decides nothing, one with `needs_full_load` follows. */

@@ -3,8 +3,10 @@
 
 #include "sim/exporter_host/contract.h"
 #include "sim/kit/enumeration.h"
+#include "sim/kit/first_pass.h"
 #include "sim/kit/order.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const char introduction[] =
@@ -50,10 +52,9 @@ static void put_head(const char *title, FILE *out) {
 }
 
 /* Up to the content of the last column. */
-static void begin_row(const char *name, const char *expected, bool is_quick, enum kit_claim claim,
-                      FILE *out) {
-    fprintf(out, "| `%s` | %s | %s | %s |", name, expected, is_quick ? "Yes" : "No",
-            claims[claim].name);
+static void begin_row(const char *name, const char *expected, const char *quick,
+                      enum kit_claim claim, FILE *out) {
+    fprintf(out, "| `%s` | %s | %s | %s |", name, expected, quick, claims[claim].name);
 }
 
 static void put_limits(const char *name, const char *limits, FILE *out) {
@@ -79,10 +80,24 @@ static void put_case(const struct kit_case *test, FILE *out) {
     if (test->capability == 0 && test->records == NULL && test->conditions[0].is_optional) {
         text_format(&needs, "; `n/a` if %s", test->conditions[0].otherwise);
     }
-    bool is_quick = test == kit_case_at(0) || kit_is_quick(test->rank);
-    begin_row(test->name, test->expected, is_quick, test->claim, out);
+    begin_row(test->name, test->expected, kit_quick_text(test, test->rank).text, test->claim, out);
     fprintf(out, "%s |\n", needs.len == 0 ? "" : text_terminate(&needs) + 1);
     text_free(&needs);
+}
+
+static void put_parts(const struct kit_case *mixed, FILE *out) {
+    struct kit_entry *all = kit_order();
+    const char *separator = "";
+    fprintf(out, "\n**`%s`** has inputs of", mixed->name);
+    for (struct kit_entry *each = all; each->single != NULL || each->family != NULL; each++) {
+        const char *name = each->single != NULL ? each->single->name : each->family->name;
+        if (kit_mixes_any(mixed->name, name)) {
+            fprintf(out, "%s `%s`", separator, name);
+            separator = ",";
+        }
+    }
+    free(all);
+    fputs(".\n", out);
 }
 
 static void put_table(const struct kit_case_table *table, FILE *out) {
@@ -92,6 +107,9 @@ static void put_table(const struct kit_case_table *table, FILE *out) {
     }
     for (uint32_t i = 0; i < table->count; i++) {
         put_limits(table->rows[i].name, table->rows[i].limits, out);
+        if (table->rows[i].parts != NULL) {
+            put_parts(&table->rows[i], out);
+        }
     }
 }
 
@@ -105,7 +123,8 @@ static bool has_event(const struct kit_family *family, const char *prefix) {
 
 static void put_family(const struct kit_family *family, FILE *out) {
     const char *separator = "";
-    begin_row(family->name, family->expected, kit_is_quick(family->rank), family->claim, out);
+    begin_row(family->name, family->expected, kit_quick_text(NULL, family->rank).text,
+              family->claim, out);
     for (size_t i = 0; i < KIT_COUNT(sources); i++) {
         if (has_event(family, sources[i].prefix)) {
             fprintf(out, "%s %s", separator, sources[i].needs);
@@ -117,7 +136,7 @@ static void put_family(const struct kit_family *family, FILE *out) {
 
 static void put_families(FILE *out) {
     put_head("Enumerated cases", out);
-    begin_row(KIT_LOGS_CASE, KIT_LOGS_EXPECTED, true, KIT_CLAIM_STORED, out);
+    begin_row(KIT_LOGS_CASE, KIT_LOGS_EXPECTED, "Yes", KIT_CLAIM_STORED, out);
     fputs(" an empty sink for each run |\n", out);
     for (uint32_t i = 0; i < kit_family_count; i++) {
         put_family(&kit_families[i], out);

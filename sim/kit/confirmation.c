@@ -4,9 +4,11 @@
 #include "reports/replay_line.h"
 #include "reports/text.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/storage_checks/profile.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/marks.h"
 #include "sim/os/files.h"
+#include "sim/os/work.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/run.h"
 #include "sim/sweep/run_dir.h"
@@ -92,6 +94,7 @@ static void stop_reusing(struct cli_bench *bench, const struct wg_run_result *fa
     wg_print_safe(violation != NULL ? violation->message : failed->error, stderr);
     fputc('\n', stderr);
     bench->reuses_programs = false;
+    sim_profile_distrust_reuse();
 }
 
 /* Whether `control` always fails after `before`, and at least once as `failed` did. One failure
@@ -191,12 +194,14 @@ static bool is_caused_by_waggle(const struct kit_confirmation *confirmation,
 
 bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
     struct cli_bench *bench = confirmation->bench;
+    enum sim_purpose phase = sim_work_set_phase(SIM_FOR_CONFIRMATION);
     keep_recording(bench, job);
     struct cli_job again = repeat(confirmation, job, REPETITIONS);
     bool is_ours = !again.done && bench->stopped == 0 && is_caused_by_waggle(confirmation, job);
     if (is_ours) {
         again = repeat(confirmation, job, REPETITIONS_TO_PASS);
     }
+    sim_work_set_phase(phase);
     uint32_t passes = job->result.retries;
     bool is_decided = again.done || bench->stopped == 0;
     if (is_ours && !again.done) {

@@ -2,6 +2,7 @@
 #include "sim/kit/early_runs.h"
 
 #include "sim/base/memory.h"
+#include "sim/kit/unconfirmed.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -28,6 +29,14 @@ struct kit_trials kit_early_trials(struct kit_trials later) {
                                .take = keep,
                                .subject = later.subject,
                                .ctx = later.ctx};
+}
+
+bool kit_early_runs_should_stop(const struct kit_test *test) {
+    bool should = false;
+    for (const struct kit_early_run *run = test->early_runs; run != NULL; run = run->next) {
+        should |= kit_failure_may_end_card(test, &run->job);
+    }
+    return should;
 }
 
 const struct cli_job *kit_early_run(const struct kit_test *test, const char *name) {

@@ -7,6 +7,8 @@
 
 /* The same runs, but their results are only kept. */
 struct kit_trials kit_early_trials(struct kit_trials later);
+/* Whether one has hung or ended in an error, as each further one might. */
+bool kit_early_runs_should_stop(const struct kit_test *test);
 /* The finished run of the scenario with that name, or NULL. */
 const struct cli_job *kit_early_run(const struct kit_test *test, const char *name);
 /* For a `make`: hands that run over. false: the caller has to make the job. */

@@ -29,6 +29,7 @@ static void decide_sample_log(struct kit_mark *mark, const struct kit_case *test
 static const struct kit_case rows[] = {
     {.name = "sample-log",
      .rank = 75,
+     .is_in_first_pass = true,
      .runs_beside_first = true,
      .needs_full_load = true,
      .expected = "stores the same for equal instances, and copies unusual values unchanged",

@@ -7,9 +7,8 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/database_logs.h"
-#include "sim/kit/order.h"
 #include "sim/kit/packs.h"
-#include "sim/kit/shards/shard.h"
+#include "sim/kit/quick_budget.h"
 #include "sim/os/files.h"
 #include "sim/run/faults/fault.h"
 
@@ -28,8 +27,8 @@ struct logs {
 struct family_run {
     const struct kit_points *points;
     const struct logs *logs;
-    const struct kit_packs *packs;
-    uint32_t failed_packs; /* these come before the points, and each may be the family's failure */
+    struct kit_packs packs;
+    uint32_t pack_runs, packs_made, packs_taken; /* these runs come before those of the points */
     struct kit_mark first_mark; /* what is known before any run; no name = not on the card */
     struct kit_mark *mark;      /* on the card */
     uint64_t runs_before;       /* of the family, while an earlier point is tried */
@@ -44,7 +43,6 @@ struct kit_enumeration {
     struct kit_test *test;
     struct logs logs;
     struct kit_points points;
-    struct kit_packs packs;
     struct family_run families[];
 };
 
@@ -108,14 +106,6 @@ static bool take_log(struct kit_test *test, const struct kit_trials *trials,
     return is_usable;
 }
 
-/* The failure is shrunk when the case ends, and that must not happen inside a running sweep. */
-static bool has_failed_log(const struct kit_test *test, const struct kit_trials *trials,
-                           const struct kit_trial *trial) {
-    (void)test;
-    (void)trial;
-    return trials->mark->verdict == WG_FAILED;
-}
-
 static void end_logs(struct kit_test *test, const struct kit_trials *trials) {
     struct logs *logs = trials->ctx;
     (void)test;
@@ -142,7 +132,6 @@ static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *
     struct kit_trials trials = {.mark = mark,
                                 .count = count_logs(test->bench),
                                 .make = make_log,
-                                .starts_more = has_failed_log,
                                 .take = take_log,
                                 .end = end_logs,
                                 .ctx = logs};
@@ -172,7 +161,7 @@ static void mark_no_timeout(struct kit_mark *mark) {
 static const struct kit_point_group *group_of(const struct kit_trials *trials, uint64_t *index) {
     const struct family_run *run = trials->ctx;
     const struct kit_point_group *group = run->points->groups;
-    *index -= run->failed_packs;
+    *index -= run->pack_runs;
     for (; group->family != trials->subject || *index >= group->chosen; group++) {
         *index -= group->family == trials->subject ? group->chosen : 0;
     }
@@ -182,23 +171,30 @@ static const struct kit_point_group *group_of(const struct kit_trials *trials, u
 /* Each further stall of a client without a timeout would take the whole limit. */
 static bool is_in_vain(const struct kit_test *test, const struct kit_trials *trials) {
     const struct kit_family *family = trials->subject;
-    return family->slow_points > 0 && test->saw_no_timeout;
+    const struct family_run *run = trials->ctx;
+    return family->slow_points > 0 && test->saw_no_timeout != NULL &&
+           test->saw_no_timeout < run->mark;
+}
+
+static bool waits_for_packs(const struct kit_trials *trials) {
+    const struct family_run *run = trials->ctx;
+    return run->packs_made == run->pack_runs && run->packs_taken < run->pack_runs;
 }
 
 static bool make_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
     struct cli_bench *bench = test->bench;
-    const struct family_run *run = trials->ctx;
-    if (trial->index < run->failed_packs) {
-        return kit_pack_job(kit_failed_pack(run->packs, test, trials->subject), test, &trial->job);
+    struct family_run *run = trials->ctx;
+    if (trial->index < run->pack_runs) {
+        return kit_pack_job(&run->packs.items[run->packs_made++], bench, &trial->job);
     }
     uint64_t index = trial->index;
     const struct kit_point_group *group = group_of(trials, &index);
-    if (is_in_vain(test, trials) || kit_packs_have_checked(run->packs, group, index)) {
+    if (is_in_vain(test, trials) || kit_packs_have_checked(&run->packs, group, index)) {
         return false;
     }
     struct kit_plan plan = kit_point_plan(&bench->target, group, index, bench->seed);
-    uint64_t number = run->runs_before + trial->index - run->failed_packs + 1;
+    uint64_t number = run->runs_before + trial->index - run->pack_runs + 1;
     char *name = cli_text("%s-%" PRIu64, group->family->name, number);
     bool is_made = cli_bench_job(bench, &plan, name, true, &trial->job);
     const struct cli_job *log = &run->logs->jobs[group->log];
@@ -241,9 +237,10 @@ static void try_earlier_point(struct kit_test *test, const struct kit_trials *tr
     again.mark = NULL; /* the end of the first runs shows it */
     again.end = NULL;
     again.count = 1;
+    again.optional = 0;
     run->points = &one;
     run->runs_before += trials->count;
-    run->failed_packs = 0;
+    run->pack_runs = 0;
     kit_run_trials(test, &again, 1);
     run->points = all;
     if (kit_test_is_over(test)) {
@@ -256,21 +253,22 @@ static bool has_prevented_load(const struct wg_run_result *run, const struct cli
     return kit_counter(run, "sink.emptyStates") > kit_counter(&log->result, "sink.emptyStates");
 }
 
-/* Shrinking finds the faults that the failure needs. If its confirmation has blamed Waggle instead,
- * the pack's points get their own runs. */
-static bool take_failed_pack(struct kit_test *test, struct family_run *run, struct cli_job *job) {
+/* Shrinking finds the faults that a failure needs. */
+static bool take_pack(struct kit_test *test, struct family_run *run, struct cli_job *job) {
+    struct kit_pack *pack = &run->packs.items[run->packs_taken++];
+    kit_pack_conclude(pack, &test->bench->target, job);
     if (kit_outcome_of(job) >= KIT_ERROR) {
         run->is_decided = run->is_unchecked = kit_mark_take(run->mark, job);
-        run->mark->tried++;
-        test->card.tried++;
     }
+    run->mark->tried += pack->checked + run->is_decided;
+    test->card.tried += pack->checked + run->is_decided;
     return !run->is_decided;
 }
 
 static bool take_point(struct kit_test *test, const struct kit_trials *trials,
                        struct kit_trial *trial) {
-    if (trial->index < ((struct family_run *)trials->ctx)->failed_packs) {
-        return take_failed_pack(test, trials->ctx, &trial->job);
+    if (trial->index < ((struct family_run *)trials->ctx)->pack_runs) {
+        return take_pack(test, trials->ctx, &trial->job);
     }
     if (is_in_vain(test, trials) && kit_outcome_of(&trial->job) != KIT_FAILED) {
         return false; /* whether it was started depends on the number of workers */
@@ -295,7 +293,10 @@ static bool take_point(struct kit_test *test, const struct kit_trials *trials,
         run->is_decided = run->is_unchecked = true;
     } else if (kit_excuse(result, SIM_UNCHECKED_LONGER_TIMEOUT) != NULL) {
         mark_no_timeout(mark);
-        run->is_decided = run->is_unchecked = test->saw_no_timeout = true;
+        run->is_decided = run->is_unchecked = true;
+        if (test->saw_no_timeout == NULL || mark < test->saw_no_timeout) {
+            test->saw_no_timeout = mark;
+        }
     } else if (hidden != NULL) { /* each further point would take as long, and show as little */
         kit_mark_not_tested(mark, hidden->reason, NULL);
         run->is_decided = run->is_unchecked = true;
@@ -404,18 +405,14 @@ static void choose_points(struct kit_enumeration *all, const struct logs *logs) 
  * point must have the same log to be compared with it. */
 static void take_shortcuts(struct kit_enumeration *all, const struct kit_mark *logs) {
     const struct cli_bench *bench = all->test->bench;
-    if (budget_of(bench) != KIT_ONE_ROUND || bench->target.exporter->isolated == 0 ||
-        logs->verdict == WG_FAILED) {
+    bool can_pack = logs->verdict != WG_FAILED;
+    if (budget_of(bench) != KIT_ONE_ROUND || bench->target.exporter->isolated == 0) {
         return;
     }
-    kit_points_fit_to_batches(&all->points, &all->logs.jobs[KIT_LOG_FULL].result);
-    struct kit_entry *order = kit_order();
-    for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if (each->family != NULL && kit_shard_has(bench, each->index)) {
-            kit_packs_add(&all->packs, &all->points, each->family);
-        }
+    kit_points_limit(&all->points, can_pack);
+    for (uint32_t i = 0; can_pack && i < kit_family_count; i++) {
+        kit_packs_add(&all->families[i].packs, &all->points, &kit_families[i]);
     }
-    free(order);
 }
 
 /* Without fault points, the card still lists each family that the exporter might have. */
@@ -470,14 +467,15 @@ struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
     return all;
 }
 
-bool kit_enumeration_run_packs(struct kit_enumeration *enumeration) {
-    return enumeration != NULL && kit_packs_run(&enumeration->packs, enumeration->test);
-}
-
-bool kit_enumeration_has_failed_pack(const struct kit_enumeration *enumeration,
-                                     const struct kit_family *family) {
-    return enumeration != NULL &&
-           kit_failed_pack(&enumeration->packs, enumeration->test, family) != NULL;
+void kit_enumeration_leave_out(struct kit_test *test) {
+    kit_test_leaves_out(test, KIT_LOGS_CASE, 0);
+    for (uint32_t i = 0; i < kit_family_count; i++) {
+        const struct kit_family *family = &kit_families[i];
+        if (kit_test_wants(test, family->name) &&
+            kit_family_may_apply(family, &test->bench->target)) {
+            kit_test_leaves_out(test, family->name, 0);
+        }
+    }
 }
 
 bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_family *family,
@@ -487,20 +485,17 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
     if (run->first_mark.name == NULL) {
         return false;
     }
-    kit_packs_finish(&enumeration->packs, enumeration->test, family);
     struct kit_mark *mark = &card->marks[card->count++];
     *mark = run->first_mark;
     run->first_mark.name = NULL; /* it is added only once */
-    mark->tried = kit_packs_checked(&enumeration->packs, family);
-    card->tried += mark->tried;
     card->points += mark->points;
-    run->packs = &enumeration->packs;
-    run->failed_packs = kit_packs_failed(run->packs, enumeration->test, family);
+    run->pack_runs = run->packs.count;
     run->points = &enumeration->points;
     run->logs = &enumeration->logs;
     run->mark = mark;
     *ret_trials = (struct kit_trials){.mark = mark,
-                                      .count = run->failed_packs,
+                                      .count = run->pack_runs,
+                                      .must_wait = waits_for_packs,
                                       .make = make_point,
                                       .take = take_point,
                                       .starts_more = has_earlier_point,
@@ -511,6 +506,9 @@ bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_f
         const struct kit_point_group *group = &run->points->groups[i];
         ret_trials->count += group->family == family ? group->chosen : 0;
     }
+    for (uint32_t i = 0; i < run->packs.count; i++) {
+        ret_trials->optional += run->packs.items[i].count;
+    }
     return run->can_run;
 }
 
@@ -519,7 +517,9 @@ void kit_enumeration_free(struct kit_enumeration *enumeration) {
         for (uint32_t i = 0; i < enumeration->logs.usable; i++) {
             cli_bench_job_done(&enumeration->logs.jobs[i], true);
         }
-        free(enumeration->packs.items);
+        for (uint32_t i = 0; i < kit_family_count; i++) {
+            free(enumeration->families[i].packs.items);
+        }
         free(enumeration->points.groups);
         free(enumeration);
     }

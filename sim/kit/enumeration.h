@@ -13,12 +13,10 @@ struct kit_enumeration;
 /* Adds and runs KIT_LOGS_CASE, and chooses the fault points. `steady`: the fault-free run. */
 struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady);
-/* See kit_packs_run. These two accept NULL for the enumeration. */
-bool kit_enumeration_run_packs(struct kit_enumeration *enumeration);
-bool kit_enumeration_has_failed_pack(const struct kit_enumeration *enumeration,
-                                     const struct kit_family *family);
-/* Adds the family to the card, unless it is left out or is there already. Runs its packs first, if
- * they have not run. Returns whether it has further runs. */
+/* In its place, for --smoke: lists the enumerated cases as left out. */
+void kit_enumeration_leave_out(struct kit_test *test);
+/* Adds the family to the card, unless it is left out or is there already. Returns whether it has
+ * runs. */
 bool kit_enumeration_add(struct kit_enumeration *enumeration, const struct kit_family *family,
                          struct kit_trials *ret_trials);
 void kit_enumeration_free(struct kit_enumeration *enumeration);

@@ -9,8 +9,6 @@
 
 #define SHORT_RECORDS 64u
 #define FULL_RECORDS 1200u
-#define FEWEST_RECORDS 400u /* of a burst that is fitted to the exporter's batches */
-#define BATCHES_IN_BURST 6u /* three in each partition */
 #define SHORT_SECONDS 4u
 #define SLOW_STARTS 4u /* points of a group, while there are cheaper ones */
 #define DATABASE_SHARE 64u /* each group of a database raises the budget by this part of it */
@@ -28,16 +26,15 @@ static uint64_t clamp(uint64_t value, uint64_t least, uint64_t most) {
     return value < least ? least : value > most ? most : value;
 }
 
-#define TWO_PARTITIONS KIT_ONE_BROKER ", partitions: 2"
-
-static json_t *full_keys(const struct kit_target *target, uint64_t records) {
+static json_t *full_keys(const struct kit_target *target) {
     char load[80];
     snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1s }, until: 1500ms",
-             clamp(kit_instances_for(target, records), 10, 200));
-    return kit_case_keys(&(struct kit_case){.cluster = TWO_PARTITIONS, .workload = load}, target);
+             clamp(kit_instances_for(target, FULL_RECORDS), 10, 200));
+    return kit_case_keys(&(struct kit_case){.cluster = KIT_TWO_PARTITIONS, .workload = load},
+                         target);
 }
 
-static json_t *short_keys(const struct kit_target *target, const char *cluster, uint32_t seconds) {
+json_t *kit_short_log_keys(const struct kit_target *target, const char *cluster, uint32_t seconds) {
     char load[80];
     uint64_t instances = clamp(kit_instances_for(target, SHORT_RECORDS), 3, 60);
     snprintf(load, sizeof load, "burst: { size: %" PRIu64 ", every: 1200ms }, until: %us",
@@ -48,18 +45,15 @@ static json_t *short_keys(const struct kit_target *target, const char *cluster, 
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) {
     static const struct kit_case history = {.cluster = KIT_HISTORY_CLUSTER("1"),
                                             .histories = KIT_ENTITY_HISTORIES};
-    const char *cluster = log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2" : TWO_PARTITIONS;
+    const char *cluster =
+        log == KIT_LOG_REPLICATED ? "brokers: 3, partitions: 2" : KIT_TWO_PARTITIONS;
     json_t *keys = log == KIT_LOG_HISTORY ? kit_case_keys(&history, target)
-                   : log == KIT_LOG_FULL  ? full_keys(target, FULL_RECORDS)
-                                          : short_keys(target, cluster, SHORT_SECONDS);
+                   : log == KIT_LOG_FULL  ? full_keys(target)
+                                          : kit_short_log_keys(target, cluster, SHORT_SECONDS);
     if (log == KIT_LOG_RESTARTED) {
         KIT_ADD(keys, "faults", "at: 2600ms, fault: broker.stop, target: all, for: 200ms");
     }
     return (struct kit_plan){.keys = keys};
-}
-
-json_t *kit_prolonged_log_keys(const struct kit_target *target, uint32_t seconds) {
-    return short_keys(target, TWO_PARTITIONS, seconds);
 }
 
 struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log) {
@@ -234,18 +228,6 @@ static bool is_by_kind(const struct kit_point_group *group) {
     return strstr(group->injection->event, ".newKind") != NULL;
 }
 
-/* A backlog may fill larger batches or a queue, and a last commit is found by its number. */
-void kit_points_fit_to_batches(struct kit_points *points, const struct wg_run_result *full) {
-    uint64_t records = BATCHES_IN_BURST * (kit_counter(full, "exposed.batchRecords") + 1);
-    for (uint32_t i = 0; i < points->count && records < FULL_RECORDS; i++) {
-        struct kit_point_group *group = &points->groups[i];
-        if (group->log == KIT_LOG_FULL && !group->injection->after_backlog &&
-            group->injection->last_commit_in == NULL) {
-            group->records = clamp(records, FEWEST_RECORDS, FULL_RECORDS);
-        }
-    }
-}
-
 /* Single faults at the operations of the short log are the cheapest runs, and find the most.
  * Rare operations have few points, and should all be tried. */
 static uint64_t share_of(const struct kit_point_group *group) {
@@ -398,13 +380,6 @@ static void end_load_at(json_t *keys, const struct kit_target *target, uint64_t 
     }
 }
 
-/* A shorter burst has fewer operations, but the same kinds of them. */
-static uint64_t nth_of(const struct kit_point_group *group, uint64_t point) {
-    bool is_shorter = group->records != 0 && !is_by_kind(group);
-    uint64_t events = is_shorter ? group->events * group->records / FULL_RECORDS : group->events;
-    return point % group->events % clamp(events, 1, group->events) + 1;
-}
-
 struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit_point_group *group,
                                uint64_t index, uint64_t seed) {
     const struct kit_injection *injection = group->injection;
@@ -413,15 +388,14 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
         return (struct kit_plan){.keys = backlog_keys(target, injection, backlog_pauses_ms[point]),
                                  .seed = seed};
     }
-    json_t *keys = group->records != 0 ? full_keys(target, group->records)
-                                       : kit_log_plan(target, group->log).keys;
+    json_t *keys = kit_log_plan(target, group->log).keys;
     if (injection->in_pairs) {
         add_pair(keys, injection, point);
     } else if (injection->last_commit_in != NULL) {
         add_fault(keys, injection, group->events);
         end_load_at(keys, target, group->last_ms);
     } else {
-        add_fault(keys, injection, nth_of(group, point));
+        add_fault(keys, injection, point % group->events + 1);
     }
     if (injection->then != NULL) {
         KIT_ADD(keys, "faults", "%s", injection->then);

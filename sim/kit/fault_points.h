@@ -8,6 +8,8 @@
 #include "sim/kit/cases.h"
 #include "sim/sinks/wire/wire.h"
 
+#define KIT_TWO_PARTITIONS KIT_ONE_BROKER ", partitions: 2"
+
 enum kit_log {
     KIT_LOG_SHORT,     /* three or more instances in two partitions: at least 64 records */
     KIT_LOG_RESTARTED, /* the same with a restart, so that close and open have operations */
@@ -80,7 +82,6 @@ struct kit_point_group {
     enum kit_log log;
     uint64_t events, points;
     uint64_t chosen; /* how many of the points are to be tried */
-    uint64_t records; /* in its shortened burst; 0 = the usual size */
     uint64_t last_ms; /* with `last_commit_in`: the time of that commit */
 };
 
@@ -92,7 +93,7 @@ struct kit_points {
 /* The plan of the fault-free run of a log. */
 struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log);
 /* The keys of KIT_LOG_SHORT with a load that continues for so long. */
-json_t *kit_prolonged_log_keys(const struct kit_target *target, uint32_t seconds);
+json_t *kit_short_log_keys(const struct kit_target *target, const char *cluster, uint32_t seconds);
 /* The plan of a log with a `db.*` fault that is too short to matter. */
 struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log);
 /* `runs`: the fault-free run of each log. The caller frees `groups`. */
@@ -106,8 +107,6 @@ void kit_points_add_of_database(struct kit_points *points,
 bool kit_earlier_point(const struct kit_point_group *group, const struct wg_run_result *run,
                        struct kit_point_group *ret_group);
 void kit_points_drop(struct kit_points *points, const struct kit_family *family);
-/* Shortens the bursts of an exporter with small batches. `full`: the run of KIT_LOG_FULL. */
-void kit_points_fit_to_batches(struct kit_points *points, const struct wg_run_result *full);
 #define KIT_ONE_ROUND 0u /* as a budget: the fewest points that try every group */
 /* Chooses `budget` points, evenly over the groups; UINT64_MAX = all. Those of a database, and one
  * at each kind of request, come on top, so that they do not thin out the others. Returns how many.

@@ -27,6 +27,7 @@ static const struct wording {
     {"--previous FILE", "previous(jar)"},
     {"--known-failure", "knownFailure(failure, reason)"},
     {"--order any", "anyOrder()"},
+    {"--smoke", "smoke()"},
     {"--vary-settings", "varySettings()"},
     {"--vary NAME=VALUE,...", "vary(name, values)"},
     {"--vary", "vary(name, values)"},

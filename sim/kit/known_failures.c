@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/enumeration.h"
+#include "sim/kit/first_pass.h"
 #include "sim/os/files.h"
 
 #include <stdlib.h>
@@ -119,12 +120,13 @@ static bool matches_unlisted(const struct kit_known_failure *entry, const struct
     return is_found && entry->text[0] == '\0';
 }
 
-/* Two entries may match the same violation, and it has then occurred for both. */
+/* Two entries may match the same violation, and it has then occurred for both. A mixed case
+ * accepts the entries of its parts, and then replaces none of them. */
 static void accept(const struct kit_known_failures *known, const char *name,
                    const struct wg_run_result *run, struct wg_result_violation *violation) {
     for (size_t i = 0; i < known->count; i++) {
         const struct kit_known_failure *entry = &known->items[i];
-        if (kit_known_covers(entry, name) &&
+        if ((kit_known_covers(entry, name) || kit_mixes_any(name, entry->cases)) &&
             (matches(entry, violation) || matches_unlisted(entry, run, violation))) {
             free(violation->tolerated);
             violation->tolerated = sim_must_copy(entry->reason);

@@ -36,6 +36,8 @@ struct kit_mark {
     struct kit_cause cause;
     enum wg_verdict verdict; /* SKIPPED: the claim was not checked */
     bool does_not_apply;     /* SKIPPED: this exporter cannot have the defect */
+    bool is_partial;         /* a mixed case ended before all its inputs were used */
+    bool is_unconfirmed;     /* FAILED: the card ended before the run could be repeated */
     bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
     bool saw_only_documents; /* in place of the sink's whole state */
     const char *option;      /* SKIPPED: what would test it, or NULL */

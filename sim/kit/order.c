@@ -2,8 +2,20 @@
 #include "sim/kit/order.h"
 
 #include "sim/base/memory.h"
+#include "sim/kit/first_pass.h"
 
 bool kit_is_quick(uint32_t rank) { return rank != 0 && rank != KIT_RANK_ALONE; }
+
+struct wg_phrase kit_quick_text(const struct kit_case *single, uint32_t rank) {
+    if (single != NULL && (single == kit_case_at(0) || single->is_in_first_pass)) {
+        return wg_phrase("Yes, and `--smoke`");
+    }
+    if (single != NULL && kit_replacement_of(single->name) != NULL) {
+        return wg_phrase("Within `%s`", kit_replacement_of(single->name)->name);
+    }
+    bool has_exception = single != NULL && single->is_slow_with_jar;
+    return wg_phrase("%s", has_exception ? "Yes, except in Java" : kit_is_quick(rank) ? "Yes" : "No");
+}
 
 bool kit_is_listed(const char *list, const char *name) {
     for (const char *at = list; *at != '\0'; at += strspn(at, ", ")) {

@@ -15,6 +15,8 @@ struct kit_entry {
 /* All but the fault-free case, up to an entry that is all-zero. To be freed. */
 struct kit_entry *kit_order(void);
 bool kit_is_quick(uint32_t rank);
+/* Whether the quick card has this case: "Yes", "No" or a condition. `single` may be NULL. */
+struct wg_phrase kit_quick_text(const struct kit_case *single, uint32_t rank);
 /* Whether a list as for --only has this name. */
 bool kit_is_listed(const char *list, const char *name);
 

@@ -18,33 +18,37 @@ struct kit_pack {
     } points[KIT_PACK_POINTS];
     uint32_t count;
     uint32_t checked; /* the number of leading points that need no run of their own */
-    enum { KIT_PACK_DUE, KIT_PACK_JUST_STARTED, KIT_PACK_OVER } state;
 };
 
+/* Of one family. */
 struct kit_packs {
     struct kit_pack *items; /* to be freed */
     uint32_t count;
 };
 
+/* How many of its chosen points need no run of their own. */
+uint64_t kit_packable_points(const struct kit_point_group *group);
 /* Borrows `points`, after they have been chosen. */
 void kit_packs_add(struct kit_packs *packs, const struct kit_points *points,
                    const struct kit_family *family);
-/* Runs those that are due as early runs (early_runs.h), up to a failure that should be confirmed
- * first. Returns whether there were any. */
-bool kit_packs_run(struct kit_packs *packs, struct kit_test *test);
-/* The same for one family, unless one of its packs has failed. None is due afterwards. */
-void kit_packs_finish(struct kit_packs *packs, struct kit_test *test,
-                      const struct kit_family *family);
-/* How many points of the family have passed in a pack. */
-uint64_t kit_packs_checked(const struct kit_packs *packs, const struct kit_family *family);
+bool kit_pack_job(const struct kit_pack *pack, struct cli_bench *bench, struct cli_job *ret_job);
+/* Sets `checked` from the finished job. */
+void kit_pack_conclude(struct kit_pack *pack, const struct kit_target *target,
+                       const struct cli_job *job);
 bool kit_packs_have_checked(const struct kit_packs *packs, const struct kit_point_group *group,
                             uint64_t index);
-/* Of the family's packs whose run has failed and has not been taken: how many, and the first. */
-uint32_t kit_packs_failed(const struct kit_packs *packs, const struct kit_test *test,
-                          const struct kit_family *family);
-const struct kit_pack *kit_failed_pack(const struct kit_packs *packs, const struct kit_test *test,
-                                       const struct kit_family *family);
-/* For a `make`. */
-bool kit_pack_job(const struct kit_pack *pack, struct kit_test *test, struct cli_job *ret_job);
+
+/* The faults of such a run. It begins with an empty object for `keys`. */
+struct kit_chain {
+    json_t *keys;
+    uint32_t count;
+    wg_time length;
+};
+/* `nth` counts the events after the recovery from the last fault. */
+void kit_chain_add(struct kit_chain *chain, const struct kit_injection *injection, uint64_t nth);
+/* Takes the chain over, and returns a plan's `keys` with a load that lasts as long. */
+json_t *kit_chain_keys(struct kit_chain chain, const struct kit_target *target,
+                       const char *cluster);
+uint32_t kit_faults_begun(const struct wg_run_result *run);
 
 #endif

@@ -11,6 +11,7 @@
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/whole_file.h"
+#include "sim/os/work.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
@@ -105,14 +106,17 @@ bool cli_bench_job_of_copy(struct cli_bench *bench, struct sim_scenario scenario
     return job_of_text(bench, text, name, complain, ret_job);
 }
 
+static void remove_with_suffix(const char *path, const char *suffix) {
+    char *file = cli_text("%s%s", path, suffix);
+    remove(file);
+    free(file);
+}
+
 void cli_bench_remove_files(const char *path, bool keep_scenario) {
-    char *recording = cli_text("%s" CLI_WORKER_RECORDING, path);
-    remove(recording);
-    free(recording);
+    remove_with_suffix(path, CLI_WORKER_RECORDING);
+    remove_with_suffix(path, CLI_WORKER_SEQUENCE);
     if (!keep_scenario) {
-        char *bpmn = cli_text("%s" KIT_PLAN_BPMN, path);
-        remove(bpmn);
-        free(bpmn);
+        remove_with_suffix(path, KIT_PLAN_BPMN);
         remove(path);
     }
 }
@@ -305,24 +309,17 @@ static unsigned probe_seconds(const struct cli_bench *bench) {
     return (unsigned)(bench->run_timeout_ns / WG_SECOND) + 1;
 }
 
-/* A JVM starts slowly, so the probe runs beside the validation if runs may be parallel. */
+/* A JVM starts slowly, and a successful probe has validated the exporter too. */
 static int validate_target(struct cli_bench *bench, struct sim_scenario *scenario) {
     struct cli_selection selection = {.scenarios = &scenario, .count = 1};
     int status = cli_prepare_exporters(&selection);
     if (status != CLI_OK) {
         return status;
     }
-    bool is_parallel = kit_target_is_jar(&bench->target) && bench->workers > 1;
-    struct kit_probing probing =
-        is_parallel ? kit_probe_begin(scenario, probe_seconds(bench)) : (struct kit_probing){0};
-    status = cli_try_exporters(&selection, 1, bench->run_timeout_ns, false);
-    if (probing.child > 0 && (status == CLI_INTERRUPTED || status == CLI_TERMINATED)) {
-        kill(probing.child, SIGKILL);
-    }
-    if (is_parallel) {
-        bench->was_probed = kit_probe_end(probing, &bench->target.traits);
-    }
-    return status;
+    bench->was_probed = kit_target_is_jar(&bench->target) &&
+                        kit_probe_quietly(scenario, probe_seconds(bench), &bench->target.traits);
+    return bench->was_probed ? CLI_OK
+                             : cli_try_exporters(&selection, 1, bench->run_timeout_ns, false);
 }
 
 static int try_target(struct cli_bench *bench) {
@@ -380,7 +377,9 @@ int cli_bench_open(struct cli_bench *bench) {
         return cli_usage_error("cannot copy the BPMN files to %s: %s", bench->folder,
                                strerror(errno));
     }
+    bench->target.skipped = bench->skip;
     set_defaults(bench);
+    sim_work_init();
     if (kit_target_is_jar(&bench->target) && !kit_feedback_start(&bench->target)) {
         return cli_usage_error("cannot make a folder in %s (TMPDIR): %s", sim_scratch_root(),
                                strerror(errno));
@@ -388,5 +387,7 @@ int cli_bench_open(struct cli_bench *bench) {
     if (measures_coverage(bench)) {
         status = kit_coverage_start(&bench->coverage, &bench->target, bench->own_code);
     }
-    return status == CLI_OK ? try_target(bench) : status;
+    status = status == CLI_OK ? try_target(bench) : status;
+    sim_work_set_phase(SIM_FOR_CASES);
+    return status;
 }

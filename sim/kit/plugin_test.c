@@ -18,6 +18,7 @@
 #include "sim/kit/own_scenarios.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/kit/single_runs.h"
+#include "sim/kit/work_json.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
 #include "sim/run/run.h"
@@ -125,6 +126,7 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     struct kit_target *target = &bench->target;
     const struct wg_result_not_checked *unselected =
         kit_not_checked(steady, SIM_UNCHECKED_NOT_SELECTED);
+    target->steady = steady;
     target->steady_records = steady->exported;
     target->steady_instances = kit_counter(steady, KIT_INSTANCES);
     target->steady_skipped = skipped_in(steady, target->exporter->id);
@@ -136,19 +138,37 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
 }
 
 /* A case that failed last time comes first, but an enumerated one needs its fault points. */
-enum stage { BEFORE_LOGS, AFTER_LOGS, AFTER_PACKS, TOGETHER, ALONE };
+enum stage { BEFORE_FIRST_PASS, FIRST_PASS, AFTER_LOGS, TOGETHER, ALONE };
 
-static enum stage stage_of(const struct kit_entry *entry, const struct kit_enumeration *enumeration,
+static bool is_in_first_pass(const struct kit_test *test, const struct kit_entry *entry) {
+    return entry->single != NULL && entry->single->is_in_first_pass && test->bench->only == NULL;
+}
+
+/* Otherwise a failure of the first pass waits for the specific cases, which explain it better. */
+static bool ends_with_first_pass(const struct cli_bench *bench) {
+    return bench->is_smoke || bench->fails_fast;
+}
+
+static enum stage stage_of(const struct kit_test *test, const struct kit_entry *entry,
                            const char *first) {
     if (entry->rank == KIT_RANK_ALONE) {
         return ALONE;
     }
-    if (entry->single != NULL) {
-        return strcmp(entry->single->name, first) == 0 ? BEFORE_LOGS : TOGETHER;
+    if (entry->single == NULL) {
+        return strcmp(entry->family->name, first) == 0 ? AFTER_LOGS : TOGETHER;
     }
-    return strcmp(entry->family->name, first) == 0                       ? AFTER_LOGS
-           : kit_enumeration_has_failed_pack(enumeration, entry->family) ? AFTER_PACKS
-                                                                         : TOGETHER;
+    if (strcmp(entry->single->name, first) == 0) {
+        return BEFORE_FIRST_PASS;
+    }
+    const struct cli_job *early = kit_early_run(test, entry->single->name);
+    bool is_due =
+        ends_with_first_pass(test->bench) || (early != NULL && kit_outcome_of(early) < KIT_ERROR);
+    return is_in_first_pass(test, entry) && is_due ? FIRST_PASS : TOGETHER;
+}
+
+static bool has_had_its_turn(const struct kit_test *test, const struct kit_case *single) {
+    return single != NULL &&
+           (single == test->early_case || kit_card_mark(&test->card, single->name) != NULL);
 }
 
 /* Only if the user sees results early. Other cards do not depend on earlier ones. */
@@ -164,11 +184,10 @@ static uint32_t add_cases(struct kit_test *test, struct kit_enumeration *enumera
     struct kit_entry *order = kit_order();
     uint32_t count = 0;
     for (struct kit_entry *each = order; each->single != NULL || each->family != NULL; each++) {
-        if (stage_of(each, enumeration, first) != stage ||
-            (each->single != NULL && each->single == test->early_case)) {
+        if (stage_of(test, each, first) != stage || has_had_its_turn(test, each->single)) {
             continue;
         }
-        if (!kit_shard_has(test->bench, each->index)) {
+        if (!kit_shard_has(test->bench, each->index) && !is_in_first_pass(test, each)) {
             if (each->single != NULL) { /* every shard lists all that --quick leaves out */
                 kit_single_is_selected(test, each->single);
             }
@@ -197,17 +216,23 @@ static uint32_t run_stage(struct kit_test *test, struct kit_enumeration *enumera
 static void run_other_cases(struct kit_test *test, const struct wg_run_result *steady) {
     struct wg_phrase first = first_case(test);
     struct kit_trials *list = sim_must_zeros((kit_case_count() + kit_family_count) * sizeof *list);
-    uint32_t early = run_stage(test, NULL, BEFORE_LOGS, first.text, list);
-    struct kit_enumeration *enumeration =
-        wants_enumeration(test) ? kit_enumeration_new(test, steady) : NULL;
-    early += run_stage(test, enumeration, AFTER_LOGS, first.text, list + early);
-    while (kit_enumeration_run_packs(enumeration)) {
-        early += run_stage(test, enumeration, AFTER_PACKS, first.text, list + early);
+    uint32_t early = run_stage(test, NULL, BEFORE_FIRST_PASS, first.text, list);
+    if (test->bench->only == NULL && !ends_with_first_pass(test->bench)) {
+        kit_start_first_pass(test);
     }
+    early += run_stage(test, NULL, FIRST_PASS, first.text, list + early);
+    bool is_smoke = test->bench->is_smoke && test->bench->only == NULL;
+    struct kit_enumeration *enumeration =
+        wants_enumeration(test) && !is_smoke ? kit_enumeration_new(test, steady) : NULL;
+    early += run_stage(test, enumeration, AFTER_LOGS, first.text, list + early);
     uint32_t alone = early + add_cases(test, enumeration, TOGETHER, first.text, list + early);
     uint32_t end = alone + add_cases(test, enumeration, ALONE, first.text, list + alone);
+    if (is_smoke) {
+        kit_enumeration_leave_out(test);
+    }
+    test->progress.counted_from_ns = cli_monotonic_ns();
     for (uint32_t i = early; i < end; i++) {
-        test->progress.total += (uint32_t)list[i].count;
+        test->progress.total += (uint32_t)kit_expected_runs(&list[i]);
     }
     kit_run_trials(test, list + early, alone - early);
     for (uint32_t i = alone; i < end; i++) {
@@ -260,7 +285,7 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
         run_other_cases(test, run);
     }
     test->steady = NULL;
-    kit_early_runs_done(test);
+    test->bench->target.steady = NULL;
     kit_mark_done(&hidden);
 }
 
@@ -357,6 +382,7 @@ static int finish(struct kit_test *test) {
     }
     kit_known_review(test, kit_known_is_whole(test) && bench->shard.count == 0);
     kit_last_failure_write(test);
+    test->card.work = kit_work_json();
     test->card.is_interrupted = bench->stopped != 0;
     if (bench->stopped != 0 && bench->coverage.is_wanted) {
         struct kit_test early = *test; /* coverage takes seconds, and SIGKILL may follow */
@@ -404,6 +430,7 @@ static void outlast_launcher(struct cli_bench *bench) {
 static const char *extent_of(const struct cli_bench *bench) {
     return bench->scenarios[0] != NULL ? "your scenarios"
            : bench->only != NULL       ? "selected cases"
+           : bench->is_smoke           ? KIT_SMOKE_EXTENT
            : bench->is_quick           ? "quick card"
                                        : "whole card";
 }
@@ -451,6 +478,8 @@ int cli_plugin_test(struct cli_bench *bench) {
     test.card.unvaried = kit_unvaried_settings(&bench->target, test.card.variants_tried);
     bool is_broken = bench->stopped == CLI_USAGE || bench->stopped == CLI_INTERNAL;
     int status = is_broken ? bench->stopped : finish(&test);
+    kit_early_runs_done(&test);
+    text_free(&test.announced);
     kit_card_done(&test.card);
     json_decref(test.shard);
     free(test.bypass);

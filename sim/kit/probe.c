@@ -40,6 +40,7 @@ static bool load_and_ask(const struct sim_run_options *run, struct kit_traits *t
     if (loaded) {
         ask(c, traits);
     }
+    loaded = loaded && !c->failed_start;
     sim_cluster_free(c);
     return loaded;
 }
@@ -82,24 +83,13 @@ bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit
     return probe(scenario, seconds, STDERR_FILENO, ret);
 }
 
-/* The sink is opened in the child too, so that the caller holds nothing for which others wait. */
-struct kit_probing kit_probe_begin(const struct sim_scenario *scenario, unsigned seconds) {
-    static const struct kit_traits none;
-    struct kit_probing probing = {.traits = share_with_child(&none)};
-    fflush(NULL);
-    probing.child = fork();
-    if (probing.child == 0) {
-        int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-        _exit(nowhere >= 0 && probe(scenario, seconds, nowhere, probing.traits) ? 0 : 1);
+bool kit_probe_quietly(const struct sim_scenario *scenario, unsigned seconds,
+                       struct kit_traits *ret) {
+    int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    if (nowhere < 0) {
+        return false;
     }
-    return probing;
-}
-
-bool kit_probe_end(struct kit_probing probing, struct kit_traits *ret) {
-    bool good = probing.child > 0 && sim_masked_pipe_wait(NULL, probing.child) == 0;
-    if (good) {
-        *ret = *probing.traits;
-    }
-    munmap(probing.traits, sizeof *probing.traits);
+    bool good = probe(scenario, seconds, nowhere, ret);
+    close(nowhere);
     return good;
 }

@@ -164,13 +164,35 @@ bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trial
     for (uint32_t i = 1; i < kit_case_count() && bench->workers > 1; i++) {
         const struct kit_case *single = kit_case_at(i);
         if (single->runs_beside_first && kit_test_wants(test, single->name) &&
-            kit_shard_has(bench, i) && kit_target_can_repeat(&bench->target) &&
+            (bench->only == NULL || kit_shard_has(bench, i)) &&
+            kit_target_can_repeat(&bench->target) &&
             kit_case_fit(single, &bench->target).kind == KIT_FITS) {
             *ret_trials = kit_early_trials(kit_single_trials(single, NULL));
             return true;
         }
     }
     return false;
+}
+
+static bool make_early(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    return !kit_early_runs_should_stop(test) && make_case(test, trials, trial);
+}
+
+void kit_start_first_pass(struct kit_test *test) {
+    struct kit_trials *list = sim_must_zeros(kit_case_count() * sizeof *list);
+    uint32_t count = 0;
+    for (uint32_t i = 1; i < kit_case_count(); i++) {
+        const struct kit_case *single = kit_case_at(i);
+        if (single->is_in_first_pass && kit_test_wants(test, single->name) &&
+            kit_card_mark(&test->card, single->name) == NULL &&
+            kit_case_fit(single, &test->bench->target).kind == KIT_FITS) {
+            list[count] = kit_early_trials(kit_single_trials(single, NULL));
+            list[count++].make = make_early;
+        }
+    }
+    kit_run_trials(test, list, count);
+    free(list);
 }
 
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single) {

@@ -19,6 +19,8 @@ bool kit_try_variant(struct kit_test *test, const struct kit_case *failed,
                      struct kit_variant variant, struct kit_mark *mark);
 /* An early run (early_runs.h) for a worker that would be idle during `steady`, if there is one. */
 bool kit_single_beside_first(struct kit_test *test, struct kit_trials *ret_trials);
+/* Makes the runs of the first pass, as early runs. */
+void kit_start_first_pass(struct kit_test *test);
 /* Whether the card has the case. If --quick leaves it out, the card notes that. */
 bool kit_single_is_selected(struct kit_test *test, const struct kit_case *single);
 

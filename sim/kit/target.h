@@ -50,7 +50,9 @@ struct kit_target {
     char *feedback;           /* the folder of generator/feedback.h, or NULL */
     json_t *settings;         /* of a JAR's configuration class: other values by name */
     json_t *variants;         /* generator/variants.h; NULL unless an option asks for them */
+    const char *skipped;      /* the value of --skip, or NULL */
     /* After the fault-free run of a report card. */
+    const struct wg_run_result *steady; /* until the last case has ended */
     uint64_t steady_records, steady_instances;
     uint64_t steady_skipped;    /* records that it left out on purpose */
     uint64_t steady_unselected; /* those of them for which it did not call `skip` */
@@ -104,12 +106,8 @@ uint64_t kit_seconds_for(const struct kit_target *target, uint64_t instances);
 /* Configures the first exporter of `scenario` for partition 1, in a process of its own that gets
  * `seconds`. false: it did not live through that; the filter then takes everything. */
 bool kit_probe(const struct sim_scenario *scenario, unsigned seconds, struct kit_traits *ret);
-/* The same in the background, without the exporter's output. A failure leaves `ret` as it is. */
-struct kit_probing {
-    int child;
-    struct kit_traits *traits;
-};
-struct kit_probing kit_probe_begin(const struct sim_scenario *scenario, unsigned seconds);
-bool kit_probe_end(struct kit_probing probing, struct kit_traits *ret);
+/* The same without the exporter's output. */
+bool kit_probe_quietly(const struct sim_scenario *scenario, unsigned seconds,
+                       struct kit_traits *ret);
 
 #endif

@@ -111,6 +111,7 @@ static const struct kit_case rows[] = {
                                 "without -S, -E and -I; other programs must name the feature "
                                 "`clock`")}},
     {.name = "memory-growth",
+     .is_slow_with_jar = true,
      .rank = 430,
      .expected = "does not use more memory with every record",
      .limits = "The exporter gets about 3,200 records, and passes if its memory after "

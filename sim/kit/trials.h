@@ -1,4 +1,4 @@
-/* Runs the jobs of a report card, and confirms each failure in a new process. */
+/* Runs the jobs of a report card, and gives their results to its cases. */
 #ifndef SIM_KIT_TRIALS_H
 #define SIM_KIT_TRIALS_H
 
@@ -17,9 +17,11 @@ struct kit_test {
     bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
     uint32_t printed; /* marks so far */
     uint32_t hangs;
-    uint32_t shrink_runs;
+    uint32_t announcements, confirmations, shrink_runs;
+    struct text announced; /* the kinds of failure that were printed as unconfirmed */
     uint32_t bad_inputs; /* consecutive runs that a user's command or setting has ended */
-    bool saw_no_timeout; /* of a TCP client; each further stall would cost the whole limit */
+    /* The first case that saw no timeout of a TCP client, or NULL. */
+    const struct kit_mark *saw_no_timeout;
     char *bypass;        /* how the exporter bypasses its TCP proxy, or NULL */
     bool has_failure;    /* among the marks that were shown */
     struct cli_progress progress; /* its total is 0 until all runs are known */
@@ -40,6 +42,7 @@ struct kit_trial {
 struct kit_trials {
     struct kit_mark *mark; /* is shown after the last run; NULL = it is no case */
     uint64_t count;
+    uint64_t optional;   /* this many are usually left out */
     bool is_early;       /* see early_runs.h */
     int64_t deadline_ns; /* no further run starts after it; 0 = none */
     /* Whether the next run depends on one that has not been taken. May be NULL. */
@@ -49,7 +52,7 @@ struct kit_trials {
     /* Told of each run in their order; may move its job away. Returns whether to continue. */
     bool (*take)(struct kit_test *test, const struct kit_trials *trials, struct kit_trial *trial);
     /* Whether taking it will start other runs although it has not failed. The workers must
-     * then stop first, as they do after a failure. May be NULL. */
+     * then stop first. May be NULL. */
     bool (*starts_more)(const struct kit_test *test, const struct kit_trials *trials,
                         const struct kit_trial *trial);
     /* Called after the last `take`, unless the card was cut short before. May be NULL. */
@@ -58,14 +61,19 @@ struct kit_trials {
     const void *subject;
     void *ctx;
 };
+static inline uint64_t kit_expected_runs(const struct kit_trials *trials) {
+    return trials->count - trials->optional;
+}
 /* Runs several cases on the same workers, so that programs are started only once. */
 void kit_run_trials(struct kit_test *test, const struct kit_trials *list, uint32_t count);
 
 /* Whether no further run should begin. */
 bool kit_test_is_over(const struct kit_test *test);
+/* Whether, moreover, no failure should be confirmed any more. */
+bool kit_test_is_cut_short(const struct kit_test *test);
 /* Whether --only and --skip leave the case with this name. */
 bool kit_test_wants(const struct kit_test *test, const char *name);
-/* Whether --quick leaves out this case, which applies to the exporter. The card then lists it. */
+/* Whether --quick or --smoke leaves out this case, which applies. The card then lists it. */
 bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank);
 /* Of a case that has not run yet. `kit_test_add` appends it to the card. */
 struct kit_mark kit_new_mark(const char *name, const char *expected, const char *advice);

@@ -8,7 +8,7 @@ wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
 
 set(card PROCESSORS 2 TIMEOUT 1800 ENVIRONMENT WAGGLE=${waggle} PYTHONDONTWRITEBYTECODE=1)
 foreach(suite concurrency conditions contract evidence fuzz gateway histories order outcome real_time
-              confirmation findings generator packs queues shards storage time tutorial)
+              confirmation findings first_pass generator packs queues shards storage time tutorial)
   wg_suite(kit_${suite} ${suite}_suite.py PART card ${card})
 endforeach()
 wg_suite(kit_pace pace_suite.py PART card ONLY full ${card})

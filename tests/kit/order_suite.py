@@ -17,6 +17,8 @@ class Order(Bench):
     def test_the_quick_cases_are_the_first_of_the_whole_card(self):
         quick = self.card(0, "recorder", "--quick")
         names = [mark["name"] for mark in quick["situations"]]
+        self.assertEqual([name.split("-")[0] for name in names[1:6]], 5 * ["mixed"])
+        del names[1:6]
         whole = self.card(0, "recorder", "--only", ",".join(["failover", *sorted(names)]))
         order = [*names[:-1], "failover", "chaos"]  # both cards end with drawn plans
         self.assertEqual([mark["name"] for mark in whole["situations"]], order)
@@ -47,7 +49,7 @@ class Order(Bench):
 
     def test_an_enumerated_case_that_failed_follows_its_logs(self) -> None:
         self.first_two(1, "put_unchecked", "--out", "card", "--only", "each-outage")
-        words = ("--out", "card", "--skip", "steady", "--fail-fast")
+        words = ("--out", "card", "--only", "sink-down,each-outage", "--fail-fast")
         self.assertEqual(self.first_two(1, "put_unchecked", *words), ["short-logs", "each-outage"])
 
     def test_the_total_on_a_terminal_stays_the_same(self):

@@ -62,10 +62,10 @@ class Packs(Bench):
         self.assertGreater(mark["fault_points"]["tried"], 40)
         self.assertGreater(opens, 2 * mark["fault_points"]["tried"])
 
-    def test_a_failed_pack_comes_first_and_is_shrunk_to_its_cause(self):
+    def test_a_failed_pack_is_shrunk_to_its_cause(self):
         marks = self.marks(1, "drops-on-500", "--fail-fast", only=f"kill,{FAMILY},each-restart")
-        self.assertEqual(list(marks), ["short-logs", FAMILY, "kill", "each-restart"])
-        self.assertEqual(marks["kill"]["happened"], "not run, because of --fail-fast")
+        self.assertEqual(list(marks), ["short-logs", "kill", FAMILY, "each-restart"])
+        self.assertEqual(marks["each-restart"]["happened"], "not run, because of --fail-fast")
         self.assertIn("ack-soundness (blame: plugin)", marks[FAMILY]["happened"])
         self.assertIn("-packed-shrunk.yaml", marks[FAMILY]["repeat"])
         self.assertRegex(marks[FAMILY]["inputs"], r"^service\.error at http\.sent [^;]*$")

@@ -41,6 +41,7 @@ class Shards(Bench):
         card = self.folder / "card"
         shutil.rmtree(card, ignore_errors=True)
         found = {"json": self.json(code, command, "--out", "card", "--junit", "j.xml", *words)}
+        self.assertGreater(found["json"].pop("work")["total"]["runs"], 0)  # shards repeat some
         for name in ("card.html", "card-summary.txt", "../j.xml"):
             found[name] = re.sub(r' time="[\d.]+"', "", (card / name).read_text())
         return found
@@ -65,11 +66,12 @@ class Shards(Bench):
     def test_each_case_of_the_quick_card_runs_in_one_shard(self) -> None:
         card = self.merged(0, 3, *buggy("none"), "--quick", "--leaks", "ignore")
         parts = [[case["name"] for case in self.stored(number)["cases"]] for number in (1, 2, 3)]
-        for part in parts:
-            self.assertEqual(part[:2], ["steady", "short-logs"])
-            self.assertLess(len(part), 0.6 * len(card["situations"]))
         names = [case["name"] for case in card["situations"]]
-        self.assertCountEqual([name for part in parts for name in part[2:]], names[2:])
+        shared = names.index("short-logs") + 1
+        for part in parts:
+            self.assertEqual(part[:shared], names[:shared])
+            self.assertLess(len(part) - shared, 0.6 * (len(names) - shared))
+        self.assertCountEqual([name for part in parts for name in part[shared:]], names[shared:])
 
     def test_one_bug_in_several_shards_is_one_finding(self) -> None:
         card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", OUTAGES)

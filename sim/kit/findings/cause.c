@@ -3,10 +3,14 @@
 
 #include "reports/state_difference.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/sequence.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/confirmation.h"
 #include "sim/kit/findings/candidates.h"
 #include "sim/kit/findings/needs.h"
+#include "sim/kit/first_pass.h"
+#include "sim/os/files.h"
+#include "sim/os/work.h"
 #include "sim/run/faults/fault.h"
 #include "sim/sweep/fingerprint.h"
 #include "sim/sweep/report_page.h"
@@ -87,7 +91,8 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     if (!wg_fail_alike(&mark->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
-    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark))) {
+    if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark)) ||
+        kit_mixes_any(mark->name, earlier->name)) {
         return true;
     }
     if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
@@ -176,6 +181,28 @@ void kit_describe_cause(const struct cli_bench *bench, struct kit_mark *mark) {
     kit_read_steps(bench->folder, mark);
 }
 
+bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job) {
+    struct kit_mark mark = {.name = job->scenario->name, .job = *job, .verdict = WG_FAILED};
+    char *folder = cli_run_dir_of_run(test->bench->folder, &job->result);
+    char *from = cli_text("%s" CLI_WORKER_SEQUENCE, job->scenario->path);
+    char *to = cli_text("%s/" SIM_SEQUENCE_FILE, folder);
+    bool belongs = false;
+    mark.job.has_sequence = cli_make_folders(folder) && rename(from, to) == 0;
+    kit_describe_cause(test->bench, &mark);
+    for (uint32_t i = 0; mark.job.has_sequence && i < test->printed; i++) {
+        const struct kit_mark *earlier = &test->card.marks[i];
+        belongs |=
+            earlier->verdict == WG_FAILED && has_same_cause(&mark, mark.cause.inputs, earlier);
+    }
+    job->has_sequence |= belongs;
+    mark.job = (struct cli_job){0};
+    kit_mark_done(&mark);
+    free(to);
+    free(from);
+    free(folder);
+    return belongs;
+}
+
 /* Later cases still need the figures of the whole run. */
 static void adopt(const struct cli_bench *bench, struct kit_mark *mark, struct cli_job *small) {
     wg_run_result_done(&mark->repetition);
@@ -193,6 +220,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
             test->bench->save != NULL ? 1 + RUNS_FOR_FAULT * mark->job.scenario->fault_count : 0,
         .most_runs = test->is_search ? UINT32_MAX : RUNS_FOR_CASE};
     struct cli_job small = {0};
+    enum sim_purpose phase = sim_work_set_phase(SIM_FOR_SHRINKING);
     bool is_smaller = kit_shrink(&shrinking, &mark->job, &small);
     test->shrink_runs += shrinking.runs;
     mark->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
@@ -200,6 +228,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         test->bench->stopped == 0) {
         small = kit_repeat_job(test->bench, &small);
     }
+    sim_work_set_phase(phase);
     bool is_confirmed = wg_fail_alike(&mark->job.result, &small.result);
     mark->cause.is_unrelated =
         !test->is_search && (is_confirmed || mark->cause.first != NULL) &&
@@ -213,7 +242,8 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
 
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
     kit_describe_cause(test->bench, mark);
-    if (!kit_join_group(&test->card, mark, mark->cause.inputs) && can_shrink(test, &mark->job)) {
+    if (!kit_join_group(&test->card, mark, mark->cause.inputs) && !mark->is_unconfirmed &&
+        can_shrink(test, &mark->job)) {
         shrink(test, mark);
     }
     if (mark->cause.first == NULL && mark->job.has_sequence) {

@@ -7,6 +7,10 @@
 /* Sets the mark's `cause`, and may replace its run with a smaller one. No sweep may be running. */
 void kit_find_cause(struct kit_test *test, struct kit_mark *mark);
 
+/* Whether this failed run of a reused program has the cause of a case that has ended. It then gets
+ * its sequence without a repetition. */
+bool kit_belongs_to_finding(const struct kit_test *test, struct cli_job *job);
+
 /* Its parts, for the shards of a card. */
 
 /* Describes the run as it is, without grouping or shrinking. */

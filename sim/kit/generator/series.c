@@ -41,12 +41,7 @@ static uint32_t rank_of(const char *name) {
             return kit_families[i].rank;
         }
     }
-    for (uint32_t i = 0; i < kit_case_count(); i++) {
-        if (strcmp(kit_case_at(i)->name, name) == 0) {
-            return kit_case_at(i)->rank;
-        }
-    }
-    abort();
+    return kit_case_named(name)->rank;
 }
 
 bool kit_may_draw(const struct kit_draw *draw, const char *name) {

@@ -5,6 +5,7 @@
 #include "sim/kit/known_cases.h"
 #include "sim/kit/output.h"
 #include "sim/kit/shards/stored_case.h"
+#include "sim/kit/work_json.h"
 
 #include <stdlib.h>
 
@@ -156,6 +157,7 @@ static bool read_shard(struct merge *merge, const struct cli_shard_dir *shard) {
     for (size_t i = 0; damaged == NULL && i < json_array_size(cases); i++) {
         damaged = read_case(merge, shard, json_array_get(cases, i)) ? NULL : "cases";
     }
+    kit_work_add(merge->test.card.work, json_object_get(file, "work"));
     if (damaged != NULL) {
         cli_usage_error("%s/" KIT_SHARD_FILE ": `%s` is damaged", shard->path, damaged);
     }
@@ -232,6 +234,7 @@ int kit_merge_card(struct cli_bench *bench, const struct cli_shards *shards) {
         .test.page = bench->html != NULL ? bench->html : page,
         .test.card = {.html = bench->html, .coverage = &bench->coverage, .known = &bench->known},
         .is_whole = true};
+    merge.test.card.work = sim_must(json_object());
     bench->target.exporter = &merge.exporter;
     int status = merge_shards(&merge, shards, page);
     bench->target.exporter = NULL;

@@ -144,6 +144,7 @@ bool kit_shard_end(struct kit_test *test) {
     json_object_set_new(test->shard, "settings", sim_must(settings_of(test)));
     json_object_set_new(test->shard, "observations", sim_must(observations_of(test)));
     json_object_set_new(test->shard, "coverage", kit_coverage_store(test->card.coverage));
+    json_object_set(test->shard, "work", test->card.work);
     json_object_set_new(test->shard, "cases", cases);
     return write_file(test);
 }

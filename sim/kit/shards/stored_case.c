@@ -27,6 +27,8 @@ static const struct field {
     {"printed", AT(printed), OWNED_STRING},
     {"remedy", AT(remedy), OWNED_STRING},
     {"does_not_apply", AT(does_not_apply), FLAG},
+    {"partial", AT(is_partial), FLAG},
+    {"unconfirmed", AT(is_unconfirmed), FLAG},
     {"claims_no_storage", AT(claims_no_storage), FLAG},
     {"saw_only_documents", AT(saw_only_documents), FLAG},
     {"place", AT(place), NUMBER},
@@ -69,7 +71,7 @@ static bool load_field(void *member, enum type type, const json_t *value) {
     const char *text = json_string_value(value);
     if (type == FLAG) {
         *(bool *)member = json_is_true(value);
-        return json_is_boolean(value);
+        return value == NULL || json_is_boolean(value); /* earlier releases have fewer */
     }
     if (type == NUMBER) {
         *(int64_t *)member = json_integer_value(value);

@@ -85,18 +85,24 @@ static void add_untested(struct wg_overview *overview, const struct kit_card *ca
     text_free(&after);
 }
 
+static char *hint_at_larger_card(const struct kit_card *card) {
+    if (strcmp(card->extent, KIT_SMOKE_EXTENT) == 0) {
+        return kit_word_options("; run without --smoke", false);
+    }
+    char *whole = sim_junit_command(SIM_JUNIT_WHOLE, "");
+    char *hint = sim_caller_is_junit() ? cli_text("; run `%s`", whole)
+                                       : sim_must_copy("; run without --quick");
+    free(whole);
+    return hint;
+}
+
 static void add_left_out(struct wg_overview *overview, const struct kit_card *card) {
     struct text quick = {0}, skipped = {0};
     if (card->left_out.len > 0) {
-        char *whole = sim_junit_command(SIM_JUNIT_WHOLE, "");
         text_put(&quick, (text_view){card->left_out.ptr + 2, card->left_out.len - 2});
         add_names(overview, "left out",
                   wg_phrase("%s: ", wg_counted(kit_card_totals(card).left_out, "case").text).text,
-                  &quick,
-                  sim_caller_is_junit() ? cli_text("; run `%s`", whole)
-                                        : sim_must_copy("; run without --quick"),
-                  GRAVE);
-        free(whole);
+                  &quick, hint_at_larger_card(card), GRAVE);
     }
     for (text_view rest = card->skip != NULL ? text_of(card->skip) : TEXT_NONE; rest.len > 0;) {
         text_view name = text_cut(&rest, ',');
@@ -149,6 +155,18 @@ static void add_documents_only(struct wg_overview *overview, const struct kit_ca
             return;
         }
     }
+}
+
+/* On a longer card, the specific cases make up for it. */
+static void add_partial_cases(struct wg_overview *overview, const struct kit_card *card) {
+    struct text names = {0};
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        if (mark->verdict == WG_PASSED && mark->is_partial && !card->is_enumerated) {
+            append_name(&names, mark->name);
+        }
+    }
+    add_names(overview, "not checked", "some faults or records of ", &names,
+              sim_must_copy(", which did not reach the exporter"), USUAL);
 }
 
 static void add_reduced_load(struct wg_overview *overview, const struct kit_card *card) {
@@ -215,6 +233,7 @@ void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *ca
     kit_add_known_failures(overview, card->known);
     add_left_out(overview, card);
     add_reduced_load(overview, card);
+    add_partial_cases(overview, card);
     add_fault_points(overview, card);
     kit_add_unvaried(overview, card->unvaried);
     add_coverage(overview, card->coverage);

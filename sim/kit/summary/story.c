@@ -42,6 +42,8 @@ char *kit_story_headline(const struct kit_naming *naming, const struct kit_mark 
     sentence.text[strlen(sentence.text) - 1] = '\0';
     if (wg_is_flaky(&mark->job.result)) {
         wg_phrase_add(&sentence, " (%s)", kit_mark_flakiness(mark).text);
+    } else if (mark->is_unconfirmed) {
+        wg_phrase_add(&sentence, " (unconfirmed)");
     }
     return kit_with_name(naming, sentence.text);
 }

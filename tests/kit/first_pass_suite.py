@@ -1,0 +1,113 @@
+"""The first pass and `--smoke`, failures that are printed early, and the card's counts of work."""
+
+import json
+import re
+import signal
+import subprocess
+
+import table_targets
+
+from bench import WAGGLE, Bench, buggy, cases, full_tier
+
+ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
+MIXED = [f"mixed-{of}" for of in ("sink-faults", "restarts", "values", "histories", "operations")]
+
+
+def verdicts(card):
+    return {mark["name"]: mark["verdict"] for mark in card["situations"]}
+
+
+class Cards(Bench):
+    def card(self, code, *words):
+        return self.json(code, "plugin", "test", "--shrink", "off", *words)
+
+    def target(self, exporter, defect):
+        scenario = table_targets.scenario(exporter, defect)
+        (self.folder / "target.yaml").write_text(json.dumps(scenario))
+        return "target.yaml"
+
+
+class Smoke(Cards):
+    def test_it_runs_the_first_pass_and_says_what_it_left_out(self):
+        card = self.card(0, "recorder", "--smoke")
+        self.assertEqual(verdicts(card), dict.fromkeys(["steady", *MIXED], "passed"))
+        self.assertFalse(card["complete"])
+        self.assertRegex(json.dumps(card["summary"]), r"\d\d cases: sink-down.*without --smoke")
+        self.assertEqual(card["work"]["cases"]["runs"], 6)
+
+    def test_it_cannot_be_exhaustive(self):
+        done = self.waggle(2, "plugin", "test", "recorder", "--smoke", "--exhaustive")
+        self.assertIn("contradicts --exhaustive", done.stderr)
+
+    def test_a_skipped_case_is_left_out_of_the_mixed_ones(self):
+        card = self.card(1, *buggy("gap"), "--smoke")
+        self.assertEqual(verdicts(card)["mixed-operations"], "failed")
+        self.card(0, *buggy("gap"), "--smoke", "--skip", "gaps")
+
+    def test_the_known_failure_of_a_case_is_accepted_in_a_mixed_one(self):
+        (mark,) = self.card(1, *buggy("gap"), "--only", "gaps")["situations"]
+        entry = mark["failure"] + " because it is known"
+        words = [*buggy("gap"), "--smoke", "--known-failure"]
+        self.assertEqual(self.card(0, *words, entry)["known"], 1)
+        self.card(1, *words, entry.replace("gaps", "purge"))
+
+    def test_skipping_all_restarts_leaves_a_complete_card(self):
+        skip = "kill,restart,power-loss"
+        card = self.card(0, "recorder", "--smoke", "--skip", skip, "--require-complete")
+        self.assertEqual(card["not_applicable"], 1)
+
+    def test_it_says_if_inputs_did_not_reach_the_exporter(self):
+        card = self.card(0, "recorder", "--smoke", "--args", "filter: {valueTypes: [DEPLOYMENT]}")
+        self.assertRegex(json.dumps(card["summary"]), "some faults or records of .*mixed-values")
+
+    def test_only_a_passing_mixed_case_replaces_its_parts(self):
+        found = verdicts(self.card(1, *buggy("gap"), "--quick"))
+        self.assertEqual((found["mixed-operations"], found["pause"]), ("failed", "passed"))
+        self.assertNotIn("odd-texts", found)
+
+
+class Failures(Cards):
+    def test_a_finding_is_announced_and_confirmed_once(self):
+        target = self.target("topic", "drops-on-500")
+        command = ["plugin", "test", target, "--shrink", "off", "--format", "json", "--only"]
+        alone = json.loads(self.waggle(1, *command, "service-errors").stdout)
+        done = self.waggle(1, *command, "service-errors,mixed-sink-faults")
+        card = json.loads(done.stdout)
+        self.assertEqual(len(re.findall("^UNCONFIRMED ", done.stderr, re.MULTILINE)), 1)
+        self.assertEqual((card["failed"], card["findings"]), (2, 1))
+        self.assertGreater(alone["work"]["confirmation"]["runs"], 0)
+        self.assertEqual(*(each["work"]["confirmation"]["runs"] for each in (card, alone)))
+
+    def test_a_failure_is_printed_before_the_card_ends_and_survives_an_interruption(self):
+        command = [WAGGLE, "plugin", "test", self.target("topic", "drops-on-500")]
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+        with subprocess.Popen([*command, "--format", "json"], cwd=self.folder, **pipes) as child:
+            line = next(line for line in child.stderr if line.startswith(b"UNCONFIRMED"))
+            child.send_signal(signal.SIGINT)
+            card = json.loads(child.communicate()[0])
+        self.assertIn(b"mixed-sink-faults: ", line)
+        self.assertEqual(verdicts(card)["mixed-sink-faults"], "failed")
+        self.assertIn("(unconfirmed)", json.dumps(card["summary"]))
+        self.assertEqual(card["work"]["confirmation"]["runs"], 0)
+
+
+class Workers(Cards):
+    def check(self, code, *target):
+        words = [*target, "--quick"]
+        one, two = (verdicts(self.card(code, *words, "-j", n, "--out", n)) for n in (1, 2))
+        for shard in 1, 2:
+            self.card(None, *words, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
+        self.assertEqual(one, two)
+        self.assertEqual(one, verdicts(self.json(code, "merge", "shards", "--out", "merged")))
+
+    @full_tier
+    def test_same_verdicts_for_a_built_in_exporter(self):
+        self.check(1, *ACKS_EARLY)
+
+    @full_tier
+    def test_same_verdicts_for_a_program_with_a_service(self):
+        self.check(1, self.target("topic", "drops-on-500"))
+
+
+if __name__ == "__main__":
+    cases.main()

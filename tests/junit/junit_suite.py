@@ -124,7 +124,7 @@ def the_tutorial_works_with_only_the_maven_repository_in_the_home_folder():
     page = (harness.ROOT / "docs/getting-started/java-tutorial.md").read_text()
     sink_servers.postgres_program("postgres")  # skips the test if it is missing
     folder = harness.new_folder()
-    assert manual_pages.follow(page, folder, clean, lambda line: "whole" not in line) == 4
+    assert manual_pages.follow(page, folder, clean, lambda line: "whole" not in line) == 5
     assert (home / ".cache/waggle/java-host/host.jar").exists()
     card = folder / "target/waggle/example.ReportCardTest.card"
     assert covered_files(card) == ["MyExporter", "Store"]

@@ -113,7 +113,7 @@ def the_java_tutorial_works_in_a_minimal_debian():
     test = folder / "src/test/java/example/ReportCardTest.java"
     replace(test, '"postgresql"', f'"postgresql://postgres@{server.address}/postgres"')
     replace(test, ".schema(", "// .schema(")
-    assert manual_pages.follow(rest, folder, environment) == 4
+    assert manual_pages.follow(rest, folder, environment) == 5
 
 
 REDIS_TEST = """package example;

@@ -43,6 +43,7 @@ public final class Card {
   private final List<String> history = new ArrayList<>();
   private String database;
   private Sink sink;
+  private boolean isSmoke = Boolean.parseBoolean(Program.setting("waggle.smoke"));
   private boolean isWhole = Boolean.parseBoolean(Program.setting("waggle.whole"));
 
   Card(TestProject project, List<String> target) {
@@ -161,13 +162,19 @@ public final class Card {
     return this;
   }
 
+  /** Runs only the first pass, as {@code --smoke} does, unless the whole card is requested. */
+  public Card smoke() {
+    isSmoke = true;
+    return this;
+  }
+
   /** Runs all cases, not only those of {@code --quick}. */
   public Card whole() {
     isWhole = true;
     return this;
   }
 
-  /** The tests for a {@code @TestFactory}. Each appears as soon as its case has finished. */
+  /** The tests for a {@code @TestFactory}. Each appears once all cases up to it are decided. */
   public DynamicNode tests() {
     return cases(joined(upgrade, history));
   }
@@ -279,7 +286,7 @@ public final class Card {
     words.addAll(Program.options());
     words.addAll(joined(more, selection));
     if (verb.equals("test") && !isWhole && !words.contains("--exhaustive")) {
-      words.add("--quick");
+      words.add(isSmoke ? "--smoke" : "--quick");
     }
     boolean hasFewCases = more.contains("--scenario") || more.contains("approved-state");
     if (hasFewCases && lacks(words, "code-coverage|own-code|require-handlers")) {

@@ -29,6 +29,7 @@ final class Program {
           docker run --rm -v "$PWD:/work" -v "$HOME/.m2:/root/.m2" -w /work \\
             maven:3-eclipse-temurin-21 mvn test
         There, a database on this machine has the host name host.docker.internal.
+        For a private server, first install its package in the container.
       - A dev container. `waggle init --language java` writes .devcontainer/devcontainer.json.
       - On Windows: WSL 2, with Maven and a JDK 21 installed in it.
       To leave this test out here, annotate it with @EnabledOnOs(OS.LINUX).""";

@@ -14,8 +14,8 @@ import waggle.junit.Run;
 import waggle.junit.Waggle;
 
 /**
- * Runs the quick report card, with one test for each case. -Dwaggle.whole=true runs all cases, and
- * -Dwaggle.verbose=true prints their details.
+ * Runs the quick report card, with one test for each case. -Dwaggle.smoke=true runs only the first
+ * few cases, -Dwaggle.whole=true runs all, and -Dwaggle.verbose=true prints their details.
  */
 final class ReportCardTest {
   @TestFactory

@@ -1,2 +1,3 @@
 # Correct exporters of common designs. Each shard has both cases of one design.
 wg_suite(designs designs_suite.py ${waggle} PART designs ONLY full SHARDS 12 PROCESSORS 2 TIMEOUT 5400)
+wg_suite(designs_work work_suite.py ${waggle} PART designs ONLY full SHARDS 2 PROCESSORS 2 TIMEOUT 3600)

@@ -28,7 +28,7 @@ def passes(name):
     results = card(name, *([] if name in WHOLE_CARD else ["--quick"]))
     skips = ["long-outage"] if name in NEED_VARIABLES else []
     skips = [*skips, "late-overwrite"] if name in SEND_AT_ONCE else skips
-    expect_passes(results, ["steady", "sample-log", "sink-down", "kill"], skips)
+    expect_passes(results, ["steady", "sample-log", "sink-down", "mixed-restarts"], skips)
 
 
 def fails_if_it_drops_records(name):

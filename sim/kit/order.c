@@ -13,8 +13,8 @@ struct wg_phrase kit_quick_text(const struct kit_case *single, uint32_t rank) {
     if (single != NULL && kit_replacement_of(single->name) != NULL) {
         return wg_phrase("Within `%s`", kit_replacement_of(single->name)->name);
     }
-    bool has_exception = single != NULL && single->is_slow_with_jar;
-    return wg_phrase("%s", has_exception ? "Yes, except in Java" : kit_is_quick(rank) ? "Yes" : "No");
+    bool is_slow = single != NULL && single->is_slow_with_jar;
+    return wg_phrase("%s", is_slow ? "Yes, except in Java" : kit_is_quick(rank) ? "Yes" : "No");
 }
 
 bool kit_is_listed(const char *list, const char *name) {

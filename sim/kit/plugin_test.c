@@ -224,6 +224,9 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
     bool is_smoke = test->bench->is_smoke && test->bench->only == NULL;
     struct kit_enumeration *enumeration =
         wants_enumeration(test) && !is_smoke ? kit_enumeration_new(test, steady) : NULL;
+    if (enumeration != NULL) { /* it has added the case of the logs */
+        test->card.marks[test->card.count - 1].place = (uint64_t)AFTER_LOGS << 32;
+    }
     early += run_stage(test, enumeration, AFTER_LOGS, first.text, list + early);
     uint32_t alone = early + add_cases(test, enumeration, TOGETHER, first.text, list + early);
     uint32_t end = alone + add_cases(test, enumeration, ALONE, first.text, list + alone);

@@ -67,12 +67,17 @@ static bool has_failed_run(const struct queue *queue) {
     return run != NULL;
 }
 
+/* A reader of the stream, such as an IDE, gets each of a few selected cases as early as it can. */
+static bool confirms_at_once(const struct cli_bench *bench) {
+    return bench->fails_fast || (bench->ndjson && bench->only != NULL);
+}
+
 /* The first case that can start a run, or NULL. */
 static struct queue *find_ready(const struct schedule *schedule) {
     for (struct queue *queue = schedule->front; queue < schedule->end; queue++) {
         const struct kit_trials *trials = queue->trials;
         if (has_failed_run(queue)) {
-            if (schedule->test->bench->fails_fast) {
+            if (confirms_at_once(schedule->test->bench)) {
                 break;
             }
         } else if (has_more(queue) && (trials->must_wait == NULL || !trials->must_wait(trials))) {

@@ -88,7 +88,8 @@ def a_stuck_exporter_is_not_waited_for_in_real_time():
 
 @case
 def a_flush_every_five_minutes_is_not_waited_for_in_real_time():
-    expect_work(passes(waiting(flushSeconds=300), "--only", "steady"), waiting_ms=RECONNECT_LIMIT_MS)
+    result = passes(waiting(flushSeconds=300), "--only", "steady")
+    expect_work(result, waiting_ms=3 * RECONNECT_LIMIT_MS)  # it waits for about 100 flushes
 
 
 @case

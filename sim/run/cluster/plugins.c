@@ -365,6 +365,7 @@ static void set_folder(const struct sim_run_folder *folder,
 
 static void set_contract(const struct sim_scenario *scenario,
                          struct sim_plugin_port_options *options) {
+    options->scenario = scenario->name;
     options->zeebe_version = scenario->cluster.version;
     options->has_license_key = scenario->contract_check == SIM_CHECK_CONTEXT;
     options->is_concurrent = scenario->contract_check == SIM_CHECK_CONCURRENCY;
@@ -417,7 +418,6 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.choices = c->choices;
     options.fact = c->plugins.stand_ins == NULL && c->run->until == NULL ? take_fact : take_any;
     options.fact = sim_sequence_begin(&c->now, &c->t0) ? take_any : options.fact;
-    options.scenario = c->scenario->name;
     options.before = before_call;
     options.after = after_call;
     options.log = take_log;

@@ -1,4 +1,4 @@
-wg_folder_library(wg_reports DEPS sim_base PkgConfig::JANSSON)
+wg_folder_library(wg_reports SUBFOLDERS compare DEPS sim_base PkgConfig::JANSSON m)
 add_subdirectory(import)
 add_subdirectory(html)
 add_subdirectory(dumps)

@@ -111,4 +111,9 @@ char *wg_overview_plain(const struct wg_overview *overview);
 /* All rows, under a heading of this level. */
 void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FILE *out);
 
+/* For output that has a table after the headline. `label` replaces that of the verdict. */
+void wg_overview_print_headline(const struct wg_overview *overview, const char *label, FILE *out);
+void wg_overview_print_rows(const struct wg_overview *overview, FILE *out);
+void wg_overview_markdown_rows(const struct wg_overview *overview, FILE *out);
+
 #endif

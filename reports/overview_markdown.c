@@ -26,6 +26,10 @@ void wg_overview_markdown(const struct wg_overview *overview, uint32_t level, FI
     wg_markdown_text(headline, out);
     free(headline);
     fputc('\n', out);
+    wg_overview_markdown_rows(overview, out);
+}
+
+void wg_overview_markdown_rows(const struct wg_overview *overview, FILE *out) {
     bool in_list = false;
     for (uint32_t i = 0; i < overview->row_count && i < ROWS_SHOWN; i++) {
         const struct wg_overview_row *row = &overview->rows[i];

@@ -24,6 +24,7 @@
 
 struct layout {
     const struct wg_overview *overview;
+    const char *label; /* of the headline; NULL leaves the headline out */
     struct wg_overview_style style;
     bool *hidden;    /* for each row */
     bool shortens;   /* long texts */
@@ -202,18 +203,24 @@ static void put_omissions(struct layout *layout) {
     }
 }
 
-static void lay_out(struct layout *layout) {
+static void put_headline(struct layout *layout) {
     static const char *const colors[] = {GREEN, RED, RED, YELLOW};
+    put_safe(layout, layout->label, colors[layout->overview->verdict]);
+    pad(layout, layout->column + GAP);
+    char *headline = wg_overview_headline(layout->overview);
+    put_wrapped(layout, headline);
+    free(headline);
+}
+
+static void lay_out(struct layout *layout) {
     const struct wg_overview *overview = layout->overview;
     layout->out.len = 0;
     layout->lines = 0;
     layout->shortened = false;
     measure(layout);
-    put_safe(layout, wg_overview_verdict_label(overview->verdict), colors[overview->verdict]);
-    pad(layout, layout->column + GAP);
-    char *headline = wg_overview_headline(overview);
-    put_wrapped(layout, headline);
-    free(headline);
+    if (layout->label != NULL) {
+        put_headline(layout);
+    }
     for (uint32_t i = 0; i < overview->row_count; i++) {
         if (!layout->hidden[i]) {
             put_row(layout, &overview->rows[i]);
@@ -255,8 +262,10 @@ static void fit(struct layout *layout, uint32_t lines) {
     }
 }
 
-static char *rendered(const struct wg_overview *overview, struct wg_overview_style style) {
+static char *rendered(const struct wg_overview *overview, const char *label,
+                      struct wg_overview_style style) {
     struct layout layout = {.overview = overview,
+                            .label = label,
                             .style = {.columns = WG_OVERVIEW_COLUMNS},
                             .hidden = sim_must_zeros(overview->row_count * sizeof(bool))};
     if (style.lines != WG_LINES_UNLIMITED) {
@@ -281,11 +290,24 @@ struct wg_overview_style wg_overview_style_for(FILE *out, uint32_t lines) {
         .lines = sim_is_verbose() ? WG_LINES_UNLIMITED : lines};
 }
 
-void wg_overview_render(const struct wg_overview *overview, struct wg_overview_style style,
-                        FILE *out) {
-    char *text = rendered(overview, style);
+static void print_and_free(char *text, FILE *out) {
     fputs(text, out);
     free(text);
+}
+
+void wg_overview_render(const struct wg_overview *overview, struct wg_overview_style style,
+                        FILE *out) {
+    print_and_free(rendered(overview, wg_overview_verdict_label(overview->verdict), style), out);
+}
+
+void wg_overview_print_headline(const struct wg_overview *overview, const char *label, FILE *out) {
+    struct wg_overview headline = *overview;
+    headline.row_count = 0;
+    print_and_free(rendered(&headline, label, wg_overview_style_for(out, WG_LINES_UNLIMITED)), out);
+}
+
+void wg_overview_print_rows(const struct wg_overview *overview, FILE *out) {
+    print_and_free(rendered(overview, NULL, wg_overview_style_for(out, WG_LINES_UNLIMITED)), out);
 }
 
 void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE *out) {
@@ -293,5 +315,6 @@ void wg_overview_print(const struct wg_overview *overview, uint32_t lines, FILE 
 }
 
 char *wg_overview_plain(const struct wg_overview *overview) {
-    return rendered(overview, (struct wg_overview_style){.columns = UINT32_MAX});
+    return rendered(overview, wg_overview_verdict_label(overview->verdict),
+                    (struct wg_overview_style){.columns = UINT32_MAX});
 }

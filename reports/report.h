@@ -31,6 +31,7 @@ struct wg_report {
     bool (*shows_excused)(const char *invariant);
     /* For annotations: a file's path in its repository, to be freed. Either may be NULL. */
     char *(*locate)(const char *path);
+    const struct json_t *variation; /* the plan of --vary (compare/variation.h), or NULL */
 };
 
 struct wg_report_totals {

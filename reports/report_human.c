@@ -1,4 +1,5 @@
 /* The report in a terminal: the details that were asked for, the summary, and the closing line. */
+#include "reports/compare/variation.h"
 #include "reports/advice.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
@@ -262,7 +263,11 @@ void wg_report_human(const struct wg_report *report, FILE *out) {
     } else {
         print_requested_lists(report, out);
     }
-    print_overview(report, out);
+    if (report->variation != NULL) {
+        wg_variation_print(report, out);
+    } else {
+        print_overview(report, out);
+    }
     fprintf(out, "%s\n", wg_closing_line(report).text);
 }
 

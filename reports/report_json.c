@@ -1,4 +1,5 @@
 /* The JSON writers: one object, its timing apart, one line per run. */
+#include "reports/compare/variation.h"
 #include "reports/not_checked.h"
 #include "reports/report.h"
 #include "reports/report_table.h"
@@ -77,6 +78,9 @@ void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out)
         json_array_append_new(runs, wg_run_result_to_json(&report->runs[i]));
     }
     json_object_set_new(object, "summary", summaries(report));
+    if (report->variation != NULL) {
+        json_object_set_new(object, "variation", wg_variation_json(report));
+    }
     if (report->reached != NULL) {
         json_object_set_new(object, "reached", reached(report->reached));
     }

@@ -1,5 +1,6 @@
 /* Markdown: the summary and, with --verbose, the details. It is bounded, because pull requests
  * truncate comments far below a megabyte. */
+#include "reports/compare/variation.h"
 #include "reports/markdown.h"
 #include "reports/not_checked.h"
 #include "reports/overview_runs.h"
@@ -166,7 +167,11 @@ static void put_scenarios(const struct wg_report *report, FILE *out) {
 }
 
 void wg_report_markdown(const struct wg_report *report, FILE *out) {
-    put_overview(*report, 1, out);
+    if (report->variation != NULL) {
+        wg_variation_markdown(report, out);
+    } else {
+        put_overview(*report, 1, out);
+    }
     fprintf(out, "\n%s\n", wg_closing_line(report).text);
     if (report->run_count > 0 && wg_table_part(report, 0) < report->run_count) {
         put_scenarios(report, out);

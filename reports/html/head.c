@@ -1,6 +1,7 @@
 /* Writes the question, the answer, the setup and the rows of the summary, in this order. */
 #include "reports/html/head.h"
 
+#include "reports/html/compare_page.h"
 #include "reports/html/html.h"
 #include "reports/html/overview.h"
 #include "reports/overview_runs.h"
@@ -58,11 +59,14 @@ void wg_put_head(const struct wg_page *page, const struct wg_overview *overview,
     wg_html_begin(out, wg_phrase("%s%s%s", wg_overview_verdict_label(overview->verdict),
                                  subject == NULL ? "" : " ", subject == NULL ? "" : subject)
                            .text);
+    if (page->comparison != NULL) {
+        wg_put_comparison(page->comparison, out);
+    }
     put_subject(overview, page->runs, out);
     if (run != NULL && run->question != NULL) {
         wg_html(out, "<p class=\"question\">%-s</p>\n", run->question);
     }
-    wg_html_overview_headline(overview, "h1", out);
+    wg_html_overview_headline(overview, page->comparison != NULL ? "h2" : "h1", out);
     struct wg_phrase setup = run == NULL ? (struct wg_phrase){""} : page->setup_of(page->ctx, run);
     if (setup.text[0] != '\0') {
         wg_html(out, "<p class=\"setup\">%-s</p>\n", wg_html_glued(setup.text).text);

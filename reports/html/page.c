@@ -1,13 +1,16 @@
 /* Chooses between the two kinds of pages, and finds runs among sorted ones. */
 #include "reports/html/page.h"
 
+#include "reports/html/compare_page.h"
 #include "reports/html/run_page.h"
 #include "reports/html/sweep_page.h"
 
 #include <string.h>
 
 void wg_page_write(const struct wg_page *page, FILE *out) {
-    if (page->runs.count == 1) {
+    if (page->variation != NULL && page->runs.count > 0) {
+        wg_variation_page(page, out);
+    } else if (page->runs.count == 1) {
         wg_run_page(page, out);
     } else {
         wg_sweep_page(page, out);

@@ -13,6 +13,7 @@
 #define WG_PAGE_ROOM (450L << 10)
 
 struct json_t;
+struct wg_comparison;
 
 /* Sorted by scenario and seed. */
 struct wg_runs {
@@ -39,6 +40,8 @@ struct wg_page {
     struct wg_phrase (*setup_of)(void *ctx, const struct wg_run_result *run);
     void *ctx;
     struct wg_unmet unmet;
+    const struct json_t *variation;         /* as in struct wg_report */
+    const struct wg_comparison *comparison; /* with an earlier sweep, or NULL */
 };
 
 /* `out` must be able to tell its position. */

@@ -1,18 +1,94 @@
 /* `waggle diff`: what changed between two calls of `waggle run`. */
 #include "reports/result_diff.h"
+#include "sim/base/memory.h"
+#include "sim/base/verbose.h"
 #include "sim/cli/cli.h"
-#include "sim/sweep/provenance.h"
+#include "sim/scenario/diagnostics.h"
+#include "sim/sweep/sweep_comparison.h"
 
+#include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define GATES_MAX 64
 
 struct arguments {
     const char *paths[2];
-    uint32_t count;
+    uint32_t count, gate_count;
+    struct wg_gate gates[GATES_MAX];
+    bool is_json, is_markdown;
 };
+
+static const struct cli_option options[] = {
+    {"fail-if-worse", 0, "FIGURE=AMOUNT",
+     "Exit with code 1 if the figure got worse by more than this, such as storedTwice=10% or "
+     "timeWithoutLeader=2s; repeatable",
+     CLI_ON_VERDICT},
+    {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
+    CLI_VERBOSE_OPTION,
+};
+
+static int reject_figure(const char *name) {
+    const char **names = (const char **)sim_must_alloc(wg_named_figure_count * sizeof *names);
+    for (uint32_t i = 0; i < wg_named_figure_count; i++) {
+        names[i] = wg_named_figures[i].name;
+    }
+    const char *nearest = sim_nearest(name, names, wg_named_figure_count);
+    free((void *)names);
+    return cli_usage_error("--fail-if-worse: unknown figure `%s`; %s", name,
+                           nearest != NULL ? wg_phrase("did you mean `%s`?", nearest).text
+                                           : "`waggle list --figures` shows their names");
+}
+
+/* Negative if it is invalid. */
+static int64_t parse_amount(enum wg_unit unit, const char *text) {
+    uint64_t count;
+    if (cli_parse_count(text, INT64_MAX, &count)) {
+        return unit == WG_UNIT_COUNT || count == 0 ? (int64_t)count : -1;
+    }
+    return unit == WG_UNIT_NS      ? sim_quantity_value(&sim_durations, text)
+           : unit == WG_UNIT_BYTES ? sim_quantity_value(&sim_sizes, text)
+                                   : -1;
+}
+
+static int add_gate(struct arguments *arguments, const char *text) {
+    size_t len = strcspn(text, "=");
+    struct wg_phrase name = wg_phrase("%.*s", (int)len, text);
+    const struct wg_named_figure *figure = wg_figure_named(name.text);
+    if (figure == NULL) {
+        return reject_figure(name.text);
+    }
+    const char *amount = text + len + (text[len] == '=');
+    bool is_relative = strchr(amount, '%') != NULL;
+    int64_t value = is_relative ? sim_quantity_value(&sim_percentages, amount)
+                                : parse_amount(figure->unit, amount);
+    if (value < 0) {
+        return cli_usage_error("--fail-if-worse %s: give a %s, or a share of the earlier value, as "
+                               "in %s=10%%",
+                               text, wg_unit_name(figure->unit), figure->name);
+    }
+    if (arguments->gate_count == GATES_MAX) {
+        return cli_usage_error("--fail-if-worse is given more than %d times", GATES_MAX);
+    }
+    arguments->gates[arguments->gate_count++] =
+        (struct wg_gate){text, figure, (double)value, is_relative};
+    return CLI_OK;
+}
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct arguments *arguments = ctx;
-    (void)option;
+    if (option != NULL && strcmp(option->name, "format") == 0) {
+        arguments->is_json = strcmp(value, "json") == 0;
+        arguments->is_markdown = strcmp(value, "md") == 0;
+        bool is_known = arguments->is_json || arguments->is_markdown || strcmp(value, "human") == 0;
+        if (!is_known) {
+            cli_usage_error("--format takes %s, not %s", option->argument, value);
+        }
+        return is_known;
+    }
+    if (option != NULL) {
+        return add_gate(arguments, value) == CLI_OK;
+    }
     if (arguments->count == 2) {
         cli_usage_error("diff compares two run directories or result files, not more");
         return false;
@@ -21,21 +97,63 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
     return true;
 }
 
-static int compare(const struct arguments *arguments, const struct wg_result_file *files) {
-    bool known = files[0].version[0] != '\0' && files[1].version[0] != '\0';
-    if (known && strcmp(files[0].version, files[1].version) != 0) {
-        printf("version: %s -> %s\n", files[0].version, files[1].version);
-        fputs("waggle: a seed reproduces a run within one version only, so runs may differ\n",
-              stderr);
+static void print_json(const struct wg_comparison *comparison, struct wg_result_diff diff) {
+    json_t *object = wg_comparison_json(comparison);
+    json_object_set_new(object, "runs",
+                        json_pack("{s:i, s:i, s:i, s:i, s:i}", "same", (int)diff.same, "changed",
+                                  (int)diff.changed, "different_verdict", (int)diff.verdicts,
+                                  "gone", (int)diff.gone, "new", (int)diff.added));
+    json_dumpf(object, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(6));
+    putchar('\n');
+    json_decref(object);
+}
+
+/* Identical sweeps need only the closing line. */
+static void print_text(const struct arguments *arguments, const struct wg_comparison *comparison,
+                       struct wg_result_diff diff) {
+    struct wg_grid grid =
+        wg_comparison_grid(comparison, !arguments->is_markdown && !sim_is_verbose());
+    if (diff.gone > 0) {
+        wg_overview_add(&grid.notes, WG_ROW_NOT_CHECKED, "missing",
+                        "the second sweep lacks %s of the first, so the exit code is 1",
+                        wg_counted(diff.gone, "run").text);
     }
-    cli_print_provenance_changes(arguments->paths[0], arguments->paths[1], stdout);
-    struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], stdout);
+    if (arguments->is_markdown) {
+        wg_grid_markdown(&grid, stdout);
+        putchar('\n');
+    } else if (diff.changed + diff.gone + diff.added + arguments->gate_count > 0 ||
+               grid.cell_count > 0 || comparison->provenance[0] != '\0') {
+        wg_grid_print(&grid, stdout);
+    }
+    wg_grid_done(&grid);
     printf("%u same, %u changed (%u with a different verdict), %u gone, %u new\n", diff.same,
            diff.changed, diff.verdicts, diff.gone, diff.added);
     if (diff.skipped > 0) {
         puts("runs that both sweeps skipped were not compared");
     }
-    return diff.verdicts > 0 || diff.gone > 0 ? CLI_FAILED : CLI_OK;
+}
+
+static int compare(const struct arguments *arguments, const struct wg_result_file *files) {
+    if (cli_versions_differ(files)) {
+        fputs("waggle: a seed reproduces a run within one version only, so runs may differ\n",
+              stderr);
+    }
+    char *details = NULL;
+    size_t len;
+    FILE *out = sim_must(open_memstream(&details, &len));
+    struct wg_result_diff diff = wg_result_diff(&files[0], &files[1], out);
+    fclose(out);
+    struct wg_comparison comparison = cli_compare_sweeps(arguments->paths, files, NULL);
+    bool is_tolerated = wg_comparison_check(&comparison, arguments->gates, arguments->gate_count);
+    if (arguments->is_json) {
+        print_json(&comparison, diff);
+    } else {
+        fputs(sim_is_verbose() && !arguments->is_markdown ? details : "", stdout);
+        print_text(arguments, &comparison, diff);
+    }
+    wg_comparison_done(&comparison);
+    free(details);
+    return diff.verdicts > 0 || diff.gone > 0 || !is_tolerated ? CLI_FAILED : CLI_OK;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
@@ -68,6 +186,6 @@ const struct cli_command cli_command_diff = {"diff",
                                              "RUN RUN",
                                              "Compare two run directories or result files (exit "
                                              "code 1 if a verdict changed or a run is missing)",
-                                             NULL,
-                                             0,
+                                             options,
+                                             sizeof options / sizeof options[0],
                                              run};

@@ -12,6 +12,7 @@
 #include "sim/sweep/reached_names.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_here.h"
+#include "sim/sweep/variants.h"
 #include "sim/world/kernel/choice.h"
 #include "sim/world/shortcuts.h"
 
@@ -26,6 +27,7 @@
 
 struct arguments {
     const char *scenario, *choices, *answers, *until;
+    struct text overrides;
     uint64_t seed;
     bool has_seed, trace, json, no_foreign_code, perturb;
     uint32_t shortcuts_off;
@@ -35,6 +37,7 @@ struct arguments {
 
 static const struct cli_option options[] = {
     {"seed", 0, "S", "Seed of the run", CLI_ON_SELECTION},
+    {"set", 0, "KEY=VALUE", "Change a key of the scenario; repeatable", CLI_ON_SELECTION},
     {"choices", 0, "FILE", "Follow recorded random choices instead of the seed", CLI_ON_SELECTION},
     {"answers", 0, "FILE",
      "Use the recorded responses of isolated exporters instead of calling them", CLI_ON_SELECTION},
@@ -76,6 +79,9 @@ static bool take_value(struct arguments *arguments, const struct cli_option *opt
     if (strcmp(option->name, "seed") == 0) {
         arguments->has_seed = true;
         return cli_parse_u64(value, SEED_MAX, &arguments->seed) || complain(option, value);
+    }
+    if (strcmp(option->name, "set") == 0) {
+        return cli_take_set(&arguments->overrides, value);
     }
     if (strcmp(option->name, "format") == 0) {
         arguments->json = strcmp(value, "json") == 0;
@@ -262,6 +268,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     struct cli_selection selection = {0};
     int status;
     if (!cli_parse(&cli_command_replay, argc, argv, take, &arguments, &status)) {
+        text_free(&arguments.overrides);
         return status;
     }
     glob_t found = {0};
@@ -273,7 +280,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = check_recordings(&arguments);
     }
     if (status == CLI_OK) {
-        status = cli_select(&arguments.scenario, 1, &selection);
+        status = cli_select_overridden(&arguments.scenario, 1, arguments.overrides.ptr, &selection);
     }
     if (status == CLI_OK && selection.count != 1) {
         status = cli_usage_error("replay takes one scenario, %s has %u", arguments.scenario,
@@ -294,6 +301,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = replay(cli, &arguments, &selection);
     }
     cli_selection_done(&selection);
+    text_free(&arguments.overrides);
     globfree(&found);
     return status;
 }

@@ -16,6 +16,7 @@
 #include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/sweep_ledger.h"
 #include "sim/sweep/sweep_report.h"
+#include "sim/sweep/variants.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -209,10 +210,17 @@ int cli_run_check_resume(const struct cli_run_arguments *arguments) {
 struct command_line {
     struct cli_run_arguments *arguments;
     struct kit_target_words overlay;
+    struct cli_variants variants;
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
     struct command_line *line = ctx;
+    if (option != NULL && strcmp(option->name, "set") == 0) {
+        return cli_take_set(&line->variants.overrides, value);
+    }
+    if (option != NULL && strcmp(option->name, "vary") == 0) {
+        return cli_take_vary(&line->variants, value);
+    }
     if (option == NULL || option->subject != CLI_ON_EXPORTER) {
         return cli_run_take(line->arguments, option, value);
     }
@@ -229,20 +237,23 @@ static int select_scenarios(const struct command_line *line, struct cli_selectio
     if (!kit_target_overlay(&line->overlay, &overlay)) {
         return CLI_USAGE;
     }
-    if (overlay == NULL) {
-        return line->overlay.exporter != NULL
-                   ? cli_usage_error("--exporter needs --args or --database")
-                   : cli_select(arguments->paths, arguments->path_count, ret_selection);
+    if (overlay == NULL && line->overlay.exporter != NULL) {
+        return cli_usage_error("--exporter needs --args or --database");
     }
-    sim_overlay_attach(arguments->paths[0], overlay);
-    free(overlay);
-    struct stat info;
-    if (arguments->path_count > 1 ||
-        (stat(arguments->paths[0], &info) == 0 && S_ISDIR(info.st_mode))) {
-        return cli_usage_error("--args and --database apply to a single scenario file");
+    bool is_changed = overlay != NULL || line->variants.overrides.len > 0;
+    if (overlay != NULL) {
+        sim_overlay_attach(arguments->paths[0], overlay);
+        free(overlay);
+        struct stat info;
+        if (arguments->path_count > 1 ||
+            (stat(arguments->paths[0], &info) == 0 && S_ISDIR(info.st_mode))) {
+            return cli_usage_error("--args and --database apply to a single scenario file");
+        }
     }
-    int status = cli_select(arguments->paths, 1, ret_selection);
-    if (status == CLI_OK) { /* for its copies */
+    int status = cli_select_variants(arguments->paths, arguments->path_count, &line->variants,
+                                     ret_selection);
+    if (status == CLI_OK && is_changed &&
+        (ret_selection->count == 1 || ret_selection->variation != NULL)) { /* for its copies */
         sim_secrets_export(ret_selection->scenarios[0]->secrets);
     }
     return status;
@@ -261,6 +272,9 @@ static int run(const struct cli *cli, int argc, char **argv) {
         if (status == CLI_OK) {
             status = select_scenarios(&line, &selection);
         }
+        if (selection.variation != NULL && !arguments->shrink_asked) {
+            arguments->shrink_ns = 0; /* some values are expected to fail */
+        }
         if (status == CLI_OK && arguments->debug) {
             status = cli_run_start_debugging(arguments, &selection);
         }
@@ -269,6 +283,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
         }
     }
     cli_selection_done(&selection);
+    cli_variants_done(&line.variants);
     free(arguments);
     return status;
 }

@@ -91,7 +91,7 @@ static int sweep(const struct cli *cli, struct cli_run_arguments *arguments,
                                                 arguments->all_timelines || arguments->history ||
                                                 arguments->keep_storage};
     arguments->drawer = &drawer;
-    int status = cli_run_selection(cli, arguments, &(struct cli_selection){scenarios, 1});
+    int status = cli_run_selection(cli, arguments, &(struct cli_selection){scenarios, 1, NULL});
     arguments->drawer = NULL;
     free(command);
     return status;

@@ -51,6 +51,7 @@
 #endif
 
 struct worker {
+    char *overrides; /* from a line "set OVERRIDES", for the next job only */
     bool writes_sequence, records;
     bool reuses; /* programs and databases */
     const char *run_dir, *choices_path, *answers_path, *until;
@@ -181,15 +182,23 @@ static void answer(struct worker *worker, int status, int64_t wall_ns,
     free(line);
 }
 
+static bool is_loaded(const struct worker *worker, const char *path) {
+    const struct sim_scenario *scenario = worker->scenario;
+    return scenario != NULL && strcmp(scenario->path, path) == 0 &&
+           strcmp(scenario->overrides != NULL ? scenario->overrides : "",
+                  worker->overrides != NULL ? worker->overrides : "") == 0;
+}
+
 static bool load(struct worker *worker, const char *path) {
     /* A worker that outlives its sweep may find another scenario under the same name. */
-    if (worker->scenario != NULL && !worker->reuses && strcmp(worker->scenario->path, path) == 0) {
+    if (!worker->reuses && is_loaded(worker, path)) {
         return true;
     }
     struct sim_diagnostics diagnostics = {0};
     sim_scenario_free(worker->scenario);
     worker->scenario = NULL;
-    bool good = sim_scenario_load(path, &worker->scenario, &diagnostics) == 0;
+    bool good =
+        sim_scenario_load_overridden(path, worker->overrides, &worker->scenario, &diagnostics) == 0;
     sim_diagnostics_done(&diagnostics);
     if (good) {
         cli_use_recorded_load(worker->answers_path, worker->scenario);
@@ -430,6 +439,8 @@ static void handle(struct worker *worker, char *line) {
             run_job(worker, verb, seed, rest + 1);
         }
     }
+    free(worker->overrides);
+    worker->overrides = strncmp(line, "set ", 4) == 0 ? sim_must_copy(line + 4) : NULL;
 }
 
 static int run(const struct cli *cli, int argc, char **argv) {
@@ -459,6 +470,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     free(line);
     sim_scenario_free(worker.scenario);
     free(worker.choices_header);
+    free(worker.overrides);
     fclose(worker.answers);
     sim_fatal_report_to(NULL, 0);
     munmap(box, sizeof *worker.box);

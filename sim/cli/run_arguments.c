@@ -25,6 +25,11 @@ const struct cli_option cli_run_options[] = {
     {"profile", 0, "demo|ci|nightly",
      "Use the number of seeds that each scenario sets for this profile (default: demo)",
      CLI_ON_SELECTION},
+    {"set", 0, "KEY=VALUE", "Change a key of each scenario, such as faults[0].for=1m; repeatable",
+     CLI_ON_SELECTION},
+    {"vary", 0, "KEY=A,B,...",
+     "Run the scenario with each value, and compare the figures; repeat it for a grid of up to 4 "
+     "keys and 256 combinations", CLI_ON_SELECTION},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
     {"schema", 0, "FILE", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
@@ -216,6 +221,7 @@ static bool take_reporter(struct cli_run_arguments *arguments, const struct cli_
     } kinds[] = {[CLI_JUNIT] = {"junit", true},
                  [CLI_JSON_FILE] = {"json", true},
                  [CLI_MARKDOWN] = {"md", true},
+                 [CLI_CSV] = {"csv", true},
                  [CLI_HTML] = {"html", true},
                  [CLI_GITHUB] = {"github", false}};
     if (strcmp(option->name, "junit") == 0) {

@@ -162,8 +162,12 @@ void sim_diagnostics_print(struct sim_diagnostics *diagnostics, FILE *out) {
     for (uint32_t i = 0; i < diagnostics->count; i++) {
         const struct sim_diagnostic *entry = &diagnostics->entries[i];
         print_escaped(diagnostics->file, strlen(diagnostics->file), out);
-        fprintf(out, ":%u:%u: %s[WG%04u]: ", entry->line, entry->column,
-                entry->warning ? "warning" : "error", entry->code);
+        if (entry->column >= SIM_COLUMN_OF_OPTION) {
+            fputs(" (command line)", out);
+        } else {
+            fprintf(out, ":%u:%u", entry->line, entry->column);
+        }
+        fprintf(out, ": %s[WG%04u]: ", entry->warning ? "warning" : "error", entry->code);
         print_escaped(entry->path, strlen(entry->path), out);
         fputs(entry->path[0] == '\0' ? "" : ": ", out);
         print_escaped(entry->message, strlen(entry->message), out);

@@ -10,6 +10,8 @@
 #include <stdio.h>
 
 #define SIM_DIAGNOSTICS_SHOWN 20
+/* The column of a key or value that comes from the command line. No file is that long. */
+#define SIM_COLUMN_OF_OPTION (1u << 30)
 
 struct sim_diagnostic {
     uint32_t line, column; /* from 1; column counts characters */

@@ -14,6 +14,7 @@ struct sim_overlay {
     const char *yaml;
     bool is_target;    /* the scenario only has to describe an exporter, so it needs no load */
     uint32_t exporter; /* the result: the index of the entry */
+    const char *overrides; /* applied afterwards (overrides.h), or NULL */
 };
 
 /* Changes the tree. false after an error in `diagnostics`. */

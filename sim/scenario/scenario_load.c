@@ -18,6 +18,7 @@
 #include "sim/scenario/loader.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/overlay.h"
+#include "sim/scenario/overrides.h"
 #include "sim/os/attached_overlay.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/world/spec/stand_in.h"
@@ -233,6 +234,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     sim_scenario_free(scenario->sample);
     free(scenario->name);
     free(scenario->path);
+    free(scenario->overrides);
     free(scenario->description);
     free(scenario->workloads);
     free(scenario->exporters);
@@ -266,7 +268,9 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
     struct sim_scenario *scenario = new_scenario(path);
     struct sim_loader loader = {
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
-    if (sim_yaml_parse(diagnostics, &tree) && sim_overlay_apply(overlay, &tree, diagnostics)) {
+    if (sim_yaml_parse(diagnostics, &tree) && sim_overlay_apply(overlay, &tree, diagnostics) &&
+        sim_overrides_apply(overlay->overrides, &tree, diagnostics)) {
+        scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;
         sim_load_origin(&loader);
@@ -357,6 +361,12 @@ int sim_scenario_load_for_version(const char *path, const uint32_t *version,
                                   struct sim_scenario **ret, struct sim_diagnostics *diagnostics) {
     struct sim_overlay overlay = {.yaml = sim_overlay_attached_to(path)};
     return sim_scenario_load_with(path, version, &overlay, ret, diagnostics);
+}
+
+int sim_scenario_load_overridden(const char *path, const char *overrides, struct sim_scenario **ret,
+                                 struct sim_diagnostics *diagnostics) {
+    struct sim_overlay overlay = {.yaml = sim_overlay_attached_to(path), .overrides = overrides};
+    return sim_scenario_load_with(path, NULL, &overlay, ret, diagnostics);
 }
 
 int sim_scenario_load(const char *path, struct sim_scenario **ret,

@@ -11,7 +11,10 @@
  * the caller, done by the caller in both cases). */
 int sim_scenario_load(const char *path, struct sim_scenario **ret,
                       struct sim_diagnostics *diagnostics);
-/* The same from memory; relative paths inside are relative to the folder of `path`. */
+/* The same with some keys changed (overrides.h). `overrides` may be NULL. */
+int sim_scenario_load_overridden(const char *path, const char *overrides, struct sim_scenario **ret,
+                                 struct sim_diagnostics *diagnostics);
+/* As sim_scenario_load, from memory; paths inside are relative to the folder of `path`. */
 int sim_scenario_parse(const char *path, const char *text, size_t len, struct sim_scenario **ret,
                        struct sim_diagnostics *diagnostics);
 /* As sim_scenario_load, for a caller that runs the exporters under another version of Zeebe: their

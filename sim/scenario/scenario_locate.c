@@ -2,6 +2,7 @@
 #include "sim/scenario/scenario_locate.h"
 
 #include "sim/scenario/loader.h"
+#include "sim/scenario/overrides.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,12 +48,14 @@ static struct place find(const struct sim_yaml_node *root, const char *at) {
     return place;
 }
 
-void sim_scenario_complain(const char *path, const struct sim_complaint *complaint, FILE *out) {
+void sim_scenario_complain(const char *path, const char *overrides,
+                           const struct sim_complaint *complaint, FILE *out) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_yaml_tree tree = {0};
     uint32_t line = 1;
     uint32_t column = 1;
-    if (sim_scenario_read(path, &diagnostics) == 0 && sim_yaml_parse(&diagnostics, &tree)) {
+    if (sim_scenario_read(path, &diagnostics) == 0 && sim_yaml_parse(&diagnostics, &tree) &&
+        sim_overrides_apply(overrides, &tree, &diagnostics)) {
         struct place place = find(tree.root, complaint->where);
         const struct sim_yaml_node *node =
             complaint->at_key && place.key != NULL ? place.key : place.value;

@@ -13,6 +13,7 @@ struct sim_complaint {
 };
 
 /* Reads the file again to find the place, and writes the complaint like any other error of it. */
-void sim_scenario_complain(const char *path, const struct sim_complaint *complaint, FILE *out);
+void sim_scenario_complain(const char *path, const char *overrides,
+                           const struct sim_complaint *complaint, FILE *out);
 
 #endif

@@ -48,14 +48,24 @@ static void count_announcement(int length) {
 /* A JUnit test names the code that it runs, and the library supplies the commands. */
 static bool announces_code(void) { return !sim_caller_is_junit() || sim_is_verbose(); }
 
+/* Frees the line. Variants of one scenario would each repeat it. */
+static void announce(const struct sim_scenario *scenario, char *line) {
+    static struct text printed;
+    if (scenario->overrides == NULL || strstr(text_terminate(&printed), line) == NULL) {
+        count_announcement(fprintf(stderr, "%s", line));
+        text_add(&printed, scenario->overrides == NULL ? "" : line);
+    }
+    free(line);
+}
+
 static void announce_command(const struct sim_scenario *scenario,
                              const struct sim_exporter_options *exporter, const char *what,
                              const char *command) {
     if (command != NULL && !sim_is_implied(command) && announces_code()) {
         char *masked = cli_text("%s", command);
         sim_secrets_mask_text(scenario->secrets, masked);
-        count_announcement(fprintf(stderr, "waggle: %s: exporter %s: %s: %s\n", scenario->path,
-                                   exporter->id, what, masked));
+        announce(scenario, cli_text("waggle: %s: exporter %s: %s: %s\n", scenario->path,
+                                    exporter->id, what, masked));
         free(masked);
     }
 }
@@ -70,8 +80,8 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
                 continue;
             }
             if (announces_code()) {
-                count_announcement(fprintf(
-                    stderr, "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
+                announce(scenario, cli_text(
+                    "waggle: %s: exporter %s %s user-supplied code: %s\n", scenario->path,
                     exporter->id, refuse ? "is rejected because it runs" : "runs", exporter->path));
             }
             if (!refuse) {
@@ -177,6 +187,11 @@ int cli_try_exporters(const struct cli_selection *selection, uint32_t workers,
     }
     for (uint32_t i = 0; i < sweep.job_count; i++) {
         status = cli_worse(status, explain(&sweep.jobs[i]));
+        if (selection->variation != NULL && status != CLI_OK) { /* others would repeat the error */
+            fprintf(stderr, "waggle: nothing was run; the check stopped at %s\n",
+                    selection->scenarios[i]->name);
+            break;
+        }
     }
     cli_jobs_done(sweep.jobs, sweep.job_count);
     free(sweep.jobs);

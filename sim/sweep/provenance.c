@@ -34,6 +34,13 @@ static json_t *plan_around(const char *path) {
     return plan;
 }
 
+json_t *cli_variation_of(const char *run_dir) {
+    json_t *plan = cli_is_run_dir(run_dir) ? plan_around(run_dir) : NULL;
+    json_t *variation = json_incref(json_object_get(plan, "variation"));
+    json_decref(plan);
+    return variation;
+}
+
 static const char *text_at(const json_t *object, const char *key) {
     const char *text = json_string_value(json_object_get(object, key));
     return text == NULL ? "" : text;

@@ -17,6 +17,8 @@ bool cli_warn_about_run_dir(const char *path);
 /* Recorded responses fit only the load that they were recorded with. Run directories that were
  * written before `verify: sparse` became a default had the full one; this restores it. */
 void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario);
+/* The plan of --vary (reports/compare/variation.h) as a new reference, or NULL. */
+struct json_t *cli_variation_of(const char *run_dir);
 /* One line for each difference in build, scenario text or exporter code between two results that
  * lie in run directories. */
 void cli_print_provenance_changes(const char *before, const char *after, FILE *out);

@@ -11,9 +11,11 @@
 #include "sim/os/browser.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/situations.h"
+#include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_files.h"
 #include "sim/sweep/shards.h"
+#include "sim/sweep/sweep_comparison.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -188,6 +190,15 @@ static struct wg_phrase setup_of(void *run_dir, const struct wg_run_result *run)
     return cli_run_setup(run_dir, run);
 }
 
+static struct wg_page page_of(const char *version, struct wg_runs runs, void *run_dir) {
+    return (struct wg_page){.version = version,
+                            .runs = runs,
+                            .situation = situation,
+                            .files_of = files_of,
+                            .setup_of = setup_of,
+                            .ctx = run_dir};
+}
+
 /* Drops the runs that were not asked for, and marks those that were shrunk. */
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
@@ -286,6 +297,31 @@ static int render(const struct cli_page_request *request, const struct wg_page *
     return status;
 }
 
+static int render_results(const struct cli_page_request *request, const struct wg_result_file *file,
+                          const struct earlier *earlier, char *run_dir) {
+    struct wg_runs runs = {file->runs, file->run_count};
+    struct borrowed before = runs_before(runs, earlier);
+    struct wg_page page = page_of(file->version, runs, run_dir);
+    struct wg_comparison comparison = {0};
+    json_t *variation = NULL;
+    page.before = (struct wg_runs){before.all, before.count};
+    page.reached = file->reached;
+    page.unmet = file->unmet;
+    if (request->seed == NULL && request->earlier_count > 0) {
+        const char *paths[] = {request->earlier[request->earlier_count - 1], request->run};
+        const struct wg_result_file files[] = {earlier->files[request->earlier_count - 1], *file};
+        comparison = cli_compare_sweeps(paths, files, request->scenario);
+        page.comparison = &comparison;
+    } else if (request->seed == NULL && request->scenario == NULL) {
+        page.variation = variation = cli_variation_of(run_dir);
+    }
+    int status = render(request, &page, run_dir);
+    wg_comparison_done(&comparison);
+    json_decref(variation);
+    free(before.all);
+    return status;
+}
+
 /* Results may lie in any folder, where another tool may have written a report of the same name. */
 static bool has_foreign_page(const char *folder) {
     static const char mark[] = "<footer>Waggle ";
@@ -325,13 +361,7 @@ int cli_page_write(const struct cli_page_request *request) {
                                  run_dir);
     }
     if (status == CLI_OK) {
-        struct wg_runs runs = {file.runs, file.run_count};
-        struct borrowed before = runs_before(runs, &earlier);
-        struct wg_page page = {file.version, runs,      {before.all, before.count},
-                               file.reached, situation, files_of,
-                               setup_of,     run_dir,   file.unmet};
-        status = render(request, &page, run_dir);
-        free(before.all);
+        status = render_results(request, &file, &earlier, run_dir);
     }
     for (size_t i = 0; i < earlier.count; i++) {
         wg_result_file_done(&earlier.files[i]);
@@ -355,9 +385,7 @@ char *cli_page_of_run(char *run_dir, const struct wg_run_result *run) {
     char *folder = cli_run_dir_of_run(run_dir, run);
     struct wg_run_result shown = *run;
     shown.replay = wg_replay_line_in(run, run_dir);
-    struct wg_page page = {CLI_VERSION, {&shown, 1}, {NULL, 0}, NULL,
-                           situation,   files_of,    setup_of,  run_dir,
-                           {0}};
+    struct wg_page page = page_of(CLI_VERSION, (struct wg_runs){&shown, 1}, run_dir);
     bool is_written = render(&(struct cli_page_request){0}, &page, folder) == CLI_OK;
     char *path = is_written ? cli_text("%s/" WG_PAGE_FILE, folder) : NULL;
     free(shown.replay);

@@ -1,5 +1,6 @@
 /* Sends reports to where they were asked for. */
 #include "sim/sweep/reporters.h"
+#include "reports/compare/variation.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
@@ -22,6 +23,9 @@ static void render(uint32_t kind, const struct wg_report *report, FILE *out) {
         break;
     case CLI_JSON_FILE:
         wg_report_json(report, true, out);
+        break;
+    case CLI_CSV:
+        wg_variation_csv(report, out);
         break;
     default:
         wg_report_markdown(report, out);

@@ -4,11 +4,13 @@
 #include "sim/base/memory.h"
 #include "sim/os/bpmn_version.h"
 #include "sim/os/files.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/run_dir.h"
 
 #include <errno.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -113,7 +115,7 @@ bool cli_each_scenario_file(const char *path, bool (*take)(void *ctx, const char
 }
 
 /* --zeebe-version does not override a scenario, so it must not seem to. */
-static bool check_version(const struct sim_scenario *scenario) {
+bool cli_check_version(const struct sim_scenario *scenario) {
     const char *wanted = sim_bpmn_version();
     const char *own = wg_zeebe_version_names[scenario->cluster.version];
     if (wanted == NULL || strcmp(wanted, own) == 0) {
@@ -125,14 +127,14 @@ static bool check_version(const struct sim_scenario *scenario) {
     return false;
 }
 
-static bool load_one(const char *path, struct cli_selection *selection) {
+static bool load_one(const char *path, const char *overrides, struct cli_selection *selection) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
-    bool good = sim_scenario_load(path, &scenario, &diagnostics) == 0;
+    bool good = sim_scenario_load_overridden(path, overrides, &scenario, &diagnostics) == 0;
     if (good) {
         selection->scenarios[selection->count++] = scenario;
         cli_exporter_files_add_as_input(scenario);
-        good = check_version(scenario);
+        good = cli_check_version(scenario);
     }
     sim_diagnostics_print(&diagnostics, stderr); /* warnings, too */
     sim_diagnostics_done(&diagnostics);
@@ -159,6 +161,11 @@ static bool check_names(const struct cli_selection *selection) {
 
 int cli_select(const char *const *paths, uint32_t path_count,
                struct cli_selection *ret_selection) {
+    return cli_select_overridden(paths, path_count, NULL, ret_selection);
+}
+
+int cli_select_overridden(const char *const *paths, uint32_t path_count, const char *overrides,
+                          struct cli_selection *ret_selection) {
     struct paths found = {0};
     *ret_selection = (struct cli_selection){0};
     bool good = true;
@@ -169,7 +176,7 @@ int cli_select(const char *const *paths, uint32_t path_count,
         ret_selection->scenarios = sim_must(calloc(found.count, sizeof *ret_selection->scenarios));
     }
     for (uint32_t i = 0; i < found.count; i++) {
-        good = load_one(found.items[i], ret_selection) && good;
+        good = load_one(found.items[i], overrides, ret_selection) && good;
     }
     free_paths(&found);
     good = check_names(ret_selection) && good;
@@ -185,7 +192,19 @@ void cli_selection_done(struct cli_selection *selection) {
         sim_scenario_free(selection->scenarios[i]);
     }
     free(selection->scenarios);
+    json_decref(selection->variation);
     *selection = (struct cli_selection){0};
+}
+
+bool cli_reveals_secret(const struct sim_scenario *scenario, const char *text) {
+    if (text == NULL) {
+        return false;
+    }
+    char *masked = sim_must_copy(text);
+    sim_secrets_mask_text(scenario->secrets, masked);
+    bool differs = strcmp(masked, text) != 0;
+    free(masked);
+    return differs;
 }
 
 bool cli_is_foreign(const struct sim_scenario *scenario) {

@@ -8,14 +8,23 @@
 struct cli_selection {
     struct sim_scenario **scenarios; /* in the order given; folders in byte order of the paths */
     uint32_t count;
+    struct json_t *variation; /* if they are variants of one scenario (variants.h), else NULL */
 };
 
 /* Loads everything below `paths`. CLI_OK; CLI_USAGE after all errors were printed on stderr;
  * CLI_NOTHING when there is no scenario. The selection is freed by the caller in any case. */
 int cli_select(const char *const *paths, uint32_t path_count, struct cli_selection *ret_selection);
+/* The same with some keys of each scenario changed (sim/scenario/overrides.h), unless NULL. */
+int cli_select_overridden(const char *const *paths, uint32_t path_count, const char *overrides,
+                          struct cli_selection *ret_selection);
 void cli_selection_done(struct cli_selection *selection);
 /* Passes on a file, or the scenarios in a folder. false after a message, or if `take` fails. */
 bool cli_each_scenario_file(const char *path, bool (*take)(void *ctx, const char *file), void *ctx);
+
+/* False after a message if --zeebe-version contradicts the scenario. */
+bool cli_check_version(const struct sim_scenario *scenario);
+/* Whether `text`, which may be NULL, contains a secret of the scenario. */
+bool cli_reveals_secret(const struct sim_scenario *scenario, const char *text);
 
 /* Has it exporters that are somebody else's native code? */
 bool cli_is_foreign(const struct sim_scenario *scenario);

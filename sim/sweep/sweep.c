@@ -20,7 +20,9 @@
 #include "sim/os/files.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/launcher.h"
+#include "sim/os/secrets/secrets.h"
 #include "sim/run/run.h"
+#include "sim/scenario/overrides.h"
 #include "sim/world/spec/verdict_rules.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
@@ -123,10 +125,12 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
     const char *given = sweep->worker.answers_path;
     bool isolated = sim_scenario_is_isolated(job->scenario);
     bool kept = given != NULL || has_recording(sweep, &job->result);
+    const char *overrides = job->scenario->overrides;
     char visited[4096];
     bool differs_from_file =
         sweep->worker.live_step != NULL ||
-        (sweep->worker.run_dir != NULL && sim_overlay_attached_to(job->scenario->path) != NULL);
+        (sweep->worker.run_dir != NULL && (sim_overlay_attached_to(job->scenario->path) != NULL ||
+                                           cli_reveals_secret(job->scenario, overrides)));
     if (differs_from_file) {
         cli_run_dir_scenario(sweep->worker.run_dir, job->scenario->name, visited, sizeof visited);
     }
@@ -139,6 +143,12 @@ static char *replay_line(const struct cli_sweep *sweep, const struct cli_job *jo
                      ? cli_text("%s --seed %" PRIu64, sweep->drawer->command, job->seed)
                      : make_replay_line(isolated && !kept ? "run" : "replay",
                                         is_copy ? visited : job->scenario->path, job->seed);
+    if (overrides != NULL && !is_copy) {
+        char *options = sim_overrides_as_options(overrides);
+        sim_secrets_mask_text(job->scenario->secrets, options);
+        line = add_option(line, options);
+        free(options);
+    }
     if (sweep->worker.assertions_report) {
         line = add_option(line, " --assertions report");
     }
@@ -486,6 +496,11 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->seen_sim_ns = 0;
     slot->time_watch = (struct cli_time_watch){0};
     memset(slot->process.box, 0, sizeof *slot->process.box);
+    if (job->scenario->overrides != NULL) {
+        char *overrides = cli_text("set %s\n", job->scenario->overrides);
+        cli_worker_send(&slot->process, overrides);
+        free(overrides);
+    }
     size_t room = strlen(job->scenario->path) + 64;
     char *line = sim_must_alloc(room);
     if (job->validate) {

@@ -72,13 +72,16 @@ static bool is_repeated(const json_t *plan, const struct entry *entry) {
 /* Only counts them while there are no entries; not far beyond JOBS_MAX. */
 static uint32_t list_entries(struct cli_planned *planned, struct cli_shard shard) {
     uint32_t count = 0;
+    const char *original = /* of variants, which share its seeds */
+        json_string_value(json_object_get(json_object_get(planned->plan, "variation"), "scenario"));
     for (uint32_t i = 0; i < planned->selection->count; i++) {
         const char *name = planned->selection->scenarios[i]->name;
+        const char *seed_name = original != NULL ? original : name;
         struct seeds seeds = seeds_of(planned->plan, i);
         planned->ranges[i].first = planned->ranges[i].next = count;
         for (uint32_t round = 0; round < seeds.count && count <= JOBS_MAX; round++) {
             uint64_t seed =
-                seeds.literal ? seeds.first : sim_scenario_seed(name, seeds.first + round);
+                seeds.literal ? seeds.first : sim_scenario_seed(seed_name, seeds.first + round);
             if (!cli_in_shard(shard, name, seed)) {
                 continue;
             }

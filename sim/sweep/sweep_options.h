@@ -8,14 +8,14 @@
 
 #define CLI_PATHS_MAX 4096
 #define CLI_REPORTERS_MAX 16
-#define CLI_REPORTER_FORMS "junit=F|json=F|md=F|html=F|github"
+#define CLI_REPORTER_FORMS "junit=F|json=F|md=F|csv=F|html=F|github"
 #define CLI_INDEX_MAX UINT64_C(1000000000) /* of seeds and shards */
 
 enum cli_format { CLI_HUMAN, CLI_JSON, CLI_NDJSON };
 enum cli_profile { CLI_DEMO, CLI_CI, CLI_NIGHTLY };
 enum cli_seed_source { CLI_SEEDS_OF_PROFILE, CLI_SEEDS_BY_INDEX, CLI_SEED_LITERAL };
 
-enum cli_reporter_kind { CLI_JUNIT, CLI_JSON_FILE, CLI_MARKDOWN, CLI_HTML, CLI_GITHUB };
+enum cli_reporter_kind { CLI_JUNIT, CLI_JSON_FILE, CLI_MARKDOWN, CLI_CSV, CLI_HTML, CLI_GITHUB };
 
 struct cli_reporter {
     uint32_t kind;    /* enum cli_reporter_kind */

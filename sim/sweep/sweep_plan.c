@@ -49,6 +49,10 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                                         hex(cli_fingerprint_file(scenario->path)), "inputs",
                                         hex(cli_fingerprint_inputs(scenario)), "seeds",
                                         seeds_of(arguments, scenario)));
+        if (scenario->overrides != NULL) {
+            json_object_set_new(json_array_get(scenarios, i), "overrides",
+                                hex(cli_fingerprint_text(scenario->secrets, scenario->overrides)));
+        }
     }
     json_t *plan = json_pack("{s:s, s:s, s:o, s:o, s:[II], s:o, s:o}", "schema", SCHEMA, "version",
                              CLI_VERSION, "build", hex(cli_fingerprint_build()), "tables",
@@ -57,6 +61,13 @@ json_t *cli_plan_new(const struct cli_run_arguments *arguments,
                              "scenarios", scenarios);
     if (plan == NULL || json_array_size(scenarios) != selection->count) {
         abort();
+    }
+    if (selection->variation != NULL) {
+        json_t *variation = sim_must(json_copy(selection->variation));
+        json_int_t first = 0, last = 0; /* they stay 0 with --seed */
+        json_unpack(scenarios, "[{s:[II]}]", "seeds", &first, &last);
+        json_object_set_new(variation, "seeds", json_integer(last - first + 1));
+        json_object_set_new(plan, "variation", variation);
     }
     return plan;
 }
@@ -139,6 +150,9 @@ static bool differ(const json_t *a, const json_t *b, const char *key) {
 
 static char *scenario_difference(const json_t *a, const json_t *b) {
     const char *name = json_string_value(json_object_get(a != NULL ? a : b, "name"));
+    if (differ(a, b, "overrides")) {
+        return cli_text("another --set or --vary");
+    }
     if (differ(a, b, "name")) {
         return cli_text("different scenarios, or a different order, starting at %s", name);
     }

@@ -6,11 +6,13 @@
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
 #include "sim/os/input_files.h"
+#include "sim/sweep/provenance.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -137,8 +139,11 @@ static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
                      const struct wg_report *report) {
     struct wg_report whole = *report;
+    json_t *variation = cli_variation_of(report->run_dir);
+    whole.variation = variation;
     whole.unmet = unmet_of(arguments, sweep, report);
     int status = cli_worse(write_reports(arguments, &whole), cli_sweep_exit(sweep));
+    json_decref(variation);
     if (arguments->require_reached) {
         status = cli_worse(status, check_reached(&sweep->reached));
     }

@@ -381,6 +381,7 @@ struct sim_step_options {
 
 struct sim_scenario {
     char *name, *path; /* path as given on the command line */
+    char *overrides; /* that were applied to its file (sim/scenario/overrides.h), or NULL */
     char *description; /* the `question:` key: which question the scenario answers */
     struct sim_cluster_options cluster;
     struct sim_process *processes;

@@ -575,3 +575,15 @@ uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key
     }
     return count < 0 ? 0 : (uint64_t)count;
 }
+
+const char *sim_deployment_setting_name(const char *key, uint32_t version) {
+    const char *prefix = version >= WG_ZEEBE_8_9 ? "camunda." : OLD;
+    for (const struct row *row = rows; row < rows + ROW_COUNT; row++) {
+        for (size_t i = 0; strcmp(row->name, key) == 0 && row->keys[i] != NULL; i++) {
+            if (strncmp(row->keys[i], prefix, strlen(prefix)) == 0) {
+                return row->keys[i];
+            }
+        }
+    }
+    return strcmp(key, disk_row.name) == 0 ? "pvcSize" : NULL;
+}

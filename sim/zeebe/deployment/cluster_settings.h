@@ -11,5 +11,7 @@ json_t *sim_deployment_cluster(struct sim_deployment *deployment, uint32_t versi
 
 /* What the files set for `brokers`, `partitions` or `replicationFactor`; 0 if they do not. */
 uint64_t sim_deployment_count(struct sim_deployment *deployment, const char *key);
+/* The setting that a key of `cluster` stands for in that version, or NULL. */
+const char *sim_deployment_setting_name(const char *key, uint32_t version);
 
 #endif

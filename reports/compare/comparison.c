@@ -1,0 +1,163 @@
+/* Pairs the scenarios of two sweeps, and decides which figures and verdicts have changed. */
+#include "reports/compare/comparison.h"
+
+#include "reports/compare/significance.h"
+#include "reports/finding.h"
+#include "reports/report_table.h"
+#include "sim/base/memory.h"
+#include "sim/base/sort.h"
+
+#include <jansson.h>
+#include <math.h>
+#include <stdlib.h>
+
+#define LEAST_CHANGE 0.01
+#define LEAST_UNCONFIRMED_CHANGE 0.1
+
+static void count_verdicts(struct wg_scenario_pair *pair) {
+    const struct wg_report *before = &pair->sides[0], *after = &pair->sides[1];
+    for (uint32_t i = 0, j = 0; i < before->run_count && j < after->run_count;) {
+        const struct wg_run_result *a = &before->runs[i], *b = &after->runs[j];
+        pair->newly_failed += a->seed == b->seed && a->verdict == WG_PASSED && wg_run_is_red(b);
+        pair->newly_passed += a->seed == b->seed && b->verdict == WG_PASSED && wg_run_is_red(a);
+        i += a->seed <= b->seed;
+        j += b->seed <= a->seed;
+    }
+}
+
+static void add_pair(struct wg_comparison *comparison, struct wg_report before,
+                     struct wg_report after) {
+    struct wg_scenario_pair pair = {.name = (after.run_count > 0 ? after : before).runs->scenario,
+                                    .sides = {before, after}};
+    if (wg_group_completed(&before) > 0 && wg_group_completed(&after) > 0) {
+        pair.series = wg_series_of(pair.sides, 2);
+        count_verdicts(&pair);
+    }
+    comparison->pairs =
+        sim_must_realloc(comparison->pairs, (comparison->pair_count + 1) * sizeof pair);
+    comparison->pairs[comparison->pair_count++] = pair;
+}
+
+static bool has_one_scenario(const struct wg_report *report) {
+    return report->run_count > 0 && wg_table_part(report, 0) == report->run_count;
+}
+
+static void add_pairs(struct wg_comparison *comparison, const struct wg_report *before,
+                      const struct wg_report *after) {
+    if (has_one_scenario(before) && has_one_scenario(after)) { /* whatever their names */
+        add_pair(comparison, *before, *after);
+        return;
+    }
+    for (uint32_t i = 0; i < after->run_count; i += wg_table_part(after, i)) {
+        add_pair(comparison, wg_group_named(before, after->runs[i].scenario),
+                 wg_report_part(after, i));
+    }
+    for (uint32_t i = 0; i < before->run_count; i += wg_table_part(before, i)) {
+        if (wg_group_named(after, before->runs[i].scenario).run_count == 0) {
+            add_pair(comparison, wg_report_part(before, i), (struct wg_report){0});
+        }
+    }
+}
+
+/* Tests whether some property of runs has become more or less frequent. */
+static double frequency_p(const struct wg_scenario_pair *pair, uint32_t before, uint32_t after) {
+    uint32_t a = wg_group_completed(&pair->sides[0]), b = wg_group_completed(&pair->sides[1]);
+    uint64_t *flags = sim_must_zeros((a + b) * sizeof *flags);
+    for (uint32_t i = 0; i < a + b; i++) {
+        flags[i] = i < a ? i >= a - before : i >= a + b - after;
+    }
+    double p = wg_rank_sum_p(flags, a, flags + a, b);
+    free(flags);
+    return p;
+}
+
+static enum wg_change_kind kind_of(const struct wg_figure_change *change, double threshold) {
+    const struct wg_shift *shift = &change->shift;
+    const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
+    /* A figure that was never known before may be one that the earlier version lacked. */
+    if ((shift->p <= threshold && shift->size >= LEAST_CHANGE) ||
+        (before->count > 0 && change->series->figure != NULL &&
+         frequency_p(change->pair, before->unknown, after->unknown) <= threshold)) {
+        return WG_CHANGE_SIGNIFICANT;
+    }
+    bool is_untestable = shift->least_p > threshold;
+    return is_untestable && shift->is_consistent && shift->size >= LEAST_UNCONFIRMED_CHANGE
+               ? WG_CHANGE_UNCONFIRMED
+               : WG_CHANGE_NONE;
+}
+
+static double weight_of(const struct wg_figure_change *change) {
+    const struct wg_series *series = change->series;
+    double size = series->samples[1].count == 0 ? 1 : change->shift.size;
+    int rank = 4 * (int)change->kind + 2 * series->has_limit;
+    return change->kind == WG_CHANGE_NONE ? 0 : rank + size;
+}
+
+static bool is_more_important(const void *a, const void *b) { return weight_of(a) > weight_of(b); }
+
+/* Returns how many of them vary at all, and so could show a change by chance. */
+static uint32_t add_figures(struct wg_comparison *comparison, const struct wg_scenario_pair *pair) {
+    uint32_t varying = 0;
+    comparison->figures =
+        sim_must_realloc(comparison->figures, (comparison->figure_count + pair->series.count) *
+                                                  sizeof *comparison->figures);
+    for (uint32_t i = 0; i < pair->series.count; i++) {
+        const struct wg_sample *a = &pair->series.all[i].samples[0], *b = a + 1;
+        varying += a->min != b->max || a->max != b->min;
+        comparison->figures[comparison->figure_count++] = (struct wg_figure_change){
+            .pair = pair, .series = &pair->series.all[i], .shift = wg_shift_of(a, b)};
+    }
+    return varying;
+}
+
+struct wg_comparison wg_comparison_of(const struct wg_report *before,
+                                      const struct wg_report *after) {
+    struct wg_comparison comparison = {0};
+    add_pairs(&comparison, before, after);
+    uint32_t tests = comparison.pair_count;
+    for (uint32_t i = 0; i < comparison.pair_count; i++) {
+        tests += add_figures(&comparison, &comparison.pairs[i]);
+    }
+    double threshold = WG_FALSE_CHANGE_RATE / fmax(1, tests); /* Bonferroni's correction */
+    for (uint32_t i = 0; i < comparison.pair_count; i++) {
+        struct wg_scenario_pair *pair = &comparison.pairs[i];
+        pair->has_changed_verdicts = pair->newly_failed + pair->newly_passed > 0 ||
+                                     frequency_p(pair, wg_group_failed(&pair->sides[0]),
+                                                 wg_group_failed(&pair->sides[1])) <= threshold;
+    }
+    for (uint32_t i = 0; i < comparison.figure_count; i++) {
+        struct wg_figure_change *change = &comparison.figures[i];
+        change->kind = kind_of(change, threshold);
+        comparison.has_too_few_seeds |= change->shift.size > 0 && change->shift.least_p > threshold;
+    }
+    sim_sort(comparison.figures, comparison.figure_count, sizeof *comparison.figures,
+             is_more_important);
+    return comparison;
+}
+
+void wg_comparison_done(struct wg_comparison *comparison) {
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        wg_series_done(&comparison->pairs[i].series);
+        json_decref(comparison->pairs[i].settings);
+    }
+    free(comparison->pairs);
+    free(comparison->figures);
+    free(comparison->provenance);
+    wg_overview_done(&comparison->gates);
+}
+
+struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) {
+    const struct wg_shift *shift = &change->shift;
+    double worsening = shift->amount * change->series->worse;
+    if (shift->amount == 0) {
+        return wg_phrase("unknown");
+    }
+    double percent = shift->base == 0 ? 0 : 100 * shift->amount / shift->base;
+    struct wg_phrase amount =
+        shift->base == 0 ? wg_phrase("from 0") : wg_phrase("%+.*f%%", fabs(percent) < 10, percent);
+    return wg_phrase("%s%s%s%s", shift->is_of_means ? "mean " : "", amount.text,
+                     worsening > 0   ? " worse"
+                     : worsening < 0 ? " better"
+                                     : "",
+                     change->kind == WG_CHANGE_UNCONFIRMED ? "?" : "");
+}

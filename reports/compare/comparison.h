@@ -1,0 +1,64 @@
+/* What changed from one sweep to another, over all seeds (docs/reference/comparing.md). */
+#ifndef WG_REPORTS_COMPARE_COMPARISON_H
+#define WG_REPORTS_COMPARE_COMPARISON_H
+
+#include "reports/compare/grid.h"
+
+enum wg_change_kind {
+    WG_CHANGE_NONE,
+    WG_CHANGE_UNCONFIRMED, /* the same seeds all moved one way, but they are too few for a test */
+    WG_CHANGE_SIGNIFICANT
+};
+
+/* The runs of one scenario before and after. One of the sides may have none. */
+struct wg_scenario_pair {
+    const char *name;
+    struct wg_report sides[2];
+    struct wg_series_set series;
+    uint32_t newly_failed, newly_passed; /* of the seeds that both sides have */
+    bool has_changed_verdicts;           /* any of those, or significantly more or fewer failures */
+    struct json_t *settings; /* [{ key, before, after }], set by the caller; NULL = unknown */
+};
+
+struct wg_figure_change {
+    const struct wg_scenario_pair *pair;
+    const struct wg_series *series;
+    struct wg_shift shift;
+    enum wg_change_kind kind;
+    bool fails_gate;
+};
+
+/* --fail-if-worse */
+struct wg_gate {
+    const char *text; /* the option's argument */
+    const struct wg_named_figure *figure;
+    double tolerance; /* in the figure's unit, or per million of the earlier value */
+    bool is_relative;
+};
+
+/* Borrows the runs. */
+struct wg_comparison {
+    struct wg_scenario_pair *pairs;
+    struct wg_figure_change *figures; /* all of them, the most important change first */
+    uint32_t pair_count, figure_count;
+    bool has_too_few_seeds;
+    struct wg_overview gates; /* a row for each, and their verdict */
+    char *provenance;         /* lines on versions and files, set by the caller; may be NULL */
+};
+
+/* The runs of both are sorted by scenario and seed. */
+struct wg_comparison wg_comparison_of(const struct wg_report *before,
+                                      const struct wg_report *after);
+void wg_comparison_done(struct wg_comparison *comparison);
+/* "+310% worse" */
+struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
+
+/* gates.c: false if any of them fails. */
+bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
+                         uint32_t count);
+
+/* comparison_output.c. The brief form fits on one screen. */
+struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool is_brief);
+struct json_t *wg_comparison_json(const struct wg_comparison *comparison);
+
+#endif

@@ -1,0 +1,244 @@
+/* A comparison as a table of settings, verdicts and figures before and after, and as JSON. */
+#include "reports/compare/comparison.h"
+
+#include "reports/fields.h"
+#include "reports/result_json.h"
+#include "sim/base/text.h"
+
+#define BRIEF_ROWS 14u    /* of the table */
+#define BRIEF_SECTION 4u  /* settings, verdicts, or notes of one kind */
+#define LONG_SECTION 200u /* pages and pull requests limit their size */
+#define BRIEF_VALUE 28
+
+struct table {
+    const struct wg_comparison *comparison;
+    struct wg_grid grid;
+    bool is_brief;
+    uint32_t settings, verdicts, figures, worse, better, unconfirmed; /* including hidden ones */
+    uint32_t rows, hidden;
+};
+
+static uint32_t section_size(const struct table *table) {
+    return table->is_brief ? BRIEF_SECTION : LONG_SECTION;
+}
+
+/* Returns `fits`. */
+static bool begin_row(struct table *table, bool fits, const struct wg_scenario_pair *pair,
+                      const char *name) {
+    static const char *const headings[] = {"setting or figure", "before", "after", "change"};
+    table->hidden += !fits;
+    for (uint32_t i = 0; fits && table->rows == 0 && i < table->grid.columns; i++) {
+        wg_grid_add(&table->grid, headings[i], "", WG_TONE_PLAIN);
+    }
+    if (fits) {
+        table->rows++;
+        wg_grid_add(&table->grid, name, table->comparison->pair_count > 1 ? pair->name : "",
+                    WG_TONE_PLAIN);
+    }
+    return fits;
+}
+
+static void add_value(struct table *table, const json_t *value) {
+    const char *text = json_is_string(value) ? json_string_value(value) : "not set";
+    bool is_long = table->is_brief && strlen(text) > BRIEF_VALUE;
+    wg_grid_add(&table->grid,
+                is_long ? wg_phrase("...%s", text + strlen(text) - BRIEF_VALUE + 3).text : text, "",
+                WG_TONE_PLAIN);
+}
+
+static void add_settings(struct table *table, const struct wg_scenario_pair *pair) {
+    for (size_t i = 0; i < json_array_size(pair->settings); i++) {
+        const json_t *setting = json_array_get(pair->settings, i);
+        if (begin_row(table, table->settings++ < section_size(table), pair,
+                      wg_text_field(setting, "key"))) {
+            add_value(table, json_object_get(setting, "before"));
+            add_value(table, json_object_get(setting, "after"));
+            wg_grid_add(&table->grid, "setting", "", WG_TONE_PLAIN);
+        }
+    }
+}
+
+static void add_verdicts(struct table *table, const struct wg_scenario_pair *pair) {
+    if (!pair->has_changed_verdicts ||
+        !begin_row(table, table->verdicts++ < section_size(table), pair, "failed runs")) {
+        return;
+    }
+    double shares[2];
+    for (uint32_t i = 0; i < 2; i++) {
+        const struct wg_report *side = &pair->sides[i];
+        uint32_t failed = wg_group_failed(side), all = wg_group_completed(side);
+        shares[i] = (double)failed / all;
+        wg_grid_add(&table->grid, wg_phrase("%u of %u", failed, all).text, "", WG_TONE_PLAIN);
+    }
+    bool is_worse = shares[1] > shares[0], is_better = shares[1] < shares[0];
+    wg_grid_add(&table->grid, is_worse ? "worse" : is_better ? "better" : "other seeds", "",
+                is_better ? WG_TONE_GOOD : WG_TONE_BAD);
+}
+
+static void add_figure(struct table *table, const struct wg_figure_change *change) {
+    const struct wg_series *series = change->series;
+    double worsening = change->shift.amount * series->worse;
+    bool fits = table->is_brief ? table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
+    table->figures++;
+    table->worse += worsening > 0;
+    table->better += worsening < 0;
+    table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED;
+    if (begin_row(table, fits, change->pair, series->label.text)) {
+        wg_grid_add_sample(&table->grid, series, &series->samples[0]);
+        wg_grid_add_sample(&table->grid, series, &series->samples[1]);
+        wg_grid_add(&table->grid, wg_figure_change_phrase(change).text, "",
+                    worsening > 0   ? WG_TONE_BAD
+                    : worsening < 0 ? WG_TONE_GOOD
+                                    : WG_TONE_PLAIN);
+    }
+}
+
+static void set_headline(struct table *table) {
+    const struct wg_comparison *comparison = table->comparison;
+    struct wg_overview *notes = &table->grid.notes;
+    uint32_t runs[2] = {0, 0};
+    for (uint32_t i = 0; i < 2 * comparison->pair_count; i++) {
+        runs[i % 2] += wg_group_completed(&comparison->pairs[i / 2].sides[i % 2]);
+    }
+    wg_overview_set_subject(notes, "%s, %s before and %s after",
+                            comparison->pair_count == 1
+                                ? comparison->pairs->name
+                                : wg_counted(comparison->pair_count, "scenario").text,
+                            wg_counted(runs[0], "run").text, wg_count(runs[1]).text);
+    bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0;
+    struct wg_phrase figures =
+        table->figures > 0 ? wg_phrase("%s changed, %u worse and %u better",
+                                       wg_counted(table->figures, "figure").text, table->worse,
+                                       table->better)
+        : is_open          ? wg_phrase("too little data to compare the figures")
+                           : wg_phrase("no figure changed significantly");
+    wg_overview_set_answer(notes, "%s%s", table->verdicts > 0 ? "verdicts differ; " : "",
+                           figures.text);
+    bool has_changes = table->figures + table->verdicts > 0;
+    bool has_failed = comparison->gates.verdict == WG_OVERVIEW_FAILED;
+    notes->verdict = has_failed               ? WG_OVERVIEW_FAILED
+                     : has_changes || is_open ? WG_OVERVIEW_NOT_TESTED
+                                              : WG_OVERVIEW_PASSED;
+    table->grid.label = has_failed    ? "FAILED"
+                        : has_changes ? "CHANGED"
+                        : is_open     ? "INCONCLUSIVE"
+                                      : "UNCHANGED";
+}
+
+/* What was not compared, or NULL. */
+static const char *gap_of(const struct wg_scenario_pair *pair) {
+    if (wg_group_completed(&pair->sides[0]) == 0 || wg_group_completed(&pair->sides[1]) == 0) {
+        return wg_group_completed(&pair->sides[0]) == 0 ? "it has no runs in the first sweep"
+                                                        : "it has no runs in the second sweep";
+    }
+    for (uint32_t i = 0; i < pair->series.count; i++) {
+        const struct wg_sample *samples = pair->series.all[i].samples;
+        if ((samples[0].count == 0) != (samples[1].count == 0)) {
+            return "figures that are known in only one of the sweeps";
+        }
+    }
+    return pair->settings == NULL ? "its settings, because a stored scenario is missing" : NULL;
+}
+
+static void add_notes(struct table *table) {
+    const struct wg_comparison *comparison = table->comparison;
+    struct wg_overview *notes = &table->grid.notes;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < comparison->gates.row_count; i++) {
+        const struct wg_overview_row *row = &comparison->gates.rows[i];
+        wg_overview_add(notes, row->kind, row->label, "--fail-if-worse %s", row->text);
+    }
+    if (table->figures > 0) {
+        wg_overview_add(notes, WG_ROW_FIGURE, "figures", "median and range over the seeds");
+    }
+    if (comparison->has_too_few_seeds) {
+        wg_overview_add(notes, WG_ROW_NOT_CHECKED, "few seeds", "%srun both with `--seeds 20`",
+                        table->unconfirmed > 0 ? "changes marked ? may be due to chance; "
+                                               : "changes may be missed; ");
+    }
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const char *gap = gap_of(&comparison->pairs[i]);
+        if (gap != NULL && count++ < section_size(table)) {
+            wg_overview_add(notes, WG_ROW_NOT_CHECKED, "not compared", "%s: %s",
+                            comparison->pairs[i].name, gap);
+        }
+    }
+    text_view rest = comparison->provenance != NULL ? text_of(comparison->provenance) : TEXT_NONE;
+    while (rest.len > 0) {
+        text_view line = text_cut(&rest, '\n');
+        if (count++ < section_size(table)) {
+            wg_overview_add(notes, WG_ROW_FIGURE, "input", "%.*s", TEXT_ARG(line));
+        }
+    }
+    table->hidden += count > section_size(table) ? count - section_size(table) : 0;
+    if (table->hidden > 0) {
+        wg_overview_add(notes, WG_ROW_FIGURE, "more", "%s: %s",
+                        wg_counted(table->hidden, "line").text,
+                        table->is_brief ? "add --verbose" : "use `waggle diff --format json`");
+    }
+}
+
+struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool is_brief) {
+    struct table table = {
+        .comparison = comparison, .grid = {.columns = 4, .key_columns = 3}, .is_brief = is_brief};
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        add_settings(&table, &comparison->pairs[i]);
+    }
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        add_verdicts(&table, &comparison->pairs[i]);
+    }
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        if (comparison->figures[i].fails_gate) {
+            add_figure(&table, &comparison->figures[i]);
+        }
+    }
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        if (!comparison->figures[i].fails_gate && comparison->figures[i].kind != WG_CHANGE_NONE) {
+            add_figure(&table, &comparison->figures[i]);
+        }
+    }
+    set_headline(&table);
+    add_notes(&table);
+    return table.grid;
+}
+
+/* --- JSON ------------------------------------------------------------------------------------- */
+
+static json_t *side_json(const struct wg_report *side) {
+    return json_pack("{s:i, s:i}", "runs", (int)wg_group_completed(side), "failed_runs",
+                     (int)wg_group_failed(side));
+}
+
+static json_t *figure_json(const struct wg_figure_change *change) {
+    static const char *const kinds[] = {"none", "unconfirmed", "significant"};
+    json_t *object = wg_series_json(change->series);
+    json_object_update_new(
+        object, json_pack("{s:o, s:o, s:s, s:f, s:b}", "before",
+                          wg_sample_json(&change->series->samples[0]), "after",
+                          wg_sample_json(&change->series->samples[1]), "change",
+                          kinds[change->kind], "p", change->shift.p, "exceeds_tolerance",
+                          change->fails_gate));
+    return object;
+}
+
+json_t *wg_comparison_json(const struct wg_comparison *comparison) {
+    json_t *scenarios = json_array();
+    for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        const struct wg_scenario_pair *pair = &comparison->pairs[i];
+        json_array_append_new(
+            scenarios,
+            json_pack("{s:o, s:O?, s:o, s:o, s:i, s:i, s:[]}", "scenario", wg_json_text(pair->name),
+                      "settings", pair->settings, "before", side_json(&pair->sides[0]), "after",
+                      side_json(&pair->sides[1]), "newly_failed", (int)pair->newly_failed,
+                      "newly_passed", (int)pair->newly_passed, "figures"));
+    }
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        const struct wg_figure_change *change = &comparison->figures[i];
+        json_t *scenario = json_array_get(scenarios, (size_t)(change->pair - comparison->pairs));
+        json_array_append_new(json_object_get(scenario, "figures"), figure_json(change));
+    }
+    return sim_must(json_pack("{s:s, s:b, s:b, s:o}", "schema", "waggle.diff/1", "too_few_seeds",
+                              comparison->has_too_few_seeds, "within_tolerances",
+                              comparison->gates.verdict == WG_OVERVIEW_PASSED, "scenarios",
+                              scenarios));
+}

@@ -1,0 +1,65 @@
+/* --fail-if-worse. A gate never passes for lack of data: with too few seeds for a test, the medians
+ * decide, and a figure that could not be compared fails. */
+#include "reports/compare/comparison.h"
+
+#include <math.h>
+
+static bool is_worse(const struct wg_figure_change *change, const struct wg_gate *gate,
+                     double threshold) {
+    const struct wg_shift *shift = &change->shift;
+    int direction = change->series->worse;
+    double worsening = direction == 0 ? fabs(shift->amount) : direction * shift->amount;
+    double allowed = gate->is_relative ? gate->tolerance * shift->base / 1e6 : gate->tolerance;
+    return worsening > allowed && (shift->p <= threshold || shift->least_p > threshold);
+}
+
+/* Such as the time to catch up, if the exporter no longer does. */
+static bool has_become_unknown(const struct wg_sample *before, const struct wg_sample *after) {
+    return after->count == 0 || (before->unknown == 0 && after->unknown > 0);
+}
+
+static void check(struct wg_comparison *comparison, const struct wg_gate *gate, double threshold) {
+    struct wg_phrase reason = {""};
+    uint32_t compared = 0, failed = 0;
+    for (uint32_t i = 0; i < comparison->figure_count; i++) {
+        struct wg_figure_change *change = &comparison->figures[i];
+        const struct wg_series *series = change->series;
+        const struct wg_sample *before = &series->samples[0], *after = before + 1;
+        if (series->figure != gate->figure || before->count == 0) {
+            continue;
+        }
+        bool is_unknown = has_become_unknown(before, after);
+        bool fails = is_unknown || is_worse(change, gate, threshold);
+        compared++;
+        change->fails_gate |= fails;
+        if (fails && failed++ == 0) {
+            reason = wg_phrase("%s %s in %s", series->label.text,
+                               is_unknown ? "became unknown" : wg_figure_change_phrase(change).text,
+                               change->pair->name);
+        }
+    }
+    if (failed > 1) {
+        wg_phrase_add(&reason, ", and %u more", failed - 1);
+    }
+    if (compared > 0 && failed == 0) {
+        wg_overview_add(&comparison->gates, WG_ROW_LIMIT_HELD, "ok", "%s", gate->text);
+        return;
+    }
+    comparison->gates.verdict = WG_OVERVIEW_FAILED;
+    wg_overview_add(&comparison->gates, WG_ROW_FINDING, "FAIL", "%s: %s", gate->text,
+                    failed > 0 ? reason.text : "no scenario has this figure in both sweeps");
+}
+
+bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,
+                         uint32_t count) {
+    uint32_t tests = 0;
+    for (uint32_t g = 0; g < count; g++) {
+        for (uint32_t i = 0; i < comparison->figure_count; i++) {
+            tests += comparison->figures[i].series->figure == gates[g].figure;
+        }
+    }
+    for (uint32_t g = 0; g < count; g++) {
+        check(comparison, &gates[g], WG_FALSE_CHANGE_RATE / fmax(1, tests));
+    }
+    return comparison->gates.verdict == WG_OVERVIEW_PASSED;
+}

@@ -1,0 +1,133 @@
+/* Groups runs by their values, and selects the figures that depend on them. */
+#include "reports/compare/variation.h"
+
+#include "reports/fields.h"
+#include "reports/report_table.h"
+#include "reports/result_json.h"
+#include "sim/base/memory.h"
+#include "sim/base/sort.h"
+
+#include <stdlib.h>
+
+#define LEAST_CHANGE 0.05
+#define LIMIT_WEIGHT 2.0
+#define REPEAT_WEIGHT 0.01 /* of a figure that only repeats an earlier column */
+
+static json_t *plan_of(const struct wg_report *report) {
+    if (report->variation != NULL) {
+        return sim_must(json_deep_copy(report->variation));
+    }
+    json_t *rows = json_array();
+    for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
+        json_array_append_new(
+            rows, json_pack("{s:o}", "scenario", wg_json_text(report->runs[i].scenario)));
+    }
+    return sim_must(json_pack("{s:o}", "rows", rows));
+}
+
+/* Between the lowest and the highest row; 0 if the seeds can explain the difference. */
+static double size_of_change(const struct wg_series *series, uint32_t rows) {
+    const struct wg_sample *low = NULL, *high = NULL;
+    bool is_ever_unknown = false;
+    for (const struct wg_sample *one = series->samples; one < series->samples + rows; one++) {
+        is_ever_unknown |= one->count == 0 && one->unknown > 0;
+        if (one->count > 0) {
+            low = low == NULL || one->mean < low->mean ? one : low;
+            high = high == NULL || one->mean > high->mean ? one : high;
+        }
+    }
+    if (low == NULL) {
+        return 0;
+    }
+    struct wg_shift shift = wg_shift_of(low, high);
+    double threshold = WG_FALSE_CHANGE_RATE / rows;
+    bool is_clear = shift.p <= threshold || (shift.least_p > threshold && shift.is_consistent);
+    return is_clear && shift.size >= LEAST_CHANGE ? shift.size : is_ever_unknown ? LEAST_CHANGE : 0;
+}
+
+static bool is_heavier(const void *a, const void *b) {
+    return ((const struct wg_column *)a)->weight > ((const struct wg_column *)b)->weight;
+}
+
+static bool has_same_values(const struct wg_series *a, const struct wg_series *b, uint32_t rows) {
+    bool is_same = a->unit == b->unit;
+    for (uint32_t i = 0; i < rows; i++) {
+        is_same = is_same && a->samples[i].mean == b->samples[i].mean;
+    }
+    return is_same;
+}
+
+static void select_columns(struct wg_variation *variation) {
+    struct wg_column *columns = sim_must_zeros(variation->series.count * sizeof *columns);
+    uint32_t count = 0, rows = variation->row_count;
+    for (uint32_t i = 0; i < variation->series.count; i++) {
+        const struct wg_series *series = &variation->series.all[i];
+        double weight = size_of_change(series, rows) + (series->has_limit ? LIMIT_WEIGHT : 0);
+        variation->limit_count += series->has_limit;
+        if (weight > 0) {
+            columns[count++] = (struct wg_column){series, weight};
+        }
+    }
+    sim_sort(columns, count, sizeof *columns, is_heavier);
+    for (uint32_t i = variation->limit_count; i < count; i++) {
+        for (uint32_t k = 0; k < i; k++) {
+            if (has_same_values(columns[i].series, columns[k].series, rows)) {
+                columns[i].weight = REPEAT_WEIGHT;
+            }
+        }
+    }
+    sim_sort(columns, count, sizeof *columns, is_heavier);
+    variation->columns = columns;
+    variation->column_count = count;
+}
+
+struct wg_variation wg_variation_of(const struct wg_report *report) {
+    struct wg_variation variation = {.report = report, .plan = plan_of(report)};
+    variation.keys = json_object_get(variation.plan, "keys");
+    variation.rows = json_object_get(variation.plan, "rows");
+    variation.key_count = (uint32_t)json_array_size(variation.keys);
+    variation.row_count = (uint32_t)json_array_size(variation.rows);
+    variation.groups = sim_must_zeros(variation.row_count * sizeof *variation.groups);
+    for (uint32_t i = 0; i < variation.row_count; i++) {
+        variation.groups[i] =
+            wg_group_named(report, wg_text_field(json_array_get(variation.rows, i), "scenario"));
+    }
+    variation.series = wg_series_of(variation.groups, variation.row_count);
+    select_columns(&variation);
+    return variation;
+}
+
+void wg_variation_done(struct wg_variation *variation) {
+    wg_series_done(&variation->series);
+    free(variation->columns);
+    free(variation->groups);
+    json_decref(variation->plan);
+}
+
+const char *wg_variation_key(const struct wg_variation *variation, uint32_t key) {
+    return wg_text_field(json_array_get(variation->keys, key), "key");
+}
+
+const char *wg_variation_value(const struct wg_variation *variation, uint32_t row, uint32_t key) {
+    const json_t *values = json_object_get(json_array_get(variation->rows, row), "values");
+    const char *value = json_string_value(json_array_get(values, key));
+    return value != NULL ? value : "";
+}
+
+struct wg_phrase wg_variation_label(const struct wg_variation *variation, uint32_t row) {
+    struct wg_phrase text = {""};
+    for (uint32_t key = 0; key < variation->key_count; key++) {
+        wg_phrase_add(&text, "%s%s", key == 0 ? "" : ", ", wg_variation_value(variation, row, key));
+    }
+    return variation->key_count > 1 ? wg_phrase("(%s)", text.text) : text;
+}
+
+enum wg_row_result wg_variation_result(const struct wg_variation *variation, uint32_t row) {
+    struct wg_report_totals totals = wg_report_count(&variation->groups[row]);
+    if (totals.failed + totals.errors > 0) {
+        return WG_VALUE_FAILED;
+    }
+    return totals.skipped > 0 || totals.passed < wg_count_field(variation->plan, "seeds")
+               ? WG_VALUE_INCOMPLETE
+               : WG_VALUE_PASSED;
+}

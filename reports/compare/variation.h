@@ -1,0 +1,47 @@
+/* The result of --vary: a row for each combination of values.
+ *
+ * Its plan is stored in the run directory, and may be damaged:
+ *   { scenario, seeds, keys: [{ key, camunda_setting, not_modelled }],
+ *     rows: [{ scenario, values }] }
+ * A report without a plan has a row for each scenario, and no keys. */
+#ifndef WG_REPORTS_COMPARE_VARIATION_H
+#define WG_REPORTS_COMPARE_VARIATION_H
+
+#include "reports/compare/grid.h"
+
+enum wg_row_result { WG_VALUE_PASSED, WG_VALUE_FAILED, WG_VALUE_INCOMPLETE };
+
+struct wg_variation {
+    const struct wg_report *report;
+    struct json_t *plan, *keys, *rows; /* the last two are members of the first */
+    uint32_t key_count, row_count;
+    struct wg_report *groups; /* the runs of each row */
+    struct wg_series_set series;
+    /* The figures with limits, then those that changed, by the size of the change. */
+    struct wg_column {
+        const struct wg_series *series;
+        double weight;
+    } *columns;
+    uint32_t column_count, limit_count;
+};
+
+struct wg_variation wg_variation_of(const struct wg_report *report);
+void wg_variation_done(struct wg_variation *variation);
+const char *wg_variation_key(const struct wg_variation *variation, uint32_t key);
+const char *wg_variation_value(const struct wg_variation *variation, uint32_t row, uint32_t key);
+/* "5s", or "(5s, 3)" with several keys. */
+struct wg_phrase wg_variation_label(const struct wg_variation *variation, uint32_t row);
+enum wg_row_result wg_variation_result(const struct wg_variation *variation, uint32_t row);
+
+/* variation_grid.c: all limits, and the changed figures that fit into `width` characters. `hint`
+ * says where to find the others. */
+struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t width,
+                                 const char *hint);
+void wg_variation_print(const struct wg_report *report, FILE *out);
+void wg_variation_markdown(const struct wg_report *report, FILE *out);
+
+/* variation_data.c: all figures. The object is the plan with the results added. */
+struct json_t *wg_variation_json(const struct wg_report *report);
+void wg_variation_csv(const struct wg_report *report, FILE *out);
+
+#endif

@@ -1,0 +1,95 @@
+/* The answer of --vary for programs. The CSV is the JSON, flattened to one line per figure. */
+#include "reports/compare/variation.h"
+
+#include "reports/fields.h"
+#include "reports/text.h"
+
+#include <stdlib.h>
+
+static const char *const row_fields[] = {"result", "runs", "failed_runs", NULL};
+static const char *const figure_fields[] = {
+    "figure",       "exporter",  "unit",      "median",             "min", "max",
+    "unknown_runs", "limit_min", "limit_max", "runs_outside_limit", NULL};
+
+static json_t *results_of(const struct wg_variation *variation, uint32_t row) {
+    static const char *const names[] = {"passed", "failed", "incomplete"};
+    json_t *figures = json_array();
+    for (uint32_t i = 0; i < variation->series.count; i++) {
+        const struct wg_series *series = &variation->series.all[i];
+        json_t *figure = wg_series_json(series);
+        json_object_update_new(figure, wg_sample_json(&series->samples[row]));
+        json_array_append_new(figures, figure);
+    }
+    return json_pack("{s:s, s:i, s:i, s:o}", "result", names[wg_variation_result(variation, row)],
+                     "runs", (int)wg_group_completed(&variation->groups[row]), "failed_runs",
+                     (int)wg_group_failed(&variation->groups[row]), "figures", figures);
+}
+
+json_t *wg_variation_json(const struct wg_report *report) {
+    struct wg_variation variation = wg_variation_of(report);
+    for (uint32_t row = 0; row < variation.row_count; row++) {
+        json_object_update_new(json_array_get(variation.rows, row), results_of(&variation, row));
+    }
+    json_t *object = json_incref(variation.plan);
+    wg_variation_done(&variation);
+    return object;
+}
+
+/* A spreadsheet evaluates a cell that begins with one of = + - @, even in quotes. In some locales,
+ * it also begins a cell after a semicolon. */
+static void put_text(const char *text, FILE *out) {
+    char *safe = wg_safe_copy(text);
+    fputc('"', out);
+    for (const char *at = safe; *at != '\0'; at++) {
+        if ((at == safe || at[-1] == ';') && strspn(at + strspn(at, " \""), "=+-@") > 0) {
+            fputc('\'', out);
+        }
+        fputs(*at == '"' ? "\"" : "", out);
+        fputc(*at, out);
+    }
+    fputc('"', out);
+    free(safe);
+}
+
+/* Their names if `object` is NULL. */
+static void put_fields(const json_t *object, const char *const *fields, FILE *out) {
+    for (; *fields != NULL; fields++) {
+        const json_t *value = json_object_get(object, *fields);
+        fprintf(out, ",%s", object == NULL ? *fields : "");
+        if (json_is_integer(value)) {
+            fprintf(out, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        } else if (json_is_string(value)) {
+            put_text(json_string_value(value), out);
+        }
+    }
+}
+
+/* The headings if `results` is NULL. */
+static void put_line(const struct wg_variation *variation, uint32_t row, const json_t *results,
+                     const json_t *figure, FILE *out) {
+    const char *scenario = wg_text_field(json_array_get(variation->rows, row), "scenario");
+    put_text(results == NULL ? "scenario" : scenario, out);
+    for (uint32_t key = 0; key < variation->key_count; key++) {
+        fputc(',', out);
+        put_text(results == NULL ? wg_variation_key(variation, key)
+                                 : wg_variation_value(variation, row, key),
+                 out);
+    }
+    put_fields(results, row_fields, out);
+    put_fields(figure, figure_fields, out);
+    fputs("\r\n", out);
+}
+
+void wg_variation_csv(const struct wg_report *report, FILE *out) {
+    struct wg_variation variation = wg_variation_of(report);
+    put_line(&variation, 0, NULL, NULL, out);
+    for (uint32_t row = 0; row < variation.row_count; row++) {
+        json_t *results = results_of(&variation, row), *figure;
+        size_t i;
+        json_array_foreach(json_object_get(results, "figures"), i, figure) {
+            put_line(&variation, row, results, figure, out);
+        }
+        json_decref(results);
+    }
+    wg_variation_done(&variation);
+}

@@ -1,0 +1,262 @@
+/* The answer of --vary for people: which values pass, the table, and what to bear in mind. */
+#include "reports/compare/variation.h"
+
+#include "reports/fields.h"
+#include "reports/overview_parts.h"
+#include "reports/warnings.h"
+#include "sim/base/verbose.h"
+
+#define VALUES_NAMED 6u
+#define FIGURES_NAMED 6u
+#define FAILURES_NAMED 2u
+
+static uint32_t count_rows(const struct wg_variation *variation, enum wg_row_result result) {
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        count += wg_variation_result(variation, row) == result;
+    }
+    return count;
+}
+
+/* --- the table -------------------------------------------------------------------------------- */
+
+static const char *short_key(const struct wg_variation *variation, uint32_t index) {
+    const char *key = wg_variation_key(variation, index);
+    return key + (strncmp(key, "cluster.", strlen("cluster.")) == 0 ? strlen("cluster.") : 0);
+}
+
+static void add_result(struct wg_grid *grid, const struct wg_variation *variation, uint32_t row) {
+    const struct wg_report *group = &variation->groups[row];
+    enum wg_row_result result = wg_variation_result(variation, row);
+    if (result == WG_VALUE_FAILED) {
+        wg_grid_add(grid, wg_phrase("%u failed", wg_group_failed(group)).text, "", WG_TONE_BAD);
+    } else if (result == WG_VALUE_PASSED) {
+        wg_grid_add(grid, "ok", "", WG_TONE_GOOD);
+    } else {
+        wg_grid_add(grid, "incomplete", wg_counted(wg_group_completed(group), "run").text,
+                    WG_TONE_PLAIN);
+    }
+}
+
+static struct wg_grid table_with(const struct wg_variation *variation, uint32_t figures) {
+    uint32_t keys = variation->key_count;
+    struct wg_grid grid = {.columns = keys + 1 + figures, .key_columns = keys};
+    for (uint32_t key = 0; key <= keys; key++) {
+        wg_grid_add(&grid, key < keys ? short_key(variation, key) : "runs", "", WG_TONE_PLAIN);
+    }
+    for (uint32_t i = 0; i < figures; i++) {
+        const struct wg_series *series = variation->columns[i].series;
+        wg_grid_add(&grid, series->label.text, wg_bounds_phrase(series, variation->row_count).text,
+                    WG_TONE_PLAIN);
+    }
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        for (uint32_t key = 0; key < keys; key++) {
+            wg_grid_add(&grid, wg_variation_value(variation, row, key), "", WG_TONE_PLAIN);
+        }
+        add_result(&grid, variation, row);
+        for (uint32_t i = 0; i < figures; i++) {
+            const struct wg_series *series = variation->columns[i].series;
+            wg_grid_add_sample(&grid, series, &series->samples[row]);
+        }
+    }
+    return grid;
+}
+
+static uint32_t figures_that_fit(const struct wg_variation *variation, size_t width) {
+    uint32_t count = width == SIZE_MAX ? variation->column_count : variation->limit_count;
+    for (bool fits = true; fits && count < variation->column_count; count += fits) {
+        struct wg_grid wider = table_with(variation, count + 1);
+        fits = count == 0 || wg_grid_width(&wider) <= width;
+        wg_grid_done(&wider);
+    }
+    return count;
+}
+
+/* --- the headline and the notes --------------------------------------------------------------- */
+
+static struct wg_phrase answer_of(const struct wg_variation *variation) {
+    static const char *const verbs[2][2] = {{"passes", "pass"},
+                                            {"meets every limit", "meet every limit"}};
+    uint32_t passed = count_rows(variation, WG_VALUE_PASSED), rows = variation->row_count;
+    uint32_t open = count_rows(variation, WG_VALUE_INCOMPLETE);
+    const char *noun = variation->key_count > 1 ? "combination" : "value";
+    const char *verb = verbs[variation->limit_count > 0][passed > 1];
+    if (passed == 0 && open > 0) {
+        return wg_phrase("no answer yet, because runs are missing for %s",
+                         wg_counted(open, noun).text);
+    }
+    if (passed == 0) {
+        return wg_phrase("no %s %s", noun, verb);
+    }
+    if (passed == rows && rows > 1) {
+        return wg_phrase("all %u %ss %s", rows, noun, verb);
+    }
+    struct wg_phrase text = wg_phrase("%u of %s %s", passed, wg_counted(rows, noun).text, verb);
+    for (uint32_t row = 0, named = 0; row < rows && passed <= VALUES_NAMED; row++) {
+        if (wg_variation_result(variation, row) == WG_VALUE_PASSED) {
+            wg_phrase_add(&text, "%s%s", named == 0 ? ", namely " : wg_joint(named, passed),
+                          wg_variation_label(variation, row).text);
+            named++;
+        }
+    }
+    if (open > 0) {
+        wg_phrase_add(&text, "; runs are missing for %s", wg_counted(open, noun).text);
+    }
+    return text;
+}
+
+static void add_figure_notes(struct wg_overview *notes, const struct wg_variation *variation,
+                             uint32_t shown, const char *hint) {
+    struct wg_phrase names = {""};
+    uint32_t hidden = variation->column_count - shown;
+    if (shown > 0) {
+        bool has_marks = variation->limit_count > 0 && count_rows(variation, WG_VALUE_FAILED) > 0;
+        wg_overview_add(notes, WG_ROW_FIGURE, "figures", "median and range over the seeds%s",
+                        has_marks                     ? "; ! marks a limit that a run did not meet"
+                        : variation->limit_count == 0 ? "; `expect` sets no limits"
+                                                      : "");
+    } else {
+        wg_overview_add(notes, WG_ROW_FIGURE, "figures", "none has a limit or clearly changed");
+    }
+    for (uint32_t i = 0; i < hidden && i <= FIGURES_NAMED; i++) {
+        const char *label = variation->columns[shown + i].series->label.text;
+        wg_phrase_add(&names, "%s",
+                      i == FIGURES_NAMED ? wg_phrase(" and %u more", hidden - i).text
+                                         : wg_phrase("%s%s", wg_joint(i, hidden), label).text);
+    }
+    if (hidden > 0) {
+        wg_overview_add(notes, WG_ROW_FIGURE, "also changed", "%s: %s", names.text, hint);
+    }
+}
+
+static bool are_rows_identical(const struct wg_variation *variation) {
+    const struct wg_report *first = variation->groups;
+    bool is_same = variation->row_count > 1 && first->run_count > 0;
+    for (uint32_t row = 1; is_same && row < variation->row_count; row++) {
+        const struct wg_report *group = &variation->groups[row];
+        is_same = group->run_count == first->run_count;
+        for (uint32_t i = 0; is_same && i < group->run_count; i++) {
+            is_same = group->runs[i].hash != 0 && group->runs[i].hash == first->runs[i].hash;
+        }
+    }
+    return is_same;
+}
+
+static void add_key_notes(struct wg_overview *notes, const struct wg_variation *variation) {
+    for (uint32_t i = 0; i < variation->key_count; i++) {
+        const json_t *key = json_array_get(variation->keys, i);
+        if (!wg_field_is(key, "camunda_setting", "")) {
+            wg_overview_add(notes, WG_ROW_ADVICE, "in Camunda", "`%s`",
+                            wg_text_field(key, "camunda_setting"));
+        }
+        if (!wg_field_is(key, "not_modelled", "")) {
+            wg_overview_add(notes, WG_ROW_NOT_CHECKED, "not modelled",
+                            "%s; change %s no more than you need",
+                            wg_text_field(key, "not_modelled"), short_key(variation, i));
+        }
+    }
+    if (are_rows_identical(variation)) {
+        wg_overview_add(notes, WG_ROW_NOT_CHECKED, "same runs",
+                        "the values did not affect the simulated events");
+    }
+}
+
+static void copy_rows(struct wg_overview *notes, const struct wg_overview *from,
+                      enum wg_row_kind kind, const char *label, uint32_t most) {
+    for (uint32_t i = 0; i < from->row_count && most > 0; i++) {
+        const struct wg_overview_row *row = &from->rows[i];
+        bool is_wanted = row->kind == kind && (label == NULL || strcmp(label, row->label) == 0);
+        for (uint32_t k = 0; is_wanted && k < notes->row_count; k++) {
+            is_wanted = strcmp(notes->rows[k].text, row->text) != 0;
+        }
+        if (is_wanted) {
+            wg_overview_add(notes, kind, row->label, "%s", row->text);
+            most--;
+        }
+    }
+}
+
+/* Whether a run failed for a reason that the table does not show. */
+static bool has_other_failure(const struct wg_report *group) {
+    bool found = false;
+    for (uint32_t i = 0; i < group->run_count; i++) {
+        const struct wg_run_result *run = &group->runs[i];
+        found |= run->verdict == WG_ERROR;
+        for (uint32_t k = 0; k < run->violation_count; k++) {
+            found |= wg_violation_counts(&run->violations[k]) &&
+                     !wg_is_broken_limit(run, &run->violations[k]);
+        }
+    }
+    return found;
+}
+
+/* The usual summary of the first value that passed and of the first that failed, in brief. */
+static void add_examples(struct wg_overview *notes, const struct wg_variation *variation) {
+    uint32_t counts[WG_VALUE_INCOMPLETE + 1] = {0}, others = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        enum wg_row_result result = wg_variation_result(variation, row);
+        bool is_first = counts[result]++ == 0 && result != WG_VALUE_INCOMPLETE;
+        bool is_other = has_other_failure(&variation->groups[row]) && others++ < FAILURES_NAMED;
+        if (!is_first && !is_other) {
+            continue;
+        }
+        struct wg_overview own = wg_overview_of_runs(&variation->groups[row]);
+        if (is_other || result == WG_VALUE_PASSED) {
+            wg_overview_add(notes, is_other ? WG_ROW_FINDING : WG_ROW_LIMIT_HELD,
+                            is_other ? "FAIL" : "ok", "with %s: %s",
+                            wg_variation_label(variation, row).text, own.answer);
+        }
+        copy_rows(notes, &own, WG_ROW_FINDING, "FAIL", is_other);
+        copy_rows(notes, &own, WG_ROW_COMMAND, NULL, 1);
+        copy_rows(notes, &own, WG_ROW_NOT_CHECKED, "caveat", UINT32_MAX);
+        wg_overview_done(&own);
+    }
+    if (others > FAILURES_NAMED) {
+        wg_overview_add(notes, WG_ROW_FINDING, "FAIL", "%s failed for a reason other than a limit",
+                        wg_counted(others - FAILURES_NAMED, "more row").text);
+    }
+}
+
+struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t width,
+                                 const char *hint) {
+    uint32_t shown = figures_that_fit(variation, width);
+    struct wg_grid grid = table_with(variation, shown);
+    struct wg_overview usual = wg_overview_of_runs(variation->report), *notes = &grid.notes;
+    struct wg_unmet_list unmet = wg_unmet_list_of(variation->report->unmet);
+    notes->verdict = usual.verdict;
+    grid.label = wg_overview_verdict_label(usual.verdict);
+    wg_overview_set_subject(notes, "%s, %s each", wg_text_field(variation->plan, "scenario"),
+                            wg_counted(wg_count_field(variation->plan, "seeds"), "seed").text);
+    wg_overview_set_answer(notes, "%s", answer_of(variation).text);
+    add_figure_notes(notes, variation, shown, hint);
+    add_key_notes(notes, variation);
+    add_examples(notes, variation);
+    for (uint32_t i = 0; i < unmet.count; i++) {
+        wg_overview_add(notes, WG_ROW_FINDING, "FAIL", "%s: %s", unmet.items[i].option,
+                        unmet.items[i].reason.text);
+    }
+    wg_add_warning_rows(notes, variation->report->runs, variation->report->run_count);
+    copy_rows(notes, &usual, WG_ROW_NOT_CHECKED, NULL, UINT32_MAX);
+    copy_rows(notes, &usual, WG_ROW_PAGE, "page", 1);
+    wg_overview_done(&usual);
+    return grid;
+}
+
+static void render(const struct wg_report *report, size_t width,
+                   void (*write)(const struct wg_grid *grid, FILE *out), FILE *out) {
+    struct wg_variation variation = wg_variation_of(report);
+    struct wg_grid grid = wg_variation_grid(&variation, width, "see the page, or add --verbose");
+    write(&grid, out);
+    wg_grid_done(&grid);
+    wg_variation_done(&variation);
+}
+
+void wg_variation_print(const struct wg_report *report, FILE *out) {
+    render(report, sim_is_verbose() ? SIZE_MAX : WG_OVERVIEW_COLUMNS, wg_grid_print, out);
+}
+
+void wg_variation_markdown(const struct wg_report *report, FILE *out) {
+    struct wg_report portable = *report; /* the file is read on other machines */
+    portable.program = portable.run_dir = NULL;
+    render(&portable, SIZE_MAX, wg_grid_markdown, out);
+}

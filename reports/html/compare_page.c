@@ -1,0 +1,114 @@
+/* See compare_page.h. Both show the answer, the table, plots and notes, in this order. */
+#include "reports/html/compare_page.h"
+
+#include "reports/compare/comparison.h"
+#include "reports/compare/variation.h"
+#include "reports/html/html.h"
+#include "reports/html/overview.h"
+#include "reports/html/series_plot.h"
+#include "reports/overview_parts.h"
+#include "sim/base/memory.h"
+
+#include <stdlib.h>
+
+#define TABLE_WIDTH 160 /* characters; cells have two lines here */
+#define COMPARISON_PLOTS 4u
+
+static void put_table(const struct wg_grid *grid, FILE *out) {
+    static const char *const classes[] = {"ink", "good", "bad"};
+    if (grid->cell_count == 0) {
+        return;
+    }
+    fputs("<div class=\"table\"><table class=\"grid\">", out);
+    uint32_t i = 0;
+    for (; i < grid->cell_count && (i % grid->columns != 0 || ftell(out) < WG_PAGE_ROOM); i++) {
+        const struct wg_cell *cell = &grid->cells[i];
+        fputs(i % grid->columns == 0 ? "<tr>" : "", out);
+        if (i < grid->columns) {
+            wg_html(out, "<th>%s <small>%s</small></th>", cell->text, cell->detail);
+        } else {
+            wg_html(out, "<td class=\"%s\">%s <small>%s</small></td>", classes[cell->tone],
+                    wg_html_glued(cell->text).text, wg_html_glued(cell->detail).text);
+        }
+        fputs((i + 1) % grid->columns == 0 ? "</tr>\n" : "", out);
+    }
+    wg_html_table_end(&(struct wg_html_table){out, ""}, (grid->cell_count - i) / grid->columns);
+}
+
+static void put_answer(const struct wg_grid *grid, const char *question, FILE *out) {
+    wg_html(out, "<p class=\"meta\">%s</p>\n", grid->notes.subject);
+    if (question != NULL) {
+        wg_html(out, "<p class=\"question\">%-s</p>\n", question);
+    }
+    wg_html(out, "<h1>%s.</h1>\n", wg_sentence(grid->notes.answer).text);
+    put_table(grid, out);
+}
+
+/* The limit on the page's size must leave room for the notes. */
+static void put_plots(const struct wg_variation *variation, FILE *out) {
+    struct wg_phrase *labels = sim_must_zeros(variation->row_count * sizeof *labels);
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        labels[row] = wg_variation_label(variation, row);
+    }
+    wg_series_plot_key(out);
+    fputs("<div class=\"plots\">\n", out);
+    uint32_t shown = 0;
+    for (long size = 0; shown < variation->column_count && ftell(out) + 2 * size < WG_PAGE_ROOM;) {
+        const struct wg_series *series = variation->columns[shown++].series;
+        long start = ftell(out);
+        wg_series_plot(series, series->label.text, labels, variation->row_count, out);
+        size = ftell(out) - start;
+    }
+    fputs("</div>\n", out);
+    if (shown < variation->column_count) {
+        wg_html(out, "<p><small>For %s, see <code>results.json</code>.</small></p>\n",
+                wg_counted(variation->column_count - shown, "more figure").text);
+    }
+    free(labels);
+}
+
+void wg_variation_page(const struct wg_page *page, FILE *out) {
+    struct wg_report report = {.runs = page->runs.all,
+                               .run_count = page->runs.count,
+                               .unmet = page->unmet,
+                               .variation = page->variation};
+    struct wg_variation variation = wg_variation_of(&report);
+    struct wg_grid grid = wg_variation_grid(&variation, TABLE_WIDTH, "see the plots");
+    const struct wg_run_result *example = wg_first_completed(&report);
+    wg_html_begin(out, wg_phrase("%s %s", grid.label, grid.notes.subject).text);
+    put_answer(&grid, example->question, out);
+    if (variation.column_count > 0) {
+        put_plots(&variation, out);
+    }
+    wg_overview_add(&grid.notes, WG_ROW_ADVICE, "timelines",
+                    "for the page of one row, run `waggle report` with an option such as "
+                    "`--scenario %s`",
+                    example->scenario);
+    wg_html_overview_rows(&grid.notes, out);
+    wg_grid_done(&grid);
+    wg_variation_done(&variation);
+}
+
+void wg_put_comparison(const struct wg_comparison *comparison, FILE *out) {
+    static const struct wg_phrase labels[] = {{"before"}, {"after"}};
+    struct wg_grid grid = wg_comparison_grid(comparison, false);
+    uint32_t shown = 0;
+    put_answer(&grid, NULL, out);
+    while (shown < comparison->figure_count && shown < COMPARISON_PLOTS &&
+           comparison->figures[shown].kind != WG_CHANGE_NONE) {
+        const struct wg_figure_change *change = &comparison->figures[shown];
+        struct wg_phrase title = change->series->label;
+        if (comparison->pair_count > 1) {
+            wg_phrase_add(&title, " in %s", change->pair->name);
+        }
+        if (shown++ == 0) {
+            wg_series_plot_key(out);
+            fputs("<div class=\"plots\">\n", out);
+        }
+        wg_series_plot(change->series, title.text, labels, 2, out);
+    }
+    fputs(shown > 0 ? "</div>\n" : "", out);
+    wg_html_overview_rows(&grid.notes, out);
+    fputs("<p class=\"later\">The later sweep</p>\n", out);
+    wg_grid_done(&grid);
+}

@@ -1,0 +1,11 @@
+/* The page of --vary, and the comparison with an earlier sweep. */
+#ifndef WG_REPORTS_HTML_COMPARE_PAGE_H
+#define WG_REPORTS_HTML_COMPARE_PAGE_H
+
+#include "reports/html/page.h"
+
+void wg_variation_page(const struct wg_page *page, FILE *out);
+/* The top of a page, with its main heading. */
+void wg_put_comparison(const struct wg_comparison *comparison, FILE *out);
+
+#endif

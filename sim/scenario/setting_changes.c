@@ -1,0 +1,150 @@
+/* See setting_changes.h. Walks both documents together. */
+#include "sim/scenario/setting_changes.h"
+
+#include "reports/phrase.h"
+#include "reports/result_json.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/scenario/origin.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/scenario/schema_fields.h"
+#include "sim/scenario/writer.h"
+
+#include <jansson.h>
+
+#define WITHOUT_EFFECT "apiVersion name question origin seeds caveats"
+
+typedef struct sim_yaml_node node;
+
+struct walk {
+    json_t *changes;
+    const node *directories[2]; /* with which the relative paths of each copy begin, or NULL */
+};
+
+struct path {
+    struct wg_phrase key, field; /* with and without the entries of lists */
+};
+
+static const node *member(const node *mapping, const char *key) {
+    return mapping != NULL && mapping->kind == SIM_YAML_MAPPING ? sim_find_key(mapping, key) : NULL;
+}
+
+static uint32_t count_of(const node *any, enum sim_yaml_kind kind) {
+    return any != NULL && any->kind == kind ? any->item_count : 0;
+}
+
+/* "5/s" for "18000/h". */
+static json_t *normalised(const char *text) {
+    const struct sim_quantity *const kinds[] = {&sim_durations, &sim_sizes, &sim_rates};
+    char shortest[SIM_QUANTITY_BYTES];
+    for (size_t i = 0; i < SIM_COUNT_OF(kinds); i++) {
+        int64_t value = sim_compact_quantity_value(kinds[i], text);
+        if (value > 0) {
+            sim_quantity_format(kinds[i], (uint64_t)value, shortest);
+            return json_string(shortest);
+        }
+    }
+    int64_t share = sim_compact_quantity_value(&sim_percentages, text);
+    return share >= 0 && strchr(text, '%') != NULL ? json_sprintf("%g%%", (double)share / 1e4)
+                                                   : wg_json_text(text);
+}
+
+/* Copies leave out some keys that have their default. */
+static json_t *value_of(const node *value, const node *directory, const struct path *path) {
+    if (value == NULL) {
+        const struct sim_field *field = cli_field_find(path->field.text);
+        const char *text = field != NULL ? field->standard : NULL;
+        if (text == NULL || strpbrk(text, " [") != NULL) {
+            return json_null();
+        }
+        text += text[0] == '"';
+        return normalised(wg_phrase("%.*s", (int)strcspn(text, "\""), text).text);
+    }
+    if (value->text == NULL) {
+        return json_null();
+    }
+    size_t len = directory != NULL ? directory->len : 0;
+    if (len > 0 && strncmp(value->text, directory->text, len) == 0 &&
+        strchr("/", value->text[len]) != NULL) {
+        return wg_json_text(wg_phrase(".%s", value->text + len).text);
+    }
+    return normalised(value->text);
+}
+
+static void note(const struct walk *walk, const struct path *path, json_t *before, json_t *after) {
+    if (!json_equal(before, after)) {
+        json_array_append_new(walk->changes,
+                              json_pack("{s:o, s:O, s:O}", "key", wg_json_text(path->key.text),
+                                        "before", before, "after", after));
+    }
+    json_decref(before);
+    json_decref(after);
+}
+
+static void compare(const struct walk *walk, const struct path *path, const node *a, const node *b);
+
+static void compare_member(const struct walk *walk, struct path path, const char *key,
+                           const node *a, const node *b) {
+    bool is_top = path.key.text[0] == '\0';
+    if (!is_top || !sim_is_listed(WITHOUT_EFFECT, key)) {
+        wg_phrase_add(&path.key, "%s%s", is_top ? "" : ".", key);
+        wg_phrase_add(&path.field, "%s%s", is_top ? "" : ".", key);
+        compare(walk, &path, member(a, key), member(b, key));
+    }
+}
+
+/* The first value of an entry says what it is: its id, process or fault. */
+static json_t *title_of(const node *entry) {
+    if (entry == NULL) {
+        return json_null();
+    }
+    const char *text = count_of(entry, SIM_YAML_MAPPING) > 1 ? entry->items[1]->text : entry->text;
+    return wg_json_text(text != NULL ? text : "an entry");
+}
+
+static void compare(const struct walk *walk, const struct path *path, const node *a,
+                    const node *b) {
+    if ((a != NULL && a->text != NULL) || (b != NULL && b->text != NULL)) {
+        note(walk, path, value_of(a, walk->directories[0], path),
+             value_of(b, walk->directories[1], path));
+    }
+    for (uint32_t i = 0; i < count_of(a, SIM_YAML_MAPPING); i += 2) {
+        compare_member(walk, *path, a->items[i]->text, a, b);
+    }
+    for (uint32_t i = 0; i < count_of(b, SIM_YAML_MAPPING); i += 2) {
+        if (member(a, b->items[i]->text) == NULL) {
+            compare_member(walk, *path, b->items[i]->text, a, b);
+        }
+    }
+    uint32_t in_a = count_of(a, SIM_YAML_SEQUENCE), in_b = count_of(b, SIM_YAML_SEQUENCE);
+    for (uint32_t i = 0; i < in_a || i < in_b; i++) {
+        struct path entry = {wg_phrase("%s[%u]", path->key.text, i), path->field};
+        if (i < in_a && i < in_b) {
+            compare(walk, &entry, a->items[i], b->items[i]);
+        } else {
+            note(walk, &entry, title_of(i < in_a ? a->items[i] : NULL),
+                 title_of(i < in_b ? b->items[i] : NULL));
+        }
+    }
+}
+
+static bool parse(const char *path, struct sim_yaml_tree *tree) {
+    struct sim_diagnostics file = {0};
+    bool good = sim_scenario_read(path, &file) == 0 && sim_yaml_parse(&file, tree);
+    sim_diagnostics_done(&file);
+    return good && tree->root->kind == SIM_YAML_MAPPING;
+}
+
+json_t *sim_setting_changes(const char *before_path, const char *after_path) {
+    struct sim_yaml_tree before = {0}, after = {0};
+    struct walk walk = {0};
+    if (parse(before_path, &before) && parse(after_path, &after)) {
+        walk = (struct walk){
+            sim_must(json_array()),
+            {sim_working_directory_of(before.root), sim_working_directory_of(after.root)}};
+        compare(&walk, &(struct path){{""}, {""}}, before.root, after.root);
+    }
+    sim_yaml_free(&before);
+    sim_yaml_free(&after);
+    return walk.changes;
+}

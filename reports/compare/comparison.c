@@ -128,7 +128,9 @@ struct wg_comparison wg_comparison_of(const struct wg_report *before,
     for (uint32_t i = 0; i < comparison.figure_count; i++) {
         struct wg_figure_change *change = &comparison.figures[i];
         change->kind = kind_of(change, threshold);
-        comparison.has_too_few_seeds |= change->shift.size > 0 && change->shift.least_p > threshold;
+        const struct wg_sample *samples = change->series->samples;
+        comparison.has_too_few_seeds |= samples[0].unknown + samples[1].unknown == 0 &&
+                                        change->shift.size > 0 && change->shift.least_p > threshold;
     }
     sim_sort(comparison.figures, comparison.figure_count, sizeof *comparison.figures,
              is_more_important);
@@ -153,11 +155,15 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
         return wg_phrase("unknown");
     }
     double percent = shift->base == 0 ? 0 : 100 * shift->amount / shift->base;
-    struct wg_phrase amount =
-        shift->base == 0 ? wg_phrase("from 0") : wg_phrase("%+.*f%%", fabs(percent) < 10, percent);
+    struct wg_phrase amount = wg_phrase("%+.*f%%", fabs(percent) < 10, percent);
+    if (shift->base == 0) {
+        struct wg_phrase whole = wg_series_amount(change->series, (uint64_t)shift->amount);
+        amount = shift->amount < 1 ? wg_phrase("%+.2g", shift->amount)
+                                   : wg_phrase("+%s", whole.text);
+    }
     return wg_phrase("%s%s%s%s", shift->is_of_means ? "mean " : "", amount.text,
-                     worsening > 0   ? " worse"
-                     : worsening < 0 ? " better"
+                     worsening > 0   ? ", worse"
+                     : worsening < 0 ? ", better"
                                      : "",
                      change->kind == WG_CHANGE_UNCONFIRMED ? "?" : "");
 }

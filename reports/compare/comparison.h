@@ -50,7 +50,7 @@ struct wg_comparison {
 struct wg_comparison wg_comparison_of(const struct wg_report *before,
                                       const struct wg_report *after);
 void wg_comparison_done(struct wg_comparison *comparison);
-/* "+310% worse" */
+/* "+310%, worse" */
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
 
 /* gates.c: false if any of them fails. */

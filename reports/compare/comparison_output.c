@@ -5,7 +5,7 @@
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 
-#define BRIEF_ROWS 14u    /* of the table */
+#define BRIEF_ROWS 13u    /* of the table */
 #define BRIEF_SECTION 4u  /* settings, verdicts, or notes of one kind */
 #define LONG_SECTION 200u /* pages and pull requests limit their size */
 #define BRIEF_VALUE 28
@@ -14,8 +14,9 @@ struct table {
     const struct wg_comparison *comparison;
     struct wg_grid grid;
     bool is_brief;
-    uint32_t settings, verdicts, figures, worse, better, unconfirmed; /* including hidden ones */
+    uint32_t settings, verdicts, figures, worse, unconfirmed; /* including hidden ones */
     uint32_t rows, hidden;
+    const struct wg_figure_change *main; /* the first that got worse, or else the first */
 };
 
 static uint32_t section_size(const struct table *table) {
@@ -79,9 +80,10 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
     const struct wg_series *series = change->series;
     double worsening = change->shift.amount * series->worse;
     bool fits = table->is_brief ? table->rows < BRIEF_ROWS : table->figures < LONG_SECTION;
-    table->figures++;
+    if (table->figures++ == 0 || (worsening > 0 && table->worse == 0)) {
+        table->main = change;
+    }
     table->worse += worsening > 0;
-    table->better += worsening < 0;
     table->unconfirmed += change->kind == WG_CHANGE_UNCONFIRMED;
     if (begin_row(table, fits, change->pair, series->label.text)) {
         wg_grid_add_sample(&table->grid, series, &series->samples[0]);
@@ -91,6 +93,19 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
                     : worsening < 0 ? WG_TONE_GOOD
                                     : WG_TONE_PLAIN);
     }
+}
+
+static struct wg_phrase describe_changes(const struct table *table) {
+    const struct wg_series *series = table->main->series;
+    struct wg_phrase before = wg_median_phrase(series, &series->samples[0]);
+    struct wg_phrase after = wg_median_phrase(series, &series->samples[1]), text = {""};
+    if (strcmp(before.text, after.text) != 0) {
+        text = wg_phrase("%s went from %s to %s; ", series->label.text, before.text, after.text);
+    }
+    wg_phrase_add(&text, "%s %s, %s for the worse", wg_counted(table->figures, "figure").text,
+                  table->unconfirmed == table->figures ? "may have changed" : "changed",
+                  table->worse == 0 ? "none" : wg_count(table->worse).text);
+    return text;
 }
 
 static void set_headline(struct table *table) {
@@ -107,9 +122,7 @@ static void set_headline(struct table *table) {
                             wg_counted(runs[0], "run").text, wg_count(runs[1]).text);
     bool is_open = comparison->has_too_few_seeds || comparison->figure_count == 0;
     struct wg_phrase figures =
-        table->figures > 0 ? wg_phrase("%s changed, %u worse and %u better",
-                                       wg_counted(table->figures, "figure").text, table->worse,
-                                       table->better)
+        table->figures > 0 ? describe_changes(table)
         : is_open          ? wg_phrase("too little data to compare the figures")
                            : wg_phrase("no figure changed significantly");
     wg_overview_set_answer(notes, "%s%s", table->verdicts > 0 ? "verdicts differ; " : "",

@@ -14,8 +14,12 @@ static bool is_worse(const struct wg_figure_change *change, const struct wg_gate
 }
 
 /* Such as the time to catch up, if the exporter no longer does. */
-static bool has_become_unknown(const struct wg_sample *before, const struct wg_sample *after) {
-    return after->count == 0 || (before->unknown == 0 && after->unknown > 0);
+static bool has_become_unknown(const struct wg_figure_change *change) {
+    const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
+    bool is_more_often =
+        (uint64_t)after->unknown * before->count > (uint64_t)before->unknown * after->count;
+    return is_more_often &&
+           (after->count == 0 || before->unknown == 0 || change->kind == WG_CHANGE_SIGNIFICANT);
 }
 
 static void check(struct wg_comparison *comparison, const struct wg_gate *gate, double threshold) {
@@ -24,18 +28,17 @@ static void check(struct wg_comparison *comparison, const struct wg_gate *gate, 
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
         struct wg_figure_change *change = &comparison->figures[i];
         const struct wg_series *series = change->series;
-        const struct wg_sample *before = &series->samples[0], *after = before + 1;
-        if (series->figure != gate->figure || before->count == 0) {
+        if (series->figure != gate->figure || series->samples[0].count == 0) {
             continue;
         }
-        bool is_unknown = has_become_unknown(before, after);
+        bool is_unknown = has_become_unknown(change);
         bool fails = is_unknown || is_worse(change, gate, threshold);
         compared++;
         change->fails_gate |= fails;
         if (fails && failed++ == 0) {
-            reason = wg_phrase("%s %s in %s", series->label.text,
-                               is_unknown ? "became unknown" : wg_figure_change_phrase(change).text,
-                               change->pair->name);
+            reason = wg_phrase("%s in %s %s", series->label.text, change->pair->name,
+                               is_unknown ? "became unknown"
+                                          : wg_figure_change_phrase(change).text);
         }
     }
     if (failed > 1) {

@@ -18,8 +18,9 @@
 static const struct {
     const char *figure;
     int worse;
-} directions[] = {
-    {"committed", 0}, {"exported", 0}, {"cancelledInstances", 0}, {"completedInstances", -1}};
+} directions[] = {{"committed", 0},          {"exported", 0},
+                  {"cancelledInstances", 0}, {"expired", 0},
+                  {"shortestRetention", -1}, {"completedInstances", -1}};
 
 struct exporters {
     const char *ids[EXPORTERS_MAX];

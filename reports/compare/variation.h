@@ -1,7 +1,7 @@
 /* The result of --vary: a row for each combination of values.
  *
  * Its plan is stored in the run directory, and may be damaged:
- *   { scenario, seeds, keys: [{ key, camunda_setting, not_modelled }],
+ *   { scenario, seeds, keys: [{ key, camunda_setting, not_modelled, caveat }],
  *     rows: [{ scenario, values }] }
  * A report without a plan has a row for each scenario, and no keys. */
 #ifndef WG_REPORTS_COMPARE_VARIATION_H

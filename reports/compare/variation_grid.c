@@ -154,6 +154,10 @@ static void add_key_notes(struct wg_overview *notes, const struct wg_variation *
                             "%s; change %s no more than you need",
                             wg_text_field(key, "not_modelled"), short_key(variation, i));
         }
+        if (!wg_field_is(key, "caveat", "")) {
+            wg_overview_add(notes, WG_ROW_NOT_CHECKED, "caveat", "%s: %s", short_key(variation, i),
+                            wg_text_field(key, "caveat"));
+        }
     }
     if (are_rows_identical(variation)) {
         wg_overview_add(notes, WG_ROW_NOT_CHECKED, "same runs",

@@ -12,10 +12,10 @@
 #include <stdlib.h>
 
 #define TABLE_WIDTH 160 /* characters; cells have two lines here */
-#define COMPARISON_PLOTS 4u
+#define OPEN_PLOTS 4u
 
 static void put_table(const struct wg_grid *grid, FILE *out) {
-    static const char *const classes[] = {"ink", "good", "bad"};
+    static const char *const classes[] = {"", "good", "bad"};
     if (grid->cell_count == 0) {
         return;
     }
@@ -24,12 +24,10 @@ static void put_table(const struct wg_grid *grid, FILE *out) {
     for (; i < grid->cell_count && (i % grid->columns != 0 || ftell(out) < WG_PAGE_ROOM); i++) {
         const struct wg_cell *cell = &grid->cells[i];
         fputs(i % grid->columns == 0 ? "<tr>" : "", out);
-        if (i < grid->columns) {
-            wg_html(out, "<th>%s <small>%s</small></th>", cell->text, cell->detail);
-        } else {
-            wg_html(out, "<td class=\"%s\">%s <small>%s</small></td>", classes[cell->tone],
-                    wg_html_glued(cell->text).text, wg_html_glued(cell->detail).text);
-        }
+        const char *tag = i < grid->columns ? "th" : "td";
+        bool is_on_phone = i % grid->columns < grid->key_columns + 2; /* plots show the others */
+        wg_html(out, "<%s class=\"%s%s\">%s <small>%s</small></%s>", tag, classes[cell->tone],
+                is_on_phone ? "" : " wide", cell->text, cell->detail, tag);
         fputs((i + 1) % grid->columns == 0 ? "</tr>\n" : "", out);
     }
     wg_html_table_end(&(struct wg_html_table){out, ""}, (grid->cell_count - i) / grid->columns);
@@ -44,25 +42,25 @@ static void put_answer(const struct wg_grid *grid, const char *question, FILE *o
     put_table(grid, out);
 }
 
-/* The limit on the page's size must leave room for the notes. */
-static void put_plots(const struct wg_variation *variation, FILE *out) {
+/* The columns from `first` to before `end`, as far as the page's size allows. */
+static void put_plots(const struct wg_variation *variation, uint32_t first, uint32_t end,
+                      FILE *out) {
     struct wg_phrase *labels = sim_must_zeros(variation->row_count * sizeof *labels);
     for (uint32_t row = 0; row < variation->row_count; row++) {
         labels[row] = wg_variation_label(variation, row);
     }
-    wg_series_plot_key(out);
     fputs("<div class=\"plots\">\n", out);
-    uint32_t shown = 0;
-    for (long size = 0; shown < variation->column_count && ftell(out) + 2 * size < WG_PAGE_ROOM;) {
+    uint32_t shown = first;
+    for (long size = 0; shown < end && ftell(out) + 2 * size < WG_PAGE_ROOM;) {
         const struct wg_series *series = variation->columns[shown++].series;
         long start = ftell(out);
         wg_series_plot(series, series->label.text, labels, variation->row_count, out);
         size = ftell(out) - start;
     }
     fputs("</div>\n", out);
-    if (shown < variation->column_count) {
+    if (shown < end) {
         wg_html(out, "<p><small>For %s, see <code>results.json</code>.</small></p>\n",
-                wg_counted(variation->column_count - shown, "more figure").text);
+                wg_counted(end - shown, "more figure").text);
     }
     free(labels);
 }
@@ -77,14 +75,22 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
     const struct wg_run_result *example = wg_first_completed(&report);
     wg_html_begin(out, wg_phrase("%s %s", grid.label, grid.notes.subject).text);
     put_answer(&grid, example->question, out);
-    if (variation.column_count > 0) {
-        put_plots(&variation, out);
+    uint32_t open = variation.limit_count > OPEN_PLOTS ? variation.limit_count : OPEN_PLOTS;
+    open = open < variation.column_count ? open : variation.column_count;
+    if (open > 0) {
+        wg_series_plot_key(out);
+        put_plots(&variation, 0, open, out);
     }
     wg_overview_add(&grid.notes, WG_ROW_ADVICE, "timelines",
                     "for the page of one row, run `waggle report` with an option such as "
                     "`--scenario %s`",
                     example->scenario);
     wg_html_overview_rows(&grid.notes, out);
+    if (open < variation.column_count) {
+        wg_html_fold(out, "Plots of the other figures that changed");
+        put_plots(&variation, open, variation.column_count, out);
+        wg_html_fold_end(out);
+    }
     wg_grid_done(&grid);
     wg_variation_done(&variation);
 }
@@ -94,7 +100,7 @@ void wg_put_comparison(const struct wg_comparison *comparison, FILE *out) {
     struct wg_grid grid = wg_comparison_grid(comparison, false);
     uint32_t shown = 0;
     put_answer(&grid, NULL, out);
-    while (shown < comparison->figure_count && shown < COMPARISON_PLOTS &&
+    while (shown < comparison->figure_count && shown < OPEN_PLOTS &&
            comparison->figures[shown].kind != WG_CHANGE_NONE) {
         const struct wg_figure_change *change = &comparison->figures[shown];
         struct wg_phrase title = change->series->label;

@@ -70,3 +70,19 @@ struct wg_phrase sim_camunda_setting(const struct sim_scenario *scenario, const 
                            : NULL;
     return wg_phrase("%s", name != NULL ? name : "");
 }
+
+struct wg_phrase sim_timing_caveat(const struct sim_scenario *scenario, const char *key) {
+    static const char *const periods[] = {"*Interval", "*Period", "*.backup.every", "*.bulk.delay"};
+    bool is_period = false;
+    for (size_t i = 0; i < sizeof periods / sizeof *periods; i++) {
+        is_period |= fnmatch(periods[i], key, 0) == 0;
+    }
+    for (uint32_t i = 0; is_period && i < scenario->fault_count; i++) {
+        if (scenario->faults[i].trigger == SIM_AT) {
+            return wg_phrase("a fault at a fixed time may just follow a tick of this timer, which "
+                             "is the best case; also vary `faults.%u.at`",
+                             i);
+        }
+    }
+    return (struct wg_phrase){""};
+}

@@ -11,5 +11,7 @@ struct wg_phrase sim_camunda_setting(const struct sim_scenario *scenario, const 
 /* The cost of the setting that the simulation leaves out. NULL for keys that describe the load or
  * the environment. */
 const char *sim_unmodelled_cost(const char *key);
+/* A warning if the key is a timer's period and a fault has a fixed time; otherwise empty. */
+struct wg_phrase sim_timing_caveat(const struct sim_scenario *scenario, const char *key);
 
 #endif

@@ -29,7 +29,7 @@ static text_view take_segment(const char **at) {
     const char *from = *at + (has_bracket || **at == '.');
     const char *end = from + strcspn(from, has_bracket ? "[]=" : ".[]=");
     if (has_bracket && (*end != ']' || strchr(".[=", end[1]) == NULL)) {
-        return TEXT_NONE;
+        return text_of("");
     }
     *at = end + has_bracket;
     return text_between(from, end);
@@ -131,8 +131,8 @@ static const char *after_name(const char *at, const char *name) {
     }
     at += *at == '.';
     size_t len = strlen(name);
-    return len > 0 && strncmp(at, name, len) == 0 && strchr(".[", at[len]) != NULL ? at + len
-                                                                                   : NULL;
+    bool is_prefix = len > 0 && strpbrk(name, "[]") == NULL && strncmp(at, name, len) == 0;
+    return is_prefix && strchr(".[", at[len]) != NULL ? at + len : NULL;
 }
 
 static const char *name_of_entry(const node *entry) {

@@ -150,7 +150,9 @@ static bool differ(const json_t *a, const json_t *b, const char *key) {
 
 static char *scenario_difference(const json_t *a, const json_t *b) {
     const char *name = json_string_value(json_object_get(a != NULL ? a : b, "name"));
-    if (differ(a, b, "overrides")) {
+    bool has_overrides =
+        json_object_get(a, "overrides") != NULL || json_object_get(b, "overrides") != NULL;
+    if (has_overrides && differ(a, b, "overrides")) {
         return cli_text("another --set or --vary");
     }
     if (differ(a, b, "name")) {

@@ -10,6 +10,7 @@
 #include "sim/sweep/exporter_files.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -157,11 +158,18 @@ static void rename_variant(struct sim_scenario *scenario, const char *name) {
 static json_t *new_plan(const struct sim_scenario *scenario, json_t *values) {
     json_t *keys = json_array(), *list;
     const char *key;
+    bool varies_timing = false;
+    json_object_foreach(values, key, list) {
+        varies_timing |= fnmatch("faults*.at", key, 0) == 0;
+    }
     json_object_foreach(values, key, list) {
         struct wg_phrase setting = sim_camunda_setting(scenario, key);
-        json_array_append_new(keys, json_pack("{s:s, s:s?, s:s?}", "key", key, "camunda_setting",
-                                              setting.text[0] != '\0' ? setting.text : NULL,
-                                              "not_modelled", sim_unmodelled_cost(key)));
+        struct wg_phrase caveat = sim_timing_caveat(scenario, key);
+        json_array_append_new(
+            keys, json_pack("{s:s, s:s?, s:s?, s:s?}", "key", key, "camunda_setting",
+                            setting.text[0] != '\0' ? setting.text : NULL, "not_modelled",
+                            sim_unmodelled_cost(key), "caveat",
+                            caveat.text[0] != '\0' && !varies_timing ? caveat.text : NULL));
     }
     return sim_must(
         json_pack("{s:s, s:o, s:[]}", "scenario", scenario->name, "keys", keys, "rows"));

@@ -50,6 +50,16 @@ class InChromium(Case):
         self.assertEqual(browser.heard(*console), [])
         self.assertEqual(len(browser.heard("Network.requestWillBeSent")), 1)
 
+    def test_variation_and_comparison(self):
+        run = "run", ROOT / "docs/examples/failover.yaml", "--out"
+        self.waggle(*run, "v", "--vary", "cluster.distributionInterval=1s,60s", codes=(1,))
+        self.waggle(*run, "a", "--set", "cluster.distributionInterval=1s")
+        self.waggle(*run, "b", "--set", "cluster.distributionInterval=3s")
+        self.waggle("report", "a", "b", "--out", "diff.html")
+        with Browser(CHROMIUM) as browser:
+            self.look_at(browser, "v/report.html", 4)
+            self.look_at(browser, "diff.html", 4)
+
     def test_pages(self):
         self.waggle("report", STORED, "--out", "sweep.html")
         dump = self.write("dump", lines(map(record, [*range(1, 50), *range(40, 90, 2)])))

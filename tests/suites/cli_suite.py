@@ -669,16 +669,16 @@ def diff_says_what_changed(b):
     run["counters"]["client.requests"] = 3
     with open(path, "w", encoding="utf-8") as file:
         json.dump(result, file)
-    out, _ = b.run("diff", "one", "same")
+    out, _ = b.run("diff", "one", "same", "--verbose")
     assert re.search(r"good, seed \d+\n  hash: [0-9a-f]{16} -> 0{15}1\n  duplicates: 3 -> 5\n"
-                     r"  client.requests: 0 -> 3\n3 same, 1 changed \(0 with", out), out
+                     r"  client.requests: 0 -> 3\n(.*\n)+3 same, 1 changed \(0 with", out), out
     run["verdict"] = "failed"
     run["violations"] = [{"invariant": "keys", "blame": "engine", "at_ns": 1, "partition": 1, "exporter": None,
                           "message": "m", "expected": False}]
     gone = result["runs"].pop()
     with open(path, "w", encoding="utf-8") as file:
         json.dump(result, file)
-    out, _ = b.run("diff", "one", "same", expect=1)
+    out, _ = b.run("diff", "one", "same", "--verbose", expect=1)
     assert "  verdict: passed -> failed\n" in out and "  violations of keys: 0 -> 1\n" in out, out
     assert f"{gone['scenario']}, seed {gone['seed']}\n  only in the first: passed\n" in out
     out, _ = b.run("diff", "same", "one", expect=1)

@@ -58,6 +58,10 @@ class Slurm(Case):
         self.assertEqual(sum(len(self.runs(f"my out/shards/{i}")) for i in "1234"), 24)
         self.waggle("run scenarios --seeds 12 --out whole", 1)
         self.assertEqual(self.read("my out/merged/results.json"), self.read("whole/results.json"))
+        varied = "scenarios/green.yaml --seeds 4 --vary cluster.partitions=1,2"
+        job = self.shell(f"'{ROOT}/packaging/sweeps/slurm-sweep' 2 grid {varied}")
+        self.wait_for(f"scontrol show job {job}", "JobState=(COMPLETED|FAILED)")
+        self.assertIn("all 2 values", self.read("grid/logs/merge.txt"))
 
 
 def obstacle():

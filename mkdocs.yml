@@ -53,6 +53,7 @@ nav:
       - reference/feel.md
       - guides/ci.md
       - reference/sweeps.md
+      - reference/comparing.md
       - reference/swarm.md
       - reference/large-runs.md
       - guides/debugging.md

@@ -62,7 +62,7 @@ class Guides(Installed):
         (self.folder / "build" / "release").symlink_to(WAGGLE.parent)
         self.environment["PATH"] = "/usr/bin:/bin"
         (self.folder / "docs").symlink_to(ROOT / "docs")
-        self.follow("README.md", 4)
+        self.follow("README.md", 5)
         scenario = (ROOT / "docs/examples/outage.yaml").read_text()
         self.assertIn(f"```yaml\n{scenario}```", (ROOT / "README.md").read_text())
         for name in "junit.xml", "outage.html":
@@ -93,7 +93,7 @@ class Guides(Installed):
         self.follow("docs/guides/write-a-scenario.md", 7)
 
     def test_ci(self):
-        self.follow("docs/guides/ci.md", 6)
+        self.follow("docs/guides/ci.md", 10)
 
     def test_the_workflows_of_the_ci_guide_are_the_packaged_ones(self):
         page = (ROOT / "docs/guides/ci.md").read_text()
@@ -105,13 +105,13 @@ class Guides(Installed):
         self.follow("docs/guides/debugging.md", 6)
 
     def test_duplicates(self):
-        self.follow("docs/guides/duplicates.md", 6)
+        self.follow("docs/guides/duplicates.md", 7)
 
     def test_two_regions(self):
         self.follow("docs/guides/two-regions.md", 2)
 
     def test_disk_size(self):
-        self.follow("docs/guides/disk-size.md", 6, wanted=lambda line: " run " not in line)
+        self.follow("docs/guides/disk-size.md", 7, wanted=lambda line: "run planned" not in line)
 
     def test_disk_size_is_confirmed_at_a_small_size(self):
         page = (ROOT / "docs/guides/disk-size.md").read_text().split("## Camunda 8.9")[0]

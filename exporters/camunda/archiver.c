@@ -87,20 +87,21 @@ static enum camunda_progress make_archive(struct camunda *self) {
 /* Takes the instances that go to the same archive as the first one. */
 static void choose_instances(struct camunda *self, text_view hits) {
     struct camunda_archiver *archiver = &self->archiver;
-    int64_t period = self->options.rollover_ms, chosen = 0, end = 0;
+    struct date_period period = self->options.rollover;
+    int64_t chosen = 0, end = 0;
     archiver->instances.len = archiver->date.len = archiver->count = 0;
     archiver->family = 0;
     for (struct scan hit = scan_items(hits); scan_next(&hit);) {
         if (date_parse(scan_text(scan_path(hit.value, text_of("_source.endDate"))), &end) &&
-            (archiver->count == 0 || end / period == chosen)) {
-            chosen = end / period;
+            (archiver->count == 0 || date_period_start(period, end) == chosen)) {
+            chosen = date_period_start(period, end);
             archiver->count++;
             text_comma(&archiver->instances);
             text_int(&archiver->instances, camunda_hit_number(hit.value, "processInstanceKey"));
         }
     }
-    date_format(&archiver->date, period % 86400000 == 0 ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm",
-                chosen * period);
+    date_format(&archiver->date, period.ms % 86400000 == 0 ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm",
+                chosen);
 }
 
 /* --- stragglers ------------------------------------------------------------------------------- */

@@ -1,8 +1,6 @@
 /* Reads the args of `camunda`: keys and defaults are those of Camunda's exporter. */
 #include "exporters/camunda/options.h"
 
-#include "exporters/common/dates.h"
-
 #include <stdio.h>
 
 #define HOUR_MS INT64_C(3600000)
@@ -73,17 +71,25 @@ static void read_pace(struct exporter_args *args, json_t *object, const char *se
                  &pace->longest_delay_ms);
 }
 
-static void read_age(struct exporter_args *args, json_t *history, const char *key, int64_t least_ms,
-                     int64_t *ms) {
-    const json_t *value = json_object_get(history, key);
-    const char *text = json_is_string(value) ? json_string_value(value) : "";
-    if (value != NULL && (!date_parse_age(text_of(text), ms) || *ms < least_ms)) {
-        exporter_args_fail(
-            args,
-            "history.%s: expected a duration of at least %llds, such as \"5m\", \"1h\" or \"1d\"",
-            key, (long long)least_ms / 1000);
+static text_view string_of(const json_t *value) {
+    return text_of(json_is_string(value) ? json_string_value(value) : "");
+}
+
+static void read_periods(struct exporter_args *args, json_t *history,
+                         struct camunda_options *options) {
+    const json_t *wait = json_object_get(history, "waitPeriodBeforeArchiving");
+    const json_t *rollover = json_object_get(history, "rolloverInterval");
+    if (wait != NULL && !date_parse_age(string_of(wait), &options->wait_ms)) {
+        exporter_args_fail(args, "history.waitPeriodBeforeArchiving: expected a duration of at "
+                                 "least 0s, such as \"5m\", \"1h\" or \"1d\"");
     }
-    json_object_del(history, key);
+    if (rollover != NULL && (!date_parse_period(string_of(rollover), &options->rollover) ||
+                             options->rollover.ms < 60000)) {
+        exporter_args_fail(args, "history.rolloverInterval: expected a duration of at least 60s, "
+                                 "such as \"1h\", \"1d\", \"1w\" or \"1M\"");
+    }
+    json_object_del(history, "waitPeriodBeforeArchiving");
+    json_object_del(history, "rolloverInterval");
 }
 
 static void read_tasks(struct exporter_args *args, struct camunda_options *options) {
@@ -92,8 +98,7 @@ static void read_tasks(struct exporter_args *args, struct camunda_options *optio
     exporter_args_leave(args, post_export, "postExport.");
     json_t *history = exporter_args_enter(args, args->root, "history");
     read_pace(args, history, "history", "rolloverBatchSize", &options->archiver);
-    read_age(args, history, "waitPeriodBeforeArchiving", 0, &options->wait_ms);
-    read_age(args, history, "rolloverInterval", 60000, &options->rollover_ms);
+    read_periods(args, history, options);
     schema_read_retention(args, history, &options->retention);
     exporter_args_leave(args, history, "history.");
     schema_read_retention(args, args->root, &options->retention); /* its place until 8.7 */
@@ -113,7 +118,7 @@ int32_t camunda_options_read(struct camunda_options *options, struct search_clie
         .incidents = {100, 2000, 60000},
         .archiver = {100, 2000, 60000},
         .wait_ms = HOUR_MS,
-        .rollover_ms = 24 * HOUR_MS,
+        .rollover = {24 * HOUR_MS, DATE_FIXED},
         .retention = {false, "30d", "camunda-retention-policy",
                       "Camunda history retention policy"}};
     exporter_args_parse(&args, client->host->args_json(client->ctx));

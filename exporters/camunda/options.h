@@ -2,6 +2,7 @@
 #ifndef WG_EXPORTERS_CAMUNDA_OPTIONS_H
 #define WG_EXPORTERS_CAMUNDA_OPTIONS_H
 
+#include "exporters/common/dates.h"
 #include "exporters/common/search_schema.h"
 
 /* Defects that exporters of this kind have had. */
@@ -24,7 +25,8 @@ struct camunda_options {
     bool creates_schema;
     int64_t shards, replicas, variable_threshold;
     struct camunda_pace incidents, archiver;
-    int64_t wait_ms, rollover_ms;
+    int64_t wait_ms;
+    struct date_period rollover;
     struct retention retention;
     uint32_t quirks;
 };

@@ -5,6 +5,7 @@
 #include "exporters/common/json_scan.h"
 
 #define DAY_MS INT64_C(86400000)
+#define MONTH_MS (31 * DAY_MS)
 #define LAST_MS INT64_C(253402300799999) /* of the year 9999 */
 
 /* Days from 1970 to the first of that month; 13 is the next January. */
@@ -168,4 +169,28 @@ bool date_parse_age(text_view text, int64_t *ret_ms) {
         }
     }
     return false;
+}
+
+bool date_parse_period(text_view text, struct date_period *ret_period) {
+    *ret_period = (struct date_period){0, DATE_FIXED};
+    if (date_parse_age(text, &ret_period->ms)) {
+        return true;
+    }
+    int64_t count = 0;
+    if (text.len < 2 || text.len > 5 || !take_number(&text, text.len - 1, 9999, &count)) {
+        return false;
+    }
+    *ret_period = text_is(text, "w") ? (struct date_period){count * 7 * DAY_MS, DATE_WEEKS}
+                                     : (struct date_period){count * MONTH_MS, DATE_MONTHS};
+    return text_is(text, "w") || text_is(text, "M");
+}
+
+int64_t date_period_start(struct date_period period, int64_t ms) {
+    if (period.unit != DATE_MONTHS) { /* 1970 began on a Thursday */
+        return ms - (ms + (period.unit == DATE_WEEKS ? 3 * DAY_MS : 0)) % period.ms;
+    }
+    int64_t year = year_of(ms / DAY_MS);
+    int64_t months = (year - 1970) * 12 + month_of(year, ms / DAY_MS) - 1;
+    months -= months % (period.ms / MONTH_MS);
+    return days_before(1970 + months / 12, months % 12 + 1) * DAY_MS;
 }

@@ -13,4 +13,14 @@ bool date_parse(text_view text, int64_t *ret_ms);
 /* "30d", "12h", "5m", "1s" or "500ms". */
 bool date_parse_age(text_view text, int64_t *ret_ms);
 
+/* Divides time into periods. Weeks begin on a Monday, and months on their first day. */
+struct date_period {
+    int64_t ms; /* a month counts as 31 days */
+    enum { DATE_FIXED, DATE_WEEKS, DATE_MONTHS } unit;
+};
+/* An age, "2w" or "1M". */
+bool date_parse_period(text_view text, struct date_period *ret_period);
+/* The start of the period that contains `ms`. */
+int64_t date_period_start(struct date_period period, int64_t ms);
+
 #endif

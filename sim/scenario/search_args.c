@@ -179,7 +179,8 @@ static SIM_TABLE(archive_retention_keys, archive_retention_rows);
 static const struct sim_field history_rows[] = {
     TEXT("waitPeriodBeforeArchiving", "Time between the end of an instance and its archiving.",
          "1h"),
-    TEXT("rolloverInterval", "The period that one archive index covers; at least 1m.", "1d"),
+    TEXT("rolloverInterval",
+         "The period that one archive index covers, such as 1h, 1d, 1w or 1M; at least 1m.", "1d"),
     COUNT("rolloverBatchSize", 1, "Instances per batch, up to 2,500.", "100"),
     PACE,
     SECTION("retention", "Controls when archive indices are deleted.", archive_retention_keys),

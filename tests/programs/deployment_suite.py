@@ -66,12 +66,11 @@ def values_of_a_new_chart_give_both_exporters():
     assert made.args["camundaexporter"] == {
         "connect": {"indexPrefix": "eu"},
         "index": {"numberOfReplicas": 2},
-        "history": history,
+        "history": {**history, "rolloverInterval": "1M"},
         "bulk": {"size": 250},
     }
     made.says(
         "disk.size 1024GiB instead of",
-        "history.rolloverInterval",
         "ZEEBE_BROKER_CLUSTER_PARTITIONSCOUNT, because camunda.cluster.partition-count overrides",
         "AUTHENTICATION_PASSWORD, which comes from `valueFrom`",
     )

@@ -1,5 +1,6 @@
 /* The search checkers' own JSON reader and calendar, and index patterns, against jansson and the C
  * library. */
+#include "exporters/common/dates.h"
 #include "sim/sinks/search/engine.h"
 #include "sim/sinks/search_checks/calendar.h"
 #include "sim/sinks/search_checks/json_walk.h"
@@ -124,6 +125,31 @@ static void other_forms_and_invalid_texts(void **unused) {
     }
 }
 
+static void exporter_and_checker_know_weeks_and_months(void **state) {
+    static const char *const rows[][3] = {
+        {"1w", "2024-03-03T23:59", "2024-02-26"}, {"1w", "2024-03-04", "2024-03-04"},
+        {"2w", "1970-01-25", "1970-01-12"},       {"1M", "2024-02-29T23:59", "2024-02-01"},
+        {"1M", "2024-03-01", "2024-03-01"},       {"3M", "2023-12-31", "2023-10-01"},
+        {"7d", "2024-03-04", "2024-02-29"}};
+    struct date_period period;
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct text name = {0};
+        int64_t ms = 0, start = 0;
+        assert_true(calendar_time(text_of(rows[i][1]), &ms));
+        assert_true(calendar_time(text_of(rows[i][2]), &start));
+        assert_true(date_parse_period(text_of(rows[i][0]), &period));
+        assert_int_equal(date_period_start(period, ms), start);
+        calendar_put_period(&name, text_of(rows[i][0]), ms);
+        assert_string_equal(text_terminate(&name), rows[i][2]);
+        text_free(&name);
+    }
+    const char *const invalid[] = {"", "w", "12", "1W", "-1M", "1.5w", "1wM", "99999M"};
+    for (size_t i = 0; i < sizeof invalid / sizeof invalid[0]; i++) {
+        assert_false(date_parse_period(text_of(invalid[i]), &period));
+    }
+}
+
 /* Spells `number` with the characters of `alphabet`; each word has one number. */
 static text_view word_of(size_t number, const char *alphabet, char *word) {
     size_t len = 0;
@@ -151,6 +177,7 @@ int main(void) {
         cmocka_unit_test(patterns_match_as_in_a_shell),
         cmocka_unit_test(paths_and_numbers),
         cmocka_unit_test(times_are_written_and_read),
+        cmocka_unit_test(exporter_and_checker_know_weeks_and_months),
         cmocka_unit_test(other_forms_and_invalid_texts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

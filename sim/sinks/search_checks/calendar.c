@@ -167,3 +167,33 @@ bool calendar_age(text_view text, int64_t *ret_ms) {
     *ret_ms = count * unit;
     return true;
 }
+
+/* --- periods ---------------------------------------------------------------------------------- */
+
+static int64_t first_day_of_months(int64_t day, int64_t count) {
+    for (;; day--) {
+        struct calendar_day date = calendar_day_of(day);
+        day -= date.day - 1;
+        if (((date.year - 1970) * 12 + date.month - 1) % count == 0) {
+            return day;
+        }
+    }
+}
+
+void calendar_put_period(struct text *out, text_view interval, int64_t ms) {
+    struct reader reader = {.text = interval};
+    int64_t count = 0, length = CALENDAR_DAY_MS, day = ms / CALENDAR_DAY_MS;
+    while (reader.at < LONGEST_AGE_DIGITS && has_digit(&reader)) {
+        count = 10 * count + read_field(&reader, 1, 0, 9);
+    }
+    if (count > 0 && skip(&reader, 'w')) {
+        int64_t week = (day + 3) / 7 / count * count;
+        ms = week == 0 ? 0 : (7 * week - 3) * CALENDAR_DAY_MS;
+    } else if (count > 0 && skip(&reader, 'M')) {
+        ms = first_day_of_months(day, count) * CALENDAR_DAY_MS;
+    } else if (count > 0 && calendar_age(interval, &length)) {
+        ms -= ms % length;
+    }
+    bool is_by_day = length % CALENDAR_DAY_MS == 0;
+    calendar_put(out, text_of(is_by_day ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm"), ms);
+}

@@ -13,5 +13,8 @@ void calendar_put(struct text *out, text_view pattern, int64_t ms);
 bool calendar_time(text_view text, int64_t *ret_ms);
 /* Reads an age such as "30d" or "500ms". */
 bool calendar_age(text_view text, int64_t *ret_ms);
+/* Appends the start of the period that contains `ms`, as in the name of an archive. `interval` is
+ * an age, or a number of weeks or months such as "1w" or "3M". Anything else counts as a day. */
+void calendar_put_period(struct text *out, text_view interval, int64_t ms);
 
 #endif

@@ -21,7 +21,8 @@ struct layout_plan {
     int64_t age_ms; /* at which retention deletes an index; -1 = never */
     int64_t shards; /* 0 = by value type */
     int64_t replicas, bulk_size, bulk_bytes;
-    int64_t archive_batch, rollover_ms, preview_bytes, incident_batch;
+    text_view rollover;
+    int64_t archive_batch, preview_bytes, incident_batch;
     wg_time timeout, bulk_delay, incident_delay, archiver_delay, archiver_longest_delay;
 };
 

@@ -64,10 +64,7 @@ static void read_camunda(struct layout_plan *plan) {
     plan->incident_delay = duration(args, "postExport.delayBetweenRuns", WG_MS, 2000);
     plan->archiver_delay = duration(args, "history.delayBetweenRuns", WG_MS, 2000);
     plan->archiver_longest_delay = duration(args, "history.maxDelayBetweenRuns", WG_MS, 60000);
-    if (!calendar_age(word(args, "history.rolloverInterval", "1d"), &plan->rollover_ms) ||
-        plan->rollover_ms < 1) {
-        plan->rollover_ms = CALENDAR_DAY_MS; /* the exporter rejects its arguments */
-    }
+    plan->rollover = word(args, "history.rolloverInterval", "1d");
 }
 
 static void read_elasticsearch(struct layout_plan *plan) {
@@ -152,9 +149,7 @@ bool layout_wants_value_type(const struct layout_plan *plan, const char *name) {
 /* --- names ------------------------------------------------------------------------------------ */
 
 void layout_put_archive_date(struct text *out, const struct layout_plan *plan, int64_t ended_ms) {
-    bool is_by_day = plan->rollover_ms % CALENDAR_DAY_MS == 0;
-    const char *pattern = is_by_day ? "yyyy-MM-dd" : "yyyy-MM-dd-HH-mm";
-    calendar_put(out, text_of(pattern), ended_ms - ended_ms % plan->rollover_ms);
+    calendar_put_period(out, plan->rollover, ended_ms);
 }
 
 static bool take_start(text_view *text, text_view start) {

@@ -4,6 +4,7 @@
 #include "reports/markdown.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define ROWS_SHOWN 200u /* pull requests truncate long comments */
 
@@ -15,7 +16,8 @@ static void put_row(const struct wg_overview_row *row, FILE *out) {
         fputs("** ", out);
     }
     char *text = wg_overview_row_text(row);
-    wg_markdown_text(text, out);
+    bool quotes_user = row->kind == WG_ROW_STEP || strcmp(row->label, "tolerated") == 0;
+    (quotes_user ? wg_markdown_text : wg_markdown_prose)(text, out);
     free(text);
     fputc('\n', out);
 }

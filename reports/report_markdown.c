@@ -47,7 +47,7 @@ static void put_table(const struct wg_report *report, FILE *out) {
 
 static void put_item(const char *line, FILE *out) {
     fputs("- ", out);
-    wg_markdown_text(line, out);
+    wg_markdown_prose(line, out);
     fputc('\n', out);
 }
 

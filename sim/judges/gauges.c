@@ -152,6 +152,19 @@ bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_part
     return b->kept[judge_replica_number(b, node, p)].count > 0;
 }
 
+bool sim_gauge_has_overtaken_backup(const struct sim_judges *b) {
+    for (uint32_t i = 0; i < b->backups.count; i++) {
+        const struct judge_backup *old = judge_deque_at(&b->backups, i);
+        for (uint32_t k = 0; old->state == WG_BACKUP_IN_PROGRESS && k < b->backups.count; k++) {
+            const struct judge_backup *other = judge_deque_at(&b->backups, k);
+            if (other->partition == old->partition && other->id > old->id) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 wg_position sim_gauge_backed_up(const struct sim_judges *b, wg_partition_id p) {
     return b->finished_logs[p - 1].backed_up;
 }

@@ -69,6 +69,8 @@ uint64_t sim_gauge_log_behind(const struct sim_judges *b, wg_node_id node, wg_pa
 /* The partition whose log segment that path names, 0 = it is another file. */
 wg_partition_id sim_gauge_segment_partition(const char *path);
 bool sim_gauge_backup_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p);
+/* Whether a backup is still in progress although its partition has begun a later one. */
+bool sim_gauge_has_overtaken_backup(const struct sim_judges *b);
 /* With continuous backups, the position up to which the log may be compacted; 0 = no backup yet. */
 wg_position sim_gauge_backed_up(const struct sim_judges *b, wg_partition_id p);
 /* The first position after the snapshot of the backup that this broker took; 0 = unknown. */

@@ -81,13 +81,17 @@ void judge_heard_free(struct sim_judges *b) {
 
 /* Forgets what came behind the first command of each partition that asked for the checkpoint. A
  * partition without one keeps its log: judge restored-log says so. */
-static void forget_behind(struct sim_judges *b, int64_t backup) {
+static struct judge_removal forget_behind(struct sim_judges *b, int64_t backup) {
+    struct judge_removal removal = {0};
     bool *behind = sim_must_zeros(b->setup->partition_count * sizeof *behind);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < b->heard.count; i++) {
         struct judge_heard heard = *(const struct judge_heard *)sim_paged_at(&b->heard, i);
         if (backup == 0 || behind[heard.partition - 1] ||
             judge_members(b, heard.partition)->member_count == 0) {
+            struct judge_entry *entry = load_entry(b, heard.offset);
+            judge_removal_add(&removal, entry, heard.at);
+            free_entry(entry);
             continue;
         }
         behind[heard.partition - 1] = heard.asks_for_checkpoint && heard.checkpoint == backup;
@@ -95,6 +99,7 @@ static void forget_behind(struct sim_judges *b, int64_t backup) {
     }
     sim_paged_pop_back(&b->heard, b->heard.count - kept);
     free(behind);
+    return removal;
 }
 
 /* --- going back ------------------------------------------------------------------------------- */
@@ -160,7 +165,11 @@ static void hand_over(struct sim_judges *b, void **old) {
 
 void judge_restored(struct sim_judges *b, const struct sim_fact *fact) {
     uint64_t *judged = copy_of(b->judged, sizeof b->judged);
-    forget_behind(b, (int64_t)fact->a);
+    wg_position *ends = sim_must_zeros(b->partition_count * sizeof *ends);
+    for (wg_partition_id p = 1; p <= b->partition_count; p++) {
+        ends[p - 1] = judge_canon(b, p)->last_position;
+    }
+    struct judge_removal removal = forget_behind(b, (int64_t)fact->a);
     b->goes_back = true;
     void **old = renew_states(b);
     judge_models_go_back(b);
@@ -175,6 +184,8 @@ void judge_restored(struct sim_judges *b, const struct sim_fact *fact) {
     b->goes_back = false;
     memcpy(b->judged, judged, sizeof b->judged);
     free(judged);
+    judge_discards_restored(b, fact, ends, removal);
+    free(ends);
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
             judge_ledger_went_back(b, p, e);

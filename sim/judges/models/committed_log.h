@@ -93,6 +93,7 @@ struct judge_canon {
     bool passed_over; /* a frame was too far ahead to be kept */
     bool awaits_sync; /* some replica's claim may be waiting */
     uint64_t committed;
+    int64_t forced_out; /* records at its end that a forced change has lost */
 };
 
 #define JUDGE_CHAIN_START UINT64_C(0x9AE16A3B2F90404F) /* chain of the empty log */

@@ -186,6 +186,14 @@ static void note_configured_skip(const struct sim_judges *b, wg_partition_id p,
     }
 }
 
+/* For a record that the exporter does not take. Its type is forgotten by the end of the run. */
+static void note_not_taken(const struct judge_canon *canon, struct judge_ledger *ledger,
+                           wg_position position) {
+    if (position >= canon->first_position && position <= canon->last_position) {
+        judge_bits_set(&ledger->tally.filtered, (uint64_t)position);
+    }
+}
+
 static bool is_stored(const struct judge_ledger *ledger, wg_position position) {
     return judge_bits_get(&ledger->durable, (uint64_t)position) ||
            judge_bits_get(&ledger->passed_over, (uint64_t)position);
@@ -208,6 +216,9 @@ void judge_ledger_advance(struct sim_judges *b, wg_partition_id p, uint32_t expo
             }
             judge_bits_set(&ledger->tally.forgone, (uint64_t)next);
         }
+        if (!accepted) {
+            note_not_taken(canon, ledger, next);
+        }
         if (!accepted && b->setup->skip_record_count > 0) {
             note_configured_skip(b, p, ledger, next);
         }
@@ -222,7 +233,9 @@ void judge_ledger_bypass(struct sim_judges *b, wg_partition_id p, uint32_t expor
     struct judge_tally *tally = &ledger->tally;
     wg_position at = ledger->prefix > tally->bypassed_to ? ledger->prefix : tally->bypassed_to;
     while (at++ < up_to) {
-        if (takes(b, p, ledger, at) && !is_stored(ledger, at)) {
+        if (!takes(b, p, ledger, at)) {
+            note_not_taken(judge_canon(b, p), ledger, at);
+        } else if (!is_stored(ledger, at)) {
             judge_bits_set(&tally->bypassed, (uint64_t)at);
         }
         tally->bypassed_to = at;

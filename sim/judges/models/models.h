@@ -9,6 +9,7 @@
 #include "sim/judges/models/causes.h"
 #include "sim/judges/models/commit_lag.h"
 #include "sim/judges/models/committed_log.h"
+#include "sim/judges/models/discards.h"
 #include "sim/judges/models/disk_mirror.h"
 #include "sim/judges/models/disk_room.h"
 #include "sim/judges/models/export_ledger.h"
@@ -82,6 +83,8 @@ struct sim_judges {
     uint64_t judged[JUDGE_MOST_RULES]; /* by number of the rule: judge_weigh */
     struct judge_last_path last_path;
     struct judge_audience audience;
+    struct sim_discards discards;
+    uint64_t purged_records;
 };
 
 /* The cluster was restored: nothing is known of the log, and nothing of brokers but what is so

@@ -17,6 +17,8 @@ void judge_tally_init(struct judge_tally *tally) {
     judge_bits_init(&tally->forgone);
     judge_bits_init(&tally->bypassed);
     judge_bits_init(&tally->made_up);
+    judge_bits_init(&tally->filtered);
+    judge_bits_init(&tally->orphans);
 }
 
 void judge_tally_free(struct judge_tally *tally) {
@@ -30,6 +32,8 @@ void judge_tally_free(struct judge_tally *tally) {
     judge_bits_free(&tally->forgone);
     judge_bits_free(&tally->bypassed);
     judge_bits_free(&tally->made_up);
+    judge_bits_free(&tally->filtered);
+    judge_bits_free(&tally->orphans);
     judge_deque_free(&tally->more_copies);
 }
 
@@ -60,6 +64,7 @@ void judge_tally_log_restored(struct judge_tally *tally, wg_position last) {
     judge_bits_cut(&tally->forgone, (uint64_t)last + 1);
     judge_bits_cut(&tally->bypassed, (uint64_t)last + 1);
     judge_bits_cut(&tally->made_up, (uint64_t)last + 1);
+    judge_bits_cut(&tally->filtered, (uint64_t)last + 1);
     tally->bypassed_to = 0;
 }
 
@@ -110,6 +115,7 @@ struct stream {
     const struct judge_ledger *ledger;
     wg_partition_id partition;
     wg_position passed; /* the exporter's position, 0 if it is not owed every record now */
+    bool is_enabled;
     bool unseen;        /* external storage that nobody has listed */
 };
 
@@ -154,6 +160,11 @@ static bool is_lost(const struct stream *stream, wg_position at) {
     return !arrived && !has(&ledger->tally.skipped, at) && is_due(stream, at);
 }
 
+/* With a stale row at its position, the record may have replaced a row of a discarded log. */
+static bool is_loss_doubtful(const struct judge_ledger *ledger, wg_position at) {
+    return judge_stale_rows_at(&ledger->stale_rows, at) > 0 || has(&ledger->tally.doubted, at);
+}
+
 static void count_record(const struct stream *stream, wg_position at,
                          struct sim_sink_count *count) {
     const struct judge_ledger *ledger = stream->ledger;
@@ -167,8 +178,7 @@ static void count_record(const struct stream *stream, wg_position at,
     } else if (is_absent && !lost) {
         count->missed += has(&tally->bypassed, at) && !has(&tally->made_up, at);
     }
-    /* With a stale row at its position, the record may have replaced a row of a discarded log. */
-    if (lost && (judge_stale_rows_at(&ledger->stale_rows, at) > 0 || has(&tally->doubted, at))) {
+    if (lost && is_loss_doubtful(ledger, at)) {
         count->lost_known = false;
     } else if (lost || has(&tally->missed_alerts, at)) {
         count->first_lost = count->lost++ == 0 ? at : count->first_lost;
@@ -177,9 +187,13 @@ static void count_record(const struct stream *stream, wg_position at,
     }
 }
 
-static uint64_t bits_in_word(const struct judge_bits *bits, wg_position at) {
+static uint64_t word_at(const struct judge_bits *bits, wg_position at) {
     const uint64_t *word = judge_bits_word(bits, (uint64_t)at);
-    return word == NULL ? 0 : (uint64_t)__builtin_popcountll(*word);
+    return word == NULL ? 0 : *word;
+}
+
+static uint64_t bits_in_word(const struct judge_bits *bits, wg_position at) {
+    return (uint64_t)__builtin_popcountll(word_at(bits, at));
 }
 
 /* The fast path: of the 64 records from `at` on, none is skipped or lost in the default sink. */
@@ -216,18 +230,24 @@ uint64_t sim_gauge_written_off(const struct sim_judges *b, struct sim_stretch st
     return count;
 }
 
-struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
-                                     uint32_t exporter) {
+static struct stream stream_of(const struct sim_judges *b, wg_partition_id p, uint32_t exporter) {
     const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
-    const struct judge_tally *tally = &ledger->tally;
-    struct stream stream = {
+    return (struct stream){
         .b = b,
         .ledger = ledger,
         .partition = p,
         .passed = judge_enabled_owes(b, p, exporter) ? sim_gauge_export(b, p, exporter).position
                                                      : 0,
-        .unseen = judge_ledger_is_opaque(b, p, exporter) && !tally->listed &&
+        .is_enabled = judge_enabled_owes(b, p, exporter),
+        .unseen = judge_ledger_is_opaque(b, p, exporter) && !ledger->tally.listed &&
                   ledger->stats.delivered > 0};
+}
+
+struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id p,
+                                     uint32_t exporter) {
+    const struct judge_ledger *ledger = judge_ledger(b, p, exporter);
+    const struct judge_tally *tally = &ledger->tally;
+    struct stream stream = stream_of(b, p, exporter);
     struct sim_sink_count count = {
         .added_rows = tally->added_rows,
         .added_copies = tally->added_copies,
@@ -246,4 +266,75 @@ struct sim_sink_count sim_gauge_sink(const struct sim_judges *b, wg_partition_id
         count.extra_copies = count.stored_twice + copies_after_the_second(ledger);
     }
     return count;
+}
+
+/* --- the fate of each record ------------------------------------------------------------------ */
+
+bool judge_tally_holds(const struct judge_ledger *ledger, wg_position at) {
+    const struct judge_holding *holding = holding_of(ledger, at);
+    return holding != NULL ? holding->copies > 0 : has(&ledger->tally.stored, at);
+}
+
+static bool is_filtered(const struct stream *stream, wg_position at) {
+    return has(&stream->ledger->tally.filtered, at) || has(&stream->ledger->filtered, at) ||
+           (judge_canon_record(judge_canon(stream->b, stream->partition), at) != NULL &&
+            !judge_ledger_takes(stream->b, stream->partition, stream->ledger, at));
+}
+
+/* Of a record that the sink should get, and that is neither known to be there nor lost. */
+static enum sim_fate fate_of_absent(const struct stream *stream, wg_position at) {
+    const struct judge_ledger *ledger = stream->ledger;
+    const struct judge_tally *tally = &ledger->tally;
+    if (has(&tally->bypassed, at) && !has(&tally->made_up, at)) {
+        return SIM_FATE_MISSED;
+    }
+    if ((stream->unseen || tally->late_sink) && has(&ledger->durable, at)) {
+        return SIM_FATE_UNVERIFIED;
+    }
+    if (at > stream->passed && (at > ledger->prefix || tally->listed)) {
+        return stream->is_enabled ? SIM_FATE_PENDING : SIM_FATE_MISSED;
+    }
+    return has(&tally->bypassed, at) ? SIM_FATE_MISSED : SIM_FATES;
+}
+
+/* Each fate needs evidence. A record without any gets SIM_FATES, so that the sum shows the gap. */
+static enum sim_fate fate_of(const struct stream *stream, wg_position at) {
+    const struct judge_ledger *ledger = stream->ledger;
+    if (is_lost(stream, at)) {
+        return is_loss_doubtful(ledger, at) ? SIM_FATE_UNVERIFIED : SIM_FATE_LOST;
+    }
+    if (has(&ledger->tally.missed_alerts, at)) {
+        return SIM_FATE_LOST;
+    }
+    if (judge_tally_holds(ledger, at)) {
+        return SIM_FATE_IN_SINK;
+    }
+    const struct judge_holding *holding = holding_of(ledger, at);
+    if (holding != NULL && holding->has_expired) {
+        return SIM_FATE_EXPIRED;
+    }
+    if (has(&ledger->tally.skipped, at)) {
+        return SIM_FATE_SKIPPED;
+    }
+    return is_filtered(stream, at) ? SIM_FATE_FILTERED : fate_of_absent(stream, at);
+}
+
+void judge_tally_add_fates(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                           uint64_t *counts) {
+    struct stream stream = stream_of(b, p, exporter);
+    const struct judge_tally *tally = &stream.ledger->tally;
+    wg_position last = judge_canon(b, p)->last_position - judge_canon(b, p)->forced_out;
+    for (wg_position at = 1; at <= last; at++) {
+        if (at % 64 == 0 && at + 63 <= last && is_plain_word(stream.ledger, at) &&
+            (word_at(&tally->stored, at) ^ word_at(&tally->filtered, at)) == UINT64_MAX) {
+            counts[SIM_FATE_IN_SINK] += bits_in_word(&tally->stored, at);
+            counts[SIM_FATE_FILTERED] += bits_in_word(&tally->filtered, at);
+            at += 63;
+            continue;
+        }
+        enum sim_fate fate = fate_of(&stream, at);
+        if (fate != SIM_FATES) {
+            counts[fate]++;
+        }
+    }
 }

@@ -3,7 +3,7 @@
  *
  * After a restore only the records of the restored log count.
  *
- * Memory: up to ten bits per record and 8 bytes per third or later copy, never forgotten: the sink
+ * Memory: up to 12 bits per record and 8 bytes per third or later copy, never forgotten: the sink
  * is counted at the end. */
 #ifndef SIM_JUDGES_MODELS_SINK_TALLY_H
 #define SIM_JUDGES_MODELS_SINK_TALLY_H
@@ -22,9 +22,14 @@ struct judge_tally {
     struct judge_bits forgone;       /* the records among these that the sink should have */
     struct judge_bits bypassed;      /* not stored when they ceased to be expected in the sink */
     struct judge_bits made_up;       /* of these: filtered later, or given to an unseen sink */
+    struct judge_bits filtered;      /* seen not to be for this exporter */
+    struct judge_bits orphans;       /* in the sink when the last restore discarded them, ... */
+    wg_position orphans_end;         /* ... up to this position */
+    uint64_t orphan_count;           /* of all restores */
     wg_position bypassed_to;         /* how far that was looked for */
     wg_position added_from;          /* the first record after the scenario's end; 0 = not known */
     uint64_t added_rows, added_copies; /* of the final `sink.contents`, from there on */
+    bool are_orphans_unknown;
     bool listed;                     /* `stored` and `twice` come from the final `sink.contents` */
     bool late_sink; /* first used when earlier deliveries were forgotten: their fate is unknown */
 };
@@ -45,5 +50,12 @@ void judge_tally_log_restored(struct judge_tally *tally, wg_position last);
 void judge_tally_sink_restored(struct judge_tally *tally, uint64_t next);
 /* Handler of STORAGE. */
 void judge_tally_storage(struct sim_judges *b, const struct sim_fact *fact);
+
+struct judge_ledger;
+/* Whether the sink is known to have the record now. */
+bool judge_tally_holds(const struct judge_ledger *ledger, wg_position at);
+/* Adds the records of the current log to `counts`, by enum sim_fate. */
+void judge_tally_add_fates(const struct sim_judges *b, wg_partition_id p, uint32_t exporter,
+                           uint64_t *counts);
 
 #endif

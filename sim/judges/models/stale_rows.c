@@ -41,6 +41,11 @@ uint32_t judge_stale_rows_at(const struct judge_stale_rows *rows, wg_position po
     return position <= rows->positions.count ? position_at(rows, (uint32_t)position - 1)->stale : 0;
 }
 
+bool judge_stale_rows_has_current(const struct judge_stale_rows *rows, wg_position position) {
+    return position <= rows->positions.count &&
+           position_at(rows, (uint32_t)position - 1)->rows > judge_stale_rows_at(rows, position);
+}
+
 uint64_t judge_stale_rows_distinct(const struct judge_stale_rows *rows) {
     uint64_t count = 0;
     for (uint32_t i = 0; i < rows->positions.count; i++) {

@@ -22,6 +22,8 @@ void judge_stale_rows_listed(struct judge_stale_rows *rows, const struct sim_sto
 void judge_stale_rows_restored(struct judge_stale_rows *rows, wg_position last);
 /* At most so many rows at that position are stale. */
 uint32_t judge_stale_rows_at(const struct judge_stale_rows *rows, wg_position position);
+/* Whether the last listing had a row of the current log at that position. */
+bool judge_stale_rows_has_current(const struct judge_stale_rows *rows, wg_position position);
 /* Rows that repeat a position but are of another log, and therefore no duplicates. */
 uint64_t judge_stale_rows_distinct(const struct judge_stale_rows *rows);
 /* Positions in `owed` whose rows may all be stale. */

@@ -8,6 +8,7 @@
 #include "sim/run/operator/parts.h"
 
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/judges/models/discards.h"
 #include "sim/judges/snapfile.h"
 #include "sim/sinks/services/services.h"
 #include "sim/world/sim_store.h"
@@ -261,6 +262,7 @@ static void write_off_gaps(struct sim_cluster *c, wg_partition_id p, int64_t bac
 static void put_back(struct sim_cluster *c, wg_partition_id p, uint32_t exporter,
                      wg_position limit) {
     wg_position stored = mark_of(c, p, exporter)->stored;
+    sim_judges_dump_loaded(c->judges, p, exporter, stored);
     stored = stored < limit ? stored : limit;
     wg_position covered = mark_of(c, p, exporter)->covered;
     struct sim_fact fact = {.kind = SIM_FACT_SINK_RESTORED,

@@ -126,6 +126,7 @@ static void report_loss(struct sim_judges *b, wg_partition_id p, wg_index kept) 
         snprintf(result + used, sizeof result - (size_t)used, ", with %lld records",
                  (long long)(canon->last_position - last->highest));
     }
+    judge_discards_forced(b, p, last != NULL ? last->highest : canon->first_position - 1);
     report_forcing(b, p, "forced-loss", result);
 }
 

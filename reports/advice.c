@@ -277,6 +277,11 @@ static const struct row in_broker = {
     "Unless the scenario enables a Zeebe quirk or exceeds the fault budget, this is a bug in "
     "Waggle. " REPORT_IT,
     true};
+static const struct row known_defect = {
+    ANY, ANY, ANY,
+    "Upgrade to a release with the fix, or avoid this situation. To simulate a fixed broker, use "
+    "`behaviour: documented` without that quirk.",
+    true};
 static const struct row in_harness = {
     ANY, ANY, ANY, "This is a bug in Waggle, not in the exporter. " REPORT_IT, true};
 static const struct row unknown = {
@@ -299,7 +304,7 @@ static const struct row *find(const char *invariant, const char *reason, const c
 
 static const struct row *row_of(const struct wg_result_violation *violation) {
     if (matches("engine", violation->blame)) {
-        return &in_broker;
+        return violation->defect_of != NULL ? &known_defect : &in_broker;
     }
     if (matches("harness", violation->blame)) {
         return &in_harness;

@@ -119,6 +119,10 @@ static struct wg_phrase blame_other(const struct wg_result_violation *violation)
                       : is(violation->blame, "harness") ? "Waggle itself"
                       : is(violation->blame, "sink")    ? "The sink"
                                                         : "The scenario's configuration";
+    if (violation->defect_of != NULL) {
+        return wg_phrase("A known defect of %s was reproduced (%s): %s", violation->defect_of,
+                         violation->cause, what.text);
+    }
     if (is(violation->reason, "work-limit")) {
         return wg_phrase("The run did not finish within its limit on work");
     }

@@ -1,6 +1,7 @@
 /* The table of named figures, and how each is read from a result. */
 #include "reports/figure_table.h"
 
+#include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/figures.h"
 #include "reports/step_times.h"
@@ -163,7 +164,7 @@ static struct wg_figure read_brokers(const struct wg_run_result *run, const char
     return most;
 }
 
-enum { PER_DAY, STEADY_SIZE, TASK_BACKLOG, TASK_DELAY };
+enum { PER_DAY, STEADY_SIZE, TASK_BACKLOG, TASK_DELAY, EXPIRED_EARLY, SHORTEST_RETENTION };
 
 static struct wg_figure figure_of_sink(const struct wg_growth *sink, uint32_t which) {
     bool is_exact = sink->state == WG_GROWTH_MEASURED && !sink->is_lower_bound;
@@ -175,6 +176,10 @@ static struct wg_figure figure_of_sink(const struct wg_growth *sink, uint32_t wh
         return wg_growth_steady(sink) == WG_STEADY_BOUNDED
                    ? (struct wg_figure){wg_growth_steady_bytes(sink), is_exact}
                    : unknown;
+    case EXPIRED_EARLY:
+        return (struct wg_figure){sink->expiry.early, sink->state != WG_GROWTH_NOT_SEEN};
+    case SHORTEST_RETENTION:
+        return (struct wg_figure){(uint64_t)sink->expiry.shortest_ns, sink->expiry.documents > 0};
     case TASK_BACKLOG:
         return (struct wg_figure){sink->task.largest_backlog, has_task};
     default:
@@ -190,6 +195,32 @@ static struct wg_figure read_sink(const struct wg_run_result *run, const char *e
         }
     }
     return unknown;
+}
+
+/* Results without accounting are from a version that did not measure expiry. */
+static struct wg_figure read_expiry(const struct wg_run_result *run, const char *exporter,
+                                    uint32_t which) {
+    return run->accounting == NULL ? unknown : read_sink(run, exporter, which);
+}
+
+static struct wg_figure read_fate(const struct wg_run_result *run, const char *exporter,
+                                  uint32_t which) {
+    const struct wg_account *own = wg_account_of(run, exporter);
+    return own == NULL ? unknown
+                       : (struct wg_figure){own->of[which], own->of[SIM_FATE_UNVERIFIED] == 0};
+}
+
+enum { DISCARDED_RECORDS, DISCARDED_INSTANCES, DISCARDED_TIME };
+
+static struct wg_figure read_discards(const struct wg_run_result *run, const char *exporter,
+                                      uint32_t which) {
+    (void)exporter;
+    if (run->accounting == NULL) {
+        return unknown;
+    }
+    const struct sim_discards *all = &run->accounting->discards;
+    const uint64_t values[] = {all->records, all->instances, (uint64_t)all->span_ns};
+    return (struct wg_figure){values[which], which == DISCARDED_RECORDS || !all->is_partial};
 }
 
 static struct wg_figure read_counter(const struct wg_run_result *run, const char *name) {
@@ -235,6 +266,10 @@ static const struct wg_figure_source
     totals = {read_total, false, NULL},
     deliveries = {read_records, true, NULL},
     contents = {read_records, true, "Waggle cannot count the sink's records"},
+    fates = {read_fate, true, "Waggle cannot count the sink's records"},
+    discards = {read_discards, false, NULL},
+    expiries = {read_expiry, true, "no document reached a simulated sink"},
+    ages = {read_expiry, true, "no document expired"},
     queues = {read_order, true, "no stream, list or topic shows the positions of records"},
     latencies = {read_latency, true, "no record was stored, or some were lost"},
     backlogs = {read_backlog, true, "the exporter did not catch up"},
@@ -276,6 +311,17 @@ const struct wg_named_figure wg_named_figures[] = {
     {"lost", WG_UNIT_COUNT, &contents, WG_FIGURE_LOST, "number of records lost"},
     {"missed", WG_UNIT_COUNT, &deliveries, WG_FIGURE_MISSED,
      "number of records missed while disabled"},
+    {"discardedRecords", WG_UNIT_COUNT, &discards, DISCARDED_RECORDS,
+     "number of committed records discarded from the log"},
+    {"discardedInstances", WG_UNIT_COUNT, &discards, DISCARDED_INSTANCES,
+     "number of instances discarded from the log"},
+    {"discardedTime", WG_UNIT_NS, &discards, DISCARDED_TIME,
+     "longest period of work that a restore discarded"},
+    {"expired", WG_UNIT_COUNT, &fates, SIM_FATE_EXPIRED, "number of records deleted by retention"},
+    {"expiredEarly", WG_UNIT_COUNT, &expiries, EXPIRED_EARLY,
+     "number of documents deleted before their minimum age"},
+    {"shortestRetention", WG_UNIT_NS, &ages, SHORTEST_RETENTION,
+     "shortest time for which an expired document was kept"},
     {"outOfOrder", WG_UNIT_COUNT, &queues, OUT_OF_ORDER, "number of records stored out of order"},
     {"splitInstances", WG_UNIT_COUNT, &queues, SPLIT_INSTANCES,
      "number of instances in several partitions of a topic"},

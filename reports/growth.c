@@ -1,6 +1,7 @@
 /* Derives a sink's steady size from its growth, and gives both in words and as JSON. */
 #include "reports/growth.h"
 
+#include "reports/expiry.h"
 #include "reports/fields.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
@@ -107,17 +108,12 @@ struct wg_phrase wg_growth_phrase(const struct wg_growth *growth) {
                      growth->is_lower_bound ? " (many instances outlasted the load)" : "");
 }
 
-static struct wg_phrase age_phrase(int64_t ms) {
-    return ms < 3 * DAY_MS ? wg_span(ms * 1000000)
-                           : wg_counted((uint64_t)((ms + DAY_MS / 2) / DAY_MS), "day");
-}
-
-struct wg_phrase wg_steady_phrase(const struct wg_growth *growth) {
+static struct wg_phrase steady_size(const struct wg_growth *growth) {
     switch (wg_growth_steady(growth)) {
     case WG_STEADY_BOUNDED:
         return wg_phrase("%s%s after %s", at_least(growth),
                          wg_size(wg_growth_steady_bytes(growth)).text,
-                         age_phrase(growth->kept_ms).text);
+                         wg_age_phrase(growth->kept_ms).text);
     case WG_STEADY_UNBOUNDED:
         return growth->retention == WG_STEADY_UNBOUNDED
                    ? wg_phrase("unbounded (no retention)")
@@ -131,6 +127,14 @@ struct wg_phrase wg_steady_phrase(const struct wg_growth *growth) {
                    ? wg_phrase("unknown (retention is not simulated)")
                    : wg_phrase("unknown (%s)", why_unknown(growth));
     }
+}
+
+struct wg_phrase wg_steady_phrase(const struct wg_growth *growth) {
+    struct wg_phrase text = steady_size(growth), warning = wg_expiry_warning(growth);
+    if (warning.text[0] != '\0') {
+        wg_phrase_add(&text, "; warning: %s", warning.text);
+    }
+    return text;
 }
 
 const char *wg_task_name(const struct wg_growth *growth) { return tasks[growth->task.kind].name; }
@@ -215,7 +219,7 @@ json_t *wg_growth_to_json(const struct wg_growth *growth) {
     bool is_measured = growth->state == WG_GROWTH_MEASURED;
     enum wg_steady steady = wg_growth_steady(growth);
     return sim_must(json_pack(
-        "{s:o, s:s, s:o, s:o, s:o, s:s, s:o, s:s, s:o, s:o, s:b}", "exporter",
+        "{s:o, s:s, s:o, s:o, s:o, s:s, s:o, s:s, s:o, s:o, s:b, s:o*}", "exporter",
         wg_json_text(growth->exporter), "state", state_names[growth->state], "instances_per_day",
         count_if(is_measured, growth->instances_per_day), "bytes_per_day",
         count_if(is_measured, growth->bytes_per_day), "documents_per_day",
@@ -224,7 +228,8 @@ json_t *wg_growth_to_json(const struct wg_growth *growth) {
         count_if(growth->retention == WG_STEADY_BOUNDED, (uint64_t)growth->kept_ms), "steady",
         steady_names[steady], "steady_bytes",
         count_if(steady == WG_STEADY_BOUNDED, wg_growth_steady_bytes(growth)), "task",
-        task_to_json(growth), "lower_bound", growth->is_lower_bound));
+        task_to_json(growth), "lower_bound", growth->is_lower_bound, "expiry",
+        wg_expiry_to_json(&growth->expiry)));
 }
 
 static uint32_t choice_of(const json_t *object, const char *key, const char *const *names,
@@ -249,6 +254,7 @@ struct wg_growth wg_growth_from_json(const json_t *object) {
         .retention =
             choice_of(object, "retention", steady_names, WG_STEADY_KINDS, WG_STEADY_UNKNOWN),
         .kept_ms = (int64_t)wg_count_field(object, "kept_ms"),
+        .expiry = wg_expiry_from_json(json_object_get(object, "expiry")),
         .task = {.kind = choice_of(task, "kind", task_names, WG_TASK_KINDS, WG_TASK_NONE),
                  .demand_per_day = wg_count_field(task, "demand_per_day"),
                  .limit_per_day = wg_count_field(task, "limit_per_day"),

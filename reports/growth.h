@@ -44,6 +44,15 @@ struct wg_sink_task {
     struct wg_cleanup_pace instances;
 };
 
+/* How retention treats a sink's documents; expiry.h has the functions. All-zero is not at all. */
+struct wg_expiry {
+    int64_t minimum_age_ms;  /* of an index, from its creation; 0 = indices do not expire */
+    int64_t index_period_ms; /* for which one index is written; 0 = unknown */
+    uint64_t documents;      /* or rows, that were deleted in the run */
+    uint64_t early;          /* of these, those that were younger than the minimum age */
+    int64_t shortest_ns, longest_ns; /* for which they were kept */
+};
+
 struct wg_growth {
     char *exporter;
     enum wg_growth_state state; /* the rates, also the task's demand, are 0 unless MEASURED */
@@ -53,6 +62,7 @@ struct wg_growth {
     enum wg_steady retention;                  /* if the task keeps up */
     int64_t kept_ms;                           /* BOUNDED: for how long a document is kept */
     struct wg_sink_task task;
+    struct wg_expiry expiry;
 };
 
 /* Rounded, and no larger than a results file can hold. */
@@ -70,7 +80,8 @@ uint64_t wg_growth_steady_bytes(const struct wg_growth *growth);
 struct wg_phrase wg_per_second_phrase(uint64_t per_day);
 /* "1.2 GiB per day", "at least 1.2 GiB per day (REASON)" or "unknown (REASON)" */
 struct wg_phrase wg_growth_phrase(const struct wg_growth *growth);
-/* "36.0 GiB after 30 days", "unbounded (REASON)" or "unknown (REASON)" */
+/* "36.0 GiB after 30 days", "unbounded (REASON)" or "unknown (REASON)". A warning follows the
+ * first if documents expire early. */
 struct wg_phrase wg_steady_phrase(const struct wg_growth *growth);
 /* These three need a task. "the archiver" */
 const char *wg_task_name(const struct wg_growth *growth);

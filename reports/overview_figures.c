@@ -196,10 +196,14 @@ static void add_duplicates(struct wg_overview *overview, const struct wg_report 
     struct wg_range twice = wg_records_range(part, WG_FIGURE_STORED_TWICE, NULL);
     if (again.most > 0 && !wg_has_limit_on(part, "deliveredAgain")) {
         struct wg_phrase causes = wg_duplicate_causes(part->runs, part->run_count, NULL);
+        struct wg_phrase count =
+            summary->exporter_count == 1 && wg_answer_has_range(overview, again)
+                ? wg_phrase("delivered again")
+                : wg_phrase("delivered again%s: %s", wg_per_run(again),
+                            by_exporter(part, summary, WG_FIGURE_DELIVERED_AGAIN).text);
         add(overview, USUAL, "duplicates",
-            wg_phrase("delivered again%s: %s%s%s", wg_per_run(again),
-                      by_exporter(part, summary, WG_FIGURE_DELIVERED_AGAIN).text,
-                      causes.text[0] == '\0' ? "" : ", due to ", causes.text));
+            wg_phrase("%s%s%s", count.text, causes.text[0] == '\0' ? "" : ", due to ",
+                      causes.text));
     }
     if (twice.most > 0 && summary->exporter_count > 1 && !wg_has_limit_on(part, "storedTwice")) {
         add(overview, USUAL, "duplicates",
@@ -276,6 +280,17 @@ static void add_instances(struct wg_overview *overview, const struct wg_report *
     }
 }
 
+static void add_waiting(struct wg_overview *overview, const struct wg_usage *usage) {
+    for (uint32_t i = 0; i < usage->backlog_count; i++) {
+        const struct wg_backlog *own = &usage->backlogs[i];
+        if (own->waited_for != NULL) {
+            add(overview, HELD_LOG, "blocked",
+                wg_phrase("%s waited for %s, and fell %s behind", own->exporter, own->waited_for,
+                          wg_counted(own->records, "record").text));
+        }
+    }
+}
+
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) {
     if (wg_scenarios_vary(part)) {
         add(overview, USUAL, "scenarios", wg_drawn_phrase(wg_first_completed(part)));
@@ -297,6 +312,7 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
                               summary.usage.slowest->usage->optimistic_costs
                           ? "; optimistic without `costs: production`"
                           : ""));
+        add_waiting(overview, summary.usage.slowest->usage);
     }
     wg_summary_done(&summary);
 }

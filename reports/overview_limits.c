@@ -75,14 +75,31 @@ bool wg_is_broken_limit(const struct wg_run_result *run,
     return false;
 }
 
-/* NULL if the limit held, or if the scenario tolerates that it did not. */
+static bool has_value_of(const struct wg_result_violation *violation,
+                         const struct wg_limit *limit) {
+    const struct wg_result_bound *bound = &violation->bound;
+    return breaks(violation, limit) &&
+           (!limit->value.known ||
+            (bound->value == limit->value.value &&
+             bound->limit == (bound->value < limit->min ? limit->min : limit->max)));
+}
+
+/* NULL if the limit held, or if the scenario tolerates that it did not. Limits on one line can even
+ * have equal values and bounds; their violations are then in the same order. */
 static const struct wg_result_violation *violation_of(const struct outcome *outcome) {
-    for (uint32_t i = 0; i < outcome->run->violation_count; i++) {
-        if (breaks(&outcome->run->violations[i], outcome->worst)) {
-            return &outcome->run->violations[i];
+    const struct wg_run_result *run = outcome->run;
+    const struct wg_result_violation *found = NULL;
+    const struct wg_limit *owner = run->limits;
+    for (uint32_t i = 0; i < run->violation_count && owner <= outcome->worst; i++) {
+        if (has_value_of(&run->violations[i], outcome->worst)) {
+            found = &run->violations[i];
+            while (!has_value_of(found, owner)) {
+                owner++;
+            }
+            owner++;
         }
     }
-    return NULL;
+    return found;
 }
 
 /* A value that broke its limit is not rounded so far that it looks like the limit. */
@@ -100,12 +117,12 @@ static struct wg_phrase amount(const struct wg_limit *limit, uint64_t value) {
                : wg_short_amount(limit->unit, (struct wg_figure){value, true});
 }
 
-static struct wg_phrase value_phrase(const struct outcome *outcome) {
+static struct wg_phrase value_phrase(const struct outcome *outcome, bool shows_range) {
     const struct wg_limit *limit = outcome->worst;
     if (!limit->value.known) {
         return wg_phrase("unknown");
     }
-    if (wg_limit_held(limit) && limit->unit == WG_UNIT_COUNT) {
+    if (shows_range && wg_limit_held(limit) && limit->unit == WG_UNIT_COUNT) {
         return wg_phrase("%s%s", wg_range_phrase(outcome->range).text, wg_per_run(outcome->range));
     }
     struct wg_phrase text = amount(limit, limit->value.value);
@@ -150,7 +167,8 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
         wg_phrase_add(&name, " (%s)", limit->exporter);
     }
     struct wg_overview_row *row = wg_overview_add_limit(
-        overview, violation == NULL, name.text, value_phrase(outcome).text,
+        overview, violation == NULL, name.text,
+        value_phrase(outcome, !wg_answer_has_range(overview, outcome->range)).text,
         bound_phrase(outcome).text);
     if (violation == NULL && !wg_limit_held(limit)) {
         free(row->label);
@@ -174,7 +192,7 @@ static bool move_to(struct outcome *outcome, const struct wg_run_result *run) {
     moved.run = run;
     moved.worst = find_limit(run, outcome->worst);
     if (moved.worst == NULL || violation_of(&moved) == NULL ||
-        strcmp(value_phrase(&moved).text, value_phrase(outcome).text) != 0) {
+        strcmp(value_phrase(&moved, true).text, value_phrase(outcome, true).text) != 0) {
         return false;
     }
     *outcome = moved;

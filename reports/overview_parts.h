@@ -26,6 +26,8 @@ struct wg_range wg_named_range(const struct wg_report *part, const char *figure)
 struct wg_phrase wg_short_amount(enum wg_unit unit, struct wg_figure amount);
 /* "988 to 1,144", "0 to at least 20", "1,144" or "unknown" */
 struct wg_phrase wg_range_phrase(struct wg_range range);
+/* Whether the seeds differ, and the headline has that range already. */
+bool wg_answer_has_range(const struct wg_overview *overview, struct wg_range range);
 /* " per run" if there are several runs. */
 const char *wg_per_run(struct wg_range range);
 /* "failover and restart": the causes of repeated deliveries in these runs; may be empty. */
@@ -70,6 +72,12 @@ void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
 /* What an operator would not expect of a pass: a full disk, a failed step, and the like. */
 void wg_add_warnings(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part);
+
+/* --- overview_removals.c */
+
+/* For the headline: discarded records and premature expiry. Empty if there was neither. */
+struct wg_phrase wg_removals_answer(const struct wg_report *part);
+void wg_add_removals(struct wg_overview *overview, const struct wg_report *part);
 
 /* --- overview_times.c */
 

@@ -44,8 +44,20 @@ static void add_count(struct wg_phrase *text, const struct wg_report *part,
     }
 }
 
+static bool is_same_range(struct wg_range a, struct wg_range b) {
+    return a.least < a.most && strcmp(wg_range_phrase(a).text, wg_range_phrase(b).text) == 0;
+}
+
+static const char *no_loss_phrase(bool is_certain, bool has_removals) {
+    if (has_removals) {
+        return is_certain ? "nothing else lost" : "no other loss found";
+    }
+    return is_certain ? "nothing lost" : "no loss found";
+}
+
 /* A scenario with a question also gets the figures that such questions ask about. */
-static struct wg_phrase records_answer(const struct wg_report *part, bool has_question) {
+static struct wg_phrase records_answer(const struct wg_report *part, bool has_question,
+                                       bool has_removals) {
     struct wg_range lost = wg_records_range(part, WG_FIGURE_LOST, NULL);
     bool is_certain = wg_not_checked_phrase(part->runs, part->run_count).text[0] == '\0' &&
                       wg_records_range(part, WG_FIGURE_SKIPPED, NULL).most == 0 &&
@@ -55,19 +67,25 @@ static struct wg_phrase records_answer(const struct wg_report *part, bool has_qu
         return text;
     }
     struct wg_range twice = wg_records_range(part, WG_FIGURE_STORED_TWICE, NULL);
-    if (has_question && is_certain && lost.most + twice.most == 0 &&
-        lost.unknown_runs + twice.unknown_runs == 0 &&
-        wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL).most == 0) {
+    struct wg_range again = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL);
+    if (has_question && is_certain && !has_removals && lost.most + twice.most + again.most == 0 &&
+        lost.unknown_runs + twice.unknown_runs == 0) {
         return wg_phrase("nothing lost, delivered again or stored twice");
     }
-    if (has_question) {
+    bool is_joined = has_question && is_same_range(again, twice);
+    if (is_joined) {
+        text = wg_phrase("%s records delivered again and stored twice per run",
+                         wg_range_phrase(again).text);
+    } else if (has_question) {
         add_count(&text, part, WG_FIGURE_DELIVERED_AGAIN, "nothing delivered again");
     }
-    add_count(&text, part, WG_FIGURE_LOST, is_certain ? "nothing lost" : "no loss found");
+    add_count(&text, part, WG_FIGURE_LOST, no_loss_phrase(is_certain, has_removals));
     if (lost.most == 0 && lost.unknown_runs > 0) {
         add_clause(&text, ", ", "the number of lost records is unknown");
     }
-    add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
+    if (!is_joined) {
+        add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
+    }
     add_count(&text, part, WG_FIGURE_MISSED, "");
     add_count(&text, part, WG_FIGURE_SKIPPED, "");
     if (wg_has_several_exporters(lost.worst) && strpbrk(text.text, "0123456789") != NULL) {
@@ -110,7 +128,9 @@ static struct wg_phrase figures_answer(const struct wg_report *part) {
     add_clause(&text, "; ", sinks_are_equal(part) ? "both sinks hold the same documents" : "");
     /* A scenario that changes the cluster asks about that change, which has its own row. */
     bool has_question = wg_first_completed(part)->question != NULL && text.text[0] == '\0';
-    add_clause(&text, "; ", records_answer(part, has_question).text);
+    struct wg_phrase removals = wg_removals_answer(part);
+    add_clause(&text, "; ", removals.text);
+    add_clause(&text, "; ", records_answer(part, has_question, removals.text[0] != '\0').text);
     struct wg_range disk = wg_named_range(part, "diskPeak");
     if (has_question && disk.most > 0) {
         struct wg_figure peak = {disk.most, disk.unknown_runs == 0};
@@ -230,6 +250,7 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
     }
     wg_add_warning_rows(overview, part->runs, part->run_count);
     wg_add_held_limits(overview, part);
+    wg_add_removals(overview, part);
     wg_add_warnings(overview, part);
     if (stories == 0) { /* the figures also explain a broken limit */
         wg_add_figures(overview, part);

@@ -60,6 +60,12 @@ struct wg_phrase wg_range_phrase(struct wg_range range) {
                                      : wg_phrase("%s to %s", wg_count(range.least).text, most.text);
 }
 
+bool wg_answer_has_range(const struct wg_overview *overview, struct wg_range range) {
+    return range.least < range.most && overview->answer != NULL &&
+           strstr(wg_phrase(" %s", overview->answer).text,
+                  wg_phrase(" %s record", wg_range_phrase(range).text).text) != NULL;
+}
+
 const char *wg_per_run(struct wg_range range) { return range.runs > 1 ? " per run" : ""; }
 
 struct wg_phrase wg_duplicate_causes(const struct wg_run_result *runs, uint32_t count,

@@ -1,6 +1,7 @@
 /* Frees results. */
 #include "reports/result.h"
 
+#include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/limits.h"
 #include "reports/step_times.h"
@@ -49,6 +50,7 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].tolerated);
         free(result->violations[i].reason);
         free(result->violations[i].cause);
+        free(result->violations[i].defect_of);
         free(result->violations[i].record_type);
         free(result->violations[i].location);
         free(result->violations[i].bound.subject);
@@ -106,6 +108,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     free(result->latencies);
     free(result->retention);
     wg_usage_free(result->usage);
+    wg_accounting_free(result->accounting);
     wg_availability_free(result->availability);
     for (uint32_t i = 0; i < result->coverage_count; i++) {
         free(result->coverage[i].name);

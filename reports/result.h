@@ -41,6 +41,7 @@ struct wg_result_violation {
     /* Code decides on these fields, never on the message. 0 or NULL = does not apply. */
     char *reason;            /* how the invariant failed; always set */
     char *cause;             /* what led to that, if the run knows it */
+    char *defect_of;         /* the Zeebe version that had the quirk which `cause` names */
     int64_t position, index; /* of the record, and of the log entry */
     char *record_type;       /* of that record */
     uint32_t line;           /* in the scenario file */
@@ -170,6 +171,7 @@ struct wg_warnings { /* warnings.h */
     uint32_t count;
 };
 
+struct wg_accounting;   /* accounting.h */
 struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
 struct wg_limit;        /* limits.h */
@@ -211,6 +213,7 @@ struct wg_run_result {
     uint32_t retention_count;
     struct wg_usage *usage; /* disks, rejections, backlogs and state; NULL in older results */
     struct wg_availability *availability; /* NULL there too, and if the run ended early */
+    struct wg_accounting *accounting;     /* NULL in older results, and after a crash */
     struct wg_result_counter *counters;
     uint32_t counter_count;
     struct wg_result_counter *coverage; /* what was reached, if it was asked for */

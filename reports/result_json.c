@@ -1,5 +1,6 @@
 /* A run to its JSON object. The names are documented; new ones may be added, none
  * may change. */
+#include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
 #include "reports/result_json.h"
@@ -74,6 +75,9 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
     }
     if (violation->cause != NULL) {
         set(object, "cause", wg_json_text(violation->cause));
+    }
+    if (violation->defect_of != NULL) {
+        set(object, "defect_of", wg_json_text(violation->defect_of));
     }
     if (violation->location != NULL) {
         set(object, "location", wg_json_text(violation->location));
@@ -416,6 +420,23 @@ static void set_checks(json_t *object, const struct wg_run_result *result) {
     }
 }
 
+static void set_measurements(json_t *object, const struct wg_run_result *result) {
+    set(object, "duplicates", duplicates(result));
+    set(object, "retention", retention(result));
+    if (result->accounting != NULL) {
+        set(object, "accounting", wg_accounting_to_json(result->accounting));
+    }
+    if (result->usage != NULL) {
+        set(object, "usage", wg_usage_to_json(result->usage));
+    }
+    if (result->availability != NULL) {
+        set(object, "availability", wg_availability_to_json(result->availability));
+    }
+    if (result->latency_count > 0) {
+        set(object, "latency", latencies(result));
+    }
+}
+
 json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     json_t *object = sim_must(json_object());
     set(object, "scenario", wg_json_text(result->scenario));
@@ -440,17 +461,7 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     if (result->hit_count > 0) {
         set(object, "fault_hits", wg_hits_to_json(result));
     }
-    set(object, "duplicates", duplicates(result));
-    set(object, "retention", retention(result));
-    if (result->usage != NULL) {
-        set(object, "usage", wg_usage_to_json(result->usage));
-    }
-    if (result->availability != NULL) {
-        set(object, "availability", wg_availability_to_json(result->availability));
-    }
-    if (result->latency_count > 0) {
-        set(object, "latency", latencies(result));
-    }
+    set_measurements(object, result);
     set(object, "counters", counters(result->counters, result->counter_count));
     if (result->coverage_count > 0) {
         set(object, "coverage", counters(result->coverage, result->coverage_count));

@@ -1,4 +1,5 @@
 /* A run from its JSON object: what a worker wrote is read by its parent, which trusts nothing. */
+#include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
 #include "reports/result_json.h"
@@ -48,6 +49,7 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->record_type = text_of(object, "record_type");
     violation->line = (uint32_t)number_of(object, "line");
     violation->cause = text_of(object, "cause");
+    violation->defect_of = violation->cause == NULL ? NULL : text_of(object, "defect_of");
     violation->location = text_of(object, "location");
     violation->count = number_of(object, "count");
     violation->bound =
@@ -361,6 +363,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     parse_figures(json_object_get(object, "duplicates"), ret_result);
     parse_latencies(json_object_get(object, "latency"), ret_result);
     parse_retention(json_object_get(object, "retention"), ret_result);
+    ret_result->accounting = wg_accounting_from_json(json_object_get(object, "accounting"));
     ret_result->usage = wg_usage_from_json(json_object_get(object, "usage"));
     ret_result->availability = wg_availability_from_json(json_object_get(object, "availability"));
     ret_result->counters = parse_counters(json_object_get(object, "counters"), &ret_result->counter_count);

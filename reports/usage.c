@@ -28,6 +28,7 @@ void wg_usage_free(struct wg_usage *usage) {
     }
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         free(usage->backlogs[i].exporter);
+        free(usage->backlogs[i].waited_for);
     }
     for (uint32_t i = 0; i < usage->sink_count; i++) {
         free(usage->sinks[i].exporter);
@@ -80,13 +81,14 @@ json_t *wg_request_usage_to_json(const struct wg_request_usage *requests) {
 json_t *wg_backlog_to_json(const struct wg_backlog *backlog) {
     int64_t catch_up = backlog->until_ns - backlog->recovery_ns;
     return sim_must(json_pack(
-        "{s:o, s:I, s:I, s:I, s:b, s:I, s:b, s:o?, s:o?}", "exporter",
+        "{s:o, s:I, s:I, s:I, s:b, s:I, s:b, s:o?, s:o?, s:o*}", "exporter",
         wg_json_text(backlog->exporter), "records", (json_int_t)backlog->records, "from_ns",
         (json_int_t)backlog->from_ns, "recovery_ns", (json_int_t)backlog->recovery_ns,
         "after_outage", backlog->after_outage, "until_ns", (json_int_t)backlog->until_ns,
         "caught_up", backlog->caught_up, "catch_up_ns",
         backlog->caught_up ? json_integer(catch_up) : NULL, "export_rate",
-        backlog->export_rate > 0 ? json_integer((json_int_t)backlog->export_rate) : NULL));
+        backlog->export_rate > 0 ? json_integer((json_int_t)backlog->export_rate) : NULL,
+        "waited_for", backlog->waited_for == NULL ? NULL : wg_json_text(backlog->waited_for)));
 }
 
 json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count) {
@@ -156,7 +158,9 @@ static struct wg_request_usage requests_of(const json_t *object) {
 }
 
 static struct wg_backlog backlog_of(const json_t *object) {
+    const char *other = json_string_value(json_object_get(object, "waited_for"));
     return (struct wg_backlog){.exporter = sim_must_copy(wg_text_field(object, "exporter")),
+                               .waited_for = other == NULL ? NULL : sim_must_copy(other),
                                .from_ns = wg_int_field(object, "from_ns"),
                                .recovery_ns = wg_int_field(object, "recovery_ns"),
                                .until_ns = wg_int_field(object, "until_ns"),

@@ -50,6 +50,7 @@ struct wg_request_usage {
 /* The longest time for which an exporter was behind. */
 struct wg_backlog {
     char *exporter;
+    char *waited_for;    /* another exporter that held it up, or NULL */
     int64_t from_ns;     /* the commit of the first record that was late */
     int64_t recovery_ns; /* the end of the fault or pause, or else the peak of the backlog */
     int64_t until_ns;    /* when it had caught up, or else the end of the run */

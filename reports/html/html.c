@@ -130,9 +130,11 @@ void wg_html_copy(FILE *out, const char *text) {
     wg_html(out, "%s</code></div>\n", text);
 }
 
-void wg_html_fold(FILE *out, const char *title) {
-    wg_html(out, "<details><summary>%s</summary>\n", title);
+void wg_html_fold_or_open(FILE *out, const char *title, bool is_open) {
+    wg_html(out, "<details%s><summary>%s</summary>\n", is_open ? " open" : "", title);
 }
+
+void wg_html_fold(FILE *out, const char *title) { wg_html_fold_or_open(out, title, false); }
 
 void wg_html_fold_end(FILE *out) { fputs("</details>\n", out); }
 

@@ -4,6 +4,7 @@
 
 #include "reports/phrase.h"
 
+#include <stdbool.h>
 #include <stdio.h>
 
 /* As fprintf with %s, %u, %d, %f and %%, none with flags. The format is markup and the arguments
@@ -20,6 +21,7 @@ void wg_html_end(FILE *out, const char *footer);
 void wg_html_copy(FILE *out, const char *text);
 /* Detail that is hidden until the reader opens it. */
 void wg_html_fold(FILE *out, const char *title);
+void wg_html_fold_or_open(FILE *out, const char *title, bool is_open);
 void wg_html_fold_end(FILE *out);
 /* One of the large numbers in <dl class="figures">. */
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail);

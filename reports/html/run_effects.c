@@ -138,9 +138,16 @@ static void put_logs_heading(const struct wg_run_view *view, const json_t *repli
         fputs("No exporter delayed compaction.</h3>\n", view->out);
         return;
     }
-    wg_html(view->out, "Up to %s waited for %s, at %s%s.</h3>\n", size(wg_curve_most(&held)).text,
-            holder_name(view, (uint32_t)holder), peak_time(view, &held).text,
+    wg_html(view->out, "The backlog of %s reached %s at %s%s.</h3>\n",
+            holder_name(view, (uint32_t)holder), size(wg_curve_most(&held)).text,
+            peak_time(view, &held).text,
             wg_curve_most(&held) < used / 2 ? "; most of the log only waited for a snapshot" : "");
+    if (view->summary.largest != NULL && wg_peak_is_held(&view->summary.largest->peak)) {
+        fputs("<p class=\"soft\">Only the part of this backlog before the latest snapshot counts "
+              "as <i>held</i> in the summary. The log would have kept the rest anyway, until the "
+              "next snapshot.</p>\n",
+              view->out);
+    }
 }
 
 static void put_logs_key(const struct wg_run_view *view, const json_t *replicas, bool segments) {
@@ -156,7 +163,7 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
                          wg_phrase("waiting for %s", holder_name(view, e)).text);
         }
     }
-    wg_chart_key(view->out, "idle", "not held by an exporter");
+    wg_chart_key(view->out, "idle", "other entries");
     if (segments) {
         wg_chart_key(view->out, "spare", "allocated, still empty");
     }

@@ -2,6 +2,7 @@
 #include "reports/html/run_page.h"
 
 #include "reports/failure.h"
+#include "reports/html/accounts.h"
 #include "reports/html/availability.h"
 #include "reports/html/head.h"
 #include "reports/html/kinds.h"
@@ -29,6 +30,14 @@ static int64_t first_partition(const struct wg_run_view *view) {
                                                             : violation->partition;
 }
 
+/* Whether the summary reports duplicates, a loss, a backlog or a log that was held. */
+static bool is_about_exporting(const struct wg_summary *summary) {
+    const struct wg_figure *of = summary->figures.of;
+    return of[WG_FIGURE_DELIVERED_AGAIN].value > 0 || of[WG_FIGURE_LOST].value > 0 ||
+           wg_usage_backlog_stands_out(&summary->usage) ||
+           (summary->largest != NULL && wg_peak_is_held(&summary->largest->peak));
+}
+
 /* The roles in the first partition are drawn outside the fold. */
 static void put_partitions(const struct wg_run_view *view) {
     const json_t *partitions = json_object_get(view->files.story, "partitions");
@@ -43,7 +52,9 @@ static void put_partitions(const struct wg_run_view *view) {
          shown++) {
         const json_t *partition = json_array_get(partitions, shown);
         int64_t id = wg_int_field(partition, "partition");
-        wg_html_fold(view->out, wg_phrase("Exporting and log size in partition %d", (int)id).text);
+        wg_html_fold_or_open(view->out,
+                             wg_phrase("Exporting and log size in partition %d", (int)id).text,
+                             shown == 0 && is_about_exporting(&view->summary));
         if (shown > 0) {
             wg_run_roles(view, id);
         }
@@ -93,6 +104,7 @@ static bool has_relevant_moments(const struct wg_run_result *run) {
 }
 
 static void put_story(const struct wg_run_view *view) {
+    wg_put_accounts(view->run, view->out);
     put_charts(view);
     if (has_relevant_moments(view->run)) {
         wg_run_moments(view);

@@ -5,6 +5,7 @@
 #include "reports/finding.h"
 #include "reports/html/availability.h"
 #include "reports/html/chart.h"
+#include "reports/overview_parts.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -159,6 +160,13 @@ static void put_one_of_several(struct wg_runs runs, FILE *out) {
     put_histograms(runs, out);
 }
 
+/* Then the summary gives their range. */
+static bool duplicates_vary(struct wg_runs runs) {
+    struct wg_report part = {.runs = runs.all, .run_count = runs.count};
+    struct wg_range again = wg_records_range(&part, WG_FIGURE_DELIVERED_AGAIN, NULL);
+    return again.least < again.most && !wg_scenarios_vary(&part);
+}
+
 void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out) {
     uint32_t shown = 0;
     for (uint32_t i = 0; i < runs.count;) {
@@ -168,7 +176,8 @@ void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out) {
             continue;
         }
         if (shown++ == 0) {
-            wg_html_fold(out, "How the seeds differ");
+            wg_html_fold_or_open(out, "How the seeds differ",
+                                 scenarios == 1 && duplicates_vary(own));
         }
         if (ftell(out) > WG_PAGE_ROOM) {
             fputs("<p class=\"soft\">For the distributions of the other scenarios, use "

@@ -2,6 +2,7 @@
  * scenario's expectations. */
 #include "sim/run/result.h"
 
+#include "reports/accounting.h"
 #include "reports/incident_causes.h"
 #include "sim/base/counter_names.h"
 #include "sim/base/pages.h"
@@ -10,6 +11,7 @@
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/storage_checks/storage_checks.h"
 #include "sim/judges/gauges.h"
+#include "sim/judges/models/discards.h"
 #include "sim/run/expectations.h"
 #include "sim/run/faults/active.h"
 #include "sim/run/model_limits.h"
@@ -209,6 +211,22 @@ static void fill_exports(struct sim_cluster *c, struct wg_run_result *r) {
         fill_record_figures(c, exporter, e, &r->export_figures[i]);
         r->exported += stats.delivered;
         r->duplicates += stats.duplicates;
+    }
+}
+
+static void fill_accounting(const struct sim_cluster *c, struct wg_run_result *r) {
+    r->accounting = wg_accounting_new(c->scenario->exporter_count);
+    r->accounting->discards = sim_gauge_discards(c->judges);
+    for (uint32_t e = 0; e < r->accounting->count; e++) {
+        struct sim_fates fates = sim_gauge_fates(c->judges, e);
+        struct wg_account *account = &r->accounting->accounts[e];
+        if (c->phase != SIM_PHASE_END) { /* a missing record may still be on its way */
+            fates.of[SIM_FATE_UNVERIFIED] += fates.of[SIM_FATE_LOST];
+            fates.of[SIM_FATE_LOST] = 0;
+        }
+        account->exporter = copy_text(c->exporters[e].id);
+        account->orphans = (struct wg_figure){fates.orphans, !fates.are_orphans_unknown};
+        memcpy(account->of, fates.of, sizeof account->of);
     }
 }
 
@@ -579,6 +597,7 @@ static void fill_measurements(struct sim_cluster *c, struct wg_run_result *r) {
     r->scenario_end_ns = end->at - c->t0;
     r->added_records = r->committed > end->committed ? r->committed - end->committed : 0;
     fill_exports(c, r);
+    fill_accounting(c, r);
     sim_delays_fill(c->delays, r);
     sim_incident_marks_fill(c->incident_marks, r);
     fill_retention(c, r);

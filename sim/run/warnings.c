@@ -2,14 +2,36 @@
 #include "sim/run/warnings.h"
 
 #include "reports/warnings.h"
+#include "sim/judges/gauges.h"
 #include "sim/run/operator/scaling.h"
 #include "sim/world/spec/quirk_releases.h"
 
 #include <string.h>
 
+/* Names the defect as the cause of the broker's violations that it is known to bring about. */
+static void attribute(enum wg_quirk quirk, const char *version, struct wg_run_result *result) {
+    const char *violates = sim_quirk_releases_of(quirk)->violates;
+    for (uint32_t i = 0; violates != NULL && i < result->violation_count; i++) {
+        struct wg_result_violation *own = &result->violations[i];
+        if (own->cause == NULL && strcmp(own->blame, "engine") == 0 &&
+            strstr(violates, wg_phrase(" %s ", own->invariant).text) != NULL) {
+            own->cause = sim_must_copy(wg_quirk_name(quirk));
+            own->defect_of = sim_must_copy(version);
+        }
+    }
+}
+
+/* A broker with this quirk never looks at older backups, so only the store shows its effect. */
+static uint64_t reached_unnoticed(const struct sim_cluster *c, uint32_t version) {
+    return version == c->scenario->cluster.version && sim_gauge_has_overtaken_backup(c->judges)
+               ? sim_cluster_quirks(c) & wg_quirk_bit(WG_QUIRK_ONLY_LATEST_FAILS)
+               : 0;
+}
+
 static void add_known_defects(const struct sim_cluster *c, uint32_t version,
-                              struct wg_warnings *warnings) {
-    uint64_t reached = c->quirks_reached[version] & sim_quirks_of_version(version);
+                              struct wg_run_result *result) {
+    uint64_t reached = (c->quirks_reached[version] | reached_unnoticed(c, version)) &
+                       sim_quirks_of_version(version);
     for (enum wg_quirk quirk = 0; quirk < WG_QUIRK_COUNT; quirk++) {
         if ((reached & wg_quirk_bit(quirk)) == 0) {
             continue;
@@ -21,7 +43,11 @@ static void add_known_defects(const struct sim_cluster *c, uint32_t version,
         struct wg_phrase message = wg_phrase("%s%s had a defect here (%s); quirk %s %s",
                                              was_released ? "" : "pre-releases of ", name, fix,
                                              wg_quirk_name(quirk), is_on ? "is on" : "shows it");
-        wg_warnings_add(warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk), message.text);
+        wg_warnings_add(&result->warnings, WG_WARNING_KNOWN_DEFECT, wg_quirk_name(quirk),
+                        message.text);
+        if (is_on) {
+            attribute(quirk, name, result);
+        }
     }
 }
 
@@ -35,7 +61,7 @@ void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
     /* A scenario that names no version is not about a release. */
     if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {
         for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
-            add_known_defects(c, version, &result->warnings);
+            add_known_defects(c, version, result);
         }
     }
 }

@@ -180,7 +180,8 @@ class Availability(Case):
     def test_every_listed_figure_can_be_limited_and_an_unknown_one_fails(self):
         zeros = {"number": "0", "duration": "0s", "size": "0B", "percentage": "0%"}
         listed = re.findall(r"^(\w+) \(a (\w+)", self.waggle("list", "--figures"), re.M)
-        pattern = "Recovery|Order|Steady|cleanup|Instances|Incident|brokerCatchUp|Step"
+        pattern = "Recovery|Order|Steady|cleanup|Incident|brokerCatchUp|Step|Retention"
+        pattern += "|(?<!discarded)Instances"
         run = self.play(LOAD + limits(*(f"{n}, min: {zeros[u]}" for n, u in listed)), code=1)
         self.assertEqual({v["reason"] for v in run["violations"]}, {"figure-unknown"})
         self.assertEqual(

@@ -159,7 +159,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         parts = [element.get("class", element.tag) for element in page]
         self.assertEqual(parts[:5], ["meta", "question", "h1", "setup", "overview"])
         answer = words(page[2]).removeprefix("Passed: ").removesuffix(".")
-        self.assertRegex(answer, "records delivered again per run.*disk peak")
+        self.assertRegex(answer, "records delivered again and stored twice per run.*disk peak")
         self.assertIn(f"PASSED s, 10 seeds: {answer}", " ".join(said.split()))
         setup = "at 1 process instance per second for 8 s, with the exporters a (recorder) and b"
         self.assertIn(setup, words(page[3]))

@@ -130,6 +130,10 @@ class Records(Case):
         twice = sum(copies > 1 for copies in held.values())
         lost = sum(not held[record] for record in delivered.keys() - skipped)
         again = delivered.total() - len(delivered)
+        [run] = self.read_json("r.json")["runs"]
+        parts = run["accounting"]["exporters"][0]["records"]
+        self.assertEqual(sum(parts.values()), run["records"]["committed"])
+        self.assertEqual((parts["in_sink"], parts["skipped"]), (len(+held), len(skipped)))
         skipped &= self.delivered_in_scenario(trace)
         if sink == "unseen":
             return [again, None, len(skipped), None], None
@@ -252,7 +256,7 @@ class Records(Case):
             again = row["causes"]["restore"]
             self.assertGreater(again, 0)
             self.assertEqual(in_json(row), [again, again if way == "file" else 0, 0, lost])
-            self.assertEqual("nothing lost" in self.headline(), lost == 0)
+            self.assertEqual("nothing else lost" in self.headline(), lost == 0)
 
     def test_alerts_that_never_came_are_lost(self):
         shutil.copy(ROOT / "scenarios/services/webhook-once.yaml", self.folder)

@@ -8,6 +8,7 @@ from report_case import ROOT, Case, main
 ZEROS = {"number": "0", "duration": "0s", "size": "0B", "percentage": "0%"}
 # The first four count what a sink holds at the end of the run.
 OF_THE_END = {"lost", "stored twice", "out of order", "split instances", "log at end"}
+OF_THE_END |= {"expired", "expired early", "shortest retention"}  # and so do these
 OTHER_LIMITS = [
     "that: duplicates.ratio, max: 100%",
     "that: duplicates.ratio, per: delivery, max: 100%",
@@ -50,6 +51,10 @@ steps: [{ at: 10s, do: disableExporter, exporter: b }]
     + """steps:
   - { at: 19s, do: request, request: PATCH /cluster, body: '{"brokers":{"add":[3]}}' }
 """,
+    "a restore": "cluster: { backup: { store: simulated } }\n"
+    + load()
+    + RECORDER
+    + "steps: [{ at: 5s, do: takeBackup, backup: 1 }, { at: 10s, do: restoreBackup }]\n",
     "a general process": f"""
 processes: [{{ bpmn: "{ROOT}/scenarios/processes/claim.bpmn" }}]
 workload: [{{ process: claim, rate: 1/s, until: 10s, cancels: 30% }}]

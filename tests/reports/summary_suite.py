@@ -67,8 +67,8 @@ class Summary(Case):
         out = self.run_scenario(GOOD + limits(5000, "60s"), *SEEDS, *FORMATS)
         text, counts = self.fits(out, PASS), self.duplicates()
         self.assertLess(min(counts), max(counts))
-        again = f"{min(counts):,} to {max(counts):,} per run"
-        self.assertIn(f"ok delivered again {again} limit 5,000 (s.yaml:8)", text)
+        self.assertIn(f"{min(counts):,} to {max(counts):,} records stored twice per run", text)
+        self.assertIn(f"ok delivered again {max(counts):,} at worst limit 5,000 (s.yaml:8)", text)
         self.assertRegex(text, r"ok processing recovery [\d.]+ s at worst limit 60 s \(s.yaml:9\)")
         self.assertNotIn(f" {sum(counts):,} ", text)
         self.assertEqual(self.stderr, "")

@@ -4,12 +4,14 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/story/availability.h"
+#include "sim/run/story/delays.h"
 #include "sim/run/story/timeline.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #define TICKS_KEPT (SIM_LATE_SECONDS + 1)
+#define MUCH_BUSIER 4 /* times, than the exporter that waits */
 
 struct partition {
     wg_position committed[TICKS_KEPT]; /* [0] now, [1] a second ago, ... */
@@ -20,14 +22,21 @@ struct partition {
 /* One exporter in one partition. */
 struct stream {
     uint32_t late_ticks;
+    wg_position behind; /* a second ago */
     wg_position read;  /* the last record that the director has passed to it or filtered out */
     bool was_reading;  /* in the last second, without getting to the end of the log */
     uint64_t busy_records, busy_ticks; /* in whole seconds of such reading */
 };
 
+/* Seconds in which an exporter did not catch up in a partition, and for whom it waited then. */
+struct waits {
+    uint32_t all, by_exporter[SIM_EXPORTERS_MAX];
+};
+
 struct exporter {
     struct wg_backlog current, longest; /* `records` is 0 if there is none; cluster time */
     wg_time peak_at;                    /* of the current one */
+    struct waits current_waits, longest_waits;
 };
 
 struct sim_backlogs {
@@ -82,6 +91,52 @@ static void measure_rate(struct stream *stream, const struct wg_node *leader, wg
     stream->read = read;
 }
 
+/* The director hands each record to all exporters before it reads the next. Returns the one that
+ * fails, or whose calls take much longer than those of `e`; otherwise `e`. */
+static uint32_t blocker_of(const struct sim_cluster *c, wg_partition_id p, uint32_t e) {
+    int32_t refuser = sim_judges_refuser(c->judges, p);
+    if (refuser >= 0) {
+        return (uint32_t)refuser;
+    }
+    uint32_t blocker = e;
+    wg_time most = MUCH_BUSIER * sim_delays_busy(c->delays, p, e);
+    for (uint32_t other = 0; other < c->scenario->exporter_count; other++) {
+        wg_time busy = sim_delays_busy(c->delays, p, other);
+        if (sim_gauge_waits(c->judges, p, other)) {
+            return other;
+        }
+        blocker = busy > most ? other : blocker;
+        most = busy > most ? busy : most;
+    }
+    return blocker;
+}
+
+/* An exporter does not wait for another during a pause, or if it has most of its backlog itself. */
+static void note_wait(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id p,
+                      wg_position behind) {
+    const struct sim_cluster *c = backlogs->c;
+    struct sim_export_gauge gauge = sim_gauge_export(c->judges, p, e);
+    const struct wg_node *leader = c->brokers[gauge.node]->node;
+    const struct wg_exporter_metrics *director =
+        leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
+    struct waits *waits = &backlogs->exporters[e].current_waits;
+    waits->all++;
+    if (director != NULL && director->state != WG_EXPORTING_PAUSED &&
+        sim_judges_last_position(c->judges, p) - gauge.delivered > behind / 2) {
+        waits->by_exporter[blocker_of(c, p, e)]++;
+    }
+}
+
+/* The other exporter for which it waited most of the time, or NULL. To be freed. */
+static char *waited_for(const struct sim_cluster *c, uint32_t e, const struct waits *waits) {
+    for (uint32_t other = 0; other < c->scenario->exporter_count; other++) {
+        if (other != e && waits->by_exporter[other] > waits->all / 2) {
+            return sim_must_copy(c->exporters[other].id);
+        }
+    }
+    return NULL;
+}
+
 /* Returns by how many records it is behind, or 0 if it is not late. */
 static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id p) {
     const struct sim_cluster *c = backlogs->c;
@@ -103,6 +158,10 @@ static uint64_t follow_stream(struct sim_backlogs *backlogs, uint32_t e, wg_part
         return 0;
     }
     stream->late_ticks++;
+    if (stream->late_ticks >= SIM_BACKLOG_SECONDS && committed[0] - done >= stream->behind) {
+        note_wait(backlogs, e, p, committed[0] - done);
+    }
+    stream->behind = committed[0] - done;
     measure_rate(stream, c->brokers[gauge.node]->node, p, e, committed[1]);
     return (uint64_t)(committed[0] - done);
 }
@@ -146,7 +205,9 @@ static void end_backlog(struct sim_backlogs *backlogs, uint32_t e) {
     sim_timeline_caught_up(backlogs->c->timeline, e, backlog);
     if (backlog->until_ns - backlog->from_ns > longest->until_ns - longest->from_ns) {
         *longest = *backlog;
+        exporter->longest_waits = exporter->current_waits;
     }
+    exporter->current_waits = (struct waits){0};
     *backlog = (struct wg_backlog){0};
 }
 
@@ -198,9 +259,12 @@ void sim_backlogs_fill(const struct sim_backlogs *backlogs, struct wg_usage *usa
         struct wg_backlog backlog = backlogs->exporters[e].current;
         backlog.until_ns = c->now;
         backlog.export_rate = slowest_rate(backlogs, e);
+        const struct waits *waits = backlog.records > 0 ? &backlogs->exporters[e].current_waits
+                                                        : &backlogs->exporters[e].longest_waits;
         backlog = backlog.records > 0 ? backlog : backlogs->exporters[e].longest;
         if (backlog.records > 0) {
             backlog.exporter = sim_must_copy(c->exporters[e].id);
+            backlog.waited_for = waited_for(c, e, waits);
             backlog.from_ns -= c->t0;
             backlog.recovery_ns -= c->t0;
             backlog.until_ns -= c->t0;

@@ -192,7 +192,7 @@ void sim_sink_growth_fill(struct sim_sink_growth *growth, struct wg_usage *usage
         sim_meter_read(growth->meters[e], window, sink);
         if (sink->retention == WG_STEADY_BOUNDED && ignores_sink_setting(c->scenario)) {
             sink->retention = WG_STEADY_UNKNOWN;
-            sink->kept_ms = 0;
+            sink->kept_ms = sink->expiry.index_period_ms = 0;
         }
         sink->task.largest_backlog = growth->tasks[e].largest_backlog;
         sink->task.longest_delay_ns = growth->tasks[e].longest_delay_ns;

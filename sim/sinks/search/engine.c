@@ -117,6 +117,9 @@ void search_engine_advance(struct search_engine *engine) {
         }
         check_records_of(engine, index);
         engine->has_expired_records = engine->has_expired_records || index->has_records;
+        if (engine->measure_expiry != NULL) {
+            engine->measure_expiry(engine, index);
+        }
         search_delete_index(engine, index, SIM_HOLD_EXPIRED);
         engine->expired_indices++;
     }

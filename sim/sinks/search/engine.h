@@ -78,6 +78,7 @@ struct search_engine {
     /* Like `changes`, for growth.h; may be NULL. */
     void (*measures)(const struct search_call *call, const struct search_write *write,
                      const struct search_version *before, text_view source);
+    void (*measure_expiry)(const struct search_engine *engine, const struct search_index *index);
     const struct search_watcher *watcher; /* may be NULL */
     void *watcher_ctx;
     /* Is called before retention or a restore removes records; may be NULL. */

@@ -145,6 +145,48 @@ void search_growth_write(const struct search_call *call, const struct search_wri
     }
 }
 
+/* The engine notices an index's age only at its next request, which may be much later. */
+void search_growth_expire(const struct search_engine *engine, const struct search_index *index) {
+    int64_t minimum_ms = search_retention_ms(engine, index);
+    wg_time due = index->created_at + minimum_ms * WG_MS;
+    bool got_policy_late = search_index_version(index, index->versions.count).at > due;
+    for (uint32_t i = 0; i < search_index_count(index); i++) {
+        struct search_version version = search_index_newest(index, i);
+        uint32_t owner =
+            version.record.partition != 0 ? version.record.exporter + 1 : index->last_exporter;
+        if (search_is_alive(&version) && owner != 0) {
+            sim_meter_expire(sim_service_meter(engine->service, owner - 1),
+                             (got_policy_late ? engine->now : due) - version.at, minimum_ms);
+        }
+    }
+}
+
+/* The smallest unit in a date pattern. */
+static int64_t pattern_period_ms(text_view pattern) {
+    static const char letters[] = "SsmHdwMyY";
+    static const int64_t units[] = {1,          1000,        60000,        HOUR_MS,     DAY_MS,
+                                    7 * DAY_MS, 31 * DAY_MS, 366 * DAY_MS, 371 * DAY_MS};
+    int64_t period = LONGEST_MS;
+    bool is_quoted = false;
+    for (size_t i = 0; i < pattern.len; i++) {
+        const char *letter = memchr(letters, pattern.ptr[i], sizeof letters - 1);
+        is_quoted ^= pattern.ptr[i] == '\'';
+        if (!is_quoted && letter != NULL && units[letter - letters] < period) {
+            period = units[letter - letters];
+        }
+    }
+    return period;
+}
+
+static int64_t index_period_ms(const struct sim_exporter_options *build) {
+    text_view pattern = argument(build, "index.indexSuffixDatePattern");
+    struct date_period period;
+    if (date_parse_period(scan_text(argument(build, "history.rolloverInterval")), &period)) {
+        return clamped(period.ms);
+    }
+    return pattern.len > 0 ? pattern_period_ms(scan_text(pattern)) : DAY_MS;
+}
+
 static text_view retention_argument(const struct sim_exporter_options *build, const char *key) {
     text_view value = scan_get(argument(build, "retention"), key);
     return value.len > 0 ? value : scan_get(argument(build, "history.retention"), key);
@@ -153,9 +195,12 @@ static text_view retention_argument(const struct sim_exporter_options *build, co
 /* Its arguments decide, because a short run creates no archive that could have a policy. */
 static void describe_builtin(const struct sim_exporter_options *build, struct sim_meter *meter) {
     bool is_enabled = text_is(scan_text(retention_argument(build, "enabled")), "true");
+    int64_t minimum_ms = age_ms(retention_argument(build, "minimumAge"), 30 * DAY_MS);
     sim_meter_set_retention(meter, is_enabled ? WG_STEADY_BOUNDED : WG_STEADY_UNBOUNDED,
-                            age_ms(retention_argument(build, "minimumAge"), 30 * DAY_MS) +
-                                (has_type(build, "camunda") ? wait_ms(build) : 0));
+                            minimum_ms + (has_type(build, "camunda") ? wait_ms(build) : 0));
+    if (is_enabled) {
+        sim_meter_set_indices(meter, index_period_ms(build), minimum_ms);
+    }
 }
 
 /* Without a policy on every index, retention stays unknown: the exporter may have its own. */

@@ -11,5 +11,7 @@ void search_growth_write(const struct search_call *call, const struct search_wri
 void search_growth_recount(struct search_engine *engine);
 /* At the end of the run. */
 void search_growth_finish(struct search_engine *engine);
+/* Retention is about to delete the index. */
+void search_growth_expire(const struct search_engine *engine, const struct search_index *index);
 
 #endif

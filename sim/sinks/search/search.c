@@ -41,6 +41,7 @@ const struct sim_service_type sim_unchecked_search_service = {.create = create_u
 static void *create(struct sim_service *service, const struct sim_service_options *options) {
     struct search *search = create_unchecked(service, options);
     search->engine.measures = search_growth_write;
+    search->engine.measure_expiry = search_growth_expire;
     search->hooks = sim_service_search_hooks(service);
     search->checks = search->hooks->create(&search->engine);
     return search;

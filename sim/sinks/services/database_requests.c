@@ -112,8 +112,13 @@ static void commit(const struct transaction *t) {
     sim_answer_printf(t->answer, "{}");
 }
 
-static void report_deletion(void *part, wg_position position, bool is_early) {
-    sim_database_holds(part, position, is_early ? SIM_HOLD_DELETED : SIM_HOLD_EXPIRED);
+static void report_deletion(void *ctx, const struct sim_row_change *row, bool is_early) {
+    struct sim_database_part *part = ctx;
+    sim_database_holds(part, row->position, is_early ? SIM_HOLD_DELETED : SIM_HOLD_EXPIRED);
+    if (!is_early && row->is_insert) {
+        sim_meter_expire(sim_service_meter(part->service, part->exporter),
+                         sim_service_now(part->service) - row->at, 0);
+    }
 }
 
 static void clean_up(const struct transaction *t) {

@@ -96,7 +96,7 @@ static void delete_rows(struct sim_rows *rows, uint32_t index, struct deletion *
             deletion->tables ^= table;
         }
         if (rows->on_delete != NULL) {
-            rows->on_delete(rows->ctx, change->position, instance.is_premature);
+            rows->on_delete(rows->ctx, change, instance.is_premature);
         }
     }
     *(struct sim_ended_instance *)sim_paged_edit(&rows->ended, index) = instance;

@@ -48,8 +48,8 @@ struct sim_rows {
     int64_t disorder_ms; /* by how much an expiry may precede that of an earlier instance */
     wg_position position;
     uint64_t count, deleted; /* rows */
-    /* Optional: a cleanup has deleted what that record wrote. */
-    void (*on_delete)(void *ctx, wg_position position, bool is_premature);
+    /* Optional: a cleanup has deleted what that change wrote. */
+    void (*on_delete)(void *ctx, const struct sim_row_change *row, bool is_premature);
     void *ctx;
 };
 

@@ -31,6 +31,7 @@ struct sim_meter {
     int64_t kept_ms;
     struct wg_sink_task task;
     uint64_t backlog;
+    struct wg_expiry expiry;
 };
 
 struct sim_meter *sim_meter_new(uint32_t partitions, const wg_time *now) {
@@ -100,6 +101,26 @@ void sim_meter_add(struct sim_meter *meter, wg_partition_id partition, wg_positi
 }
 
 bool sim_meter_saw_documents(const struct sim_meter *meter) { return meter->saw_documents; }
+
+void sim_meter_set_indices(struct sim_meter *meter, int64_t period_ms, int64_t minimum_age_ms) {
+    if (meter != NULL) {
+        meter->expiry.index_period_ms = period_ms;
+        meter->expiry.minimum_age_ms = minimum_age_ms;
+    }
+}
+
+void sim_meter_expire(struct sim_meter *meter, wg_time kept, int64_t minimum_age_ms) {
+    if (meter == NULL) {
+        return;
+    }
+    struct wg_expiry *expiry = &meter->expiry;
+    if (expiry->documents++ == 0 || kept < expiry->shortest_ns) {
+        expiry->shortest_ns = kept;
+        expiry->minimum_age_ms = minimum_age_ms;
+    }
+    expiry->longest_ns = kept > expiry->longest_ns ? kept : expiry->longest_ns;
+    expiry->early += kept / WG_MS < minimum_age_ms;
+}
 
 void sim_meter_set_retention(struct sim_meter *meter, enum wg_steady retention, int64_t kept_ms) {
     if (meter != NULL) {
@@ -202,6 +223,7 @@ void sim_meter_read(struct sim_meter *meter, wg_time window, struct wg_growth *g
     growth->documents_per_day = sim_per_day(meter->documents, window);
     growth->retention = meter->retention;
     growth->kept_ms = meter->kept_ms;
+    growth->expiry = meter->expiry;
     growth->task = meter->task;
     growth->task.demand_per_day = sim_per_day(meter->items, window);
     growth->task.instances.demand_per_day = sim_per_day(meter->instances, window);

@@ -29,6 +29,10 @@ bool sim_meter_counts(const struct sim_meter *meter, wg_partition_id partition,
                       wg_position position);
 /* Retention is unknown until this is called. */
 void sim_meter_set_retention(struct sim_meter *meter, enum wg_steady retention, int64_t kept_ms);
+/* Each index is written for `period_ms`, and deleted `minimum_age_ms` after its creation. */
+void sim_meter_set_indices(struct sim_meter *meter, int64_t period_ms, int64_t minimum_age_ms);
+/* Retention has deleted a document, `kept` after it was written. */
+void sim_meter_expire(struct sim_meter *meter, wg_time kept, int64_t minimum_age_ms);
 
 /* At its fastest, the task removes `batch` items of each partition in every `period`. */
 void sim_meter_set_task(struct sim_meter *meter, enum wg_sink_task_kind kind, uint64_t batch,

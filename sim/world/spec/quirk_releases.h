@@ -13,6 +13,7 @@ struct sim_quirk_releases {
     const char *fix;      /* "fixed in 8.10"; NULL if the behaviour is intended */
     const char *sources;  /* threads of camunda/camunda on GitHub, or the documentation */
     const char *trigger;  /* when the defect matters, as marked with wg_quirk_reached; or NULL */
+    const char *violates; /* the invariants that it can violate, each between spaces; or NULL */
 };
 
 /* NULL if its releases are unknown. */

@@ -145,6 +145,19 @@ void search_growth_write(const struct search_call *call, const struct search_wri
     }
 }
 
+/* A record that is delivered again replaces its document, but does not become younger by that. */
+static wg_time stored_at(const struct search_index *index, struct search_version version) {
+    while (version.record.position != 0) {
+        struct search_version older = search_index_version(index, version.older);
+        if (!search_is_alive(&older) || older.record.position != version.record.position ||
+            older.record.partition != version.record.partition) {
+            break;
+        }
+        version = older;
+    }
+    return version.at;
+}
+
 /* The engine notices an index's age only at its next request, which may be much later. */
 void search_growth_expire(const struct search_engine *engine, const struct search_index *index) {
     int64_t minimum_ms = search_retention_ms(engine, index);
@@ -156,7 +169,8 @@ void search_growth_expire(const struct search_engine *engine, const struct searc
             version.record.partition != 0 ? version.record.exporter + 1 : index->last_exporter;
         if (search_is_alive(&version) && owner != 0) {
             sim_meter_expire(sim_service_meter(engine->service, owner - 1),
-                             (got_policy_late ? engine->now : due) - version.at, minimum_ms);
+                             (got_policy_late ? engine->now : due) - stored_at(index, version),
+                             minimum_ms);
         }
     }
 }

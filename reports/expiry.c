@@ -42,16 +42,22 @@ struct wg_phrase wg_expired_phrase(const struct wg_growth *sink) {
     return text;
 }
 
-static struct wg_phrase remedy(const struct wg_growth *sink) {
-    for (size_t i = 0; i < sizeof periods / sizeof *periods; i++) {
+const char *wg_expiry_better_period(const struct wg_growth *sink) {
+    bool is_needed = is_far_short(&sink->expiry, sink->expiry.index_period_ms);
+    for (size_t i = 0; is_needed && i < sizeof periods / sizeof *periods; i++) {
         if (!is_far_short(&sink->expiry, periods[i].ms)) {
-            return sink->task.kind == WG_TASK_ARCHIVER
-                       ? wg_phrase("change `history.rolloverInterval` to %s", periods[i].interval)
-                       : wg_phrase("change `index.indexSuffixDatePattern` to %s",
-                                   periods[i].pattern);
+            return sink->task.kind == WG_TASK_ARCHIVER ? periods[i].interval : periods[i].pattern;
         }
     }
-    return wg_phrase("raise `minimumAge`");
+    return NULL;
+}
+
+static struct wg_phrase remedy(const struct wg_growth *sink) {
+    const char *value = wg_expiry_better_period(sink);
+    const char *key = sink->task.kind == WG_TASK_ARCHIVER ? "history.rolloverInterval"
+                                                          : "index.indexSuffixDatePattern";
+    return value != NULL ? wg_phrase("change `%s` to %s", key, value)
+                         : wg_phrase("raise `minimumAge`");
 }
 
 struct wg_phrase wg_expiry_warning(const struct wg_growth *sink) {

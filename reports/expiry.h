@@ -14,6 +14,9 @@ struct wg_phrase wg_expired_phrase(const struct wg_growth *sink);
 /* If the settings will delete documents long before the minimum age: why, and what to change.
  * Otherwise empty. */
 struct wg_phrase wg_expiry_warning(const struct wg_growth *sink);
+/* The archiver's rollover interval, or else the date pattern, that resolves this warning. NULL
+ * without a warning, or if none is short enough. */
+const char *wg_expiry_better_period(const struct wg_growth *sink);
 
 /* A new reference, or NULL if nothing expires. */
 struct json_t *wg_expiry_to_json(const struct wg_expiry *expiry);

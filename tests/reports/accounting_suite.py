@@ -169,6 +169,12 @@ class Expiry(Runs):
         self.assertRegex(self.said, "nothing lost.* expired es: ")
         self.assertNotIn("warning", self.said)
 
+    def test_a_repeated_delivery_does_not_make_a_document_younger(self) -> None:
+        exporters = [search("30s", "yyyy-MM-dd-HH-mm-ss")]
+        expect = [limit("deliveredAgain", min=1), limit("shortestRetention", min="24s")]
+        self.simulate(workload=load("40s"), exporters=exporters, faults=[KILL], expect=expect)
+        self.assertIn("nothing lost", self.said)
+
     def test_settings_that_will_expire_documents_early(self) -> None:
         for exporter, warning in (
             (search("7d", "yyyy-MM"), "current index is deleted 7 days .* to yyyy-MM-dd "),
@@ -186,6 +192,7 @@ class Expiry(Runs):
         values = {"orchestration": {"image": {"tag": "8.8.5"}, "history": history}}
         said = self.waggle("capacity", self.write("v.yaml", json.dumps(values)), "--rate", "1/s")
         self.assertRegex(said, r"steady size [\d.]+ GiB after 7 days; warning: the current index")
+        self.assertIn("(history.rolloverInterval) from 1w to 1d, so that", said)
 
 
 class Causes(Runs):

@@ -2,6 +2,7 @@
 #include "sim/sweep/capacity/answer.h"
 
 #include "exporters/rdbms/options.h"
+#include "reports/expiry.h"
 #include "reports/fields.h"
 #include "sim/run/cluster/actor.h"
 #include "sim/run/cluster/costs.h"
@@ -151,6 +152,27 @@ static void add_archiver_change(const struct sim_exporter_options *exporter,
               wg_phrase("so that the archiver of %s keeps up", exporter->id));
 }
 
+static void add_period_change(const struct sim_exporter_options *exporter,
+                              const struct wg_growth *sink, struct capacity_changes *changes) {
+    static const struct setting {
+        const char *key, *section, *name, *standard;
+    } interval = {"args.history.rolloverInterval", "history", "rolloverInterval", "1d"},
+      pattern = {"args.index.indexSuffixDatePattern", "index", "indexSuffixDatePattern",
+                 "yyyy-MM-dd"};
+    const char *better = wg_expiry_better_period(sink);
+    if (better == NULL) {
+        return;
+    }
+    const struct setting *setting = sink->task.kind == WG_TASK_ARCHIVER ? &interval : &pattern;
+    json_t *args = json_loads(exporter->args_json, 0, NULL);
+    const char *given = wg_text_field(json_object_get(args, setting->section), setting->name);
+    changes->all[changes->count++] = (struct capacity_change){
+        setting->key, setting->key + strlen("args."),
+        wg_phrase("%s", given[0] != '\0' ? given : setting->standard), wg_phrase("%s", better),
+        wg_phrase("so that the documents of %s do not expire early", exporter->id)};
+    json_decref(args);
+}
+
 /* The changes hold together, whichever source is right about the defaults, and none is a step back
  * from the default of either. */
 static void add_cleanup_changes(const struct sim_exporter_options *exporter,
@@ -208,6 +230,7 @@ struct capacity_changes capacity_changes_of(const struct capacity_answer *answer
     }
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         const struct wg_growth *sink = &answer->rates.exporters[e].sink;
+        add_period_change(&scenario->exporters[e], sink, &changes);
         if (!wg_growth_falls_behind(sink) && !wg_growth_is_disputed(sink)) {
             continue;
         }

@@ -2,6 +2,7 @@
 #include "reports/overview_parts.h"
 
 #include "reports/cluster_changes.h"
+#include "reports/replay_line.h"
 #include "reports/steps.h"
 #include "reports/summary.h"
 
@@ -212,19 +213,34 @@ static void add_duplicates(struct wg_overview *overview, const struct wg_report 
     }
 }
 
+/* Empty if no file describes the run. After --set, only the copy in the run directory does. */
+static struct wg_phrase capacity_command(const struct wg_report *part,
+                                         const struct wg_run_result *run) {
+    bool needs_copy = run->replay != NULL && strstr(run->replay, WG_SET_OPTION) != NULL;
+    if (run->drawn || (needs_copy ? part->run_dir : run->scenario_path) == NULL) {
+        return (struct wg_phrase){""};
+    }
+    struct wg_phrase file = needs_copy
+                                ? wg_phrase("%s/scenarios/%s.yaml", part->run_dir, run->scenario)
+                                : wg_phrase("%s", run->scenario_path);
+    char *word = wg_shell_word(file.text);
+    struct wg_phrase command =
+        wg_phrase("`%s capacity %s`", part->program == NULL ? "waggle" : part->program, word);
+    free(word);
+    return command;
+}
+
 /* The row about the disk may name that command already. */
 static void add_capacity_hint(struct wg_overview *overview, const struct wg_report *part) {
+    struct wg_phrase command = capacity_command(part, part->runs);
     bool is_wanted = wg_records_range(part, WG_FIGURE_DELIVERED_AGAIN, NULL).most > 0 &&
-                     !part->is_replay && !part->runs->drawn && part->runs->scenario_path != NULL;
+                     !part->is_replay && command.text[0] != '\0';
     for (uint32_t i = 0; is_wanted && i < overview->row_count; i++) {
         is_wanted = strstr(overview->rows[i].text, " capacity ") == NULL;
     }
     if (is_wanted) {
-        char *path = wg_shell_word(part->runs->scenario_path);
         add(overview, MINOR - 1, "estimate",
-            wg_phrase("duplicates and retention: `%s capacity %s`",
-                      part->program == NULL ? "waggle" : part->program, path));
-        free(path);
+            wg_phrase("duplicates and retention: %s", command.text));
     }
 }
 
@@ -242,12 +258,10 @@ static void add_disk(struct wg_overview *overview, const struct wg_report *part,
             wg_phrase("%s of %s used at most",
                       size(run->usage->brokers[summary->usage.largest_broker].disk.peak).text,
                       size(run->usage->disk_bytes).text);
-        char *path = run->drawn || !run->scenario_path ? NULL : wg_shell_word(run->scenario_path);
-        if (path != NULL) {
-            wg_phrase_add(&text, "; to size it: `%s capacity %s`",
-                          part->program == NULL ? "waggle" : part->program, path);
+        struct wg_phrase command = capacity_command(part, run);
+        if (command.text[0] != '\0') {
+            wg_phrase_add(&text, "; to size it: %s", command.text);
         }
-        free(path);
         add(overview, stands_out ? CHANGE : USUAL, "disk", text);
     }
     if (summary->largest == NULL || !summary->largest->peak.known) {

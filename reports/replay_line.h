@@ -8,6 +8,8 @@
 
 #include "reports/result.h"
 
+/* Precedes each key in which the run differs from its file. */
+#define WG_SET_OPTION " --set "
 /* The last option of the command, if the run needs a recording. */
 #define WG_ANSWERS_OPTION " --answers "
 #define WG_ANSWERS_FILE "answers.bin"

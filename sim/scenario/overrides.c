@@ -3,6 +3,7 @@
 #include "sim/scenario/overrides.h"
 
 #include "reports/phrase.h"
+#include "reports/replay_line.h"
 #include "reports/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/schema_fields.h"
@@ -80,7 +81,7 @@ char *sim_overrides_as_options(const char *list) {
         text_view one = text_cut(&rest, '\t');
         char *assignment = sim_must(strndup(one.ptr, one.len)), *word = wg_shell_word(assignment);
         if (strncmp(assignment, "name=", strlen("name=")) != 0) {
-            text_format(&options, " --set %s", word);
+            text_format(&options, WG_SET_OPTION "%s", word);
         }
         free(word);
         free(assignment);

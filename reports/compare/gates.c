@@ -3,6 +3,7 @@
 #include "reports/compare/comparison.h"
 
 #include <math.h>
+#include <string.h>
 
 static bool is_worse(const struct wg_figure_change *change, const struct wg_gate *gate,
                      double threshold) {
@@ -22,23 +23,51 @@ static bool has_become_unknown(const struct wg_figure_change *change) {
            (after->count == 0 || before->unknown == 0 || change->kind == WG_CHANGE_SIGNIFICANT);
 }
 
+/* shortestRetention has no value if nothing expired, which is the best case. expiredEarly tells
+ * that from a run in which expiry was not measured. */
+static bool is_unlimited_if_unknown(const struct wg_figure_change *change, uint32_t side) {
+    const struct wg_series_set *set = &change->pair->series;
+    bool is_retention = change->series->figure == wg_figure_named("shortestRetention");
+    for (uint32_t i = 0; is_retention && i < set->count; i++) {
+        if (set->all[i].figure == wg_figure_named("expiredEarly") &&
+            strcmp(set->all[i].exporter, change->series->exporter) == 0) {
+            return set->all[i].samples[side].unknown == 0;
+        }
+    }
+    return false;
+}
+
+/* Why the change fails the gate; empty if it passes. */
+static struct wg_phrase failure_of(const struct wg_figure_change *change,
+                                   const struct wg_gate *gate, double threshold) {
+    const struct wg_sample *before = &change->series->samples[0], *after = before + 1;
+    if (before->count == 0 && after->count > 0) {
+        return wg_phrase("fell to %s; nothing expired before",
+                         wg_median_phrase(change->series, after).text);
+    }
+    if (has_become_unknown(change) && !is_unlimited_if_unknown(change, 1)) {
+        return wg_phrase("became unknown");
+    }
+    return is_worse(change, gate, threshold) ? wg_figure_change_phrase(change)
+                                             : (struct wg_phrase){""};
+}
+
 static void check(struct wg_comparison *comparison, const struct wg_gate *gate, double threshold) {
     struct wg_phrase reason = {""};
     uint32_t compared = 0, failed = 0;
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
         struct wg_figure_change *change = &comparison->figures[i];
         const struct wg_series *series = change->series;
-        if (series->figure != gate->figure || series->samples[0].count == 0) {
+        if (series->figure != gate->figure ||
+            (series->samples[0].count == 0 && !is_unlimited_if_unknown(change, 0))) {
             continue;
         }
-        bool is_unknown = has_become_unknown(change);
-        bool fails = is_unknown || is_worse(change, gate, threshold);
+        struct wg_phrase failure = failure_of(change, gate, threshold);
+        bool fails = failure.text[0] != '\0';
         compared++;
         change->fails_gate |= fails;
         if (fails && failed++ == 0) {
-            reason = wg_phrase("%s in %s %s", series->label.text, change->pair->name,
-                               is_unknown ? "became unknown"
-                                          : wg_figure_change_phrase(change).text);
+            reason = wg_phrase("%s in %s %s", series->label.text, change->pair->name, failure.text);
         }
     }
     if (failed > 1) {

@@ -1,6 +1,6 @@
 /* The report in a terminal: the details that were asked for, the summary, and the closing line. */
-#include "reports/compare/variation.h"
 #include "reports/advice.h"
+#include "reports/compare/variation.h"
 #include "reports/failure.h"
 #include "reports/failure_groups.h"
 #include "reports/failure_sentence.h"

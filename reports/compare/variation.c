@@ -11,6 +11,7 @@
 
 #define LEAST_CHANGE 0.05
 #define LIMIT_WEIGHT 2.0
+#define HEADLINE_FACTOR 1.5
 #define REPEAT_WEIGHT 0.01 /* of a figure that only repeats an earlier column */
 
 static json_t *plan_of(const struct wg_report *report) {
@@ -57,12 +58,21 @@ static bool has_same_values(const struct wg_series *a, const struct wg_series *b
     return is_same;
 }
 
+static double weight_of(const struct wg_series *series, uint32_t rows) {
+    static const char *const in_headlines[] = {"lost", "storedTwice", "discardedRecords"};
+    double size = size_of_change(series, rows);
+    for (size_t i = 0; i < sizeof in_headlines / sizeof *in_headlines; i++) {
+        size *= strcmp(series->name, in_headlines[i]) == 0 ? HEADLINE_FACTOR : 1;
+    }
+    return size + (series->has_limit ? LIMIT_WEIGHT : 0);
+}
+
 static void select_columns(struct wg_variation *variation) {
     struct wg_column *columns = sim_must_zeros(variation->series.count * sizeof *columns);
     uint32_t count = 0, rows = variation->row_count;
     for (uint32_t i = 0; i < variation->series.count; i++) {
         const struct wg_series *series = &variation->series.all[i];
-        double weight = size_of_change(series, rows) + (series->has_limit ? LIMIT_WEIGHT : 0);
+        double weight = weight_of(series, rows);
         variation->limit_count += series->has_limit;
         if (weight > 0) {
             columns[count++] = (struct wg_column){series, weight};

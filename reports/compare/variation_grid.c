@@ -1,8 +1,10 @@
 /* The answer of --vary for people: which values pass, the table, and what to bear in mind. */
 #include "reports/compare/variation.h"
 
+#include "reports/expiry.h"
 #include "reports/fields.h"
 #include "reports/overview_parts.h"
+#include "reports/usage.h"
 #include "reports/warnings.h"
 #include "sim/base/verbose.h"
 
@@ -74,6 +76,30 @@ static uint32_t figures_that_fit(const struct wg_variation *variation, size_t wi
 
 /* --- the headline and the notes --------------------------------------------------------------- */
 
+/* Without limits, passing says little, so the headline continues with the main figure. */
+static struct wg_phrase main_change(const struct wg_variation *variation) {
+    if (variation->limit_count > 0 || variation->column_count == 0) {
+        return (struct wg_phrase){""};
+    }
+    const struct wg_series *series = variation->columns->series;
+    const struct wg_sample *all = series->samples;
+    uint32_t low = 0, high = 0;
+    bool is_known = true;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        is_known = is_known && all[row].count > 0;
+        low = all[row].median < all[low].median ? row : low;
+        high = all[row].median > all[high].median ? row : high;
+    }
+    struct wg_phrase least = wg_median_phrase(series, &all[low]);
+    struct wg_phrase most = wg_median_phrase(series, &all[high]);
+    if (!is_known || strcmp(least.text, most.text) == 0) {
+        return (struct wg_phrase){""};
+    }
+    return wg_phrase("; %s goes from %s with %s to %s with %s", series->label.text, least.text,
+                     wg_variation_label(variation, low).text, most.text,
+                     wg_variation_label(variation, high).text);
+}
+
 static struct wg_phrase answer_of(const struct wg_variation *variation) {
     static const char *const verbs[2][2] = {{"passes", "pass"},
                                             {"meets every limit", "meet every limit"}};
@@ -89,7 +115,7 @@ static struct wg_phrase answer_of(const struct wg_variation *variation) {
         return wg_phrase("no %s %s", noun, verb);
     }
     if (passed == rows && rows > 1) {
-        return wg_phrase("all %u %ss %s", rows, noun, verb);
+        return wg_phrase("all %u %ss %s%s", rows, noun, verb, main_change(variation).text);
     }
     struct wg_phrase text = wg_phrase("%u of %s %s", passed, wg_counted(rows, noun).text, verb);
     for (uint32_t row = 0, named = 0; row < rows && passed <= VALUES_NAMED; row++) {
@@ -221,6 +247,33 @@ static void add_examples(struct wg_overview *notes, const struct wg_variation *v
     }
 }
 
+/* No figure shows this if the runs are shorter than the minimum age. */
+static void add_expiry_warnings(struct wg_overview *notes, const struct wg_variation *variation) {
+    struct wg_phrase labels = {""}, first = {""};
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        const struct wg_report *group = &variation->groups[row];
+        const struct wg_usage *usage =
+            wg_group_completed(group) > 0 ? wg_first_completed(group)->usage : NULL;
+        struct wg_phrase warning = {""}, label = wg_variation_label(variation, row);
+        for (uint32_t e = 0; usage != NULL && e < usage->sink_count && !warning.text[0]; e++) {
+            warning = wg_expiry_warning(&usage->sinks[e]);
+        }
+        if (warning.text[0] != '\0' && count++ == 0) {
+            first = wg_phrase("with %s: %s", label.text, warning.text);
+        } else if (warning.text[0] != '\0' && count <= VALUES_NAMED) {
+            wg_phrase_add(&labels, "%s%s", count == 2 ? ". Indices also expire early with " : ", ",
+                          label.text);
+        }
+    }
+    if (count > VALUES_NAMED) {
+        wg_phrase_add(&labels, " and %u more", count - VALUES_NAMED);
+    }
+    if (count > 0) {
+        wg_overview_add(notes, WG_ROW_NOT_CHECKED, "warning", "%s%s", first.text, labels.text);
+    }
+}
+
 struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t width,
                                  const char *hint) {
     uint32_t shown = figures_that_fit(variation, width);
@@ -235,6 +288,7 @@ struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t wi
     add_figure_notes(notes, variation, shown, hint);
     add_key_notes(notes, variation);
     add_examples(notes, variation);
+    add_expiry_warnings(notes, variation);
     for (uint32_t i = 0; i < unmet.count; i++) {
         wg_overview_add(notes, WG_ROW_FINDING, "FAIL", "%s: %s", unmet.items[i].option,
                         unmet.items[i].reason.text);

@@ -164,7 +164,7 @@ static json_t *new_plan(const struct sim_scenario *scenario, json_t *values) {
     }
     json_object_foreach(values, key, list) {
         struct wg_phrase setting = sim_camunda_setting(scenario, key);
-        struct wg_phrase caveat = sim_timing_caveat(scenario, key);
+        struct wg_phrase caveat = sim_timing_caveat(scenario, key, list);
         json_array_append_new(
             keys, json_pack("{s:s, s:s?, s:s?, s:s?}", "key", key, "camunda_setting",
                             setting.text[0] != '\0' ? setting.text : NULL, "not_modelled",

@@ -20,6 +20,8 @@ verify: brief
 """
 LIMIT = "expect: [{ that: figure, name: storedTwice, max: 400 }]\n"
 VARY = "--vary cluster.distributionInterval=1s,15s"
+EXPIRING = SCENARIO.replace("recorder", "elasticsearch, args: { retention: { enabled: true } }")
+AGE = "exporters.args.retention.minimumAge"
 
 
 class Comparing(Case):
@@ -47,7 +49,7 @@ class Vary(Comparing):
         said = self.command(f"run limit.yaml {VARY} --seeds 5 --out v {reporters}", 1)
         self.assertIn("1 of 2 values meets every limit, namely 1s\n", said)
         self.assertRegex(said, r"exporting.distribution-interval`\n +not modelled")
-        self.assertIn("also vary `faults.0.at`", " ".join(said.split()))
+        self.assertIn("use `--set faults.at=14800ms`", " ".join(said.split()))
         self.assertLessEqual(len(said.splitlines()), 24)
         self.assertEqual(self.text("limit.yaml"), SCENARIO + LIMIT)
         rows = self.read_json("v/results.json")["variation"]["rows"]
@@ -72,6 +74,30 @@ class Vary(Comparing):
         good, bad = (float(dot.get("cx")[:-1]) for dot in plot.findall(".//{*}circle"))
         limit = float(plot.find(".//{*}line[@class='ink dashed']").get("x1")[:-1])
         self.assertTrue(good < limit < bad)
+
+    def test_the_advised_fault_time_shows_the_worst_case(self) -> None:
+        def said(options: str) -> str:
+            vary = "--vary cluster.distributionInterval"
+            return " ".join(self.command(f"run s.yaml --seed 1 --out v {vary}={options}").split())
+
+        self.assertIn("also vary `faults.0.at`", said("5s,7s"))
+        self.assertIn("`--set faults.at=13800ms`", said("1s,7s"))
+        best = self.runs("v")[1]["figures"]["stored_twice"]
+        worst = said("1s,7s --set faults.at=13800ms")
+        low, high = (run["figures"]["stored_twice"] for run in self.runs("v"))
+        self.assertGreater(high, best + 200)
+        self.assertIn(f"stored twice goes from {low} with 1s to {high} with 7s", worst)
+        self.assertNotIn("caveat", worst)
+
+    def test_values_with_which_indices_expire_early(self) -> None:
+        self.write("e.yaml", EXPIRING)
+        said = " ".join(self.command(f"run e.yaml --seed 1 --vary {AGE}=30d,1d,2d").split())
+        self.assertRegex(said, "warning with 1d: the current index.* expire early with 2d ")
+
+    def test_capacity_is_advised_for_the_changed_scenario(self) -> None:
+        said = self.command("run s.yaml --seed 1 --out v --set faults.for=3s --reporter md=v.md")
+        self.assertIn(" capacity v/scenarios/s.yaml`", " ".join(said.split()))
+        self.assertNotIn("capacity s.yaml", self.text("v.md"))
 
     def test_a_grid_over_an_exporter_a_fault_and_the_workload(self) -> None:
         self.command(
@@ -186,6 +212,16 @@ class Diff(Comparing):
         self.write_runs("c", runs)
         said = self.command("diff a c --fail-if-worse timeWithoutLeader=1h", 1)
         self.assertIn("became unknown", " ".join(said.split()))
+
+    def test_a_shorter_retention_is_worse(self) -> None:
+        self.write("e.yaml", EXPIRING)
+        pattern = "--set exporters.args.index.indexSuffixDatePattern=yyyy-MM-dd-HH-mm-ss"
+        for age in "8s", "16s", "30d":
+            self.command(f"run e.yaml --seed 1 --out {age} --set {AGE}={age} {pattern}")
+        for longer, reason in ("16s", "%, worse"), ("30d", "nothing expired before"):
+            self.command(f"diff 8s {longer} --fail-if-worse shortestRetention=1s")
+            said = self.command(f"diff {longer} 8s --fail-if-worse shortestRetention=1s", 1)
+            self.assertRegex(" ".join(said.split()), f"shortestRetention=1s: .*{reason}")
 
     def test_other_seeds_are_not_a_change(self) -> None:
         self.command(f"run s.yaml --seeds {1600 if FULL else 80} --out all")

@@ -48,8 +48,8 @@ static struct place find(const struct sim_yaml_node *root, const char *at) {
     return place;
 }
 
-void sim_scenario_complain(const char *path, const char *overrides,
-                           const struct sim_complaint *complaint, FILE *out) {
+void sim_scenario_complain_with(const char *path, const char *overrides,
+                                const struct sim_complaint *complaint, FILE *out) {
     struct sim_diagnostics diagnostics = {0};
     struct sim_yaml_tree tree = {0};
     uint32_t line = 1;
@@ -72,4 +72,8 @@ void sim_scenario_complain(const char *path, const char *overrides,
     sim_diagnostics_print(&diagnostics, out);
     sim_yaml_free(&tree);
     sim_diagnostics_done(&diagnostics);
+}
+
+void sim_scenario_complain(const char *path, const struct sim_complaint *complaint, FILE *out) {
+    sim_scenario_complain_with(path, NULL, complaint, out);
 }

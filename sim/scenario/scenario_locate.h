@@ -13,7 +13,9 @@ struct sim_complaint {
 };
 
 /* Reads the file again to find the place, and writes the complaint like any other error of it. */
-void sim_scenario_complain(const char *path, const char *overrides,
-                           const struct sim_complaint *complaint, FILE *out);
+void sim_scenario_complain(const char *path, const struct sim_complaint *complaint, FILE *out);
+/* The same for a scenario that was loaded with `overrides`, which may be NULL. */
+void sim_scenario_complain_with(const char *path, const char *overrides,
+                                const struct sim_complaint *complaint, FILE *out);
 
 #endif

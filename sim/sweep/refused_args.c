@@ -75,7 +75,7 @@ static void complain(const struct sim_scenario *scenario, uint32_t exporter, con
         snprintf(help, sizeof help, "`waggle explain %s` shows its args", type);
     }
     struct sim_complaint complaint = {SIM_WG_ARGS, where, unknown, message, help};
-    sim_scenario_complain(scenario->path, scenario->overrides, &complaint, out);
+    sim_scenario_complain_with(scenario->path, scenario->overrides, &complaint, out);
 }
 
 bool cli_explain_refusal(const struct sim_scenario *scenario, const char *message, FILE *out) {

@@ -233,7 +233,7 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
     if (is_smoke) {
         kit_enumeration_leave_out(test);
     }
-    test->progress.counted_from_ns = cli_monotonic_ns();
+    test->progress.preparation_ns = cli_monotonic_ns() - test->progress.started_ns;
     for (uint32_t i = early; i < end; i++) {
         test->progress.total += (uint32_t)kit_expected_runs(&list[i]);
     }

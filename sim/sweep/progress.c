@@ -144,7 +144,7 @@ void cli_progress_start(struct cli_progress *progress, uint32_t total, bool quie
                                       .total = total,
                                       .started_ns = cli_monotonic_ns()};
     progress->color = progress->terminal && sim_allows_color();
-    progress->shown_ns = progress->counted_from_ns = progress->started_ns;
+    progress->shown_ns = progress->started_ns;
     note_work(progress->started_ns);
 }
 
@@ -159,9 +159,10 @@ static struct wg_phrase outlook(const struct cli_progress *progress, int64_t now
                                wg_clock(running->heals_at_ns).text)
                    : wg_phrase(", at %s, verifying", wg_clock(running->virtual_ns).text);
     }
-    if (running->started_ns != 0 && now - progress->counted_from_ns >= LONG_AFTER_NS &&
-        done > 1e-4 && done < progress->total) {
-        double seconds = (double)(now - progress->counted_from_ns) / SECOND_NS;
+    int64_t spent = now - progress->started_ns - progress->preparation_ns;
+    if (running->started_ns != 0 && spent >= LONG_AFTER_NS && done > 1e-4 &&
+        done < progress->total) {
+        double seconds = (double)spent / SECOND_NS;
         double left = seconds * (progress->total - done) / done + 1;
         wg_phrase_add(&text, ", about %s left",
                       wg_clock((int64_t)(left < 1e9 ? left : 1e9) * SECOND_NS).text);

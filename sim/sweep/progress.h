@@ -19,7 +19,7 @@ struct cli_progress {
     bool quiet, terminal, color;
     uint32_t total, done, failed;
     int64_t started_ns, shown_ns;
-    int64_t counted_from_ns; /* when the runs in `total` began */
+    int64_t preparation_ns; /* how long it took until the runs in `total` began */
     int shown_len;
     struct cli_running running;
 };

@@ -157,7 +157,7 @@ class Card(Bench):
     @full_tier
     def test_an_exporter_that_blocks_is_given_up(self):
         marks = self.marks(1, "faulty", "--args", "mode: blocks", "--run-timeout", "2s", "-j1")
-        self.assertEqual([one["verdict"] for one in marks.values()].count("failed"), 3)
+        self.assertEqual([one.get("unconfirmed") for one in marks.values()].count(False), 3)
         self.assertEqual(marks["chaos"]["happened"], "not run")
 
 

@@ -92,7 +92,8 @@ static void so_do_the_situations(void **state) {
     (void)state;
     for (uint32_t i = 0; i < kit_case_count(); i++) {
         const struct kit_case *test = kit_case_at(i);
-        if (test->records != kit_records_unknown &&
+        /* A mixed case has only the records of other cases, including the unknown ones. */
+        if (test->records != kit_records_unknown && test->parts == NULL &&
             kit_case_fit(test, &target).kind != KIT_UNRELATED) {
             uint32_t count = check(kit_case_plan(test, &target), &target);
             assert_int_equal(count > 0, test->records != NULL);

@@ -9,6 +9,7 @@
 #include "sim/kit/summary/naming.h"
 
 #define KIT_LOGS_SHOWN 3u
+#define KIT_WHOLE_EXTENT "whole card"
 #define KIT_SMOKE_EXTENT "smoke test"
 #define KIT_CARD_FILE "card.html"
 

@@ -107,6 +107,7 @@ void kit_mixed_decide(struct kit_mark *mark, const struct kit_case *mixed,
     const struct wg_run_result *run = &mark->job.result;
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_LONGER_TIMEOUT);
     if (target->skipped != NULL && kit_mixes_any(mixed->name, target->skipped) &&
+        mark->job.scenario->fault_count == 0 && run->exported > 0 &&
         kit_first_unmet(mixed->conditions, target, run) != NULL) {
         kit_mark_not_applicable(mark, "the cases that it needs are skipped");
         return;

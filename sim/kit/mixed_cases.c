@@ -59,16 +59,17 @@ static const struct kit_part restarts[] = {
      .yaml = "{ close: check, cluster: { quirks: [unopened-exporters-are-closed] } }"},
     {"re-delivery", "kill,each-restart",
      .yaml = "faults: [{ at: 4550ms, fault: broker.kill, target: all, for: 1s }]"},
-    {REPLACES("restart"),
+    {REPLACES("restart"), .also = "each-restart",
      .yaml = "steps: [{ at: 8700ms, do: takeSnapshot }]\n"
              "faults: [{ at: 9050ms, fault: broker.stop, target: all, for: 1s }]"},
     {"power-loss", "each-power-loss,each-acknowledgement",
      .yaml = "steps: [{ at: 13200ms, do: takeSnapshot }]\n"
              "faults: [{ at: 13550ms, fault: cluster.powerLoss, for: 1s }]"},
-    {"each-db-overload", IN_DATABASE("db.write", "db.overloaded", CONNECT, OVERLOADED),
+    {"each-db-overload", "power-loss", /* after which it logs in */
+     IN_DATABASE("db.write", "db.overloaded", CONNECT, OVERLOADED),
      .yaml = "faults: [{ at: 14s, fault: db.overloaded, for: 3s }]"},
     {REPLACES("metadata-round-trip")},
-    {"open-fails", "kill,sink-down",
+    {"open-fails", "kill,sink-down,each-outage,each-restart",
      .yaml = "cluster: { quirks: [failed-open-is-tried-again] }\n"
              "steps: [{ at: 19700ms, do: takeSnapshot }]\n"
              "faults: [{ at: 17900ms, fault: sink.down, for: 6s },\n"
@@ -86,7 +87,7 @@ static const struct kit_part operations[] = {
     {"clock-jumps",
      .yaml = "faults: [{ at: 4s, fault: clock.jump, by: 25h, target: all, for: 2s }]"},
     {"index-missing", .yaml = "faults: [{ at: 0s, fault: service.noAutoCreate, for: 2s }]"},
-    {"items-unreadable", "items-busy,response-truncated",
+    {"items-unreadable", "items-busy,response-truncated,each-failed-request",
      .yaml = "faults: [{ at: 3s, fault: service.itemBusy, probability: 20%, for: 4s },\n"
              "         { at: 3s, fault: service.truncated, probability: 70%, for: 4s }]"},
     {"context", .yaml = "contract: context"},
@@ -107,7 +108,7 @@ static const struct kit_case rows[] = {
      MIXES(restarts),
      .expected = "loses nothing in kills, a stop and a power loss, with two partitions",
      .workload = "burst: { size: 2, every: 2250ms }, until: 28s",
-     .workers = "timeout: 1s, until: 12s", /* later jobs stay open, and the log ends quietly */
+     .workers = "timeout: 1s, until: 12s", /* the built-in load then ends quietly */
      .conditions = {KIT_NEEDS("reached.exporter.export", KIT_NO_RECORDS), KIT_CONTINUED}},
     {.name = "mixed-values",
      MIXES(values),

@@ -19,7 +19,6 @@
 #include "sim/kit/output.h"
 #include "sim/kit/summary/fuzz_summary.h"
 #include "sim/kit/trials.h"
-#include "sim/kit/work_json.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
@@ -328,14 +327,13 @@ static struct wg_phrase closing_line_of(const struct fuzz *fuzz) {
 
 static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
     return json_pack(
-        "{sssIsIsIsIsIsIsbsbsO?sIso*so}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
+        "{sssIsIsIsIsIsIsbsbsO?sIso*}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
         (json_int_t)fuzz->unchecked_runs, "libfuzzer_runs", (json_int_t)fuzz->guided.all,
         "screened_runs", (json_int_t)fuzz->guided.screened, "seeded_runs",
         (json_int_t)fuzz->seeded_runs, "unfit_runs", (json_int_t)fuzz->unfit_runs, "records",
         (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
         fuzz->bench->target.checks_leaks, "finding", finding, "asserted_runs",
-        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known),
-        "work", kit_work_json());
+        (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
 }
 
 static void report(const struct fuzz *fuzz, int status) {

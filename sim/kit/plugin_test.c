@@ -435,7 +435,7 @@ static const char *extent_of(const struct cli_bench *bench) {
            : bench->only != NULL       ? "selected cases"
            : bench->is_smoke           ? KIT_SMOKE_EXTENT
            : bench->is_quick           ? "quick card"
-                                       : "whole card";
+                                       : KIT_WHOLE_EXTENT;
 }
 
 int cli_plugin_test(struct cli_bench *bench) {

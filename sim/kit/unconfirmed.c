@@ -13,7 +13,7 @@
 
 #include <stdlib.h>
 
-/* After so many, only a failure of a new kind is confirmed. */
+/* After this many, only a failure of a new kind is confirmed. */
 enum { CONFIRMATIONS_FOR_CARD = 8 };
 enum { MAX_ANNOUNCEMENTS = 3 }; /* they share the screen with the summary */
 

@@ -135,8 +135,10 @@ static bool wants_moments(const struct sim_scenario *s) {
         return s->fault_count > 1 && s->faults[0].trigger == SIM_AFTER_EVENT &&
                s->faults[0].event == SIM_TRIGGER_EXPORTER_ACK;
     }
-    return s->step_count == 0 && !s->nemesis.on && s->contract_check == SIM_CHECK_NOTHING &&
-           s->stand_in_count == 0 && s->rewrites == NULL;
+    bool is_plain = s->contract_check == SIM_CHECK_NOTHING ||
+                    s->contract_check == SIM_CHECK_STRICT_CONFIGURATION; /* follows the run */
+    return s->step_count == 0 && !s->nemesis.on && is_plain && s->stand_in_count == 0 &&
+           s->rewrites == NULL;
 }
 
 static bool may_be_of_instance(const struct sim_subject *subject, wg_position position) {

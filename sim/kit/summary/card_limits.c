@@ -157,16 +157,17 @@ static void add_documents_only(struct wg_overview *overview, const struct kit_ca
     }
 }
 
-/* On a longer card, the specific cases make up for it. */
+/* On the whole card, the specific cases make up for it. */
 static void add_partial_cases(struct wg_overview *overview, const struct kit_card *card) {
+    bool is_whole = strcmp(card->extent, KIT_WHOLE_EXTENT) == 0;
     struct text names = {0};
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_PASSED && mark->is_partial && !card->is_enumerated) {
+        if (mark->verdict == WG_PASSED && mark->is_partial && !is_whole) {
             append_name(&names, mark->name);
         }
     }
     add_names(overview, "not checked", "some faults or records of ", &names,
-              sim_must_copy(", which did not reach the exporter"), USUAL);
+              sim_must_copy(", which did not reach the exporter"), MINOR);
 }
 
 static void add_reduced_load(struct wg_overview *overview, const struct kit_card *card) {

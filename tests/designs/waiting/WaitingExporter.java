@@ -27,7 +27,7 @@ public final class WaitingExporter implements Exporter {
   public static final class Config {
     public String url;
     public int flushSeconds = 1;
-    /** A killed instance keeps its partition for so long, by the server's clock. */
+    /** A killed instance keeps its partition for this long, by the server's clock. */
     public int leaseSeconds;
     /** If positive, another thread writes each batch after this delay. */
     public int lingerMillis;
@@ -48,6 +48,7 @@ public final class WaitingExporter implements Exporter {
   private Config config;
   private Controller controller;
   private Connection connection;
+  private boolean isClosed;
   private int partition;
   private long received;
   private long stored;
@@ -60,7 +61,8 @@ public final class WaitingExporter implements Exporter {
   }
 
   @Override
-  public void open(Controller controller) {
+  public synchronized void open(Controller controller) {
+    isClosed = false;
     this.controller = controller;
     try {
       if (config.opens != null) {
@@ -83,6 +85,11 @@ public final class WaitingExporter implements Exporter {
 
   @Override
   public synchronized void close() {
+    isClosed = true;
+    disconnect();
+  }
+
+  private void disconnect() {
     try (Connection old = connection) {
       connection = null;
     } catch (SQLException ignored) {
@@ -110,6 +117,9 @@ public final class WaitingExporter implements Exporter {
   }
 
   private synchronized boolean store(long[] positions) {
+    if (isClosed) {
+      return false;
+    }
     try {
       if (config.leaseSeconds > 0 && update(LEASE, partition, owner, config.leaseSeconds) == 0) {
         return false;
@@ -117,7 +127,7 @@ public final class WaitingExporter implements Exporter {
       update(INSERT, partition, positions, "process " + ProcessHandle.current().pid());
       return true;
     } catch (SQLException failure) {
-      close();
+      disconnect();
       return false;
     }
   }

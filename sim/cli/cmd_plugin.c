@@ -100,7 +100,7 @@ static const struct cli_option options[] = {
                "Command that prints the sink's state, which is compared with a fault-free run",
                CLI_ON_SINK},
     [ROWS] = {"rows", 0, "COMMAND",
-              "Command that prints the rows of any server as JSON; needs --proxy and --clear",
+              "Command that prints the sink's rows as JSON; a server needs --proxy and --clear",
               CLI_ON_SINK},
     [STATE_MATCH] = {"state-match", 0, "equal|at-least",
                      "How the state is compared; at-least allows repeated lines, as in a queue "

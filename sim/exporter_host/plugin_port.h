@@ -28,6 +28,7 @@ struct sim_plugin_exporter {
     bool has_files;      /* it is isolated, and may write to the run's folder */
     bool is_untraced;    /* sink.fileTracing is off */
     uint32_t power_loss; /* enum sim_power_loss */
+    bool has_proxy, lists_records; /* as in struct sim_sink_capabilities */
     const char *proxy; /* these four as in struct sim_exporter_options */
     uint16_t proxy_port;
     wg_time stall_limit, reconnect_limit;

@@ -45,9 +45,8 @@ void kit_find_bypass(struct kit_test *test, const struct wg_run_result *steady, 
     const struct sim_exporter_options *exporter = bench->target.exporter;
     struct cli_job job = {0};
     const char *reason = bypass_in(steady);
-    bool is_guarded = exporter->database != NULL && exporter->disposable == 0 &&
-                      exporter->rows == NULL; /* by the tracer */
-    if (reason == NULL && exporter->proxy != NULL && exporter->contents != NULL && !is_guarded &&
+    bool is_guarded = exporter->database != NULL && exporter->disposable == 0; /* by the tracer */
+    if (reason == NULL && exporter->sink.has_proxy && exporter->sink.lists_records && !is_guarded &&
         steady->verdict == WG_PASSED && kit_target_can_repeat(&bench->target) &&
         !kit_test_is_over(test)) {
         const struct wg_run_result *run = has_cases ? run_outage_case(test) : NULL;

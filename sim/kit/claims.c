@@ -34,22 +34,23 @@ static bool dismiss(struct kit_mark *mark, const char *reason) {
 
 /* Waggle reads all its rows, and they are not one for each record. */
 static bool is_projection(const struct kit_target *target, const struct wg_run_result *run) {
-    return sim_is_implied(target->exporter->state) && !kit_totals_of(run, target).is_listed &&
+    return target->exporter->sink.has_rows && target->exporter->state == NULL &&
+           !kit_totals_of(run, target).is_listed &&
            kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL;
 }
 
 static bool can_check_state(struct kit_mark *mark, const struct kit_target *target,
                             const struct wg_run_result *run, const char *option) {
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
-    if (target->exporter->state == NULL) {
+    if (!target->exporter->sink.has_state) {
         return reject(mark,
-                      target->exporter->contents == NULL
+                      !target->exporter->sink.lists_records
                           ? "the sink is not visible"
                           : "only stored positions are visible, not counters or other state",
                       option);
     }
     if (excuse != NULL || kit_counter(run, "sink.statesCompared") == 0) {
-        bool is_shared = sim_exporter_storage(target->exporter) == SIM_STORAGE_SHARED;
+        bool is_shared = target->exporter->sink.storage == SIM_STORAGE_SHARED;
         bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         excuse = is_shared ? "a reference run needs an empty sink" : excuse;
         return reject(mark, excuse != NULL ? excuse : "there was no fault-free run to compare with",
@@ -63,7 +64,7 @@ static bool can_check_state(struct kit_mark *mark, const struct kit_target *targ
 /* Whether `contents` lists documents that could all be compared with their records. */
 static bool lists_documents(const struct kit_target *target, const struct wg_run_result *run) {
     uint64_t compared = kit_counter(run, "sink.documentsCompared");
-    return target->exporter->contents != NULL && compared > 0 &&
+    return target->exporter->sink.lists_records && compared > 0 &&
            compared >= kit_totals_of(run, target).listed;
 }
 
@@ -74,11 +75,11 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
     const struct sim_exporter_options *exporter = target->exporter;
     uint64_t twice = kit_totals_of(run, target).stored_twice;
     const char *excuse = kit_excuse_like(run, SIM_UNCHECKED_STATE_NOT_COMPARED);
-    if (exporter->state == NULL && excuse != NULL) { /* listings were to be compared */
+    if (!exporter->sink.has_state && excuse != NULL) { /* listings were to be compared */
         bool varies = kit_excuse(run, SIM_UNCHECKED_STATE_VARIES) != NULL;
         return reject(mark, excuse, varies ? "--state COMMAND and --state-ignore REGEX" : NULL);
     }
-    mark->saw_only_documents = exporter->state == NULL && lists_documents(target, run);
+    mark->saw_only_documents = !exporter->sink.has_state && lists_documents(target, run);
     bool is_visible =
         mark->saw_only_documents || can_check_state(mark, target, run, SHOWS_STATE(target));
     bool is_queue =
@@ -92,10 +93,10 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
                               : cli_text("%s; %" PRIu64 " records were stored twice",
                                          mark->happened, twice);
     reject(mark, reason,
-           !is_visible               ? mark->option
-           : exporter->state != NULL ? "--state-match at-least for a queue or a log"
-                                     : "--state COMMAND and --state-match at-least for a queue or "
-                                       "a log");
+           !is_visible                ? mark->option
+           : exporter->sink.has_state ? "--state-match at-least for a queue or a log"
+                                      : "--state COMMAND and --state-match at-least for a queue or "
+                                        "a log");
     free(reason);
     return false;
 }
@@ -103,17 +104,17 @@ static bool can_check_sameness(struct kit_mark *mark, const struct kit_target *t
 /* A server keeps its data when the broker loses power, so there the kill is the whole test. */
 static bool can_check_power_loss(struct kit_mark *mark, const struct kit_target *target,
                                  const struct wg_run_result *run) {
-    const char *excuse = target->exporter->proxy != NULL
+    const char *excuse = target->exporter->sink.has_proxy
                              ? kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED)
                              : file_excuse(run);
     if (kit_counter(run, "file.powerLosses") > 0 ||
-        (target->exporter->proxy != NULL && kit_counter(run, "reached.tcp.connect") > 0)) {
+        (target->exporter->sink.has_proxy && kit_counter(run, "reached.tcp.connect") > 0)) {
         return true;
     }
     if (target->exporter->power_loss == SIM_POWER_LOSS_KEEP) {
         return reject(mark, "sink.powerLoss is keep", NULL);
     }
-    bool has_no_option = is_untraced(run) || target->exporter->proxy != NULL ||
+    bool has_no_option = is_untraced(run) || target->exporter->sink.has_proxy ||
                          target->exporter->untraced != 0;
     return reject(mark,
                   excuse != NULL ? excuse : "the exporter wrote no file that Waggle can roll back",
@@ -145,7 +146,7 @@ bool kit_mark_can_check(struct kit_mark *mark, enum kit_claim claim,
                         const struct kit_target *target, const struct wg_run_result *run) {
     bool lists_records = kit_totals_of(run, target).is_listed;
     if (claim == KIT_CLAIM_CONTENT && kit_counter(run, "sink.documentsCompared") == 0) {
-        if (sim_is_implied(target->exporter->contents) &&
+        if (target->exporter->sink.has_rows && target->exporter->contents == NULL &&
             kit_excuse(run, SIM_UNCHECKED_NO_MODEL) == NULL) {
             return dismiss(mark, "it stores no record as JSON; sample-log checks its copies");
         }
@@ -204,7 +205,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
         kit_mark_not_applicable(mark, condition->otherwise);
     } else if (condition->otherwise != NULL) {
         kit_mark_not_tested(mark, condition->otherwise, NULL);
-    } else if (!is_external || target->exporter->proxy != NULL || target->exporter->url != NULL) {
+    } else if (!is_external || target->exporter->sink.is_remote) {
         kit_mark_not_tested(
             mark, bypass != NULL ? bypass : "the fault hit no operation of the exporter", NULL);
     } else if (is_untraced(run)) {
@@ -219,8 +220,7 @@ static void mark_unmet(struct kit_mark *mark, const struct kit_condition *condit
 void kit_mark_no_points(struct kit_mark *mark, const struct kit_target *target,
                         const struct wg_run_result *run) {
     const char *bypass = kit_excuse(run, SIM_UNCHECKED_PROXY_BYPASSED);
-    bool is_reached = target->writes_files || target->exporter->proxy != NULL ||
-                      target->exporter->url != NULL;
+    bool is_reached = target->writes_files || target->exporter->sink.is_remote;
     if (bypass != NULL) {
         kit_mark_not_tested(mark, bypass, NULL);
     } else if (!target->has_external_storage || is_reached) {

@@ -10,7 +10,7 @@
 #define NEEDS_STATE .needs = "`database` or `state`", .applies = if_state_is_visible
 
 static struct kit_fit if_state_is_visible(const struct kit_target *target) {
-    return kit_require(target->exporter->state != NULL, KIT_UNRELATED,
+    return kit_require(target->exporter->sink.has_state, KIT_UNRELATED,
                        "the sink's state is not visible");
 }
 

@@ -125,7 +125,7 @@ static uint32_t count_logs(const struct cli_bench *bench) {
     if (bench->is_quick) {
         return bench->only == NULL ? KIT_LOG_REPLICATED : KIT_LOG_COUNT;
     }
-    return bench->target.exporter->proxy != NULL ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT;
+    return bench->target.exporter->sink.has_proxy ? 2 * KIT_LOG_COUNT : KIT_LOG_COUNT;
 }
 
 static bool run_logs(struct kit_test *test, struct kit_mark *mark, struct logs *logs) {

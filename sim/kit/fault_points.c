@@ -95,7 +95,7 @@ static bool may_occur(const char *event, const struct kit_target *target) {
     if (text_is(source, "http")) {
         return target->exporter->service != 0 || target->exporter->url != NULL;
     }
-    return text_is(source, "exporter") || target->exporter->proxy != NULL;
+    return text_is(source, "exporter") || target->exporter->sink.has_proxy;
 }
 
 bool kit_family_may_apply(const struct kit_family *family, const struct kit_target *target) {

@@ -46,7 +46,7 @@ static void add_exporters(json_t *document, const struct kit_plan *plan,
                           const struct kit_target *target) {
     kit_merge(document, json_deep_copy(plan->exporter != NULL ? plan->exporter : target->setup));
     json_t *tested = kit_entry(document, "exporters", 0);
-    if (plan->may_store_nothing && target->exporter->contents != NULL &&
+    if (plan->may_store_nothing && target->exporter->sink.lists_records &&
         target->exporter->selects_by.count == 0) {
         KIT_SET(tested, "sink: { selectsBy: [" SIM_ALWAYS_SELECTABLE "] }");
     }

@@ -22,7 +22,6 @@
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/shrink/shrinking.h"
-#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -264,8 +263,7 @@ uint64_t cli_bench_processors(void) {
 static void set_defaults(struct cli_bench *bench) {
     const struct sim_exporter_options *exporter = bench->target.exporter;
     bool isolated = exporter->isolated != 0 || exporter->url != NULL;
-    bool shares_nothing = exporter->service != 0 ||
-                          sim_exporter_storage(exporter) == SIM_STORAGE_PER_RUN;
+    bool shares_nothing = exporter->service != 0 || exporter->sink.storage == SIM_STORAGE_PER_RUN;
     const char *reuse = getenv("WAGGLE_REUSE");
     bench->reuses_programs = exporter->program_json != NULL &&
                              kit_target_can_repeat(&bench->target) &&

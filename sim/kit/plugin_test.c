@@ -24,7 +24,6 @@
 #include "sim/run/run.h"
 #include "sim/scenario/diagnostics.h"
 #include "sim/sweep/outcome.h"
-#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -463,7 +462,7 @@ int cli_plugin_test(struct cli_bench *bench) {
     test.card.seed = bench->seed;
     test.card.coverage = &bench->coverage;
     test.card.is_scenario = kit_target_is_scenario(&bench->given);
-    test.card.has_state = bench->target.exporter->state != NULL;
+    test.card.has_state = bench->target.exporter->sink.has_state;
     uint32_t most_marks = kit_case_count() + kit_family_count + own.count + 1;
     test.card.marks = sim_must_zeros(most_marks * sizeof *test.card.marks);
     if (sim_is_verbose()) {

@@ -6,7 +6,6 @@
 #include "sim/kit/cases.h"
 #include "sim/kit/single_runs.h"
 #include "sim/os/files.h"
-#include "sim/world/spec/storage.h"
 
 #include <inttypes.h>
 
@@ -74,7 +73,7 @@ static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
     if (target->exporter->database == NULL) {
         return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "it needs --database URL"};
     }
-    return kit_require(!sim_shares_database(target->exporter), KIT_UNRELATED,
+    return kit_require(target->exporter->sink.storage == SIM_STORAGE_PER_RUN, KIT_UNRELATED,
                        "it needs a database for each run, but a disposable one is shared");
 }
 

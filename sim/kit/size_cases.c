@@ -5,6 +5,7 @@
 #include "sim/kit/marks.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/commits.h"
+#include "sim/sinks/database/servers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -23,20 +24,23 @@ enum { LEAST_VARIABLE = 16 << 10, LARGEST_VARIABLE = 2000 << 10 };
 /* The simulated service or the real server enforces the limit, and the usual checkers notice an
  * exporter that is stuck or drops records. */
 
-/* Redis accepts 512 MiB, and PostgreSQL 1 GiB. MySQL and MariaDB have the same protocol. */
+/* Of two servers with one protocol, the second is assumed unless the URL names the first. */
 uint64_t kit_size_limit(const struct kit_target *target, const struct wg_run_result *run) {
     const struct sim_exporter_options *exporter = target->exporter;
     if (exporter->service != 0) {
         uint64_t limit = target->source->services[exporter->service - 1].max_request_bytes;
         return limit <= HIGHEST_LIMIT ? limit : 0;
     }
-    if (kit_counter(run, "db.protocol.mysql") > 0) {
-        bool is_mysql = exporter->database != NULL && strstr(exporter->database, "mysql:") != NULL;
-        return (is_mysql ? 64 : 16) * MIB;
+    for (size_t i = 0; i < sim_db_server_count; i++) {
+        const struct sim_db_server *server = &sim_db_servers[i];
+        struct wg_phrase counter = wg_phrase("db.protocol.%s", server->schemes[0]);
+        struct wg_phrase scheme = wg_phrase("%s:", server->schemes[0]);
+        bool is_named = exporter->database != NULL && strstr(exporter->database, scheme.text);
+        if (server->request_mib[0] > 0 && kit_counter(run, counter.text) > 0) {
+            return server->request_mib[is_named || server->schemes[1] == NULL ? 0 : 1] * MIB;
+        }
     }
-    return kit_counter(run, "db.protocol.mongodb") > 0 ? 16 * MIB
-           : kit_counter(run, "db.protocol.kafka") > 0 ? MIB
-                                                       : 0;
+    return 0;
 }
 
 /* Each record fits into a request by itself. */

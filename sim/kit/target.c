@@ -19,7 +19,6 @@
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_dump.h"
 #include "sim/scenario/scenario_load.h"
-#include "sim/world/spec/storage.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -523,26 +522,23 @@ bool kit_target_is_jar(const struct kit_target *target) {
 
 bool kit_target_names_sink(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
-    return exporter->database != NULL || exporter->contents != NULL || exporter->state != NULL ||
-           exporter->proxy != NULL || exporter->url != NULL || exporter->service != 0;
+    return exporter->sink.is_readable || exporter->sink.is_remote || exporter->service != 0;
 }
 
 bool kit_target_may_use_database(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
-    return exporter->database == NULL && exporter->service == 0 && exporter->url == NULL &&
+    return !exporter->sink.has_rows && exporter->service == 0 && exporter->url == NULL &&
            !target->writes_files;
 }
 
 bool kit_target_can_repeat(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
-    bool is_visible = exporter->contents != NULL || exporter->state != NULL;
-    return !is_visible || sim_exporter_storage(exporter) != SIM_STORAGE_SHARED;
+    return !exporter->sink.is_readable || exporter->sink.storage != SIM_STORAGE_SHARED;
 }
 
 bool kit_target_has_files(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
-    return exporter->service == 0 && exporter->url == NULL && exporter->proxy == NULL &&
-           (exporter->contents != NULL || exporter->state != NULL) &&
+    return exporter->service == 0 && !exporter->sink.is_remote && exporter->sink.is_readable &&
            (!target->has_external_storage || target->writes_files);
 }
 

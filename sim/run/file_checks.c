@@ -51,7 +51,7 @@ static void note_missed(struct sim_cluster *c) {
 static bool has_proxy(const struct sim_scenario *scenario) {
     bool any = false;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        any = any || scenario->exporters[i].proxy != NULL;
+        any = any || scenario->exporters[i].sink.has_proxy;
     }
     return any;
 }

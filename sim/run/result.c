@@ -150,7 +150,7 @@ static uint32_t sink_of(const struct sim_cluster *c, uint32_t exporter,
     if (!stats->sink_unseen || stats->delivered == 0) {
         return WG_SINK_SIMULATED;
     }
-    if (c->scenario->exporters[exporter].contents != NULL &&
+    if (c->scenario->exporters[exporter].sink.lists_records &&
         !sim_plugin_port_saw_no_records(c->port, exporter)) {
         return WG_SINK_TOLD;
     }

@@ -11,8 +11,7 @@ static bool is_same(const char *a, const char *b) {
 }
 
 static bool is_external(const struct sim_exporter_options *exporter) {
-    return exporter->url != NULL || exporter->proxy != NULL || exporter->database != NULL ||
-           exporter->contents != NULL || exporter->state != NULL;
+    return exporter->sink.is_remote || exporter->sink.is_readable;
 }
 
 static const char *compare_services(const struct sim_service_options *a,

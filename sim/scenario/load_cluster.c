@@ -602,8 +602,8 @@ static const struct sim_field sink_rows[] = {
      "that of a fault-free reference run (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"rows", sim_read_sink_command, EXPORTER(rows), 0, 0, false, NULL,
-     "A command that prints the sink's rows as JSON. With `proxy` and `clear`, it stands for "
-     "`database` on any other server (docs/reference/sinks.md).",
+     "A command that prints the sink's rows as JSON. It stands for `database` with any other "
+     "server, or with an embedded database (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"stateMatch", sim_read_word, EXPORTER(state_match), 0, 0, false, &state_matches,
      "`atLeast` allows lines besides those of the reference run, as in a queue.",

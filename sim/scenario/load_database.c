@@ -30,7 +30,8 @@ static void reject_references(struct sim_loader *loader, const struct sim_yaml_n
     static const char *const names[] = {SIM_SINK_DATABASE, SIM_SINK_USER, SIM_SINK_PASSWORD,
                                         SIM_JDBC_URL};
     const char *const texts[] = {exporter->args_json, exporter->program_json, exporter->contents,
-                                 exporter->state, exporter->clear, exporter->assertion};
+                                 exporter->state, exporter->clear, exporter->assertion,
+                                 exporter->rows};
     for (size_t i = 0; i < SIM_COUNT_OF(names); i++) {
         for (size_t k = 0; k < SIM_COUNT_OF(texts); k++) {
             if (texts[k] != NULL && strstr(texts[k], names[i]) != NULL) {
@@ -42,11 +43,9 @@ static void reject_references(struct sim_loader *loader, const struct sim_yaml_n
     }
 }
 
-static void complete_command(struct sim_loader *loader, const struct sim_yaml_node *node,
-                             bool is_shared, char **command, const char *implied) {
-    if (*command == NULL) {
-        *command = sim_must_copy(implied);
-    } else if (!is_shared && !sim_names_run(*command)) {
+static void check_command(struct sim_loader *loader, const struct sim_yaml_node *node,
+                          const char *command) {
+    if (command != NULL && !sim_names_run(command)) {
         struct sim_diagnostic *entry = sim_load_error(
             loader, node, SIM_WG_REFERENCE,
             "each run has its own database, but this command does not refer to it");
@@ -63,21 +62,16 @@ static bool only_appends(const char *database) {
     return driver != NULL && driver->only_appends;
 }
 
-/* Such a sink is read like a database that all runs share. */
-static void complete_rows(struct sim_loader *loader, const struct sim_yaml_node *node,
-                          struct sim_exporter_options *exporter) {
-    const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+static void check_rows(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                       const struct sim_exporter_options *exporter) {
     if (exporter->database != NULL) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "`database` and `rows` are mutually exclusive");
-    } else if (exporter->proxy == NULL || exporter->clear == NULL) {
-        sim_load_error(loader, sink, SIM_WG_MISSING, "`rows` needs `proxy` and `clear`");
-    } else if (sim_names_run(exporter->rows)) {
+    } else if (exporter->clear == NULL && !sim_names_run(exporter->rows)) {
+        sim_load_error(loader, sink, SIM_WG_MISSING, "`rows` needs `clear`, or " SIM_RUN_FOLDER);
+    } else if (exporter->sink.has_proxy && sim_names_run(exporter->rows)) {
         sim_load_error(loader, sim_find_key(sink, "rows"), SIM_WG_REFERENCE,
-                       "`rows` cannot refer to the run, because all runs share this sink");
-    } else {
-        reject_references(loader, node, exporter);
-        exporter->database = sim_must_copy(SIM_IMPLIED_DATABASE);
+                       "`rows` cannot refer to the run, because all runs share this server");
     }
 }
 
@@ -92,6 +86,7 @@ static void check_schema(struct sim_loader *loader, const struct sim_yaml_node *
 void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
                            struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    exporter->sink = sim_sink_resolve(exporter);
     if (exporter->keep_tables.count + exporter->empty_tables.count > 0 &&
         (exporter->database == NULL || exporter->disposable != 0)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
@@ -101,30 +96,23 @@ void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node
         check_schema(loader, sink, exporter->database != NULL ? exporter->database : "");
     }
     if (exporter->rows != NULL) {
-        complete_rows(loader, node, exporter);
+        check_rows(loader, sink, exporter);
     }
     if (exporter->database == NULL) {
         reject_references(loader, node, exporter);
-        if (exporter->disposable != 0) {
-            sim_load_error(loader, sink, SIM_WG_MISSING, "`disposable` needs `database`");
-        }
-        return;
+    } else if (exporter->sink.storage == SIM_STORAGE_PER_RUN) {
+        check_command(loader, sim_find_key(sink, "contents"), exporter->contents);
+        check_command(loader, sim_find_key(sink, "state"), exporter->state);
     }
-    if (exporter->service != 0 || exporter->url != NULL) {
-        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`database` and `%s` are mutually exclusive",
+    if (!exporter->sink.has_rows && exporter->disposable != 0) {
+        sim_load_error(loader, sink, SIM_WG_MISSING, "`disposable` needs `database`");
+    } else if (exporter->sink.has_rows && (exporter->service != 0 || exporter->url != NULL)) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT, "`%s` and `%s` are mutually exclusive",
+                       exporter->rows != NULL ? "rows" : "database",
                        exporter->url != NULL ? "url" : "service");
-        return;
     }
-    bool is_shared = sim_shares_database(exporter);
-    complete_command(loader, sim_find_key(sink, "contents"), is_shared, &exporter->contents,
-                     SIM_IMPLIED_CONTENTS);
-    complete_command(loader, sim_find_key(sink, "state"), is_shared, &exporter->state,
-                     SIM_IMPLIED_STATE);
-    exporter->finds_queues = sim_find_key(sink, "stateMatch") == NULL;
-    if (exporter->finds_queues && only_appends(exporter->database)) {
+    exporter->finds_queues = exporter->sink.has_rows && sim_find_key(sink, "stateMatch") == NULL;
+    if (exporter->finds_queues && exporter->database != NULL && only_appends(exporter->database)) {
         exporter->state_match = SIM_STATE_AT_LEAST;
-    }
-    if (exporter->proxy == NULL) {
-        exporter->proxy = sim_must_copy(SIM_IMPLIED_PROXY);
     }
 }

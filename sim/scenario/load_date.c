@@ -65,8 +65,7 @@ static bool read_today(int64_t *ret_ms) {
 /* Built-in exporters are compared with simulated runs, and an approved state must not age. */
 static bool needs_today(const struct sim_exporter_options *exporter) {
     bool is_built_in = exporter->type != NULL && strcmp(exporter->type, SIM_PROGRAM_TYPE) != 0;
-    return !is_built_in && exporter->approved == NULL &&
-           (exporter->database != NULL || exporter->proxy != NULL || exporter->url != NULL);
+    return !is_built_in && exporter->approved == NULL && exporter->sink.is_remote;
 }
 
 int64_t sim_date_for(int64_t date_ms, const struct sim_exporter_options *exporter) {

@@ -12,6 +12,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/search_versions.h"
+#include "sim/world/spec/storage.h"
 #include "sim/zeebe/deployment/cluster_settings.h"
 #include "sim/zeebe/spring/spring.h"
 
@@ -294,7 +295,7 @@ static void make_built_in(struct source *source, struct sim_exporter_options *ex
                           const struct sim_broker_exporter *from, const json_t *program) {
     struct sim_loader *loader = source->loader;
     uint32_t kind = from->is_database ? SIM_SERVICE_DATABASE : SIM_SERVICE_SEARCH;
-    if (json_object_size(program) > 0 || exporter->place != NULL || exporter->proxy != NULL ||
+    if (json_object_size(program) > 0 || exporter->place != NULL || exporter->sink.has_proxy ||
         (from->is_database && exporter->url != NULL) ||
         (exporter->service != 0 &&
          loader->scenario->services[exporter->service - 1].kind != kind)) {
@@ -381,6 +382,7 @@ SIM_READER(sim_read_exporters_from) {
             break;
         }
         complete(&source, exporter, from);
+        exporter->sink = sim_sink_resolve(exporter); /* the file may have named the run */
     }
     sim_broker_exporters_done(&source.exporters);
     sim_deployment_done(&source.deployment);

@@ -50,7 +50,7 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
                      const struct sim_exporter_options *exporter) {
     static const char *const keys[] = {"proxyPort", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
-    if (exporter->proxy == NULL) {
+    if (!exporter->sink.has_proxy) {
         reject_references(loader, sim_find_key(node, "args"), exporter->args_json);
         reject_references(loader, node, exporter->program_json);
         for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
@@ -62,7 +62,7 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
             sim_load_error(loader, sink, SIM_WG_MISSING,
                            "`stallLimit` needs `proxy`, `service` or `url`");
         }
-    } else if (exporter->service != 0 || exporter->url != NULL) {
+    } else if (exporter->proxy != NULL && (exporter->service != 0 || exporter->url != NULL)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT, "`proxy` and `%s` are mutually exclusive",
                        exporter->url != NULL ? "url" : "service");
     } else if (exporter->isolated == 0 && exporter->program_json == NULL) {
@@ -78,7 +78,7 @@ void sim_check_proxy_fault(struct sim_loader *loader, const struct sim_yaml_node
     for (uint32_t i = 0; i < loader->scenario->exporter_count; i++) {
         bool is_meant = fault->exporter < 0 || (uint32_t)fault->exporter == i;
         const struct sim_exporter_options *each = &loader->scenario->exporters[i];
-        fits = fits || (is_meant && (needs_database ? each->database : each->proxy) != NULL);
+        fits = fits || (is_meant && (needs_database ? each->sink.has_rows : each->sink.has_proxy));
     }
     if (!fits) {
         sim_load_error(loader, node, SIM_WG_REFERENCE,

@@ -17,7 +17,6 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/writer.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/world/spec/storage.h"
 #include "sim/world/spec/stand_in.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/trigger_table.h"
@@ -279,17 +278,13 @@ static bool sink_key(struct sim_writer *writer, const struct sim_field *field, c
     }
     return is(field, "directory") || is(field, "approved") || is(field, "history") ||
            is(field, "schema") || (is(field, "latency") && exporter->service != 0) ||
-           (is(field, "reconnectLimit") && exporter->proxy == NULL) ||
-           (is(field, "database") && exporter->rows != NULL) ||
-           (is(field, "proxy") && sim_is_implied(exporter->proxy)) ||
-           (is(field, "contents") && sim_is_implied(exporter->contents)) ||
-           (is(field, "state") && sim_is_implied(exporter->state));
+           (is(field, "reconnectLimit") && !exporter->sink.has_proxy);
 }
 
 static void put_sink(struct sim_copy *copy, const struct sim_exporter_options *exporter,
                      FILE *out) {
     struct sim_writer writer = flow_writer(
-        copy, exporter->proxy != NULL ? "latency stallLimit reconnectLimit" : "latency", out);
+        copy, exporter->sink.has_proxy ? "latency stallLimit reconnectLimit" : "latency", out);
     struct sim_exporter_options defaults;
     writer.special = sink_key;
     sim_exporter_defaults(&defaults);

@@ -11,7 +11,6 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
 #include "sim/sinks/database/private/private_servers.h"
-#include "sim/world/spec/storage.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/preload.h"
@@ -63,7 +62,7 @@ static void announce(const struct sim_scenario *scenario, char *line) {
 static void announce_command(const struct sim_scenario *scenario,
                              const struct sim_exporter_options *exporter, const char *what,
                              const char *command) {
-    if (command != NULL && !sim_is_implied(command) && announces_code()) {
+    if (command != NULL && announces_code()) {
         char *masked = cli_text("%s", command);
         sim_secrets_mask_text(scenario->secrets, masked);
         announce(scenario, cli_text("waggle: %s: exporter %s: %s: %s\n", scenario->path,

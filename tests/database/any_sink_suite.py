@@ -85,10 +85,10 @@ def a_wrong_listing_is_an_error_and_blames_no_exporter():
 
 
 @case
-def rows_need_an_address_and_a_way_to_empty_them():
+def rows_of_a_server_need_its_address_and_a_way_to_empty_them():
     for sink, why in [
-        ({"clear": None}, "`rows` needs `proxy` and `clear`"),
-        ({"proxy": None}, "`rows` needs `proxy` and `clear`"),
+        ({"clear": None}, "`rows` needs `clear`"),
+        ({"proxy": None}, "`${sink.port}` needs `proxy`"),
         ({"database": "${env.URL}"}, "mutually exclusive"),
         ({"rows": "cat ${run.folder}/rows"}, "cannot refer to the run"),
     ]:

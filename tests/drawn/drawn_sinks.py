@@ -51,6 +51,23 @@ def rows_query(sql: Dialect, table: Json) -> str:
     return f"SELECT json_build_object({pairs}) FROM {sql.quoted(table['name'])}"
 
 
+def sqlite_rows_query(sql: Dialect, table: Json) -> str:
+    names = {role: sql.literal(name) for role, name in table["columns"].items()}
+    cells = [
+        f"{name}, {'hex' * is_bytes(table, role)}({sql.column(table, role)})"
+        for role, name in names.items()
+    ]
+    lists = {
+        "key": table["key"] or ["surrogate"],
+        "hex": [role for role in names if is_bytes(table, role)],
+        "generated": [role for role in names if role in GENERATED],
+    }
+    pairs = [f"'table', {sql.literal(table['name'])}", f"'row', json_object({', '.join(cells)})"]
+    for member, roles in lists.items():
+        pairs.append(f"'{member}', json_array({', '.join(names[role] for role in roles)})")
+    return f"SELECT json_object({', '.join(pairs)}) FROM {sql.quoted(table['name'])}"
+
+
 def state_query(sql: Dialect, table: Json) -> str:
     cells = [
         f"hex({sql.column(table, role)})" if is_bytes(table, role) else sql.column(table, role)
@@ -70,7 +87,8 @@ def in_files(description: Json) -> Setup:
     if description["read_by"] == "contents":
         queries = [f"SELECT {sql.column(first, 'payload')} FROM {sql.quoted(first['name'])}"]
     else:
-        queries = [state_query(sql, table) for table in sql.tables()]
+        query = sqlite_rows_query if description["read_by"] == "rows" else state_query
+        queries = [query(sql, table) for table in sql.tables()]
     file = '"${run.folder}/sink.db"'
     is_empty = f'test ! -s {file} || test -z "$(sqlite3 {file} .tables)"'
     command = f"{is_empty} || sqlite3 {file} {shlex.quote(';'.join(queries))}"

@@ -40,6 +40,16 @@ class FixedDraws(unittest.TestCase):
         self.check(1, "redis", "twice/re-delivery", "^re-delivery: ")
 
     @full_tier
+    def test_listed_rows_get_the_model_without_a_server(self):
+        embedded = {"server": "sqlite", "read_by": "rows", "schema_by": "exporter"}
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        wrong = drawn_batch.run_draw(WAGGLE, draw(9111) | embedded, folder / "wrong")
+        self.assertRegex(wrong.reason, "^sample-log: .*misses the end")
+        embedded |= {"defect": None, "cases": ["steady", "sample-log", "power-loss"]}
+        correct = drawn_batch.run_draw(WAGGLE, draw(9111) | embedded, folder / "correct")
+        self.assertEqual(correct, (RIGHT, "passed"))
+
+    @full_tier
     def test_a_random_field_of_a_hash_does_not_hide_the_counter_beside_it(self):
         self.check(10611, "redis", "drop/end-of-batch", "offset: value is|sum of `value`")
 

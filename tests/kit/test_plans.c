@@ -61,8 +61,8 @@ static struct kit_target target_of(const struct sink *sink) {
     struct kit_target target = {.source = parse(text), .max_backlog = 100};
     target.exporter = target.source->exporters;
     kit_target_set_folder(&target, NULL);
-    target.writes_files = target.exporter->contents != NULL;
-    target.has_external_storage = target.writes_files || target.exporter->proxy != NULL;
+    target.writes_files = target.exporter->sink.lists_records;
+    target.has_external_storage = target.writes_files || target.exporter->sink.has_proxy;
     target.size_limit = kit_size_limit(&target, &(struct wg_run_result){0});
     memset(&target.traits.filter, 0xff, sizeof target.traits.filter);
     return target;

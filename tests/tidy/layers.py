@@ -117,7 +117,7 @@ GROUPS = {
     ],
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
-        "zeebe/formats",
+        "sinks/database", "zeebe/formats",
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",

@@ -45,7 +45,7 @@ bool sim_program_pool_serves(const struct sim_plugin_port_options *port) {
 /* Each broker process needs its own port, whose closing disconnects the JVM. */
 bool sim_program_pool_can_reset(const struct sim_plugin_exporter *exporter) {
     bool has_own_port =
-        exporter->proxy != NULL ? exporter->proxy_port == 0 : exporter->sink != SIM_SINK_OWN;
+        exporter->has_proxy ? exporter->proxy_port == 0 : exporter->sink != SIM_SINK_OWN;
     return sim_program_pool_is_enabled() && exporter->is_java && has_own_port &&
            !wg_debugger_is_enabled();
 }

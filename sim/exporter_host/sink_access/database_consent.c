@@ -80,9 +80,7 @@ static bool observe_clear(const struct sim_exporter_options *exporter, struct ob
     return true;
 }
 
-static bool reads_original(const char *command) {
-    return !sim_is_implied(command) && !sim_names_run(command);
-}
+static bool reads_original(const char *script) { return script != NULL && !sim_names_run(script); }
 
 static struct sim_database *open_copy(const struct sim_exporter_options *exporter,
                                       const struct sim_database_options *options,
@@ -102,10 +100,8 @@ static struct sim_database *open_copy(const struct sim_exporter_options *exporte
 static bool list_rows(const struct sim_database_options *options, struct text *out,
                       struct text *error) {
     const struct sim_exporter_options *exporter = options->ctx;
-    struct sim_sink_command command = {.command = exporter->rows,
-                                       .place = exporter->place,
-                                       .run_id = "",
-                                       .secrets = options->secrets};
+    struct sim_sink_command command = {exporter->rows, exporter->place, options->folder,
+                                       options->run_id, .secrets = options->secrets};
     char why[400];
     bool good = sim_sink_command_run(&command, out, why, sizeof why);
     if (!good) {
@@ -134,7 +130,7 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
         options.list_rows = list_rows;
         options.ctx = exporter;
     }
-    if (options.is_shared || !sim_shares_database(exporter)) {
+    if (options.is_shared || exporter->sink.storage == SIM_STORAGE_PER_RUN) {
         return sim_database_open(&options, error);
     }
     if (sim_database_resolve(&options, &seen.url, error) &&

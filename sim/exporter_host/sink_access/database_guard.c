@@ -104,8 +104,7 @@ static bool is_socket_of(const struct sim_db_server *server, const struct sockad
     char path[sizeof address->sun_path + 1] = "";
     memcpy(path, address->sun_path, sizeof address->sun_path);
     const char *name = strrchr(path, '/');
-    const char *word = strcmp(server->schemes[0], "postgresql") == 0 ? "PGSQL" : server->schemes[0];
-    return strstr(name != NULL ? name : path, word) != NULL;
+    return strstr(name != NULL ? name : path, server->socket_name) != NULL;
 }
 
 /* 0 if it has none. IPv6 has the port in the same place. */

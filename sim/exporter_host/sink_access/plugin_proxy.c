@@ -7,7 +7,6 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
-#include "sim/world/spec/storage.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -96,7 +95,7 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     const struct sim_plugin_exporter *options = options_of(proxy);
     struct sim_tcp_address address;
     char cause[128];
-    if (options->database != NULL && sim_is_implied(options->proxy)) {
+    if (options->proxy == NULL) {
         address = sim_database_url(options->database)->address;
     } else if (!parse_address(options->proxy, &address, why, size) ||
                !sim_database_is_behind(options, &address, why, size)) {
@@ -111,7 +110,7 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     proxy->tcp = sim_tcp_proxy_new(&address, limit, cause, sizeof cause);
     if (proxy->tcp == NULL) {
         snprintf(why, size, "cannot connect to %s (sink.proxy): %s; is the server running?",
-                 options->proxy, cause);
+                 options->proxy != NULL ? options->proxy : "the server of sink.database", cause);
         return false;
     }
     if (options->database != NULL && !sim_database_is_listed(options->database)) {
@@ -121,7 +120,7 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
             .user = sim_database_url(options->database)->user,
             .omissions = sim_database_omissions(options->database)};
         sim_tcp_proxy_set_route(proxy->tcp, &proxy->route);
-        if (strcmp(sim_database_url(options->database)->scheme, "mongodb") != 0) {
+        if (!sim_database_url(options->database)->server->has_heartbeats) {
             sim_tcp_proxy_expect_no_heartbeats(proxy->tcp);
         }
     }
@@ -164,7 +163,7 @@ bool sim_proxy_start_broker(struct sim_plugin_port *port, wg_node_id process, ui
     const struct sim_plugin_exporter *options = &port->options.exporters[exporter];
     uint16_t number = options->proxy_port;
     char why[512];
-    if (options->proxy == NULL) {
+    if (!options->has_proxy) {
         return true;
     }
     if (port->proxies == NULL) {

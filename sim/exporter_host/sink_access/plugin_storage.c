@@ -5,7 +5,6 @@
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/sinks/database/database.h"
-#include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
 #include <stdio.h>
@@ -28,7 +27,7 @@ static void pass_document(void *ctx, const struct sim_stored *record, text_view 
  * of the rows of entities in place of the list, or a single byte if it is old. */
 
 static bool is_unlisted(const struct sim_plugin_exporter *exporter, bool is_last) {
-    return exporter->database != NULL && sim_is_implied(exporter->contents) &&
+    return exporter->database != NULL && exporter->contents == NULL &&
            (!sim_database_has_listed(exporter->database) ||
             (!is_last && sim_database_is_capped(exporter->database)));
 }
@@ -120,7 +119,7 @@ uint64_t sim_plugin_count_contents(struct sim_plugin_port *port, uint32_t export
     char message[512];
     struct sim_stored *list = NULL;
     size_t count = 0;
-    if (port->options.exporters[exporter].contents != NULL &&
+    if (port->options.exporters[exporter].lists_records &&
         !read_contents(port, exporter, false, &list, &count, message, sizeof message)) {
         port->options.fail(port->options.ctx, message);
         count = 0;
@@ -143,7 +142,7 @@ void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node) {
         /* Before its first record there may be no storage to look at. */
         bool has_begun = port->exporters[i].has_accepted || (port->exporters[i].has_acknowledged &&
                                                              !port->exporters[i].rewind.is_done);
-        if (exporter->contents == NULL || !has_begun || port->over ||
+        if (!exporter->lists_records || !has_begun || port->over ||
             !sim_crash_contents_are_due(port->options.files, i, node == WG_NODE_NONE)) {
             continue;
         }

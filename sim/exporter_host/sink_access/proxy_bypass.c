@@ -68,15 +68,15 @@ static bool lists_unforwarded(const struct sim_plugin_proxy *proxy) {
 }
 
 /* A command that reads the run's folder may list records that wait in a local spool. */
-static bool lists_only_server(const char *contents) {
-    return contents != NULL && !sim_names_run_folder(contents);
+static bool lists_only_server(const struct sim_plugin_exporter *exporter) {
+    return exporter->lists_records && !sim_names_run_folder(exporter->contents);
 }
 
 void sim_proxies_end_outage(struct sim_plugin_port *port) {
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
         struct sim_plugin_proxy *proxy = &port->proxies[i];
         if (proxy->offers != NULL && !proxy->stored_unforwarded &&
-            lists_only_server(port->options.exporters[i].contents)) {
+            lists_only_server(&port->options.exporters[i])) {
             note_forwarding(proxy);
             proxy->stored_unforwarded = has_unforwarded(proxy) && lists_unforwarded(proxy);
         }

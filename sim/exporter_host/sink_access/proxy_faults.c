@@ -223,7 +223,8 @@ static void check_server(const struct sim_plugin_proxy *proxy) {
     if (sim_tcp_proxy_error(proxy->tcp) != 0) {
         snprintf(message, sizeof message,
                  "exporter \"%s\": cannot connect to %s (sink.proxy) any more: %s", options->id,
-                 options->proxy, strerror(sim_tcp_proxy_error(proxy->tcp)));
+                 options->proxy != NULL ? options->proxy : "the server of sink.database",
+                 strerror(sim_tcp_proxy_error(proxy->tcp)));
         run->fail(run->ctx, message);
     }
 }

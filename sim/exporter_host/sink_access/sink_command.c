@@ -177,7 +177,7 @@ static int run(const struct sim_sink_command *options, char *const *variables, s
 
 void sim_sink_command_complain(const struct sim_sink_command *options, const char *why,
                                char *message, size_t size) {
-    char *command = sim_must_copy(options->command);
+    char *command = sim_must_copy(options->command != NULL ? options->command : "the sink's rows");
     sim_secrets_mask_text(options->secrets, command);
     snprintf(message, size, "`%.100s`%s%s", command, why[0] == ':' ? "" : " ", why);
     free(command);
@@ -186,6 +186,7 @@ void sim_sink_command_complain(const struct sim_sink_command *options, const cha
 static bool ask_database(const struct sim_sink_command *options, struct text *out, char *message,
                          size_t size) {
     struct text error = {0};
+    sim_database_set_run(options->database, options->folder, options->run_id);
     bool good = sim_database_contents(options->database, out, &error);
     text_terminate(out);
     if (!good) {
@@ -198,7 +199,7 @@ static bool ask_database(const struct sim_sink_command *options, struct text *ou
 
 bool sim_sink_command_run(const struct sim_sink_command *options, struct text *ret_output,
                           char *message, size_t size) {
-    if (options->database != NULL && sim_is_implied(options->command)) {
+    if (options->command == NULL) {
         return ask_database(options, ret_output, message, size);
     }
     return sim_sink_command_exit(options, NULL, ret_output, message, size) == 0;

@@ -9,12 +9,12 @@
 #define SIM_SINK_OUTPUT_LIMIT_MIB 1000 /* more would exhaust the memory of a worker */
 
 struct sim_sink_command {
-    const char *command; /* for the shell */
+    const char *command; /* for the shell; NULL = list the records in `database` */
     const char *place;   /* where it is run; NULL = here */
     const char *folder;  /* of the run; NULL = none */
     const char *run_id;
     const struct sim_secrets *secrets; /* masked in messages; may be NULL */
-    struct sim_database *database;     /* which answers implied commands; may be NULL */
+    struct sim_database *database;     /* may be NULL */
     bool adds_errors;                  /* after a success, its standard error follows its output */
 };
 

@@ -20,7 +20,7 @@ enum { FIXED_LINES = 3 };
 bool sim_sink_reset_database(const struct sim_subject *subject, char *message, size_t size) {
     struct text error = {0};
     struct sim_database *database = subject->hosted->database;
-    bool good = database == NULL ||
+    bool good = database == NULL || sim_database_is_listed(database) ||
                 (sim_database_is_shared(database) && subject->options->clear != NULL) ||
                 sim_database_reset(database, &error);
     if (!good) {
@@ -122,7 +122,7 @@ static bool shows_nothing(const struct sim_subject *subject, struct sim_run_name
     if (!sim_sink_read(subject, names, ret_state, message, size)) {
         return true;
     }
-    bool is_suspect = sim_exporter_storage(subject->options) == SIM_STORAGE_SHARED ||
+    bool is_suspect = subject->options->sink.storage == SIM_STORAGE_SHARED ||
                       (after_run != NULL && sim_rows_equal(after_run, ret_state));
     struct sim_rowset data = {0};
     bool is_empty = sim_data_rows(ret_state, &data) <= (is_suspect ? 0 : FIXED_LINES);
@@ -151,10 +151,15 @@ static bool names_file_in(const char *command, const char *folder) {
 /* Nothing can be left in a new folder or under a new id, so the command need not run. The path of
  * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
 static bool may_have_leftovers(const struct sim_subject *subject, const char *command) {
-    bool has_new_database =
-        subject->options->database != NULL && !sim_database_is_shared(subject->hosted->database);
-    return command != NULL && !has_new_database && strstr(command, SIM_RUN_ID) == NULL &&
-           !names_file_in(command, SIM_RUN_FOLDER) && !names_file_in(command, "WAGGLE_RUN_FOLDER");
+    if (subject->options->database != NULL && !sim_database_is_shared(subject->hosted->database)) {
+        return false;
+    }
+    command = command != NULL ? command : subject->options->rows;
+    if (command == NULL) {
+        return subject->options->sink.has_rows;
+    }
+    return strstr(command, SIM_RUN_ID) == NULL && !names_file_in(command, SIM_RUN_FOLDER) &&
+           !names_file_in(command, "WAGGLE_RUN_FOLDER");
 }
 
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {
@@ -180,7 +185,7 @@ bool sim_sink_is_empty_for_reference(const struct sim_subject *subject, struct s
         may_have_leftovers(subject, subject->options->state) ? after_run : NULL;
     return (!may_have_leftovers(subject, subject->options->contents) ||
             lists_nothing(subject, names, message, size)) &&
-           (subject->options->state == NULL ||
+           (!subject->options->sink.has_state ||
             shows_nothing(subject, names, earlier, ret_state, message, size));
 }
 

@@ -60,7 +60,7 @@ struct sim_queues *sim_queues_new(const struct sim_subject *subject) {
     struct sim_queues *all = sim_must_zeros(sizeof *all);
     all->subject = subject;
     all->topic_partition = NO_TOPIC;
-    all->counts_copies = subject->options->proxy != NULL && has_only_outages(subject->scenario);
+    all->counts_copies = subject->options->sink.has_proxy && has_only_outages(subject->scenario);
     return all;
 }
 

@@ -118,11 +118,11 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     char *program = renamed(hosted.program_json, subject->run, names);
     hosted.args_json = args;
     hosted.program_json = program;
-    hosted.contents = NULL;
+    hosted.lists_records = false;
     /* No fault will hit its files, but only tracing keeps it away from the user's database. A
      * reused process was traced in its earlier runs. */
     hosted.has_files = hosted.has_files && (hosted.database != NULL ||
-                                            (request->reuses_program && hosted.proxy != NULL));
+                                            (request->reuses_program && hosted.has_proxy));
     struct sim_feed_options options = {.scenario = subject->scenario,
                                        .exporter = subject->index,
                                        .hosted = &hosted,
@@ -182,7 +182,7 @@ static bool lists_no_record(const struct sim_subject *subject, struct sim_run_na
 static bool may_have_stored_nothing(const struct sim_subject *subject, struct sim_run_names names,
                                     const char *why) {
     return sim_sink_is_absent(why) &&
-           (subject->options->contents != NULL ? lists_no_record(subject, names)
+           (subject->options->sink.lists_records ? lists_no_record(subject, names)
                                                : sim_state_misses_sink(subject, names, why));
 }
 
@@ -206,7 +206,7 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
                           struct sim_reference *reference) {
     struct sim_contents_options contents = contents_of(subject, names);
     char why[400];
-    if (subject->options->contents != NULL &&
+    if (subject->options->sink.lists_records &&
         !sim_contents_read(&contents, &reference->stored, &reference->stored_count, why,
                            sizeof why)) {
         reference->has_failed = true;
@@ -221,7 +221,7 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
     struct sim_rowset empty = {0};
     char why[sizeof reference->problem];
     bool has_clear = subject->options->clear != NULL;
-    bool is_emptied = has_clear || subject->options->database != NULL;
+    bool is_emptied = has_clear || subject->options->sink.has_rows;
     if (!sim_sink_reset_database(subject, why, sizeof why) ||
         !sim_sink_clear(subject, names, why, sizeof why) ||
         !sim_sink_is_empty_for_reference(subject, names, after_run, &empty, why, sizeof why)) {

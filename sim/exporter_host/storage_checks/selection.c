@@ -183,7 +183,7 @@ static void take_census(struct census *census, const struct sim_feed *feed,
 
 /* A command is the user's word that records are omitted on purpose. */
 static bool has_own_state(const struct sim_subject *subject) {
-    return subject->options->state != NULL && subject->sink.source == SIM_SOURCE_COMMAND;
+    return subject->options->sink.has_state && subject->sink.source == SIM_SOURCE_COMMAND;
 }
 
 /* `rewrite` changes all records that have a name, so a group may have no ordinary record left. An

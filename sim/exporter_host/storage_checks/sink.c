@@ -33,10 +33,8 @@ struct sim_sink sim_sink_of(const struct sim_scenario *scenario, uint32_t export
     struct sim_sink sink = {.match = e->state_match == SIM_STATE_AT_LEAST ? SIM_MATCH_AT_LEAST
                                      : e->finds_queues                    ? SIM_MATCH_QUEUES
                                                                           : SIM_MATCH_EQUAL};
-    if (e->database != NULL && sim_is_implied(e->state)) {
-        sink.source = SIM_SOURCE_DATABASE;
-    } else if (e->state != NULL) {
-        sink.source = SIM_SOURCE_COMMAND;
+    if (e->sink.has_state) {
+        sink.source = e->state != NULL ? SIM_SOURCE_COMMAND : SIM_SOURCE_DATABASE;
         sink.command = e->state;
     } else if (has_own_search_engine(scenario, exporter)) {
         sink.source = SIM_SOURCE_SERVICE;
@@ -195,9 +193,10 @@ static void take_row(void *ctx, const char *table, const struct sim_db_cell *cel
     }
 }
 
-static bool scan_database(const struct sim_subject *subject, const struct sim_db_reader *reader,
-                          char *message, size_t size) {
+static bool scan_database(const struct sim_subject *subject, struct sim_run_names names,
+                          const struct sim_db_reader *reader, char *message, size_t size) {
     struct text error = {0};
+    sim_database_set_run(subject->hosted->database, names.folder, names.id);
     bool good = sim_database_read_new(subject->hosted->database, reader, &error);
     if (!good) {
         snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
@@ -236,11 +235,11 @@ bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_na
     if (subject->sink.source == SIM_SOURCE_DATABASE) {
         struct sim_db_reader reader = {.ctx = &r, .row = take_row};
         reader.topic_partition = observer != NULL ? observer->topic_partition : NULL;
-        good = scan_database(subject, &reader, message, size);
+        good = scan_database(subject, names, &reader, message, size);
     } else if (subject->sink.source == SIM_SOURCE_COMMAND) {
         good = read_lines(&r, false, message, size) &&
                (observer == NULL || subject->hosted->database == NULL ||
-                scan_database(subject, observer, message, size));
+                scan_database(subject, names, observer, message, size));
     } else {
         read_documents(&r);
     }
@@ -256,7 +255,7 @@ bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_na
 bool sim_sink_scan(const struct sim_subject *subject, struct sim_run_names names,
                    const struct sim_db_reader *reader, char *message, size_t size) {
     if (subject->hosted->database != NULL) {
-        return scan_database(subject, reader, message, size);
+        return scan_database(subject, names, reader, message, size);
     }
     struct sim_rowset rows = {0};
     bool good =

@@ -4,7 +4,6 @@
 
 #include "sim/base/text.h"
 #include "sim/os/scratch.h"
-#include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -24,12 +23,12 @@ struct sim_sink_lock {
 
 /* 0 = its sink is not shared. */
 static uint64_t key_of(const struct sim_exporter_options *exporter) {
-    const char *command = exporter->rows != NULL       ? exporter->proxy
+    const char *command = exporter->rows != NULL && exporter->sink.has_proxy ? exporter->proxy
                           : exporter->database != NULL ? exporter->database
                           : exporter->clear != NULL    ? exporter->clear
                           : exporter->contents != NULL ? exporter->contents
                                                        : exporter->state;
-    if (command == NULL || sim_exporter_storage(exporter) == SIM_STORAGE_PER_RUN) {
+    if (command == NULL || exporter->sink.storage == SIM_STORAGE_PER_RUN) {
         return 0;
     }
     return wg_hash_bytes(command, strlen(command), 0) | 1;

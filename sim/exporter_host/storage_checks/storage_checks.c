@@ -46,8 +46,8 @@ struct sim_storage_checks {
 
 static bool allows_reference(const struct sim_subject *subject) {
     return subject->sink.source == SIM_SOURCE_SERVICE ||
-           ((subject->sink.source != SIM_SOURCE_NONE || subject->options->contents != NULL) &&
-            sim_exporter_storage(subject->options) != SIM_STORAGE_SHARED);
+           (subject->options->sink.is_readable &&
+            subject->options->sink.storage != SIM_STORAGE_SHARED);
 }
 
 static struct sim_plugin_exporter copy_build(struct sim_plugin_exporter build) {
@@ -80,7 +80,7 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
         /* Correct built-in exporters are on the hot path, and have their own tests. */
         if (e->path != NULL || (e->service != 0 && strcmp(e->type, "faulty") == 0)) {
             sim_offered_init(&subject->offered, scenario->cluster.partitions,
-                             e->state != NULL || e->contents != NULL || e->assertion != NULL);
+                             e->sink.is_readable || e->assertion != NULL);
         }
     }
     return checks;

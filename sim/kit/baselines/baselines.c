@@ -24,10 +24,10 @@ void kit_warn_of_production_data(const char *folder) {
 json_t *kit_setup_with_history(const struct cli_bench *bench, const char *approved,
                                const char *history) {
     struct sim_exporter_options exporter = *bench->target.exporter;
-    if (exporter.state != NULL) { /* it would only repeat the result of `steady` */
+    if (exporter.sink.has_state) { /* it would only repeat the result of `steady` */
         exporter.assertion = NULL;
     }
-    if (sim_is_implied(exporter.state) && sim_is_implied(exporter.contents) &&
+    if (exporter.database != NULL && exporter.state == NULL && exporter.contents == NULL &&
         exporter.clear == NULL) {
         exporter.place = NULL;
     }
@@ -44,7 +44,7 @@ json_t *kit_setup_with_history(const struct cli_bench *bench, const char *approv
 
 static int check_sink(const struct cli_bench *bench, bool has_history) {
     const struct sim_exporter_options *exporter = bench->target.exporter;
-    if (bench->target.approved != NULL && exporter->state == NULL) {
+    if (bench->target.approved != NULL && !exporter->sink.has_state) {
         return cli_usage_error("--approved needs --database URL or --state COMMAND");
     }
     if (has_history && exporter->service != 0) {

@@ -9,7 +9,6 @@
 #include "sim/run/run.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/yaml_write.h"
-#include "sim/world/spec/storage.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -213,7 +212,7 @@ static int add_automatic(struct cli_bench *bench, json_t *choices) {
                                "configure; list the values with --vary instead");
     }
     if (target->exporter->service == 0 &&
-        sim_exporter_storage(target->exporter) != SIM_STORAGE_PER_RUN) {
+        target->exporter->sink.storage != SIM_STORAGE_PER_RUN) {
         return cli_usage_error("--vary-settings needs a sink for each run, because a setting might "
                                "delete shared data: use --database without --disposable, or "
                                "${run.folder}");

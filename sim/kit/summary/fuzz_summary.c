@@ -65,7 +65,7 @@ static void add_limits(struct wg_overview *summary, const struct cli_bench *benc
                        const struct kit_naming *naming, const struct kit_search_outcome *outcome) {
     bool is_scenario = kit_target_is_scenario(&bench->given);
     if (outcome->is_sink_unseen) {
-        kit_add_unseen_sink(summary, bench->target.exporter->state != NULL, is_scenario);
+        kit_add_unseen_sink(summary, bench->target.exporter->sink.has_state, is_scenario);
     }
     if (outcome->unchecked_runs > 0) {
         char *worded = kit_word_options(outcome->why_unchecked, is_scenario);

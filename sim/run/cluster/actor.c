@@ -314,8 +314,7 @@ await_return(struct sim_actor *actor, struct sim_plugin_outcome *outcome) {
 static int64_t exporter_wall_ms(const struct sim_actor *actor) {
     const struct sim_cluster *c = actor->broker->cluster;
     const struct sim_exporter_options *exporter = &c->scenario->exporters[actor->called_exporter];
-    bool stays_behind =
-        c->scenario->cluster.present_ms != 0 && (exporter->proxy != NULL || exporter->url != NULL);
+    bool stays_behind = c->scenario->cluster.present_ms != 0 && exporter->sink.is_remote;
     return sim_broker_wall_ms(actor->broker) - (stays_behind ? c->skipped / WG_MS : 0);
 }
 

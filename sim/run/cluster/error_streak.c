@@ -58,7 +58,7 @@ static bool may_be_withdrawn(const struct sim_cluster *c, const struct sim_viola
     const struct sim_exporter_options *exporter = &c->scenario->exporters[v->exporter];
     bool is_missing = strcmp(v->reason.id, "acked-record-lost") == 0 ||
                       strcmp(v->reason.id, "stored-record-disappeared") == 0;
-    return is_missing && (exporter->contents != NULL || exporter->service != 0);
+    return is_missing && (exporter->sink.lists_records || exporter->service != 0);
 }
 
 void sim_publish_violation(const struct sim_cluster *c) {

@@ -161,8 +161,7 @@ struct sim_judges *sim_judge_inputs_init(struct sim_cluster *c) {
         const char *type = c->scenario->exporters[i].type;
         inputs->exporter_lies[i] = type != NULL && strcmp(type, "faulty") == 0;
         inputs->exporter_opaque[i] = type == NULL || c->scenario->exporters[i].url != NULL;
-        inputs->exporter_told[i] =
-            c->scenario->exporters[i].contents != NULL || c->scenario->exporters[i].state != NULL;
+        inputs->exporter_told[i] = c->scenario->exporters[i].sink.is_readable;
     }
     inputs->setup = (struct sim_judge_setup){
         .is_sink_fault = inputs->setup.is_sink_fault, /* set with the fault ports */

@@ -345,7 +345,7 @@ static bool names_folder(const char *text) {
 
 /* With a command that reads its storage, it may take the folder from its environment. */
 static bool has_files(const struct sim_exporter_options *e) {
-    return e->isolated != 0 && (e->contents != NULL || e->state != NULL || e->assertion != NULL ||
+    return e->isolated != 0 && (e->sink.is_readable || e->assertion != NULL ||
                                 names_folder(args_of(e)) || names_folder(e->program_json));
 }
 
@@ -395,14 +395,14 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .is_java = e->bound_args_json != NULL,
                                          .is_untraced = e->untraced != 0,
                                          .power_loss = e->power_loss,
-                                         .proxy = e->proxy,
+                                         .has_proxy = e->sink.has_proxy, .proxy = e->proxy,
                                          .database = database_of(c->run->folder, i),
                                          .proxy_port = (uint16_t)e->proxy_port,
                                          .stall_limit = e->stall_limit,
                                          .reconnect_limit = e->reconnect_limit,
                                          .clock_lag_ms = clock_lag_of(c, e),
-                                         .contents = e->contents,
-                                         .place = e->place};
+                                         .lists_records = e->sink.lists_records,
+                                         .contents = e->contents, .place = e->place};
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
         c->plugins.callees[i].is_watched = is_watched(c, i);
     }

@@ -102,7 +102,7 @@ static bool open_databases(struct sim_run_folder *folder, const struct sim_scena
     for (uint32_t i = 0; i < scenario->exporter_count && !folder->lacks_database; i++) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
         struct text error = {0};
-        if (e->database != NULL &&
+        if (e->sink.has_rows &&
             (folder->databases[i] = sim_database_open_for(e, scenario->secrets, &error)) == NULL) {
             sim_secrets_mask_text(scenario->secrets, text_terminate(&error));
             snprintf(message, size, "exporter \"%s\": sink.database: %s", e->id, error.ptr);

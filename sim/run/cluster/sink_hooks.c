@@ -47,7 +47,7 @@ bool sim_scenario_holds_calls(const struct sim_scenario *scenario) {
         }
     }
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        if (scenario->exporters[i].proxy != NULL) {
+        if (scenario->exporters[i].sink.has_proxy) {
             return true; /* its faults let virtual time pass in a call */
         }
     }

@@ -98,12 +98,15 @@ static bool connect_to(struct sim_database *database, struct text *error) {
 
 static bool use_listing(struct sim_database *database, struct text *error) {
     struct sim_db_url *url = &database->url;
-    char *address = sim_env_expand(database->options.url, SIM_ENV_PLAIN);
     sim_db_url_parse("", url); /* all parts are empty */
     url->server = &sim_db_any_server;
     url->scheme = url->server->schemes[0];
     database->driver = url->server->driver;
     database->link = &database->options;
+    if (database->options.url == NULL) {
+        return true;
+    }
+    char *address = sim_env_expand(database->options.url, SIM_ENV_PLAIN);
     const char *problem = sim_tcp_address_parse(address, &url->address);
     if (problem != NULL) {
         text_format(error, "sink.proxy, %s, is not HOST:PORT: %s", database->options.url, problem);
@@ -229,8 +232,8 @@ static bool provide(struct sim_database *database, struct text *error) {
 
 static struct sim_database *take_idle(const struct sim_database_options *options) {
     struct sim_database *database = reuse.idle;
-    char *url = expanded_url(options);
-    bool fits = database != NULL && !options->is_shared && strcmp(reuse.url, url) == 0;
+    char *url = database != NULL && !options->is_shared ? expanded_url(options) : NULL;
+    bool fits = url != NULL && strcmp(reuse.url, url) == 0;
     free(url);
     if (!fits) {
         return NULL;

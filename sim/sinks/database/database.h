@@ -29,11 +29,12 @@ struct sim_database_options {
     const struct sim_secrets *secrets; /* masked in notes */
     struct sim_db_names keep, empty;   /* the tables whose rows the user wants in a copy, or not */
     uint64_t key;                      /* the same in all runs of this exporter */
-    /* If set, it appends the output of `sink.rows`. The sink is then shared, and `url` is only
-     * HOST:PORT. */
+    /* If set, it appends the output of `sink.rows`. Waggle then creates no database, and `url` is
+     * only HOST:PORT, or NULL without a server. */
     bool (*list_rows)(const struct sim_database_options *options, struct text *out,
                       struct text *error);
     const void *ctx;
+    const char *folder, *run_id; /* from sim_database_set_run */
 };
 
 /* Expands and parses the URL, which the caller frees in any case. */
@@ -88,6 +89,8 @@ bool sim_database_use_model(struct sim_database *database, const json_t *model);
 
 /* --- listings.c --- */
 
+/* Names the run whose files the next reading of an embedded sink uses. Both are borrowed. */
+void sim_database_set_run(struct sim_database *database, const char *folder, const char *id);
 /* What a copy holds now was not written by the exporter. */
 bool sim_database_note_initial_rows(struct sim_database *database, struct text *error);
 const struct sim_db_new_rows *sim_database_rows(const struct sim_database *database);

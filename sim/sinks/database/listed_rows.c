@@ -134,4 +134,4 @@ static void keep_link(void *link) { (void)link; }
 static const struct sim_db_driver driver = {.read = read_rows, .disconnect = keep_link};
 
 const struct sim_db_server sim_db_any_server = {
-    .name = "the server", .schemes = {"any-sink"}, .driver = &driver};
+    .name = "the server", .schemes = {"any-sink"}, .socket_name = "any-sink", .driver = &driver};

@@ -2,6 +2,11 @@
 #include "sim/sinks/database/database_internal.h"
 #include "sim/sinks/database/records.h"
 
+void sim_database_set_run(struct sim_database *database, const char *folder, const char *id) {
+    database->options.folder = folder;
+    database->options.run_id = id;
+}
+
 bool sim_database_read_all(struct sim_database *database, const struct sim_db_reader *reader,
                            struct text *error) {
     struct sim_db_reader limited = *reader;

@@ -2,7 +2,6 @@
 #include "sim/sinks/database/url.h"
 
 #include "sim/sinks/database/private/recipes.h"
-#include "sim/sinks/database/url_parameters.h"
 
 #include <ctype.h>
 #include <stdlib.h>

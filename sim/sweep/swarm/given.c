@@ -91,7 +91,7 @@ static void note_exporters(struct swarm_draw *d) {
         d->service_kinds |= exporter->url != NULL ? SIM_FAULT_FITS_URL : 0;
         d->has_user_code |= is_user_code;
         d->has_camunda_exporter |= is_camunda;
-        d->has_proxy |= exporter->proxy != NULL;
+        d->has_proxy |= exporter->sink.has_proxy;
         d->cannot_purge |=
             writes_files || (is_user_code && d->given->contract_check != SIM_CHECK_PURGE);
     }

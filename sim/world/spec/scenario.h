@@ -218,7 +218,26 @@ struct sim_patterns {
     uint32_t count;
 };
 
+/* How a run gets an empty sink. */
+enum sim_storage_kind {
+    SIM_STORAGE_SHARED,  /* it does not: there can be no reference run and no second attempt */
+    SIM_STORAGE_PER_RUN, /* it is named after ${run.folder} or ${run.id} */
+    SIM_STORAGE_CLEARED  /* all runs use the same sink, and `sink.clear` empties it */
+};
+
+/* What Waggle can do with a sink that is not simulated, whichever keys name it (storage.h). */
+struct sim_sink_capabilities {
+    bool has_rows;      /* a driver reads its rows, which stand in for `contents` and `state` */
+    bool lists_records; /* by `contents`, or else from the rows */
+    bool has_state;     /* by `state`, or else from the rows */
+    bool is_readable;   /* in one of these ways */
+    bool has_proxy;     /* to the address in `proxy`, or else to the server of `database` */
+    bool is_remote;     /* it has a proxy or a URL */
+    enum sim_storage_kind storage;
+};
+
 struct sim_exporter_options {
+    struct sim_sink_capabilities sink; /* test these, and not whether a key below is given */
     uint32_t service; /* its sink: index + 1, 0 = none */
     char *url;        /* or a real address, or NULL */
     char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */

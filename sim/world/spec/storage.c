@@ -16,20 +16,9 @@ bool sim_names_run(const char *text) {
              strstr(text, SIM_SINK_DATABASE) != NULL));
 }
 
-bool sim_shares_database(const struct sim_exporter_options *exporter) {
-    return exporter->disposable != 0 || exporter->rows != NULL ||
-           (exporter->clear != NULL && !sim_names_run(exporter->clear));
-}
-
-bool sim_is_implied(const char *value) {
-    return value != NULL &&
-           (strcmp(value, SIM_IMPLIED_PROXY) == 0 || strcmp(value, SIM_IMPLIED_CONTENTS) == 0 ||
-            strcmp(value, SIM_IMPLIED_STATE) == 0);
-}
-
-enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *exporter) {
-    if (exporter->database != NULL) {
-        return sim_shares_database(exporter) ? SIM_STORAGE_CLEARED : SIM_STORAGE_PER_RUN;
+static enum sim_storage_kind storage_of(const struct sim_exporter_options *exporter) {
+    if (exporter->disposable != 0 || (exporter->rows != NULL && !sim_names_run(exporter->rows))) {
+        return SIM_STORAGE_CLEARED;
     }
     /* `clear` decides: an exporter may keep a spool in the run's folder and share its database. */
     if (exporter->clear != NULL) {
@@ -37,15 +26,27 @@ enum sim_storage_kind sim_exporter_storage(const struct sim_exporter_options *ex
     }
     bool per_run = sim_names_run(exporter->args_json) || sim_names_run(exporter->program_json) ||
                    sim_names_run(exporter->contents) || sim_names_run(exporter->state) ||
-                   sim_names_run(exporter->assertion);
+                   sim_names_run(exporter->assertion) || exporter->database != NULL ||
+                   exporter->rows != NULL;
     return per_run ? SIM_STORAGE_PER_RUN : SIM_STORAGE_SHARED;
+}
+
+struct sim_sink_capabilities sim_sink_resolve(const struct sim_exporter_options *exporter) {
+    struct sim_sink_capabilities sink = {.storage = storage_of(exporter)};
+    sink.has_rows = exporter->database != NULL || exporter->rows != NULL;
+    sink.lists_records = sink.has_rows || exporter->contents != NULL;
+    sink.has_state = sink.has_rows || exporter->state != NULL;
+    sink.is_readable = sink.lists_records || sink.has_state;
+    sink.has_proxy = exporter->database != NULL || exporter->proxy != NULL;
+    sink.is_remote = sink.has_proxy || exporter->url != NULL;
+    return sink;
 }
 
 bool sim_exporter_has_model(const struct sim_scenario *scenario,
                             const struct sim_exporter_options *exporter) {
-    return exporter->database != NULL ||
-           (scenario->contract_check == SIM_CHECK_SAMPLE_LOG && exporter->state != NULL &&
-            sim_exporter_storage(exporter) != SIM_STORAGE_SHARED);
+    return exporter->sink.has_rows ||
+           (scenario->contract_check == SIM_CHECK_SAMPLE_LOG && exporter->sink.has_state &&
+            exporter->sink.storage != SIM_STORAGE_SHARED);
 }
 
 static uint64_t mix_text(uint64_t hash, const char *text) {

@@ -25,7 +25,8 @@ FUZZ_SECONDS = 20
 DESIGN_FUZZ_SECONDS = 120
 SCENARIOS_PER_TRIAL = 20
 EXPORTERS_PER_BATCH = 40
-EXPORTER_SECONDS = 5
+EXPORTER_SECONDS = 15
+RIGHT_VERDICT_RATE = 0.9  # the minimum for drawn exporters
 
 
 class Context(NamedTuple):
@@ -43,23 +44,43 @@ class Context(NamedTuple):
                 return
 
 
+def fits_rate(failed: int, n: int, p: float) -> bool:
+    """A one-sided binomial test of `failed` in `n` trials against the expected rate `p`."""
+    fewer = sum(
+        math.exp(math.log(math.comb(n, k)) + k * math.log(p) + (n - k) * math.log(1 - p))
+        for k in range(failed)
+    )
+    return 1 - fewer >= SIGNIFICANCE
+
+
+@dataclass
+class RightVerdicts:
+    subject: str
+    right: int = 0
+    total: int = 0
+
+    def is_acceptable(self) -> bool:
+        return fits_rate(self.total - self.right, self.total, 1 - RIGHT_VERDICT_RATE)
+
+    def __str__(self) -> str:
+        line = f"{self.subject} exporters: {self.right} of {self.total} right"
+        return line if self.is_acceptable() else f"{line}; {RIGHT_VERDICT_RATE:.0%} are required"
+
+
 @dataclass
 class Findings:
     tried: int = 0
     untested: int = 0
     failures: list[str] = field(default_factory=list)  # the commands that reproduce them
     expected_rate: float = 0.0
+    verdicts: tuple[RightVerdicts, ...] = ()
 
     def is_acceptable(self) -> bool:
-        """A one-sided binomial test against the expected rate."""
-        n, p = self.tried, self.expected_rate
-        if n == 0 or p == 0:
-            return n > 0 and not self.failures
-        fewer = sum(
-            math.exp(math.log(math.comb(n, k)) + k * math.log(p) + (n - k) * math.log(1 - p))
-            for k in range(len(self.failures))
-        )
-        return 1 - fewer >= SIGNIFICANCE
+        if self.tried == 0 or not all(each.is_acceptable() for each in self.verdicts):
+            return False
+        if self.expected_rate == 0:
+            return not self.failures
+        return fits_rate(len(self.failures), self.tried, self.expected_rate)
 
     def __str__(self) -> str:
         if self.tried == 0:
@@ -68,7 +89,7 @@ class Findings:
         line = f"{failed} of {self.tried} failed ({failed / self.tried:.2%})"
         line += f"; about {self.expected_rate:.0%} are expected to" if self.expected_rate else ""
         line += f"; {self.untested} more were not tested" if self.untested else ""
-        return "\n  ".join([line, *self.failures])
+        return "\n  ".join([line, *map(str, self.verdicts), *self.failures])
 
 
 def run_logged(command: list[str], log: Path) -> int:
@@ -183,21 +204,30 @@ def designs(context: Context) -> Findings:
     return trials(context, command)
 
 
+def add_batch(findings: Findings, size: int, log: Path) -> None:
+    """`log` has the output of drawn_batch.py for `size` draws."""
+    text = log.read_text(errors="replace")
+    findings.untested += size
+    for verdicts in findings.verdicts:
+        counts = re.search(rf"^{verdicts.subject} exporters: (\d+) of (\d+) right", text, re.M)
+        if counts is None:
+            raise ValueError(f"see {log}")
+        verdicts.right += int(counts[1])
+        verdicts.total += int(counts[2])
+        findings.tried += int(counts[2])
+        findings.untested -= int(counts[2])
+    wrong = re.findall(r"^(false \w+|wrong reason): (.*?)  # (.*)", text, re.M)
+    findings.failures += [f"{command}  # {kind}: {why}" for kind, command, why in wrong]
+
+
 def exporters(context: Context) -> Findings:
-    findings = Findings()
+    findings = Findings(verdicts=(RightVerdicts("defective"), RightVerdicts("correct")))
     size = min(EXPORTERS_PER_BATCH, math.ceil(context.seconds / EXPORTER_SECONDS))
     for first in context.seeds(size):
         log, seeds = context.out / f"{first}.log", f"{first}..{first + size - 1}"
         options = ["-j", str(os.cpu_count() or 1), "--out", str(context.out)]
         run_logged([PYTHON, "tests/drawn/drawn_batch.py", context.waggle, seeds, *options], log)
-        text = log.read_text(errors="replace")
-        right = re.search(r"^\d+ draws: (\d+) right", text, re.M)
-        if right is None:
-            raise ValueError(f"see {log}")
-        wrong = re.findall(r"^(false \w+): (.*?)  # (.*)", text, re.M)
-        findings.failures += [f"{command}  # {kind}: {why}" for kind, command, why in wrong]
-        findings.tried += int(right[1]) + len(wrong)
-        findings.untested += size - int(right[1]) - len(wrong)
+        add_batch(findings, size, log)
     return findings
 
 

@@ -1,7 +1,7 @@
 """Tests drawn exporters with Waggle, and compares its verdicts with the ones that they deserve.
 
 It prints a line for each draw that is not right, and keeps its folder. The exit code is 1 if there
-was a false alarm or a false pass."""
+was a false alarm, a false pass or a wrong reason, or if too few draws were right."""
 
 import argparse
 import json
@@ -17,16 +17,22 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from unittest import SkipTest
 
+import drawn_expectations
 import drawn_settings
 import drawn_sinks
 from drawn_description import draw
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "script/lib"))
+from searches import RightVerdicts  # type: ignore
 
 Json = dict[str, Any]
 
 HERE = Path(__file__).resolve().parent
 RIGHT, FALSE_ALARM, FALSE_PASS = "right", "false alarm", "false pass"
 NO_VERDICT, NOT_PROVOKED, NO_SERVER = "no verdict", "not provoked", "no server"
-CLASSES = (RIGHT, FALSE_ALARM, FALSE_PASS, NO_VERDICT, NOT_PROVOKED, NO_SERVER)
+WRONG_REASON, KNOWN_MISS = "wrong reason", "known miss"
+WRONG = (FALSE_ALARM, FALSE_PASS, WRONG_REASON)
+CLASSES = (RIGHT, *WRONG, KNOWN_MISS, NO_VERDICT, NOT_PROVOKED, NO_SERVER)
 # An early acknowledgement contradicts these cases even if nothing is lost in the end.
 ABOUT_ACKNOWLEDGEMENTS = {"each-acknowledgement", "kill-at-acknowledge"}
 
@@ -36,6 +42,14 @@ class Outcome(NamedTuple):
     reason: str
 
 
+def classify_failures(description: Json, failed: list[Json], witnessed: set[str]) -> Outcome:
+    for case in failed if witnessed else []:
+        if not drawn_expectations.explains(description["defect"]["name"], case["failure"]):
+            return Outcome(WRONG_REASON, f"{case['failure']}: {case['happened']}")
+    reason = f"{failed[0]['name']}: {failed[0]['happened']}"
+    return Outcome(RIGHT if witnessed else FALSE_ALARM, reason)
+
+
 def classify(description: Json, code: int, card: Json, witnessed: set[str]) -> Outcome:
     """`witnessed` has the kinds of lines in the witness file."""
     cases = card.get("situations", [])
@@ -43,14 +57,15 @@ def classify(description: Json, code: int, card: Json, witnessed: set[str]) -> O
     passed = {case["name"] for case in cases if case["verdict"] == "passed"}
     untested = [case for case in cases if case["verdict"] == "skipped" and case.get("applies")]
     if failed and (code == 1 or not witnessed):
-        reason = f"{failed[0]['name']}: {failed[0]['happened']}"
-        return Outcome(RIGHT if witnessed else FALSE_ALARM, reason)
+        return classify_failures(description, failed, witnessed)
     if code == 0 and "damage" in witnessed:  # also if a case excuses it as not tested
         excuses = [f"{case['name']}: {case['happened']}" for case in untested]
-        return Outcome(FALSE_PASS, ", ".join(excuses or sorted(passed)))
+        kind = KNOWN_MISS if drawn_expectations.is_known_miss(description) else FALSE_PASS
+        return Outcome(kind, ", ".join(excuses or sorted(passed)))
     # For a defect, the first case after `steady` decides, and others only add chances.
-    if description["defect"]:
-        untested = [case for case in untested if case["name"] in description["cases"][:2]]
+    deciding = description["cases"][: 2 if description["defect"] else None]
+    untested = [each for each in untested if each["name"] in deciding]
+    untested = [each for each in untested if "known_failure" not in each]
     if untested:
         return Outcome(NO_VERDICT, f"{untested[0]['name']}: {untested[0]['happened']}")
     if code != 0:
@@ -65,12 +80,16 @@ def card_command(
     waggle: str, description: Json, folder: Path, sink: drawn_sinks.Setup
 ) -> list[str]:
     options, args = sink
-    command = [waggle, "plugin", "test", "--quick", "--only", ",".join(description["cases"])]
+    command = [waggle, "plugin", "test", "--quick"]
+    if not description.get("whole_card"):
+        command += ["--only", ",".join(description["cases"])]
+    for entry in drawn_expectations.known_failures(description):
+        command += ["--known-failure", entry]
     command += ["--seed", str(description["seed"]), "--shrink", "off", "--no-code-coverage"]
     command += ["-j", "1", "--quiet", "--format", "json", "--out", str(folder / "card")]
     if description["defect"]:
         command.append("--fail-fast")
-    elif description["read_by"] in ("database", "rows"):
+    elif description["read_by"] in ("database", "rows") and not description.get("whole_card"):
         command.append("--require-complete")
     command += [*options, "--args", json.dumps(args | {"draw": str(folder)})]
     if "order" in description:
@@ -106,6 +125,8 @@ def run_draw(waggle: str, description: Json, folder: Path) -> Outcome:
 
 def report_draw(options: argparse.Namespace, seed: int) -> str:
     description, folder = draw(seed), options.out / str(seed)
+    if options.chosen_cases:
+        description["whole_card"] = False
     try:
         outcome = run_draw(options.waggle, description, folder)
     except SkipTest as error:
@@ -115,6 +136,7 @@ def report_draw(options: argparse.Namespace, seed: int) -> str:
         subject = f"{defect}, {description['server']} by {description['read_by']}"
         script = os.path.relpath(__file__)
         command = shlex.join([sys.executable, script, options.waggle, str(seed)])
+        command += " --chosen-cases" * options.chosen_cases
         reason = " ".join(outcome.reason.split())[:200]
         sys.stdout.write(f"{outcome.kind}: {command}  # {subject}; {reason}\n")
         sys.stdout.flush()
@@ -138,7 +160,21 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("-j", type=int, default=1, help="draws at a time; default: 1")
     parser.add_argument("--out", type=Path, default=Path("build/search"), help="for a new folder")
     parser.add_argument("--verbose", action="store_true", help="print and keep right draws too")
+    parser.add_argument("--chosen-cases", action="store_true", help="run no whole quick card")
     return parser.parse_intermixed_args()
+
+
+def summarise(kinds: dict[int, str]) -> tuple[str, bool]:
+    """Returns the last lines for these results by seed, and whether the batch passes."""
+    counts = Counter(kinds.values())
+    shares = (f"{counts[kind]} {kind} ({counts[kind] / len(kinds):.1%})" for kind in CLASSES)
+    defective, correct = rates = RightVerdicts("defective"), RightVerdicts("correct")
+    for seed, kind in kinds.items():
+        rate = defective if draw(seed)["defect"] else correct
+        rate.right += kind == RIGHT
+        rate.total += kind != NO_SERVER
+    passes = all(rate.is_acceptable() for rate in rates) and not counts.keys() & set(WRONG)
+    return f"{len(kinds)} draws: {', '.join(shares)}\n{defective}\n{correct}", passes
 
 
 def main() -> int:
@@ -147,11 +183,11 @@ def main() -> int:
     options.out = Path(tempfile.mkdtemp(prefix="drawn-", dir=options.out)).resolve()
     seeds = sorted({seed for seeds in options.seeds for seed in seeds})
     with ThreadPoolExecutor(options.j) as pool:
-        counts = Counter(pool.map(lambda seed: report_draw(options, seed), seeds))
+        kinds = list(pool.map(lambda seed: report_draw(options, seed), seeds))
     shutil.rmtree(options.out / "bytecode", ignore_errors=True)
-    rates = (f"{counts[kind]} {kind} ({counts[kind] / len(seeds):.1%})" for kind in CLASSES)
-    print(f"{len(seeds)} draws: {', '.join(rates)}. Folders: {options.out}")
-    return 1 if counts[FALSE_ALARM] or counts[FALSE_PASS] else 0
+    summary, passes = summarise(dict(zip(seeds, kinds, strict=True)))
+    print(f"{summary}\nFolders: {options.out}")
+    return 0 if passes else 1
 
 
 if __name__ == "__main__":

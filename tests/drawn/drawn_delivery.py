@@ -16,8 +16,8 @@ class DeliveryDefect(Defect):
 
     @staticmethod
     def fits(exporter: Json, table: Json) -> bool:
-        """By default, a stream or a list in which a consumer can read the positions."""
-        return table.get("layout") in ("stream", "list") and table["encoding"] != "binary"
+        """By default, a stream or a list."""
+        return table.get("layout") in ("stream", "list")
 
 
 class ReversesBatch(DeliveryDefect):
@@ -134,17 +134,16 @@ class HasNoByteLimit(DeliveryDefect, OnFailure):
 
 
 class HasTwelveHourClock(DeliveryDefect, OnChange):
-    """It converts times to seconds, and loses the afternoon. The usual sample log must be of a
-    morning, because a column that is wrong there is only listed as unknown."""
+    """It converts times to seconds, and loses the afternoon."""
 
     cases = ("sample-log",)
     one_in = 24
-    settings = (("stores_seconds", True), ("today", "2025-06-11T09:00:00Z"))
+    settings = (("stores_seconds", True),)
 
     @staticmethod
     def fits(exporter: Json, table: Json) -> bool:
         is_kept = table["shape"] == "entities" and not table["deletes"]
-        is_readable = exporter["read_by"] in ("database", "rows") and table["encoding"] != "binary"
+        is_readable = exporter["read_by"] in ("database", "rows")
         return is_kept and is_readable
 
     def act(self, change: Change) -> None:

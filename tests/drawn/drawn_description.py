@@ -190,8 +190,6 @@ def draw_table(dice: Dice, exporter: Json, shape: str, required_source: str) -> 
     elif shape == "records":
         table["on_conflict"] = dice.pick("on_conflict", ["ignore", "update"])
     table |= draw_encoding(dice, exporter, table)
-    if required_source and table["encoding"] == "binary":  # the manual calls it opaque
-        table["encoding"] = "columns"
     table["conversions"] = [name for name in CONVERSIONS if dice.one_in(name, 4)]
     settings, extras = draw_extras(dice, exporter, table)
     if shape not in ("records", "queue") and not is_document(table) and dice.one_in("guard", 2):
@@ -270,6 +268,8 @@ def draw_delivery_defect(dice: Dice, exporter: Json) -> None:
         exporter["batch"] = dice.pick("batch", DELIVERY_DEFECTS[name].batches)
         exporter["cases"] = ["steady", *DELIVERY_DEFECTS[name].cases]
         exporter.update(DELIVERY_DEFECTS[name].settings)
+        if exporter.get("stores_seconds"):
+            exporter["today"] = f"2025-06-11T{dice.pick('hour', range(24)):02}:00:00Z"
         if exporter["defect"]:
             exporter["defect"] |= {"name": name, "table": index}
         elif name == "order/reversed-batch" and dice.one_in("has_any_order", 2):
@@ -312,5 +312,6 @@ def draw(seed: int) -> Json:
     details = {"name": defect, "table": target, "nth": dice.pick("nth", [2, 3, 5])}
     exporter["defect"] = None if is_correct else details
     exporter["cases"] = draw_cases(dice, defect, read_by, is_correct=is_correct)
+    exporter["whole_card"] = dice.one_in("whole_card", 10)
     draw_delivery_defect(dice.within("delivery"), exporter)
     return exporter

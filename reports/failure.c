@@ -34,6 +34,7 @@ bool wg_violations_alike(const struct wg_result_violation *a, const struct wg_re
     return a != NULL && b != NULL && is_same(a->invariant, b->invariant) &&
            is_same(a->reason, b->reason) && is_same(a->location, b->location) &&
            is_same(a->blame, b->blame) && !wg_assertions_differ(a, b) &&
+           (a->table == NULL || b->table == NULL || is_same(a->table, b->table)) &&
            break_same_limit(&a->bound, &b->bound) &&
            (is_same(a->blame, "engine") || is_same(a->exporter, b->exporter));
 }

@@ -53,6 +53,10 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].defect_of);
         free(result->violations[i].record_type);
         free(result->violations[i].location);
+        free(result->violations[i].table);
+        free(result->violations[i].key);
+        free(result->violations[i].column);
+        free(result->violations[i].row);
         free(result->violations[i].bound.subject);
         free(result->violations[i].bound.unit);
         free(result->violations[i].bound.leading_cause);

@@ -48,6 +48,9 @@ struct wg_result_violation {
     char *location;          /* "file:line" of a failed assertion */
     uint64_t count;          /* of the unlisted violations that this one summarises */
     struct wg_result_bound bound;
+    char *table, *key, *column; /* where the sink is wrong */
+    uint64_t rows;              /* if they are all missing or all extra */
+    char *row;                  /* the first of them */
 };
 
 struct wg_result_not_checked { /* a check that was not made, or a failure that was excused */

@@ -73,14 +73,18 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
     if (violation->line > 0) {
         set(object, "line", number(violation->line));
     }
-    if (violation->cause != NULL) {
-        set(object, "cause", wg_json_text(violation->cause));
+    const char *const texts[][2] = {
+        {"cause", violation->cause},       {"defect_of", violation->defect_of},
+        {"location", violation->location}, {"table", violation->table},
+        {"key", violation->key},           {"column", violation->column},
+        {"row", violation->row}};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        if (texts[i][1] != NULL) {
+            set(object, texts[i][0], wg_json_text(texts[i][1]));
+        }
     }
-    if (violation->defect_of != NULL) {
-        set(object, "defect_of", wg_json_text(violation->defect_of));
-    }
-    if (violation->location != NULL) {
-        set(object, "location", wg_json_text(violation->location));
+    if (violation->rows > 0) {
+        set(object, "rows", number(violation->rows));
     }
     if (violation->count > 0) {
         set(object, "count", number(violation->count));

@@ -51,6 +51,11 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->cause = text_of(object, "cause");
     violation->defect_of = violation->cause == NULL ? NULL : text_of(object, "defect_of");
     violation->location = text_of(object, "location");
+    violation->table = text_of(object, "table");
+    violation->key = text_of(object, "key");
+    violation->column = text_of(object, "column");
+    violation->row = text_of(object, "row");
+    violation->rows = number_of(object, "rows");
     violation->count = number_of(object, "count");
     violation->bound =
         (struct wg_result_bound){text_of(object, "subject"), text_of(object, "unit"),

@@ -1,5 +1,4 @@
-/* Reads the message of a violation that compares a sink with that of a fault-free run. It serves
- * only the wording of reports, and decides no verdict. */
+/* The rows in which a sink differs from that of a fault-free run, for the wording of reports. */
 #ifndef WG_REPORTS_STATE_DIFFERENCE_H
 #define WG_REPORTS_STATE_DIFFERENCE_H
 

@@ -21,6 +21,7 @@ struct sim_violation {
     int32_t exporter;      /* index or -1 */
     char message[400];     /* one sentence with the evidence */
     bool stands_for_unlisted; /* it only counts further violations of its invariant */
+    struct sim_place place;
 };
 
 /* A multi-instance body of a process; variables are empty where it has none. */

@@ -8,6 +8,14 @@
 /* Of liveness and export-at-least-once, if the blame is the configuration's for that reason. */
 #define SIM_REASON_DISKS_FULL "disks-full"
 
+/* Where a sink is wrong. Empty or 0 = unknown. */
+#define SIM_PLACE_BYTES 80
+struct sim_place {
+    char table[SIM_PLACE_BYTES], key[SIM_PLACE_BYTES], column[SIM_PLACE_BYTES];
+    char example[SIM_PLACE_BYTES]; /* the first of the `rows` */
+    uint32_t rows;                 /* if they are all missing or all extra */
+};
+
 struct sim_reason {
     const char *id;       /* a literal in kebab case, unique within its invariant; never renamed */
     wg_position position; /* of the record; 0 or less = none */

@@ -5,29 +5,7 @@
 
 #include "sim/judges/judge.h"
 
-/* Recordings hold these numbers. */
-enum sim_dependence {
-    SIM_DEPENDS_ON_PARTITIONS,
-    SIM_DEPENDS_ON_BATCHES,
-    SIM_DEPENDS_ON_TIMESTAMPS,
-    SIM_DEPENDS_ON_CHANCE,
-    SIM_DEPENDS_ON_DATE,
-    SIM_DEPENDENCE_COUNT
-};
-
-/* How a sink disagrees with the sample log. Recordings hold these numbers. */
-enum sim_contradiction {
-    SIM_CONTRADICTS_COMPLETENESS,
-    SIM_CONTRADICTS_NAMES,
-    SIM_CONTRADICTS_EVENTS,
-    SIM_CONTRADICTS_VALUES,
-    SIM_CONTRADICTS_RUN, /* it lacks an entity of the run's own log */
-    SIM_CONTRADICTS_REWRITE, /* it has changed a value of that log */
-    SIM_CONTRADICTS_END,     /* it shows an entity of that log as open, which has ended */
-    SIM_CONTRADICTION_COUNT
-};
-
-/* Other ways in which an exporter fails. Recordings hold these numbers. */
+/* The ways to violate sink-state. Recordings hold these numbers: add new ones at the end. */
 enum sim_mismatch {
     SIM_MISMATCH_ASSERTION,
     SIM_MISMATCH_APPROVED,
@@ -42,6 +20,21 @@ enum sim_mismatch {
     SIM_MISMATCH_SPLIT_INSTANCE,
     SIM_MISMATCH_RETRY_GROWS,
     SIM_MISMATCH_EMPTY_MESSAGES,
+    SIM_MISMATCH_LINES_MISSING,
+    SIM_MISMATCH_LINES_EXTRA,
+    SIM_MISMATCH_COLLISION,
+    SIM_DEPENDS_ON_PARTITIONS,
+    SIM_DEPENDS_ON_BATCHES,
+    SIM_DEPENDS_ON_TIMESTAMPS,
+    SIM_DEPENDS_ON_CHANCE,
+    SIM_DEPENDS_ON_DATE,
+    SIM_CONTRADICTS_COMPLETENESS,
+    SIM_CONTRADICTS_NAMES,
+    SIM_CONTRADICTS_EVENTS,
+    SIM_CONTRADICTS_VALUES,
+    SIM_CONTRADICTS_RUN,
+    SIM_CONTRADICTS_REWRITE,
+    SIM_CONTRADICTS_END,
     SIM_MISMATCH_COUNT
 };
 
@@ -51,22 +44,14 @@ bool sim_judges_was_disabled(const struct sim_judges *b, uint32_t exporter);
 /* Whether the exporter's filter has rejected a record after it has seen its value. */
 bool sim_judges_is_filtered(const struct sim_judges *b, uint32_t exporter,
                             wg_partition_id partition, wg_position position);
-void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim_mismatch how,
-                               const char *evidence);
+const char *sim_mismatch_reason(enum sim_mismatch how);
+void sim_judges_state_violated(struct sim_judges *b, uint32_t exporter, enum sim_mismatch how,
+                               const struct sim_place *place, const char *evidence);
 bool sim_judges_was_restored(const struct sim_judges *b);
 /* Whether the exporter has acknowledged a record that it was offered. */
 bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter,
                            wg_partition_id partition, wg_position position);
 void sim_judges_state_compared(struct sim_judges *b);
-void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
-                              const char *lines);
-/* Two fault-free runs stored different data, although they differed only in this respect. */
-void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_dependence on,
-                              const char *evidence);
-void sim_judges_state_contradicts(struct sim_judges *b, uint32_t exporter,
-                                  enum sim_contradiction how, const char *evidence);
-void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter,
-                                   const char *evidence);
 
 /* --- rules/sink_content.c --- */
 

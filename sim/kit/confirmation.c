@@ -4,7 +4,7 @@
 #include "reports/replay_line.h"
 #include "reports/text.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
-#include "sim/exporter_host/storage_checks/profile.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/marks.h"
 #include "sim/os/files.h"

@@ -58,6 +58,14 @@ static void fill_reason(const struct sim_reason *reason, struct wg_result_violat
     v->count = reason->count;
 }
 
+static void fill_place(const struct sim_place *place, struct wg_result_violation *v) {
+    v->table = place->table[0] == '\0' ? NULL : copy_text(place->table);
+    v->key = place->key[0] == '\0' ? NULL : copy_text(place->key);
+    v->column = place->column[0] == '\0' ? NULL : copy_text(place->column);
+    v->row = place->example[0] == '\0' ? NULL : copy_text(place->example);
+    v->rows = place->rows;
+}
+
 static bool is_lack_of_progress(const struct sim_violation *violation) {
     return strcmp(violation->invariant, "liveness") == 0 ||
            (violation->reason.id != NULL && strcmp(violation->reason.id, "missing-at-end") == 0);
@@ -122,6 +130,7 @@ static void fill_violations(struct sim_cluster *c, struct wg_run_result *r) {
         v->message = sim_refusals_explain(c->plugins.refusals, from, c->t0);
         excuse(c, from, v);
         fill_reason(&from->reason, v);
+        fill_place(&from->place, v);
         v->cause = is_loss_by_failover(c, from) ? copy_text(WG_CAUSE_DATABASE_FAILOVER) : NULL;
         v->at_ns = from->at - c->t0;
         v->partition = from->partition;

@@ -32,6 +32,8 @@ BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/
               "sim/sinks/database/", "exporters/clock-hook/", "sim/exporter_host/clock/",
               # these read where scratch files go and how much memory a worker gets
               "sim/base/scratch_file.c", "sim/base/limit.c",
+              # this reads where observations for tests go
+              "sim/exporter_host/storage_checks/experiments/recorder.c",
               # these read settings that change only the text for people
               "sim/base/verbose.c", "sim/base/junit_caller.c"]
 BAN_STILL = ("sim/sweep/swarm/", "sim/sweep/capacity/")  # they must be deterministic

@@ -1,1 +1,2 @@
-wg_folder_library(sim_storage_checks DEPS sim_exporter_host sim_real_sink wg_import)
+wg_folder_library(sim_storage_checks SUBFOLDERS checks experiments
+                  DEPS sim_exporter_host sim_real_sink wg_import)

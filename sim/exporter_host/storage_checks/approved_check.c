@@ -11,10 +11,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <unistd.h>
-
-enum { CLOCK_TICK_MS = 1000 };
 
 /* Frees `path`. */
 static void save(struct sim_history_run *run, char *path, const struct text *text) {
@@ -255,14 +252,10 @@ static void write_proposal(struct sim_history_run *run, const struct sim_rowset 
 
 static void propose(struct sim_history_run *run) {
     struct sim_rowset first = {0}, second = {0};
-    if (sim_history_export(run, SIM_REFERENCE_PLAIN, &first)) {
-        poll(NULL, 0, CLOCK_TICK_MS); /* a real time in seconds must differ too */
-        if (sim_history_export(run, SIM_REFERENCE_OTHER_CLOCK, &second)) {
-            write_proposal(run, &first, &second);
-        }
+    if (sim_history_export(run, SIM_REFERENCE_PLAIN, &first) &&
+        sim_history_export(run, SIM_REFERENCE_OTHER_CLOCK, &second)) {
+        write_proposal(run, &first, &second);
     }
-    sim_rows_free(&first);
-    sim_rows_free(&second);
 }
 
 /* --- the comparison --------------------------------------------------------------------------- */
@@ -271,8 +264,8 @@ static void report(struct sim_history_run *run, const struct sim_difference *dif
     struct sim_wording wording = sim_wording_of(run->subject, "in the approved state");
     struct text text = {0};
     sim_difference_describe(difference, wording, &text);
-    sim_subject_find(run->subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_APPROVED,
-                     text_terminate(&text));
+    struct sim_place place = sim_difference_place(difference, wording.secrets);
+    sim_violated(run->subject, SIM_MISMATCH_APPROVED, &place, "%s", text_terminate(&text));
     if (run->output_dir != NULL) {
         text.len = 0;
         sim_difference_list(difference, wording, &text);
@@ -322,7 +315,6 @@ static void compare(struct sim_history_run *run, const struct sim_approved *appr
     sim_subject_find(run->subject, SIM_FOUND_APPROVED_ROWS, (int64_t)approved->rows.count, "");
     sim_difference_done(&masked);
     sim_difference_done(&plain);
-    sim_rows_free(&state);
     json_decref(conversion.masks);
 }
 

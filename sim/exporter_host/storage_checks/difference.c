@@ -265,6 +265,12 @@ void sim_difference_done(struct sim_difference *difference) {
     sim_rows_free(&difference->extra);
 }
 
+bool sim_difference_discard(struct sim_difference difference) {
+    size_t count = sim_difference_count(&difference);
+    sim_difference_done(&difference);
+    return count == 0;
+}
+
 /* --- the cells of a pair ---------------------------------------------------------------------- */
 
 /* The items of an array are joined. */

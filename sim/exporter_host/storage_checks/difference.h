@@ -3,6 +3,7 @@
 #define SIM_STORAGE_CHECKS_DIFFERENCE_H
 
 #include "sim/exporter_host/storage_checks/rows.h"
+#include "sim/judges/reason.h"
 #include "sim/os/secrets/secrets.h"
 
 enum sim_match {
@@ -22,6 +23,8 @@ struct sim_difference sim_rows_compare(const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match);
 size_t sim_difference_count(const struct sim_difference *difference);
 void sim_difference_done(struct sim_difference *difference);
+/* Frees it, and returns whether it was empty. */
+bool sim_difference_discard(struct sim_difference difference);
 
 /* For each column in which the rows differ, its two values: a string, a null, or `false` if the row
  * has no such column. */
@@ -45,5 +48,11 @@ void sim_difference_list(const struct sim_difference *difference, struct sim_wor
 /* Quotes the beginnings of a few rows, from different tables if there are several. */
 void sim_rows_quote(const struct sim_rowset *rows, const struct sim_secrets *secrets,
                     struct text *out);
+/* The difference is not empty. The place has a table only if all rows that differ are in one. */
+struct sim_place sim_difference_place(const struct sim_difference *difference,
+                                      const struct sim_secrets *secrets);
+/* Masks and shortens `text`, which may be NULL. */
+void sim_place_set(char part[static SIM_PLACE_BYTES], const char *text,
+                   const struct sim_secrets *secrets);
 
 #endif

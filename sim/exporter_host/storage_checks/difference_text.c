@@ -3,6 +3,7 @@
 #include "sim/exporter_host/storage_checks/difference.h"
 #include "sim/exporter_host/storage_checks/excerpt.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { VALUE_WIDTH = 40, ROW_WIDTH = 70, LISTED_WIDTH = 2000, MESSAGE_BYTES = 150 };
@@ -32,14 +33,19 @@ static long long number_after(const char *line, const char *name) {
     return found != NULL ? strtoll(found + strlen(name), NULL, 10) : 0;
 }
 
-static void quote(struct text *out, const struct sim_row *row, size_t width,
-                  const struct sim_secrets *secrets) {
+static struct text line_of(const struct sim_row *row) {
     struct text line = {0};
     if (row->head.line != NULL) {
         text_add(&line, row->head.line);
     } else {
         sim_row_write(row, SIM_FORM_KEYS_FIRST, &line);
     }
+    return line;
+}
+
+static void quote(struct text *out, const struct sim_row *row, size_t width,
+                  const struct sim_secrets *secrets) {
+    struct text line = line_of(row);
     text_add(out, "`");
     put_masked(out, text_all(&line), TEXT_NONE, width, secrets);
     text_add(out, "`");
@@ -70,18 +76,23 @@ void sim_rows_quote(const struct sim_rowset *rows, const struct sim_secrets *sec
 
 /* --- changed rows ----------------------------------------------------------------------------- */
 
-/* Without the keys of its table or a record's key, a row is known by its first unchanged cell. */
-static void put_key(struct text *out, const struct sim_row *row, const json_t *changes) {
+static void put_own_key(struct text *out, const struct sim_row *row, const char *prefix) {
     size_t start = out->len;
     SIM_FOR_CELLS(cell, row) {
         if (cell->is_key && (cell->flags & SIM_CELL_DETAIL) == 0) {
-            text_add(out, out->len == start ? ", key " : "/");
+            text_add(out, out->len == start ? prefix : "/");
             text_put(out, cell->value);
         }
     }
     if (out->len == start && sim_row_entity(row).len > 0) {
-        text_format(out, ", key %.*s", TEXT_ARG(sim_row_entity(row)));
+        text_format(out, "%s%.*s", prefix, TEXT_ARG(sim_row_entity(row)));
     }
+}
+
+/* Without the keys of its table or a record's key, a row is known by its first unchanged cell. */
+static void put_key(struct text *out, const struct sim_row *row, const json_t *changes) {
+    size_t start = out->len;
+    put_own_key(out, row, ", key ");
     SIM_FOR_CELLS(cell, row) {
         if (out->len == start && cell->value.len > 0 && !sim_set_has(changes, cell->name)) {
             text_format(out, ", %s=%.*s", cell->name, TEXT_ARG(cell->value));
@@ -166,4 +177,41 @@ void sim_difference_list(const struct sim_difference *difference, struct sim_wor
             text_format(out, "and %zu more\n", lists[i]->count - ROWS_LISTED);
         }
     }
+}
+
+void sim_place_set(char part[static SIM_PLACE_BYTES], const char *text,
+                   const struct sim_secrets *secrets) {
+    struct text whole = masked(text_of(text != NULL ? text : ""), secrets), shown = {0};
+    sim_put_printable(&shown, text_all(&whole), ROW_WIDTH);
+    snprintf(part, SIM_PLACE_BYTES, "%s", text_terminate(&shown));
+    text_free(&whole);
+    text_free(&shown);
+}
+
+struct sim_place sim_difference_place(const struct sim_difference *d,
+                                      const struct sim_secrets *secrets) {
+    const struct sim_rowset *lists[] = {&d->after, &d->missing, &d->extra};
+    const struct sim_rowset *first = lists[d->after.count > 0 ? 0 : d->missing.count > 0 ? 1 : 2];
+    const struct sim_row *row = first->items[0];
+    json_t *changes = d->after.count > 0 ? sim_row_changes(d->before.items[0], row) : NULL;
+    struct sim_place place = {0};
+    struct text key = {0}, line = line_of(row);
+    bool has_table = (row->head.flags & SIM_ROW_LINE) == 0;
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        for (size_t k = 0; k < lists[i]->count; k++) {
+            has_table &= strcmp(lists[i]->items[k]->head.kind, row->head.kind) == 0;
+        }
+    }
+    put_own_key(&key, row, "");
+    sim_place_set(place.table, has_table ? row->head.kind : NULL, secrets);
+    sim_place_set(place.key, text_terminate(&key), secrets);
+    sim_place_set(place.column, json_object_iter_key(json_object_iter(changes)), secrets);
+    if (changes == NULL && first->count == sim_difference_count(d)) {
+        place.rows = (uint32_t)first->count;
+        sim_place_set(place.example, text_terminate(&line), secrets);
+    }
+    json_decref(changes);
+    text_free(&key);
+    text_free(&line);
+    return place;
 }

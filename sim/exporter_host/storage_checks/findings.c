@@ -1,5 +1,5 @@
-/* Packs findings into one buffer (findings.h). */
-#include "sim/exporter_host/storage_checks/findings.h"
+/* Packs findings into one buffer (findings.h, subject.h). */
+#include "sim/exporter_host/storage_checks/subject.h"
 
 void sim_findings_add(struct sim_findings *findings, struct sim_finding finding, const char *text) {
     finding.text_bytes = (uint32_t)strlen(text) + 1;
@@ -21,4 +21,66 @@ const char *sim_findings_next(const struct sim_findings *findings, size_t *offse
     }
     *offset += sizeof *ret_finding + bytes;
     return text;
+}
+
+void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind, int64_t number,
+                      const char *text) {
+    struct sim_finding finding = {.kind = kind, .exporter = subject->index, .number = number};
+    char *masked = sim_must_copy(text);
+    sim_secrets_mask_text(subject->scenario->secrets, masked);
+    sim_findings_add(subject->findings, finding, masked);
+    free(masked);
+}
+
+#define FIND_FORMATTED(subject, kind, number, format)                                              \
+    struct text text = {0};                                                                        \
+    va_list arguments;                                                                             \
+    va_start(arguments, format);                                                                   \
+    text_vformat(&text, format, arguments);                                                        \
+    va_end(arguments);                                                                             \
+    sim_subject_find(subject, kind, number, text_terminate(&text));                                \
+    text_free(&text)
+
+enum sim_outcome sim_violated(const struct sim_subject *subject, enum sim_mismatch how,
+                              const struct sim_place *place, const char *format, ...) {
+    char lines[sizeof *place];
+    if (place != NULL) {
+        snprintf(lines, sizeof lines, "%s\n%s\n%s\n%s", place->table, place->key, place->column,
+                 place->example);
+        sim_subject_find(subject, SIM_FOUND_PLACE, place->rows, lines);
+    }
+    FIND_FORMATTED(subject, SIM_FOUND_MISMATCH, how, format);
+    return SIM_VIOLATED;
+}
+
+enum sim_outcome sim_unknown(const struct sim_subject *subject, enum sim_unchecked code,
+                             const char *format, ...) {
+    FIND_FORMATTED(subject, SIM_FOUND_STATE_NOT_CHECKED, code, format);
+    return SIM_UNKNOWN;
+}
+
+enum sim_outcome sim_note(const struct sim_subject *subject, enum sim_finding_kind kind,
+                          const char *format, ...) {
+    FIND_FORMATTED(subject, kind, 0, format);
+    return SIM_UNKNOWN;
+}
+
+struct sim_place sim_place_of(const struct sim_subject *subject, const char *table, wg_key key,
+                              const char *column) {
+    struct sim_place place = {0};
+    sim_place_set(place.table, table, subject->scenario->secrets);
+    sim_place_set(place.column, column, subject->scenario->secrets);
+    snprintf(place.key, sizeof place.key, "%.0lld", (long long)key); /* empty for 0 */
+    return place;
+}
+
+struct sim_place sim_finding_place(const struct sim_finding *finding, const char *text) {
+    struct sim_place place = {.rows = (uint32_t)finding->number};
+    char *const parts[] = {place.table, place.key, place.column, place.example};
+    text_view rest = text_of(text);
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        text_view line = text_cut(&rest, '\n');
+        snprintf(parts[i], SIM_PLACE_BYTES, "%.*s", TEXT_ARG(line));
+    }
+    return place;
 }

@@ -5,6 +5,7 @@
 
 #include "sim/base/text.h"
 #include "sim/base/unchecked.h"
+#include "sim/judges/reason.h"
 #include "waggle/record.h"
 
 /* Recordings hold these numbers: add new ones at the end. */
@@ -14,15 +15,15 @@ enum sim_finding_kind {
     SIM_FOUND_REFERENCE_RUNS,     /* `number` of them */
     SIM_FOUND_STATE_COMPARED,
     SIM_FOUND_STATE_NOT_CHECKED,  /* `number` is an enum sim_unchecked, or 0 */
-    SIM_FOUND_LINES_MISSING,
+    SIM_FOUND_LINES_MISSING,      /* these three occur only in old recordings */
     SIM_FOUND_LINES_EXTRA,
     SIM_FOUND_COLLISION,
     SIM_FOUND_UNSELECTED,         /* the exporter deliberately does not store position `number` */
     SIM_FOUND_SELECTION,          /* ends these: `number` records of the kinds in the text */
     SIM_FOUND_LARGE_KEYS_COMPARED, /* `number` of the compared documents have a key above 2^53 */
     SIM_FOUND_DOUBTFUL_LOSS, /* as UNSELECTED, but the reference run that would tell has failed */
-    SIM_FOUND_DEPENDENCE,    /* `number` is an enum sim_dependence */
-    SIM_FOUND_CONTRADICTION, /* `number` is an enum sim_contradiction */
+    SIM_FOUND_DEPENDENCE,    /* these two occur only in old recordings */
+    SIM_FOUND_CONTRADICTION,
     SIM_FOUND_TABLE,         /* the text is its line in the sink's model */
     SIM_FOUND_TABLES_CHECKED, /* `number` of them, against the sample log */
     SIM_FOUND_QUEUE,         /* the listed records may be stored twice */
@@ -36,7 +37,9 @@ enum sim_finding_kind {
     SIM_FOUND_SPLIT_INSTANCES, /* `number` of them are in several partitions of a topic */
     SIM_FOUND_UNKNOWN_COLUMNS,
     SIM_FOUND_UNCONFIRMED_MISS, /* a wrong prediction */
-    SIM_FOUND_EMPTY_STATE       /* neither the run nor its reference run has stored anything */
+    SIM_FOUND_EMPTY_STATE,      /* neither the run nor its reference run has stored anything */
+    SIM_FOUND_BUDGET_SPENT,
+    SIM_FOUND_PLACE /* of the next mismatch: `number` rows, and a line for each of its texts */
 };
 
 struct sim_finding {
@@ -55,5 +58,6 @@ void sim_findings_add(struct sim_findings *findings, struct sim_finding finding,
 /* Reads the finding at *offset and moves on; returns its text, or NULL after the last one. */
 const char *sim_findings_next(const struct sim_findings *findings, size_t *offset,
                               struct sim_finding *ret_finding);
+struct sim_place sim_finding_place(const struct sim_finding *finding, const char *text);
 
 #endif

@@ -53,13 +53,19 @@ static bool next_record(void *ctx, struct sim_offered_record *ret_record) {
 }
 
 static struct attempt export_part(const struct sim_history_run *run, struct part part,
-                                  enum sim_reference_variant variant, bool reads_state) {
+                                  enum sim_experiment variant, bool reads_state) {
     struct reading reading = {{.in = fopen(run->path, "re")}, part};
     struct attempt attempt = {.stream = {.next = next_record,
                                          .ctx = &reading,
                                          .partitions = run->partitions,
                                          .reads_state = reads_state}};
-    sim_reference_of_stream(run->subject, &attempt.stream, variant, &attempt.result);
+    struct sim_subject subject = *run->subject;
+    struct sim_scenario undated = *subject.scenario; /* a stored history has its own dates */
+    undated.cluster.present_ms = undated.cluster.epoch_offset_ms = 0;
+    subject.scenario = &undated;
+    subject.needs_listings = false;
+    attempt.result = *sim_experiment(
+        &subject, variant, (struct sim_trial){&(struct sim_feed){0}, .stream = &attempt.stream});
     sim_history_close(&reading.file);
     attempt.stream.ctx = NULL;
     return attempt;
@@ -201,7 +207,7 @@ static bool survey(struct sim_history_run *run) {
     return run->error[0] == '\0';
 }
 
-bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant variant,
+bool sim_history_export(struct sim_history_run *run, enum sim_experiment variant,
                         struct sim_rowset *ret_state) {
     bool is_first = run->count == 0;
     if (is_first && !survey(run)) {
@@ -220,12 +226,10 @@ bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant 
                  problem[0] != '\0' ? problem : "its file has changed");
     } else if (ret_state != NULL && all.result.state_changed) {
         *ret_state = all.result.state;
-        all.result.state = (struct sim_rowset){0};
     }
     if (is_first) {
         sim_subject_find(run->subject, SIM_FOUND_HISTORY_RECORDS,
                          (int64_t)all.stream.counts.accepted, "");
     }
-    sim_rows_free(&all.result.state);
     return run->error[0] == '\0';
 }

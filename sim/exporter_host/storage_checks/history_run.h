@@ -2,7 +2,7 @@
 #ifndef SIM_STORAGE_CHECKS_HISTORY_RUN_H
 #define SIM_STORAGE_CHECKS_HISTORY_RUN_H
 
-#include "sim/exporter_host/storage_checks/reference.h"
+#include "sim/exporter_host/storage_checks/experiments/reference_feed.h"
 
 #define SIM_BLOCKING_FILE "%s/blocking-%s.ndjson" /* the run's folder, and the exporter */
 
@@ -17,8 +17,8 @@ struct sim_history_run {
 };
 
 /* false: it has set `error`, or added a finding. `ret_state` may be NULL; it stays empty if the
- * exporter has stored nothing. */
-bool sim_history_export(struct sim_history_run *run, enum sim_reference_variant variant,
+ * exporter has stored nothing, and its rows belong to the experiment. */
+bool sim_history_export(struct sim_history_run *run, enum sim_experiment variant,
                         struct sim_rowset *ret_state);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "sim/os/host_env.h"
 #include "waggle/base/hash.h"
+#include "waggle/codec/metadata.h"
 #include "waggle/codec/record_json.h"
 
 #include <stdlib.h>
@@ -18,7 +19,8 @@ void sim_offered_init(struct sim_offered *offered, uint32_t partition_count, boo
 
 static size_t size_of(const struct wg_record *record) {
     return sizeof(struct sim_offered_record) + record->rejection_reason.len +
-           record->authorization.len + record->value.len;
+           record->authorization.len + record->agent.len + record->request_tool_name.len +
+           record->value.len;
 }
 
 static void drop_oldest(struct sim_offered_partition *list, size_t count) {
@@ -74,7 +76,8 @@ static uint64_t hash_of(const struct wg_record *r, uint64_t seed) {
                                r->broker_version[1], r->broker_version[2]};
     uint64_t hash = wg_hash_bytes(numbers, sizeof numbers, seed);
     hash = wg_hash_bytes(r->rejection_reason.ptr, r->rejection_reason.len, hash);
-    hash = wg_hash_bytes(r->authorization.ptr, r->authorization.len, hash);
+    struct wg_bytes authorization = wg_metadata_authorization(r);
+    hash = wg_hash_bytes(authorization.ptr, authorization.len, hash);
     return wg_hash_bytes(r->value.ptr, r->value.len, hash);
 }
 
@@ -93,6 +96,7 @@ void sim_offered_add(struct sim_offered *offered, wg_partition_id partition,
     struct sim_offered_record *copy = sim_must_alloc(size_of(record));
     *copy = (struct sim_offered_record){.record = *record, .partition = partition};
     uint8_t *bytes = move_bytes(&copy->record.rejection_reason, (uint8_t *)(copy + 1));
+    bytes = move_bytes(&copy->record.request_tool_name, move_bytes(&copy->record.agent, bytes));
     move_bytes(&copy->record.value, move_bytes(&copy->record.authorization, bytes));
     list->records = sim_must_grow(list->records, &list->capacity, list->count + 1, sizeof(void *));
     memmove(list->records + at + 1, list->records + at, (list->count++ - at) * sizeof(void *));

@@ -3,7 +3,6 @@
 
 #include "sim/base/epoch.h"
 #include "sim/exporter_host/storage_checks/subject.h"
-#include "sim/sinks/database/database.h"
 #include "sim/sinks/model/decode.h"
 #include "sim/sinks/model/row_records.h"
 #include "sim/world/spec/storage.h"
@@ -193,19 +192,6 @@ static void take_row(void *ctx, const char *table, const struct sim_db_cell *cel
     }
 }
 
-static bool scan_database(const struct sim_subject *subject, struct sim_run_names names,
-                          const struct sim_db_reader *reader, char *message, size_t size) {
-    struct text error = {0};
-    sim_database_set_run(subject->hosted->database, names.folder, names.id);
-    bool good = sim_database_read_new(subject->hosted->database, reader, &error);
-    if (!good) {
-        snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
-        sim_secrets_mask_text(subject->scenario->secrets, message);
-    }
-    text_free(&error);
-    return good;
-}
-
 /* The date in the name of an index may be that of the exporter's clock. */
 static void read_documents(struct reading *r) {
     for (text_view rest = r->names.documents; rest.len > 0;) {
@@ -235,11 +221,11 @@ bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_na
     if (subject->sink.source == SIM_SOURCE_DATABASE) {
         struct sim_db_reader reader = {.ctx = &r, .row = take_row};
         reader.topic_partition = observer != NULL ? observer->topic_partition : NULL;
-        good = scan_database(subject, names, &reader, message, size);
+        good = subject->lab->scan(subject, names, &reader, message, size);
     } else if (subject->sink.source == SIM_SOURCE_COMMAND) {
         good = read_lines(&r, false, message, size) &&
                (observer == NULL || subject->hosted->database == NULL ||
-                scan_database(subject, names, observer, message, size));
+                subject->lab->scan(subject, names, observer, message, size));
     } else {
         read_documents(&r);
     }
@@ -254,8 +240,8 @@ bool sim_sink_read_observed(const struct sim_subject *subject, struct sim_run_na
 
 bool sim_sink_scan(const struct sim_subject *subject, struct sim_run_names names,
                    const struct sim_db_reader *reader, char *message, size_t size) {
-    if (subject->hosted->database != NULL) {
-        return scan_database(subject, names, reader, message, size);
+    if (subject->options->sink.has_rows) {
+        return subject->lab->scan(subject, names, reader, message, size);
     }
     struct sim_rowset rows = {0};
     bool good =

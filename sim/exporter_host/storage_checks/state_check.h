@@ -18,5 +18,12 @@ struct sim_state_check {
 /* Adds findings. false: the scenario is at fault, and `message` says why. */
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
                      char *message, size_t size);
+/* The same for an exporter whose `contents` lacks acknowledged records: excuses those of `feed`
+ * that it omits by design. */
+bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
+                         const struct sim_feed *feed, char *message, size_t size);
+/* Before any reference run: excuses the records that a cap has removed. Returns the newer ones; the
+ * caller frees `records`. */
+struct sim_feed sim_excuse_capped(struct sim_subject *subject, const struct sim_judges *judges);
 
 #endif

@@ -7,13 +7,13 @@
 #include "sim/exporter_host/storage_checks/approved_check.h"
 #include "sim/exporter_host/storage_checks/assertions.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
-#include "sim/exporter_host/storage_checks/early_acks.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
-#include "sim/exporter_host/storage_checks/learning.h"
+#include "sim/exporter_host/storage_checks/experiments/learning.h"
+#include "sim/exporter_host/storage_checks/experiments/recorder.h"
+#include "sim/exporter_host/storage_checks/moments.h"
 #include "sim/exporter_host/storage_checks/queues.h"
-#include "sim/exporter_host/storage_checks/selection.h"
 #include "sim/exporter_host/storage_checks/state_check.h"
-#include "sim/exporter_host/storage_checks/variants.h"
 #include "sim/judges/stored.h"
 #include "sim/os/scratch.h"
 #include "sim/sinks/database/database.h"
@@ -38,6 +38,7 @@ struct sim_storage_checks {
     struct sim_findings findings;
     struct sim_findings changes; /* between the documents that a service got for one record */
     uint32_t change_count;
+    struct sim_place place; /* of the next mismatch */
     bool has_doubt; /* about the omissions that the next SIM_FOUND_SELECTION ends */
     struct sim_storage_counters counters;
     struct text model;             /* one line for each table */
@@ -68,6 +69,8 @@ sim_storage_checks_new(const struct sim_storage_checks_options *options) {
         const struct sim_exporter_options *e = &scenario->exporters[i];
         struct sim_subject *subject = &checks->subjects[i];
         *subject = (struct sim_subject){.scenario = scenario,
+                                        .lab = &sim_real_lab,
+                                        .spent = sim_must_zeros(sizeof *subject->spent),
                                         .index = i,
                                         .options = e,
                                         .hosted = &options->exporters[i],
@@ -91,11 +94,14 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
         free((char *)(uintptr_t)checks->subjects[i].first_build.args_json);
         free((char *)(uintptr_t)checks->subjects[i].first_build.program_json);
         json_decref(checks->subjects[i].model);
-        sim_early_acks_done(&checks->subjects[i]);
+        sim_sink_moments_done(&checks->subjects[i]);
+        free(checks->subjects[i].spent);
         sim_offered_done(&checks->subjects[i].offered);
         sim_matchers_done(&checks->subjects[i].state_ignore);
         sim_matchers_done(&checks->subjects[i].content_ignore);
     }
+    sim_experiments_end_run();
+    sim_recording_end();
     text_free(&checks->findings.bytes);
     text_free(&checks->changes.bytes);
     text_free(&checks->model);
@@ -114,6 +120,7 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
         return true;
     }
     for (struct sim_subject *s = checks->subjects; s < checks->subjects + count; s++) {
+        sim_recording_begin(s);
         if (!sim_provide_model(s, checks->options.sample, message, size) ||
             (sim_database_is_shared(s->hosted->database) &&
              !sim_sink_reset_database(s, message, size)) ||
@@ -361,7 +368,6 @@ static bool check_builds(const struct sim_storage_checks *checks, struct sim_sub
                  check_with_reference(check, subject, judges, message, size)) &&
                 sim_check_stored_histories(subject, check.output_dir, message, size);
     subject->scenario = old_build.scenario;
-    subject->reference_runs += old_build.reference_runs;
     return good;
 }
 
@@ -370,9 +376,9 @@ static void list_documents(struct sim_subject *subject, struct sim_services *ser
                            struct text *documents) {
     bool is_whole = sim_services_list(services, subject->index, documents);
     if (documents->len > 0 && (!is_whole || subject->offered.has_dropped)) {
-        sim_subject_doubt(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
-                          "documents that are not records were not compared: the run is too long, "
-                          "or the service has removed some or chosen their IDs");
+        sim_unknown(subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                    "documents that are not records were not compared: the run is too long, "
+                    "or the service has removed some or chosen their IDs");
         documents->len = 0;
     }
     subject->run.documents = text_all(documents);
@@ -403,12 +409,9 @@ static void doubt_changes(const struct sim_storage_checks *checks, struct sim_su
     const char *change;
     for (size_t at = 0; (change = sim_findings_next(&checks->changes, &at, &f)) != NULL;) {
         if (f.exporter == subject->index) {
-            struct text text = {0};
-            text_format(&text, "a document was sent again with other content: %s; this may be a "
-                               "race, unless the value is a generated ID or time", change);
-            find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_DOCUMENTS_VARY,
-                 text_terminate(&text));
-            text_free(&text);
+            sim_unknown(subject, SIM_UNCHECKED_DOCUMENTS_VARY,
+                        "a document was sent again with other content: %s; this may be a race, "
+                        "unless the value is a generated ID or time", change);
             return;
         }
     }
@@ -435,8 +438,8 @@ static bool check_all(struct sim_storage_checks *checks, const struct sim_judges
         if (subject->large_keys_compared > 0) {
             find(subject, SIM_FOUND_LARGE_KEYS_COMPARED, subject->large_keys_compared, "");
         }
-        if (subject->reference_runs > 0) {
-            find(subject, SIM_FOUND_REFERENCE_RUNS, subject->reference_runs, "");
+        if (subject->spent->reference_runs > 0) {
+            find(subject, SIM_FOUND_REFERENCE_RUNS, subject->spent->reference_runs, "");
         }
     }
     return true;
@@ -467,6 +470,18 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
     }
 }
 
+/* Old recordings have several kinds of mismatch, each with its own numbers. */
+static uint64_t mismatch_of(const struct sim_finding *f) {
+    static const enum sim_mismatch first[] = {
+        [SIM_FOUND_LINES_MISSING] = SIM_MISMATCH_LINES_MISSING,
+        [SIM_FOUND_LINES_EXTRA] = SIM_MISMATCH_LINES_EXTRA,
+        [SIM_FOUND_COLLISION] = SIM_MISMATCH_COLLISION,
+        [SIM_FOUND_DEPENDENCE] = SIM_DEPENDS_ON_PARTITIONS,
+        [SIM_FOUND_CONTRADICTION] = SIM_CONTRADICTS_COMPLETENESS,
+        [SIM_FOUND_MISMATCH] = SIM_MISMATCH_ASSERTION};
+    return first[f->kind] + (uint64_t)f->number;
+}
+
 static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
                  const struct sim_finding *f, const char *text) {
     switch (f->kind) {
@@ -487,29 +502,24 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         break;
     case SIM_FOUND_LINES_MISSING:
     case SIM_FOUND_LINES_EXTRA:
-        sim_judges_state_differs(judges, f->exporter, f->kind == SIM_FOUND_LINES_MISSING, text);
-        break;
     case SIM_FOUND_COLLISION:
-        sim_judges_partitions_collide(judges, f->exporter, text);
-        break;
     case SIM_FOUND_DEPENDENCE:
-        if (f->number >= 0 && f->number < SIM_DEPENDENCE_COUNT) { /* a recording may be damaged */
-            sim_judges_state_depends(judges, f->exporter, (enum sim_dependence)f->number, text);
-        }
-        break;
     case SIM_FOUND_CONTRADICTION:
-        if (f->number >= 0 && f->number < SIM_CONTRADICTION_COUNT) {
-            sim_judges_state_contradicts(judges, f->exporter, (enum sim_contradiction)f->number,
-                                         text);
+    case SIM_FOUND_MISMATCH:
+        if (mismatch_of(f) < SIM_MISMATCH_COUNT) { /* a recording may be damaged */
+            sim_judges_state_violated(judges, f->exporter, (enum sim_mismatch)mismatch_of(f),
+                                      &checks->place, text);
         }
+        checks->place = (struct sim_place){0};
+        break;
+    case SIM_FOUND_PLACE:
+        checks->place = sim_finding_place(f, text);
+        break;
+    case SIM_FOUND_BUDGET_SPENT:
+        sim_judges_not_checked(judges, "sink-experiments", (int32_t)f->exporter, text, 1);
         break;
     case SIM_FOUND_TABLE:
         text_format(&checks->model, "%s\n", text);
-        break;
-    case SIM_FOUND_MISMATCH:
-        if (f->number >= 0 && f->number < SIM_MISMATCH_COUNT) {
-            sim_judges_state_mismatch(judges, f->exporter, (enum sim_mismatch)f->number, text);
-        }
         break;
     case SIM_FOUND_UNSELECTED:
         sim_judges_unselected(judges, f->exporter, f->partition, f->number);

@@ -4,17 +4,23 @@
 
 #include "sim/exporter_host/plugin_port.h"
 #include "sim/exporter_host/sink_access/sink_command.h"
+#include "sim/exporter_host/storage_checks/experiment.h"
 #include "sim/exporter_host/storage_checks/findings.h"
-#include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/exporter_host/storage_checks/patterns.h"
-#include "sim/exporter_host/storage_checks/sink.h"
-#include "sim/judges/judge.h"
+#include "sim/judges/stored.h"
 
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+/* How many experiments the checks of a run have asked for. */
+struct sim_spending {
+    uint32_t of[SIM_EXPERIMENT_COUNT], reference_runs;
+};
+
 struct sim_subject {
+    const struct sim_lab *lab;
+    struct sim_spending *spent;
     bool needs_listings; /* reference runs also read `contents` */
     bool needs_new_processes; /* for its reference runs */
     const struct sim_scenario *scenario;
@@ -30,10 +36,9 @@ struct sim_subject {
     uint64_t documents_compared, large_keys_compared, documents_differing;
     const struct sim_offered *fixed_log; /* for its profile (profile.h), or NULL */
     json_t *model; /* of its sink (learning.h), or NULL */
-    uint32_t reference_runs;
     bool lacks_partition_ids; /* in some document that a service got from concurrent instances */
     bool has_gap; /* see sim_storage_checks_note_gap */
-    struct sim_sink_moment *moments; /* see early_acks.h */
+    struct sim_sink_moment *moments; /* see moments.h */
     size_t moment_count;
     uint32_t kills, readings; /* the reasons for them */
     wg_position acknowledged; /* on partition 1, ... */
@@ -41,20 +46,25 @@ struct sim_subject {
     bool has_metadata;        /* in some acknowledgement */
 };
 
-static inline void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind,
-                                    int64_t number, const char *text) {
-    struct sim_finding finding = {.kind = kind, .exporter = subject->index, .number = number};
-    char *masked = sim_must_copy(text);
-    sim_secrets_mask_text(subject->scenario->secrets, masked);
-    sim_findings_add(subject->findings, finding, masked);
-    free(masked);
+/* The result of a check. Of several, the highest counts. */
+enum sim_outcome { SIM_HELD, SIM_UNKNOWN, SIM_VIOLATED };
+static inline enum sim_outcome sim_worse(enum sim_outcome one, enum sim_outcome other) {
+    return one > other ? one : other;
 }
 
-/* Reports that something was not checked. */
-static inline void sim_subject_doubt(const struct sim_subject *subject, enum sim_unchecked code,
-                                     const char *reason) {
-    sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, code, reason);
-}
+/* These add a finding, with its secrets masked. `place` may be NULL. */
+void sim_subject_find(const struct sim_subject *subject, enum sim_finding_kind kind, int64_t number,
+                      const char *text);
+enum sim_outcome sim_violated(const struct sim_subject *subject, enum sim_mismatch how,
+                              const struct sim_place *place, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+enum sim_outcome sim_unknown(const struct sim_subject *subject, enum sim_unchecked code,
+                             const char *format, ...) __attribute__((format(printf, 3, 4)));
+enum sim_outcome sim_note(const struct sim_subject *subject, enum sim_finding_kind kind,
+                          const char *format, ...) __attribute__((format(printf, 3, 4)));
+/* The names may be NULL, and the key 0. */
+struct sim_place sim_place_of(const struct sim_subject *subject, const char *table, wg_key key,
+                              const char *column);
 
 static inline struct sim_wording sim_wording_of(const struct sim_subject *subject,
                                                 const char *expectation) {

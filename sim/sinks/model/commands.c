@@ -85,7 +85,7 @@ static void check_row(const struct sim_table *table, struct sim_table_run run,
     text_add(&evidence, ", which is now ");
     sim_seen_describe(row, ROW_WIDTH, &evidence);
     text_int(&name, key->number);
-    sim_add_violation(found, text_terminate(&name), &evidence);
+    sim_add_violation(found, text_terminate(&name), &evidence, key->number, column);
     text_free(&name);
 }
 

@@ -134,11 +134,13 @@ static void report(struct census *census, const struct fact *fact, uint32_t step
     } else {
         text_add(&evidence, fact->kind == HAS_ROW ? "has no row for " : "lacks ");
     }
-    sim_trace_describe(counterpart(sample, fact->trace, sample->steps[step].instance), &evidence);
+    const struct sim_trace *own = counterpart(sample, fact->trace, sample->steps[step].instance);
+    sim_trace_describe(own, &evidence);
     text_format(&evidence, ", unlike %d of %d equal instances, such as ",
                 __builtin_popcountll(fact->steps), repetitions);
     sim_seen_describe(fact->row, ROW_WIDTH, &evidence);
-    sim_add_violation(found, name_of(census, fact, step), &evidence);
+    sim_add_violation(found, name_of(census, fact, step), &evidence, own->record->record.key,
+                      fact->column);
 }
 
 static void report_leftover(struct census *census, const struct fact *fact, int repetitions,
@@ -150,7 +152,8 @@ static void report_leftover(struct census *census, const struct fact *fact, int 
     text_add(&evidence, " of ");
     sim_trace_describe(fact->trace, &evidence);
     uint32_t step = (uint32_t)__builtin_ctzll(fact->steps);
-    sim_add_violation(found, name_of(census, fact, step), &evidence);
+    sim_add_violation(found, name_of(census, fact, step), &evidence,
+                      fact->trace->record->record.key, NULL);
 }
 
 /* As is a list of the ten slowest instances, after ten equal ones. */
@@ -271,7 +274,7 @@ void sim_check_same_rows(const struct sim_table *table, struct sim_table_run run
             text_add(&evidence,
                      ", but has one if numbers are smaller, texts are ASCII without quotes, "
                      "and the date is not at the turn of a year");
-            sim_add_violation(found, "", &evidence);
+            sim_add_violation(found, "", &evidence, record->key, NULL);
         }
     }
     free(marks);

@@ -164,7 +164,7 @@ static void report_swap(const struct sim_table *table, const char *one, const ch
     sim_put_printable(&evidence, sim_only_value(row->values, one), VALUE_WIDTH);
     text_add(&evidence, " in the row of ");
     sim_trace_describe(sim_row_identity(table->runs[0], row, table->identity), &evidence);
-    sim_add_violation(found, named_field(table, one), &evidence);
+    sim_add_violation(found, named_field(table, one), &evidence, 0, one);
 }
 
 void sim_check_swaps(const struct sim_table *table, struct sim_table_run run, json_t *found) {
@@ -199,7 +199,8 @@ static bool report_wrong_copy(void *ctx, const struct sim_miss *miss) {
     struct text evidence = {0};
     if (miss->kind == SIM_MISS_VALUE) {
         sim_miss_describe(unusual->prediction, miss, put_value, NULL, &evidence);
-        sim_add_violation(unusual->found, miss->field, &evidence);
+        sim_add_violation(unusual->found, miss->field, &evidence,
+                          unusual->prediction->log->records[miss->event].record->key, miss->column);
     }
     return true;
 }

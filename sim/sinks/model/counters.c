@@ -111,7 +111,7 @@ static void check_step(struct sim_table_run run, const char *column, const int64
                 (long long)growth[example]);
     put_positions(sample, example, &evidence);
     text_format(&name, "%u %s", step, column);
-    sim_add_violation(found, text_terminate(&name), &evidence);
+    sim_add_violation(found, text_terminate(&name), &evidence, 0, column);
     text_free(&name);
 }
 

@@ -60,6 +60,19 @@ const char *sim_log_intent(const struct sim_log *log, size_t index) {
     return name != NULL ? name : "?";
 }
 
+wg_key sim_log_instance(struct sim_log *log, size_t index) {
+    wg_key key = scan_int_or(sim_log_value(log, index, "value.processInstanceKey"), 0);
+    return key > 0 ? key : log->records[index].record->key;
+}
+
+void sim_describe_event(const struct wg_record *event, wg_partition_id partition,
+                        struct text *out) {
+    struct sim_log one = {.records = &(struct sim_log_record){.record = event}};
+    text_format(out, "%s %lld (%s at position %lld of partition %u)", sim_log_type(&one, 0),
+                (long long)event->key, sim_log_intent(&one, 0), (long long)event->position,
+                (unsigned)partition);
+}
+
 /* --- subjects --------------------------------------------------------------------------------- */
 
 static const char *spell(int64_t number, char name[static NUMBER_BYTES]) {

@@ -30,6 +30,10 @@ text_view sim_log_value(struct sim_log *log, size_t index, const char *field);
 /* "?" for a value type or an intent of a later version. */
 const char *sim_log_type(const struct sim_log *log, size_t index);
 const char *sim_log_intent(const struct sim_log *log, size_t index);
+/* The key of the record's process instance, or else its own key. */
+wg_key sim_log_instance(struct sim_log *log, size_t index);
+/* Appends a phrase such as "JOB 2251799813685255 (CREATED at position 17 of partition 1)". */
+void sim_describe_event(const struct wg_record *event, wg_partition_id partition, struct text *out);
 
 /* A subject is what a row may stand for, as an array of indexes into the log: one record if `link`
  * is `position`, and otherwise all events with one key. Returns, for each value of the field

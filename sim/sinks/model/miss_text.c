@@ -20,12 +20,8 @@ static void put_value(const struct writer *writer, text_view value) {
 }
 
 static void put_event(const struct writer *writer) {
-    const struct sim_log *log = writer->prediction->log;
-    size_t index = writer->miss->event;
-    const struct wg_record *record = log->records[index].record;
-    text_format(writer->out, "%s %lld (%s at position %lld of partition %u)",
-                sim_log_type(log, index), (long long)record->key, sim_log_intent(log, index),
-                (long long)record->position, (unsigned)log->records[index].partition);
+    const struct sim_log_record *event = &writer->prediction->log->records[writer->miss->event];
+    sim_describe_event(event->record, event->partition, writer->out);
 }
 
 static void put_cell(const struct writer *writer) {

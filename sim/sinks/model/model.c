@@ -26,9 +26,12 @@ struct learner {
     bool removes;
 };
 
-void sim_add_violation(json_t *found, const char *name, struct text *evidence) {
+void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
+                       const char *column) {
     if (!sim_set_has(found, name)) {
-        json_object_set_new_nocheck(found, name, json_string(text_terminate(evidence)));
+        json_object_set_new_nocheck(found, name,
+                                    json_pack("{ss sI ss?}", "evidence", text_terminate(evidence),
+                                              "key", (json_int_t)key, "column", column));
     }
     text_free(evidence);
 }
@@ -120,9 +123,9 @@ static bool apply(struct learner *learner, const struct relation *relation,
         bool is_field = relation->uses_unusual_values || relation->kind == SIM_MODEL_SWAPPED;
         if ((relation->uses_unusual_values || sim_set_has(again, name)) &&
             !(is_field && input->may_change(input->ctx, name))) {
-            json_t *text = json_sprintf("%s: %s", table_name, json_string_value(evidence));
-            json_array_append_new(learner->violations,
-                                  json_pack("{siso}", "kind", relation->kind, "evidence", text));
+            json_object_set_new(evidence, "kind", json_integer(relation->kind));
+            json_object_set_new(evidence, "table", json_string(table_name));
+            json_array_append(learner->violations, evidence);
             break;
         }
     }

@@ -32,7 +32,7 @@ struct sim_model_input {
 /* The result has these members:
  *   tables      for sim_model_table
  *   lines       the description for users, one for each table
- *   violations  each with its `kind` and `evidence`
+ *   violations  each with its `kind`, `evidence`, `table`, `key` and `column`
  *   unchecked   the names of the columns that are unknown, or have never varied
  *   checked     the number of tables that were checked against the log
  *   entities    the number of those with a row for each entity of their kinds

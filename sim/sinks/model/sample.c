@@ -210,7 +210,6 @@ void sim_sample_done(struct sim_sample *sample) {
     }
     for (size_t i = 0; i < sample->trace_count; i++) {
         json_decref(sample->traces[i].own);
-        json_decref(sample->traces[i].related);
     }
     free(sample->records);
     free(sample->traces);

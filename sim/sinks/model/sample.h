@@ -36,9 +36,7 @@ struct sim_trace {
     int64_t number;
     enum sim_trace_kind kind;
     const struct sim_sample_record *record; /* the first that has it; an event if there is one */
-    /* For each value, the set of the fields that have it: in the record with that position or in
-     * the events with that key; and in other events that name the key, as `VARIABLE.value.name`. */
-    json_t *own, *related;
+    json_t *own; /* the set of the values in that record, or in the events with that key */
 };
 
 struct sim_sample {

@@ -96,8 +96,9 @@ sim_relation sim_check_completeness, sim_check_counters, sim_check_swaps, sim_ch
 sim_relation sim_check_copies, sim_check_same_rows;
 /* Appends a sample's records. */
 void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log);
-/* Takes `evidence` over. */
-void sim_add_violation(json_t *found, const char *name, struct text *evidence);
+/* Takes `evidence` over. `key` may be 0, and `column` NULL. */
+void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
+                       const char *column);
 
 /* --- description.c, column_text.c and table_model.c --- */
 

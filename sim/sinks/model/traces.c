@@ -33,7 +33,7 @@ static const struct sim_trace *add(struct sim_sample *sample, int64_t number,
                                    const struct sim_sample_record *record) {
     size_t at = index_of(sample, number);
     if (sim_trace_find(sample, number) == NULL) {
-        struct sim_trace trace = {number, kind, record, json_object(), json_object()};
+        struct sim_trace trace = {number, kind, record, json_object()};
         sample->traces = sim_must_grow(sample->traces, &sample->trace_capacity,
                                        sample->trace_count + 1, sizeof trace);
         memmove(sample->traces + at + 1, sample->traces + at,
@@ -43,20 +43,15 @@ static const struct sim_trace *add(struct sim_sample *sample, int64_t number,
     return &sample->traces[at];
 }
 
-/* `type`: NULL, or the prefix of the fields' names. */
-static void index_fields(json_t *index, json_t *fields, const char *type) {
-    struct text name = {0};
+static void index_fields(json_t *index, json_t *fields) {
     const char *field;
     json_t *values;
     json_object_foreach(fields, field, values) {
-        name.len = 0;
-        text_format(&name, "%s%s%s", type != NULL ? type : "", type != NULL ? "." : "", field);
         for (size_t i = 0; i < json_array_size(values); i++) {
             const char *value = json_string_value(json_array_get(values, i));
-            sim_set_add(sim_member(index, value), text_terminate(&name));
+            sim_set_add(index, value);
         }
     }
-    text_free(&name);
 }
 
 static void follow_fields(struct sim_sample *sample, const struct sim_sample_record *event) {
@@ -64,13 +59,8 @@ static void follow_fields(struct sim_sample *sample, const struct sim_sample_rec
     json_t *values;
     json_object_foreach(event->fields, field, values) {
         int64_t number = sim_nth_number(sim_view(json_array_get(values, 0)), 0);
-        const struct sim_trace *named = sim_trace_find(sample, number);
         if (number >= SIM_FIRST_TEXT_NUMBER && number < SIM_FIRST_POSITION) {
             add(sample, number, SIM_TRACE_TEXT, event);
-        } else if (named != NULL && named->kind == SIM_TRACE_KEY && number != event->record.key &&
-                   named->record->instance == event->instance) {
-            index_fields(named->related, event->fields,
-                         wg_value_type_name(event->record.value_type));
         }
     }
 }
@@ -79,10 +69,9 @@ void sim_traces_collect(struct sim_sample *sample) {
     const struct sim_sample_record *end = sample->records + sample->count;
     for (const struct sim_sample_record *each = sample->records; each < end; each++) {
         const struct wg_record *record = &each->record;
-        index_fields(add(sample, record->position, SIM_TRACE_POSITION, each)->own, each->fields,
-                     NULL);
+        index_fields(add(sample, record->position, SIM_TRACE_POSITION, each)->own, each->fields);
         if (record->record_type == WG_EVENT && record->key > 0) {
-            index_fields(add(sample, record->key, SIM_TRACE_KEY, each)->own, each->fields, NULL);
+            index_fields(add(sample, record->key, SIM_TRACE_KEY, each)->own, each->fields);
         }
     }
     for (const struct sim_sample_record *each = sample->records; each < end; each++) {

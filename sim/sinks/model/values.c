@@ -39,8 +39,11 @@ static int64_t time_of(text_view value) {
     return ms;
 }
 
+int64_t sim_replayed_time_ms;
+
 static int64_t real_ms(void) {
-    return (int64_t)sim_file_time_now().tv_sec * 1000;
+    return sim_replayed_time_ms != 0 ? sim_replayed_time_ms
+                                     : (int64_t)sim_file_time_now().tv_sec * 1000;
 }
 
 bool sim_is_real_time(text_view value) {

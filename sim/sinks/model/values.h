@@ -10,6 +10,8 @@
 /* A sim_leaf_visitor that adds to such an object. */
 void sim_values_add(void *values, const struct sim_leaf *leaf);
 
+/* If not 0, it replaces the real time below, for rows that were recorded at that time. */
+extern int64_t sim_replayed_time_ms;
 /* Whether it is a date or a time in milliseconds, within a day or so of the real one. */
 bool sim_is_real_time(text_view value);
 /* For logs of today, which those days cannot be told from: whether it is a time within minutes of

@@ -43,69 +43,54 @@ bool sim_judges_is_settled(const struct sim_judges *b, uint32_t exporter, wg_par
 
 void sim_judges_state_compared(struct sim_judges *b) { judge_weigh(b, RULE_SINK_STATE); }
 
-void sim_judges_state_differs(struct sim_judges *b, uint32_t exporter, bool lacks_lines,
-                              const char *lines) {
-    judge_violate(b, RULE_SINK_STATE, sim_reason(lacks_lines ? "lines-missing" : "lines-extra"),
-                  SIM_BLAME_PLUGIN, 0, (int32_t)exporter,
-                  "the sink of exporter %s differs from that of a fault-free run: %s",
-                  judge_exporter_id(b, exporter), lines);
-}
+#define DIFFERS "differs from that of a fault-free run:", "the sink of "
+#define DEPENDS_ON(what) "stores depends on " what ": two fault-free runs differ,", "what "
+#define IN_SAMPLE "got the sample log without faults, but in"
 
-void sim_judges_state_depends(struct sim_judges *b, uint32_t exporter, enum sim_dependence on,
-                              const char *evidence) {
-    static const char *const words[SIM_DEPENDENCE_COUNT][2] = {
-        {"partition-order", "the order in which partitions export"},
-        {"batch-ends", "where its batches end"},
-        {"timestamp-order", "the order of timestamps"},
-        {"not-repeatable", "chance"},
-        {"wrong-expiry", "the date"}};
-    judge_violate(b, RULE_SINK_STATE, sim_reason(words[on][0]), SIM_BLAME_PLUGIN, 0,
-                  (int32_t)exporter,
-                  "what exporter %s stores depends on %s: two fault-free runs differ, %s",
-                  judge_exporter_id(b, exporter), words[on][1], evidence);
-}
+/* The reason, and the words after the exporter, before it, and after the evidence. */
+static const char *const words[SIM_MISMATCH_COUNT][4] = {
+    {"assertion", "fails an assertion:"},
+    {"differs-from-approved", "differs from its approved state:"},
+    {"not-approved", "has no approved state in"},
+    {"blocking-record", "is blocked by the record"},
+    {"lost-in-upgrade", "loses data in its upgrade:"},
+    {"dropped-by-upgrade", "stores less after its upgrade:"},
+    {"fails-without-faults", "got the records of this run in one go and without faults, but"},
+    {"fails-without-faults", "got the sample log without faults, but"},
+    {"acked-entity-lost", "acknowledged a record while its sink had"},
+    {"out-of-order", "stored records out of order:"},
+    {"split-instance", "spread a process instance over several partitions of a topic:"},
+    {"retry-grows", "added a record to its batch again with each retry:"},
+    {"empty-messages", "stored empty messages in place of records:"},
+    {"lines-missing", DIFFERS},
+    {"lines-extra", DIFFERS},
+    {"partitions-collide", "confuses records of different partitions:", NULL,
+     "; a position is unique only within its partition"},
+    {"partition-order", DEPENDS_ON("the order in which partitions export")},
+    {"batch-ends", DEPENDS_ON("where its batches end")},
+    {"timestamp-order", DEPENDS_ON("the order of timestamps")},
+    {"not-repeatable", DEPENDS_ON("chance")},
+    {"wrong-expiry", DEPENDS_ON("the date")},
+    {"incomplete", IN_SAMPLE},
+    {"swapped-columns", IN_SAMPLE},
+    {"changed-by-command", IN_SAMPLE},
+    {"wrong-copy", IN_SAMPLE},
+    {"incomplete", "omits an entity even without faults:"},
+    {"wrong-copy", "changes a value in"},
+    {"left-open", "misses the end of an entity in"}};
 
-void sim_judges_state_contradicts(struct sim_judges *b, uint32_t exporter,
-                                  enum sim_contradiction how, const char *evidence) {
-    static const char *const reasons[SIM_CONTRADICTION_COUNT] = {
-        "incomplete", "swapped-columns", "changed-by-command", "wrong-copy", "incomplete",
-        "wrong-copy", "left-open"};
-    const char *setting = how == SIM_CONTRADICTS_RUN       ? "omits an entity even without faults:"
-                          : how == SIM_CONTRADICTS_REWRITE ? "changes a value in"
-                          : how == SIM_CONTRADICTS_END     ? "misses the end of an entity in"
-                                                   : "got the sample log without faults, but in";
-    judge_violate(b, RULE_SINK_STATE, sim_reason(reasons[how]), SIM_BLAME_PLUGIN, 0,
-                  (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter), setting,
-                  evidence);
-}
+const char *sim_mismatch_reason(enum sim_mismatch how) { return words[how][0]; }
 
-void sim_judges_state_mismatch(struct sim_judges *b, uint32_t exporter, enum sim_mismatch how,
-                               const char *evidence) {
-    static const char *const words[SIM_MISMATCH_COUNT][2] = {
-        {"assertion", "fails an assertion:"},
-        {"differs-from-approved", "differs from its approved state:"},
-        {"not-approved", "has no approved state in"},
-        {"blocking-record", "is blocked by the record"},
-        {"lost-in-upgrade", "loses data in its upgrade:"},
-        {"dropped-by-upgrade", "stores less after its upgrade:"},
-        {"fails-without-faults", "got the records of this run in one go and without faults, but"},
-        {"fails-without-faults", "got the sample log without faults, but"},
-        {"acked-entity-lost", "acknowledged a record while its sink had"},
-        {"out-of-order", "stored records out of order:"},
-        {"split-instance", "spread a process instance over several partitions of a topic:"},
-        {"retry-grows", "added a record to its batch again with each retry:"},
-        {"empty-messages", "stored empty messages in place of records:"}};
-    judge_violate(b, RULE_SINK_STATE, sim_reason(words[how][0]), SIM_BLAME_PLUGIN, 0,
-                  (int32_t)exporter, "exporter %s %s %s", judge_exporter_id(b, exporter),
-                  words[how][1], evidence);
-}
-
-void sim_judges_partitions_collide(struct sim_judges *b, uint32_t exporter, const char *evidence) {
-    judge_violate(b, RULE_SINK_STATE, sim_reason("partitions-collide"), SIM_BLAME_PLUGIN, 0,
-                  (int32_t)exporter,
-                  "exporter %s confuses records of different partitions: %s; a position is unique "
-                  "only within its partition",
-                  judge_exporter_id(b, exporter), evidence);
+void sim_judges_state_violated(struct sim_judges *b, uint32_t exporter, enum sim_mismatch how,
+                               const struct sim_place *place, const char *evidence) {
+    const char *const *row = words[how];
+    uint32_t index = b->violation_count;
+    judge_violate(b, RULE_SINK_STATE, sim_reason(row[0]), SIM_BLAME_PLUGIN, 0, (int32_t)exporter,
+                  "%sexporter %s %s %s%s", row[2] != NULL ? row[2] : "",
+                  judge_exporter_id(b, exporter), row[1], evidence, row[3] != NULL ? row[3] : "");
+    if (index < b->violation_count) {
+        b->violations[index].place = *place;
+    }
 }
 
 const struct judge_rule judge_sink_state_rule = {

@@ -6,26 +6,6 @@
 #include "sim/exporter_host/storage_checks/subject.h"
 #include "sim/world/spec/scenario.h"
 
-enum sim_reference_variant {
-    SIM_REFERENCE_PLAIN,
-    /* Each of these four differs from PLAIN in one respect. */
-    SIM_REFERENCE_OTHER_CLOCK, /* and random stream */
-    SIM_REFERENCE_SINGLE_RECORDS,
-    SIM_REFERENCE_REVERSED,     /* order of partitions */
-    SIM_REFERENCE_RISING_TIMES, /* each record's timestamp is above that of the one before */
-    /* Another clock, random stream, order of partitions and flush timing. */
-    SIM_REFERENCE_VARIED,
-    /* As PLAIN, with every position increased by one amount, or by one for each partition. */
-    SIM_REFERENCE_SHIFTED,
-    SIM_REFERENCE_DISJOINT,
-    SIM_REFERENCE_OLD_CLOCK, /* as PLAIN, but the exporter's clock has the fixed date */
-    /* As PLAIN, followed by a new start: with the same records, with those at another clock, and
-     * without any. */
-    SIM_REFERENCE_TWICE,
-    SIM_REFERENCE_TWICE_LATER,
-    SIM_REFERENCE_REOPENED
-};
-
 enum sim_feed_end {
     SIM_FEED_ACKNOWLEDGED,
     SIM_FEED_CRASHED,
@@ -34,20 +14,6 @@ enum sim_feed_end {
     SIM_FEED_NOT_STARTED,
     SIM_FEED_REJECTED,
     SIM_FEED_UNACKNOWLEDGED
-};
-
-/* Parts of a feed, in its order and each of one partition, after which the sink is read. */
-struct sim_feed_steps {
-    const size_t *ends; /* indexes into the feed */
-    size_t count;
-    /* Called in the caller's process. `is_settled`: the exporter has acknowledged the step. */
-    void (*after)(void *ctx, struct sim_run_names names, size_t step, bool is_settled);
-    void *ctx;
-    bool is_impatient; /* waiting in real time is known not to bring acknowledgements */
-    int64_t start_ms;  /* of the exporter's clock, if it is not that of the scenario */
-    /* Results. */
-    uint32_t list_limit; /* that of plugin_proxy.h */
-    bool has_stalled;    /* it never acknowledged some step, nor any later one of that partition */
 };
 
 #define SIM_FEED_ERROR_BYTES 400
@@ -75,7 +41,7 @@ struct sim_feed_options {
     const struct sim_plugin_exporter *hosted; /* with the reference run's folder and id */
     const char *folder, *run_id;
     const struct sim_feed *feed;
-    enum sim_reference_variant variant;
+    uint32_t delivery;                  /* enum sim_delivery */
     struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */
     struct text *documents; /* gets those of a simulated service, also before each step is read */

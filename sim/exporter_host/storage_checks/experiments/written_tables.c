@@ -1,11 +1,11 @@
-/* Finds out which tables of the user's database must be empty in a run's copy (experiment.h). */
+/* Finds out which tables of the user's database must be empty in a run's copy (sample_run.h). */
 #include "sim/exporter_host/storage_checks/empty_sink.h"
-#include "sim/exporter_host/storage_checks/experiment.h"
+#include "sim/exporter_host/storage_checks/experiments/sample_run.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/model/row_records.h"
 
 struct search {
-    struct sim_experiment *experiment;
+    struct sim_sample_run *experiment;
     struct sim_database *database;
     struct sim_db_names open;    /* tables with rows about which the user has not decided */
     struct sim_db_names large;   /* those of them that are too large to copy without need */
@@ -26,7 +26,7 @@ static bool try_without(struct search *search, const struct sim_db_names *one,
     }
     if (!search->has_run || !sim_db_names_equal(&emptied, &search->emptied)) {
         sim_database_set_emptied(search->database, &emptied);
-        search->has_worked = sim_experiment_run(search->experiment);
+        search->has_worked = sim_run_sample(search->experiment);
         search->has_run = true;
     }
     sim_db_names_free(&search->emptied);
@@ -63,7 +63,7 @@ static void add_written(struct search *search, struct sim_db_names *written) {
 /* Consent spares what looks like such a history, until it turns out to change with the records. */
 static bool run_with_consent(struct search *search) {
     struct sim_db_names written = {0};
-    bool has_worked = sim_experiment_run(search->experiment), was_spared = false;
+    bool has_worked = sim_run_sample(search->experiment), was_spared = false;
     add_written(search, &written);
     sim_database_set_emptied(search->database, &written);
     for (size_t i = 0; i < written.count; i++) {
@@ -71,7 +71,7 @@ static bool run_with_consent(struct search *search) {
             sim_db_names_have(&sim_database_rows(search->database)->kept, written.items[i]);
     }
     sim_db_names_free(&written);
-    return was_spared ? sim_experiment_run(search->experiment) : has_worked;
+    return was_spared ? sim_run_sample(search->experiment) : has_worked;
 }
 
 /* Migrations insert rows that the exporter only updates. Without them it fails, or writes nothing
@@ -104,7 +104,7 @@ static void empty_written(struct search *search) {
     sim_db_names_free(&needed);
 }
 
-bool sim_experiment_find_tables(struct sim_experiment *experiment) {
+bool sim_find_written_tables(struct sim_sample_run *experiment) {
     struct search search = {.experiment = experiment,
                             .database = experiment->subject->hosted->database};
     if (sim_database_is_shared(search.database)) {
@@ -114,7 +114,7 @@ bool sim_experiment_find_tables(struct sim_experiment *experiment) {
         sim_database_undecided(search.database, &search.open, &search.large);
     }
     if (search.open.count == 0) {
-        return sim_experiment_run(experiment);
+        return sim_run_sample(experiment);
     }
     if (find_working_start(&search)) {
         empty_written(&search);

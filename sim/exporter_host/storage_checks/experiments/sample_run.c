@@ -1,13 +1,12 @@
-/* Feeds the sample log step by step, and reads the sink after each step (experiment.h). */
-#include "sim/exporter_host/storage_checks/experiment.h"
+/* Feeds the sample log step by step, and reads the sink after each step (sample_run.h). */
+#include "sim/exporter_host/storage_checks/experiments/sample_run.h"
 
-#include "sim/os/real_time.h"
 #include "sim/sinks/database/database.h"
 
 #include <stdlib.h>
 
 struct progress {
-    struct sim_experiment *experiment;
+    struct sim_sample_run *experiment;
     uint32_t order[SIM_SAMPLE_STEPS];
     char error[400]; /* in reading a database */
 };
@@ -29,7 +28,7 @@ static void choose_order(const struct sim_sample *sample, bool is_varied, uint32
 /* A command may fail while the exporter is at work, so that is no error. */
 static void after_step(void *ctx, struct sim_run_names names, size_t index, bool is_settled) {
     struct progress *progress = ctx;
-    struct sim_experiment *experiment = progress->experiment;
+    struct sim_sample_run *experiment = progress->experiment;
     struct sim_database *database = experiment->subject->hosted->database;
     struct sim_db_reader reader = {.ctx = &experiment->seen, .row = sim_observation_add};
     char why[sizeof progress->error];
@@ -44,7 +43,7 @@ static void after_step(void *ctx, struct sim_run_names names, size_t index, bool
     }
 }
 
-bool sim_experiment_run(struct sim_experiment *experiment) {
+bool sim_run_sample(struct sim_sample_run *experiment) {
     const struct sim_sample *sample = experiment->seen.sample;
     struct sim_offered_record *records = sim_must_zeros(sample->count * sizeof *records);
     struct sim_feed feed = {sim_must_zeros(sample->count * sizeof(void *)), 0};
@@ -61,16 +60,16 @@ bool sim_experiment_run(struct sim_experiment *experiment) {
         ends[i] = feed.count;
     }
     sim_observation_done(&experiment->seen);
-    experiment->began_ns = cli_monotonic_ns();
     struct sim_feed_steps steps = {ends,
                                    SIM_SAMPLE_STEPS,
                                    after_step,
                                    &progress,
                                    .is_impatient = experiment->is_impatient,
                                    .start_ms = sample->clock_ms};
-    sim_reference_in_steps(experiment->subject, &feed,
-                           experiment->is_varied ? SIM_REFERENCE_OTHER_CLOCK : SIM_REFERENCE_PLAIN,
-                           &steps, &experiment->outcome);
+    experiment->outcome =
+        *sim_experiment(experiment->subject,
+                        experiment->is_varied ? SIM_REFERENCE_OTHER_CLOCK : SIM_REFERENCE_PLAIN,
+                        (struct sim_trial){&feed, .steps = &steps});
     experiment->seen.list_limit = steps.list_limit;
     experiment->has_stalled = steps.has_stalled;
     if (progress.error[0] != '\0') {

@@ -1,8 +1,9 @@
-/* See changed_feed.h. */
-#include "sim/exporter_host/storage_checks/changed_feed.h"
+/* See interventions.h. Each function that builds a log returns false if nothing would change. */
+#include "sim/exporter_host/storage_checks/checks/interventions.h"
 
 #include "exporters/common/json_scan.h"
 #include "reports/import/import_record.h"
+#include "sim/base/epoch.h"
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/sinks/model/functions.h"
@@ -21,16 +22,25 @@ enum { PLAIN_NUMBER = 7, LONGEST_WORD = 24, NUMBER_BYTES = 24 };
 /* Returns the new value of that member of a record's value, or NULL if it stays. */
 typedef json_t *replacer(const struct sim_change *change, const char *name, json_t *value);
 
+static const struct sim_offered_record *original(const struct sim_change *change, size_t index) {
+    return change->study->feed->records[index];
+}
+
+static void keep(struct sim_change *change, size_t index) {
+    const struct sim_offered_record *each = original(change, index);
+    sim_offered_add(&change->records, each->partition, &each->record);
+}
+
 static json_t *parse_event(const struct sim_change *change, size_t index) {
     struct text json = {0};
-    sim_offered_json(change->feed->records[index], &json);
+    sim_offered_json(original(change, index), &json);
     json_t *record = sim_json_lenient(text_all(&json), JSON_ALLOW_NUL);
     text_free(&json);
     return record;
 }
 
 static bool add_replaced(struct sim_change *change, size_t index, replacer *replace) {
-    const struct sim_offered_record *each = change->feed->records[index];
+    const struct sim_offered_record *each = original(change, index);
     json_t *json = parse_event(change, index), *members = json_object_get(json, "value"), *value;
     struct wg_record record = each->record;
     struct wg_imported imported = {0};
@@ -52,13 +62,12 @@ static bool add_replaced(struct sim_change *change, size_t index, replacer *repl
 static bool replace_in_entity(struct sim_change *change, replacer *replace) {
     const json_t *events = change->miss->subject;
     bool is_changed = false;
-    for (size_t i = 0, next = 0; i < change->feed->count; i++) {
-        const struct sim_offered_record *each = change->feed->records[i];
+    for (size_t i = 0, next = 0; i < change->study->feed->count; i++) {
         if (next < json_array_size(events) && sim_subject_event(events, next) == i) {
             is_changed |= add_replaced(change, i, replace);
             next++;
         } else {
-            sim_offered_add(&change->records, each->partition, &each->record);
+            keep(change, i);
         }
     }
     return is_changed;
@@ -127,11 +136,11 @@ static bool is_ordinary(text_view value) {
 }
 
 static bool add_shifted(struct sim_change *change, int64_t ms, int64_t positions) {
-    for (size_t i = 0; i < change->feed->count; i++) {
-        struct wg_record record = change->feed->records[i]->record;
+    for (size_t i = 0; i < change->study->feed->count; i++) {
+        struct wg_record record = original(change, i)->record;
         record.timestamp_ms += ms;
         record.position -= positions;
-        sim_offered_add(&change->records, change->feed->records[i]->partition, &record);
+        sim_offered_add(&change->records, original(change, i)->partition, &record);
     }
     return true;
 }
@@ -145,9 +154,10 @@ static int64_t lowest_position(const struct sim_feed *feed) {
     return lowest;
 }
 
-bool sim_change_value(struct sim_change *change) {
+/* The value that the cell should have is an ordinary one. Times and positions move together. */
+static bool with_ordinary_value(struct sim_change *change) {
     const struct sim_miss *miss = change->miss;
-    const struct sim_scenario *scenario = change->subject->scenario;
+    const struct sim_scenario *scenario = change->study->subject->scenario;
     int64_t number = scan_int_or(miss->expected, 0);
     if (sim_is_time(miss->expected) && llabs(number - sample_time(change)) < TWO_DAYS_MS) {
         return false;
@@ -158,7 +168,8 @@ bool sim_change_value(struct sim_change *change) {
     }
     if (strcmp(miss->field, "position") == 0) {
         text_add(&change->words, "with lower positions");
-        return number > INT32_MAX && add_shifted(change, 0, lowest_position(change->feed) - 1);
+        return number > INT32_MAX &&
+               add_shifted(change, 0, lowest_position(change->study->feed) - 1);
     }
     text_add(&change->words, "with an ordinary value in its place");
     return (scenario->rewrites != NULL || scenario->stand_in_count > 0 ||
@@ -186,7 +197,7 @@ static bool is_drawn(const struct sim_rewrites *all, const char *name, const jso
 }
 
 static bool is_declared(const struct sim_change *change, const char *name) {
-    const struct sim_patterns *declared = &change->subject->options->selects_by;
+    const struct sim_patterns *declared = &change->study->subject->options->selects_by;
     const char *type = sim_log_type(change->prediction->log, change->miss->event);
     bool any = false;
     for (uint32_t i = 0; i < declared->count; i++) {
@@ -197,7 +208,8 @@ static bool is_declared(const struct sim_change *change, const char *name) {
 }
 
 static json_t *replace_drawn(const struct sim_change *change, const char *name, json_t *value) {
-    return is_drawn(change->subject->scenario->rewrites, name, value) && !is_declared(change, name)
+    return is_drawn(change->study->subject->scenario->rewrites, name, value) &&
+                   !is_declared(change, name)
                ? ordinary(change, name, value)
                : NULL;
 }
@@ -217,8 +229,10 @@ static void name_drawn_fields(struct sim_change *change) {
     json_decref(json);
 }
 
-bool sim_change_drawn_values(struct sim_change *change) {
-    if (change->subject->scenario->rewrites == NULL || !replace_in_entity(change, replace_drawn)) {
+/* Replaces what `rewrite` has put into the entity, except in the fields of `selectsBy`. */
+static bool with_ordinary_entity(struct sim_change *change) {
+    if (change->study->subject->scenario->rewrites == NULL ||
+        !replace_in_entity(change, replace_drawn)) {
         return false;
     }
     text_add(&change->words, "with ordinary values");
@@ -226,18 +240,64 @@ bool sim_change_drawn_values(struct sim_change *change) {
     return true;
 }
 
+/* --- the values of another instance ----------------------------------------------------------- */
+
+/* Keys and times are the large numbers, and arrays hold paths of keys. */
+static json_t *replace_by_twin(const struct sim_change *change, const char *name, json_t *value) {
+    if (json_is_array(value) || json_integer_value(value) >= SIM_EPOCH_MS) {
+        return NULL;
+    }
+    json_t *twin = parse_event(change, change->twin);
+    json_t *other = json_incref(json_object_get(json_object_get(twin, "value"), name));
+    json_decref(twin);
+    return other;
+}
+
+/* Moves `twin` to the instance's first unused record of the same kind. */
+static bool find_counterpart(struct sim_change *change, const struct wg_record *record,
+                             wg_key instance, bool *is_used) {
+    for (size_t i = 0; i < change->study->feed->count; i++) {
+        const struct wg_record *each = &original(change, i)->record;
+        if (!is_used[i] && each->record_type == record->record_type &&
+            each->value_type == record->value_type && each->intent == record->intent &&
+            sim_log_instance(change->prediction->log, i) == instance) {
+            change->twin = i;
+            return is_used[i] = true;
+        }
+    }
+    return false;
+}
+
+static bool with_values_of_twin(struct sim_change *change) {
+    struct sim_log *log = change->prediction->log;
+    wg_key own = sim_log_instance(log, change->miss->event);
+    wg_key other = sim_log_instance(log, change->twin);
+    bool *is_used = sim_must_zeros(log->count * sizeof *is_used);
+    for (size_t i = 0; i < log->count; i++) {
+        if (sim_log_instance(log, i) == own &&
+            find_counterpart(change, log->records[i].record, other, is_used)) {
+            add_replaced(change, i, replace_by_twin);
+        } else {
+            keep(change, i);
+        }
+    }
+    free(is_used);
+    return true;
+}
+
 /* --- the history ------------------------------------------------------------------------------ */
 
-bool sim_change_ending(struct sim_change *change) {
-    struct wg_record ending = change->feed->records[change->miss->event]->record;
+/* The entity ends in a way that is known to close its row. */
+static bool with_other_ending(struct sim_change *change) {
+    struct wg_record ending = original(change, change->miss->event)->record;
     const json_t *closing = json_object_get(change->miss->source, "closing");
     uint8_t own = ending.intent;
     for (ending.intent = 0; ending.intent < UINT8_MAX; ending.intent++) {
         const char *intent = wg_intent_name(ending.value_type, ending.intent);
         if (ending.intent != own && sim_set_has(closing, intent)) {
             text_format(&change->words, "if it ends with %s", intent);
-            for (size_t i = 0; i < change->feed->count; i++) {
-                const struct sim_offered_record *each = change->feed->records[i];
+            for (size_t i = 0; i < change->study->feed->count; i++) {
+                const struct sim_offered_record *each = original(change, i);
                 sim_offered_add(&change->records, each->partition,
                                 i == change->miss->event ? &ending : &each->record);
             }
@@ -263,21 +323,53 @@ static int64_t root_of(struct sim_log *log, size_t index) {
     return key;
 }
 
-bool sim_change_neighbours(struct sim_change *change) {
+/* Other process instances are missing, apart from those that call it or that it calls. */
+static bool with_one_instance(struct sim_change *change) {
     struct sim_log *log = change->prediction->log;
     int64_t own = root_of(log, change->miss->event);
     bool is_changed = false;
-    if (own <= 0 || change->subject->scenario->stand_in_count > 0) {
+    if (own <= 0 || change->study->subject->scenario->stand_in_count > 0) {
         return false;
     }
-    for (size_t i = 0; i < change->feed->count; i++) {
-        const struct sim_offered_record *each = change->feed->records[i];
+    for (size_t i = 0; i < change->study->feed->count; i++) {
         int64_t root = root_of(log, i);
         if (root <= 0 || root == own) {
-            sim_offered_add(&change->records, each->partition, &each->record);
+            keep(change, i);
         }
         is_changed |= root > 0 && root != own;
     }
     text_add(&change->words, "without the records of other instances");
     return is_changed;
+}
+
+const struct sim_reference *sim_intervene(struct sim_change *change,
+                                          enum sim_experiment experiment) {
+    static bool (*const builders[SIM_EXPERIMENT_COUNT])(struct sim_change *change) = {
+        [SIM_WITH_ORDINARY_VALUE] = with_ordinary_value,
+        [SIM_WITH_ORDINARY_ENTITY] = with_ordinary_entity,
+        [SIM_WITH_VALUES_OF_TWIN] = with_values_of_twin,
+        [SIM_WITH_OTHER_ENDING] = with_other_ending,
+        [SIM_WITH_ONE_INSTANCE] = with_one_instance};
+    const struct sim_study *study = change->study;
+    sim_offered_init(&change->records, study->subject->offered.partition_count, true);
+    if (!builders[experiment](change)) {
+        return NULL;
+    }
+    change->feed = sim_feed_of(&change->records);
+    return sim_experiment(study->subject, experiment,
+                          (struct sim_trial){&change->feed, .delivery = study->plain->delivery});
+}
+
+void sim_change_done(struct sim_change *change) {
+    free(change->feed.records);
+    text_free(&change->words);
+    sim_offered_done(&change->records);
+}
+
+struct sim_log sim_log_of_feed(const struct sim_feed *feed) {
+    struct sim_log log = {0};
+    for (size_t i = 0; i < feed->count; i++) {
+        sim_log_add(&log, &feed->records[i]->record, feed->records[i]->partition, NULL);
+    }
+    return log;
 }

@@ -1,25 +1,13 @@
-/* See early_acks.h. The state at the end suggests what should have been there. But an exporter may
+/* The entities of acknowledged records must have their rows at any moment (moments.h).
+ * The state at the end suggests what should have been there. But an exporter may
  * store an entity only when it ends, or delete it again. So it is required only if reference runs
  * store it both for the acknowledged records and for the offered ones. */
-#include "sim/exporter_host/storage_checks/early_acks.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 
 #include "exporters/common/json_scan.h"
-#include "sim/exporter_host/storage_checks/entities.h"
-#include "sim/exporter_host/storage_checks/reference.h"
-#include "sim/exporter_host/storage_checks/selection.h"
-#include "sim/judges/stored.h"
 #include "sim/sinks/model/leaves.h"
+#include "sim/sinks/model/log.h"
 #include "sim/sinks/model/protobuf.h"
-#include "sim/world/spec/trigger_table.h"
-
-/* Each confirmation costs up to two reference runs. */
-enum { KILLS_MAX = 4, MOMENTS_MAX = 24, FIRST_ACKS = 8, ACKS_APART = 5, CONFIRMATIONS_MAX = 4 };
-
-struct sim_sink_moment {
-    json_t *words; /* in the sink, as from words_by_key */
-    struct sim_feed acknowledged, offered;
-    bool is_kill;
-};
 
 /* That is the row's own entity, because it is younger than its parents. */
 static text_view highest_key(const struct sim_row *row) {
@@ -88,96 +76,12 @@ static json_t *words_by_key(const struct sim_subject *subject, const struct sim_
     return all;
 }
 
-/* A second delivery may take a row back to an earlier state, until it has passed the first. */
-static struct sim_feed acknowledged_feed(const struct sim_subject *subject,
-                                         const struct sim_judges *judges) {
-    struct sim_feed feed = sim_settled_feed(subject, judges);
-    size_t kept = 0;
-    for (size_t i = 0; i < feed.count; i++) {
-        const struct sim_offered_record *each = feed.records[i];
-        const struct sim_offered_partition *log = &subject->offered.partitions[each->partition - 1];
-        if (log->acknowledged >= log->repeated || each->record.position <= log->acknowledged) {
-            feed.records[kept++] = each;
-        }
-    }
-    feed.count = kept;
-    return feed;
-}
-
-static bool note_moment(struct sim_subject *subject, const struct sim_judges *judges,
-                        bool is_kill) {
-    struct sim_rowset rows;
-    char why[400];
-    if (subject->sink.source != SIM_SOURCE_DATABASE ||
-        json_integer_value(json_object_get(subject->model, "entities")) == 0 ||
-        !sim_sink_read(subject, subject->run, &rows, why, sizeof why)) {
-        return false;
-    }
+void sim_add_moment(struct sim_subject *subject, struct sim_sink_moment moment,
+                    const struct sim_rowset *rows) {
+    moment.words = words_by_key(subject, rows);
     subject->moments =
-        sim_must_realloc(subject->moments, (subject->moment_count + 1) * sizeof *subject->moments);
-    subject->moments[subject->moment_count++] =
-        (struct sim_sink_moment){words_by_key(subject, &rows), acknowledged_feed(subject, judges),
-                                 sim_feed_of(&subject->offered), is_kill};
-    sim_rows_free(&rows);
-    return true;
-}
-
-void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges) {
-    if (subject->kills++ < KILLS_MAX) {
-        note_moment(subject, judges, true);
-    }
-}
-
-/* Reading is not free, so it is left to plain runs, and to those that are about acknowledgements.
- * A single fault is one of the hundreds that a card tries on the same log. */
-static bool wants_moments(const struct sim_scenario *s) {
-    if (s->fault_count > 0) {
-        return s->fault_count > 1 && s->faults[0].trigger == SIM_AFTER_EVENT &&
-               s->faults[0].event == SIM_TRIGGER_EXPORTER_ACK;
-    }
-    bool is_plain = s->contract_check == SIM_CHECK_NOTHING ||
-                    s->contract_check == SIM_CHECK_STRICT_CONFIGURATION; /* follows the run */
-    return s->step_count == 0 && !s->nemesis.on && is_plain && s->stand_in_count == 0 &&
-           s->rewrites == NULL;
-}
-
-static bool may_be_of_instance(const struct sim_subject *subject, wg_position position) {
-    const struct sim_offered_record *offered = sim_offered_find(&subject->offered, 1, position);
-    wg_key instance = 0;
-    if (offered != NULL) {
-        sim_selection_hash(subject, offered, &instance);
-    }
-    return offered == NULL || instance > 0;
-}
-
-static void note_progress(struct sim_subject *subject, const struct sim_judges *judges,
-                          const struct wg_plugin_call *call) {
-    struct sim_offered_partition *log = &subject->offered.partitions[call->partition - 1];
-    wg_position position = call->record->position;
-    log->acknowledged = call->last_position > 0 ? call->last_position : 0;
-    if (position > log->repeated &&
-        sim_judges_is_settled(judges, subject->index, call->partition, position)) {
-        log->repeated = position;
-    }
-    subject->has_metadata |= call->metadata.len > 0;
-}
-
-/* An exporter that holds a lock between its calls would delay each reading. */
-void sim_note_export(struct sim_subject *subject, const struct sim_judges *judges,
-                     const struct wg_plugin_call *call) {
-    note_progress(subject, judges, call);
-    if (call->partition != 1 || call->last_position <= subject->acknowledged ||
-        subject->has_metadata || subject->readings >= MOMENTS_MAX ||
-        !wants_moments(subject->scenario)) {
-        return;
-    }
-    subject->acknowledged = call->last_position;
-    if (subject->acks == 0 && !may_be_of_instance(subject, call->last_position)) {
-        return; /* a log may begin with a hundred records of identities */
-    }
-    if (++subject->acks <= FIRST_ACKS || subject->acks % ACKS_APART == 0) {
-        subject->readings += note_moment(subject, judges, false) ? 1 : MOMENTS_MAX;
-    }
+        sim_must_realloc(subject->moments, (subject->moment_count + 1) * sizeof moment);
+    subject->moments[subject->moment_count++] = moment;
 }
 
 static void set_index(json_t *indexes, wg_key key, size_t index) {
@@ -224,21 +128,22 @@ static void narrow(json_t *suspects, const json_t *others, bool is_in) {
     }
 }
 
-static void keep_stored(struct sim_subject *subject, json_t *suspects,
-                        const struct sim_feed *feed) {
-    if (json_object_size(suspects) > 0) {
-        const struct sim_reference *run =
-            sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-        json_t *words =
-            sim_reference_has_result(subject, run) ? words_by_key(subject, &run->state) : NULL;
+static enum sim_outcome keep_stored(struct sim_subject *subject, json_t *suspects,
+                                    const struct sim_sink_moment *moment) {
+    const struct sim_feed *feeds[] = {&moment->acknowledged, &moment->offered};
+    for (size_t i = 0; i < 2 && json_object_size(suspects) > 0; i++) {
+        const struct sim_reference *run = sim_reference_run(
+            subject, feeds[i], moment->is_kill ? SIM_WITH_PREFIX : SIM_WITH_PREFIX_AT_ACK, NULL);
+        SIM_REQUIRE(sim_check_result(subject, run));
+        json_t *words = words_by_key(subject, &run->state);
         narrow(suspects, words, true);
         json_decref(words);
     }
+    return SIM_HELD;
 }
 
 /* The end of the run. */
 struct ending {
-    uint32_t confirmations; /* so far */
     const struct sim_feed *feed;
     json_t *last_events, *words;
     json_t *entities; /* as from tables_by_key */
@@ -275,55 +180,57 @@ static void report(const struct sim_subject *subject, const struct sim_offered_r
     if (scan_int_or(text_of(key), 0) != event->record.key) {
         text_format(&text, "instance %s of ", key);
     }
-    sim_describe_entity(event, &text);
+    sim_describe_event(&event->record, event->partition, &text);
     if (subject->has_metadata) {
         text_add(&text, " when it was acknowledged; this is a bug unless the exporter keeps it in "
                         "its metadata, which Waggle cannot interpret");
-        sim_subject_doubt(subject, SIM_UNCHECKED_CRASH_NOT_READ, text_terminate(&text));
+        sim_unknown(subject, SIM_UNCHECKED_CRASH_NOT_READ, "%s", text_terminate(&text));
     } else {
-        sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_EARLY_ACK,
-                         text_terminate(&text));
+        struct sim_place place = sim_place_of(subject, NULL, event->record.key, NULL);
+        sim_violated(subject, SIM_MISMATCH_EARLY_ACK, &place, "%s", text_terminate(&text));
     }
     text_free(&text);
 }
 
+/* Returns whether it has found a missing row. */
 static bool check_moment(struct sim_subject *subject, const struct sim_sink_moment *moment,
-                         struct ending *end) {
+                         const struct ending *end, enum sim_outcome *outcome) {
     json_t *acknowledged = last_events(subject, &moment->acknowledged);
     json_t *lost = suspects_of(moment, acknowledged, end);
-    end->confirmations += json_object_size(lost) > 0;
-    keep_stored(subject, lost, &moment->acknowledged);
-    keep_stored(subject, lost, &moment->offered);
-    void *first = json_object_iter(lost);
+    enum sim_outcome own = keep_stored(subject, lost, moment);
+    void *first = own == SIM_HELD ? json_object_iter(lost) : NULL;
     if (first != NULL) {
         const char *key = json_object_iter_key(first);
         const json_t *index = json_object_get(acknowledged, key);
         report(subject, event_at(&moment->acknowledged, index), key, json_object_iter_value(first));
+        own = subject->has_metadata ? SIM_UNKNOWN : SIM_VIOLATED;
     }
+    *outcome = sim_worse(*outcome, own);
     json_decref(lost);
     json_decref(acknowledged);
-    return first == NULL;
+    return first != NULL;
 }
 
-void sim_check_early_acks(struct sim_subject *subject, const struct sim_feed *feed,
-                          const struct sim_rowset *state) {
+enum sim_outcome sim_check_early_acks(struct sim_study *study) {
+    struct sim_subject *subject = study->subject;
+    enum sim_outcome outcome = SIM_HELD;
     if (subject->moment_count == 0) {
-        return;
+        return outcome;
     }
-    struct ending end = {0, feed, last_events(subject, feed), words_by_key(subject, state),
-                         tables_by_key(subject, state)};
-    bool good = true;
-    for (size_t i = 0; good && i < subject->moment_count; i++) {
-        if (subject->moments[i].is_kill || end.confirmations < CONFIRMATIONS_MAX) {
-            good = check_moment(subject, &subject->moments[i], &end);
-        }
+    struct ending end = {study->feed, last_events(subject, study->feed),
+                         words_by_key(subject, &study->state),
+                         tables_by_key(subject, &study->state)};
+    bool is_found = false;
+    for (size_t i = 0; !is_found && i < subject->moment_count; i++) {
+        is_found = check_moment(subject, &subject->moments[i], &end, &outcome);
     }
     json_decref(end.last_events);
     json_decref(end.words);
     json_decref(end.entities);
+    return outcome;
 }
 
-void sim_early_acks_done(struct sim_subject *subject) {
+void sim_sink_moments_done(struct sim_subject *subject) {
     for (size_t i = 0; i < subject->moment_count; i++) {
         json_decref(subject->moments[i].words);
         free(subject->moments[i].acknowledged.records);

@@ -1,9 +1,8 @@
-/* See upgrade_check.h. Each build gets a reference run of the whole log. Rows may then be in either
+/* After an upgrade, each build gets a reference run of the whole log. Rows may then be in either
  * build's form, so only the entities, and the rows on which both agree, are required. */
-#include "sim/exporter_host/storage_checks/upgrade_check.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 
 #include "sim/exporter_host/storage_checks/empty_sink.h"
-#include "sim/judges/stored.h"
 #include "waggle/codec/values.h"
 
 struct upgrade {
@@ -11,6 +10,7 @@ struct upgrade {
     const struct sim_feed *feed;
     const struct sim_rowset *of_old, *of_new, *state;
     struct text text;
+    enum sim_outcome outcome;
 };
 
 static struct sim_rowset common_rows(const struct sim_rowset *one, const struct sim_rowset *other) {
@@ -22,6 +22,9 @@ static struct sim_rowset common_rows(const struct sim_rowset *one, const struct 
 static void report(struct upgrade *u, enum sim_finding_kind kind, int64_t number) {
     sim_subject_find(u->subject, kind, number, text_terminate(&u->text));
     u->text.len = 0;
+    if (kind != SIM_FOUND_STATE_COMPARED) {
+        u->outcome = sim_worse(u->outcome, kind == SIM_FOUND_MISMATCH ? SIM_VIOLATED : SIM_UNKNOWN);
+    }
 }
 
 /* --- entities --------------------------------------------------------------------------------- */
@@ -140,20 +143,24 @@ static bool has_state(struct upgrade *u, const struct sim_reference *run, const 
     if (run->problem[0] == '\0' || sim_sink_is_absent(run->problem)) {
         return true;
     }
-    if (!sim_reference_blame(u->subject, run)) {
+    if (run->is_blamed) {
+        u->outcome = sim_check_result(u->subject, run);
+    } else {
         text_format(&u->text, "with the %s build alone, %s", build, run->problem);
         report(u, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE);
     }
     return false;
 }
 
-bool sim_check_upgrade(struct sim_subject *old_build, struct sim_subject *new_build,
-                       const struct sim_feed *feed, const struct sim_rowset *state) {
+enum sim_outcome sim_check_upgrade(struct sim_study *study, struct sim_subject *old_build) {
+    struct sim_subject *new_build = study->subject;
+    const struct sim_feed *feed = study->feed;
+    const struct sim_rowset *state = &study->state;
     const struct sim_reference *of_old =
         sim_reference_run(old_build, feed, SIM_REFERENCE_PLAIN, state);
     const struct sim_reference *of_new =
         sim_reference_run(new_build, feed, SIM_REFERENCE_PLAIN, state);
-    struct upgrade u = {new_build, feed, &of_old->state, &of_new->state, state, {0}};
+    struct upgrade u = {new_build, feed, &of_old->state, &of_new->state, state, {0}, SIM_HELD};
     bool has_both = has_state(&u, of_old, "old") && has_state(&u, of_new, "new");
     bool is_same = has_both && sim_rows_equal(u.of_old, u.of_new);
     if (has_both && of_old->state_changed && !of_new->state_changed) {
@@ -167,5 +174,5 @@ bool sim_check_upgrade(struct sim_subject *old_build, struct sim_subject *new_bu
         conclude(&u, check_rows(&u) || has_entities);
     }
     text_free(&u.text);
-    return !is_same;
+    return is_same ? sim_compare_state(study) : u.outcome;
 }

@@ -3,13 +3,14 @@
  * All partitions are opened first. Then one partition after the other gets its records and runs
  * its timers until everything is acknowledged. Two variants with opposite orders of partitions
  * therefore disagree wherever the result depends on which partition wrote last. */
-#include "sim/exporter_host/storage_checks/reference_feed.h"
+#include "sim/exporter_host/storage_checks/experiments/reference_feed.h"
 
 #include "sim/base/epoch.h"
 #include "sim/base/fatal.h"
 #include "sim/exporter_host/director.h"
 #include "sim/exporter_host/exporter_log.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
@@ -35,21 +36,6 @@ enum { LOG_WARNING = 1 }; /* as in exporter.h */
 #define VARIED_CLOCK_MS INT64_C(90061001) /* differs in every field from day to millisecond */
 #define POSITION_STEP INT64_C(10000000)
 
-/* How each variant differs from the plain run. */
-static const struct change {
-    bool has_other_clock, has_pauses, is_reversed, ends_each_batch, has_rising_times;
-    bool shifts, shifts_apart;
-} changes[] = {
-    [SIM_REFERENCE_OTHER_CLOCK] = {.has_other_clock = true},
-    [SIM_REFERENCE_SINGLE_RECORDS] = {.ends_each_batch = true},
-    [SIM_REFERENCE_REVERSED] = {.is_reversed = true},
-    [SIM_REFERENCE_RISING_TIMES] = {.has_rising_times = true},
-    [SIM_REFERENCE_VARIED] = {.has_other_clock = true, .has_pauses = true, .is_reversed = true},
-    [SIM_REFERENCE_SHIFTED] = {.shifts = true},
-    [SIM_REFERENCE_DISJOINT] = {.shifts = true, .shifts_apart = true},
-    [SIM_REFERENCE_REOPENED] = {0},
-};
-
 /* With the parent process. */
 struct shared {
     struct sim_log_line error;
@@ -62,7 +48,6 @@ struct shared {
 };
 
 struct feeder {
-    const struct change *change;
     const struct sim_feed_options *options;
     struct shared *shared;
     struct sim_director director;
@@ -83,10 +68,13 @@ struct progress {
     bool has_ended_batch;
 };
 
+static bool has(const struct feeder *feeder, enum sim_delivery change) {
+    return (feeder->options->delivery & change) != 0;
+}
+
 /* Shifted positions have the same number of digits in both variants. */
 static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
-    const struct change *change = feeder->change;
-    return change->shifts ? (10 + (change->shifts_apart ? p : 1)) * POSITION_STEP : 0;
+    return has(feeder, SIM_SHIFTED) ? (10 + (has(feeder, SIM_APART) ? p : 1)) * POSITION_STEP : 0;
 }
 
 static void make_time_rise(struct wg_record *record, struct progress *at) {
@@ -121,7 +109,7 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
         }
         record.source_position += record.source_position > 0 ? shift_of(feeder, p) : 0;
         record.position += shift_of(feeder, p);
-        if (feeder->change->has_rising_times) {
+        if (has(feeder, SIM_RISING_TIMES)) {
             make_time_rise(&record, at);
         }
         enum wg_plugin_result result = sim_director_export(&feeder->director, p, &record);
@@ -129,10 +117,10 @@ static bool feed_until(struct feeder *feeder, wg_partition_id p, struct progress
             return false;
         }
         at->last = result == WG_PLUGIN_FILTERED ? at->last : record.position;
-        if (feeder->change->ends_each_batch && result != WG_PLUGIN_FILTERED) {
+        if (has(feeder, SIM_SINGLE_RECORDS) && result != WG_PLUGIN_FILTERED) {
             at->has_ended_batch |= end_batch(&feeder->director, p, at->last);
         }
-        bool pauses = feeder->change->has_pauses && at->next % pause_every == 2;
+        bool pauses = has(feeder, SIM_PAUSES) && at->next % pause_every == 2;
         sim_director_pause(&feeder->director, pauses ? PAUSE : 0);
     }
     return true;
@@ -155,11 +143,11 @@ static enum sim_feed_end feed_partition(struct feeder *feeder, wg_partition_id p
     if (!feed_until(feeder, p, at, feeder->options->feed->count)) {
         return SIM_FEED_REJECTED;
     }
-    if (feeder->change->ends_each_batch && !at->has_ended_batch && at->last != WG_POSITION_NONE) {
+    if (has(feeder, SIM_SINGLE_RECORDS) && !at->has_ended_batch && at->last != WG_POSITION_NONE) {
         return SIM_FEED_UNACKNOWLEDGED; /* its batches would be those of the plain run */
     }
     bool fails = await_fails(feeder, p, at->last);
-    sim_director_pause(&feeder->director, feeder->change->has_other_clock ? 2 * LINGER : LINGER);
+    sim_director_pause(&feeder->director, has(feeder, SIM_OTHER_CLOCK) ? 2 * LINGER : LINGER);
     bool is_acknowledged = sim_director_acknowledged(&feeder->director, p) >= at->last;
     return feeder->director.has_failed ? SIM_FEED_REJECTED
            : is_acknowledged           ? SIM_FEED_ACKNOWLEDGED
@@ -195,7 +183,7 @@ static enum sim_feed_end feed_all(struct feeder *feeder) {
     for (wg_partition_id p = 1; p <= count && is_open; p++) {
         is_open = sim_director_open(&feeder->director, p);
     }
-    bool is_reversed = feeder->change->is_reversed;
+    bool is_reversed = has(feeder, SIM_REVERSED);
     return !is_open      ? SIM_FEED_NOT_STARTED
            : is_reversed ? feed_backwards(feeder, (wg_partition_id)count)
                          : feed_forwards(feeder, count);
@@ -229,6 +217,7 @@ static void read_step(const struct sim_feed_options *options, struct shared *sha
     struct sim_run_names names = {options->folder, options->run_id,
                                   load_documents(options, shared)};
     options->steps->after(options->steps->ctx, names, shared->steps_read++, shared->is_settled);
+    sim_record_step(shared->is_settled);
     shared->is_waiting = false;
 }
 
@@ -241,7 +230,7 @@ static void settle(struct feeder *feeder, wg_partition_id p, wg_position last, b
     }
     feeder->shared->is_settled = end_batch(director, p, last);
     *is_patient = *is_patient && feeder->shared->is_settled;
-    sim_director_pause(director, feeder->change->has_other_clock ? PAUSE : PAUSE / 2);
+    sim_director_pause(director, has(feeder, SIM_OTHER_CLOCK) ? PAUSE : PAUSE / 2);
     alarm(0);
     feeder->shared->list_limit = sim_proxies_first_route(director->port)->list_limit;
     save_documents(feeder);
@@ -361,7 +350,7 @@ static void count_error(struct feeder *feeder) {
     feeder->acknowledged = acknowledged;
     feeder->first_error_at = feeder->errors++ == 0 ? now : feeder->first_error_at;
     feeder->director.has_failed |=
-        feeder->errors >= MOST_ERRORS && !feeder->change->is_reversed &&
+        feeder->errors >= MOST_ERRORS && !has(feeder, SIM_REVERSED) &&
         now - feeder->first_error_at >= feeder->options->hosted->reconnect_limit;
 }
 
@@ -501,13 +490,13 @@ static struct sim_services *new_services(const struct sim_scenario *scenario,
 /* The other clock does not overtake that of a real server. */
 static int64_t wall_offset_of(const struct sim_feed_options *options) {
     const struct sim_cluster_options *cluster = &options->scenario->cluster;
-    if (options->variant == SIM_REFERENCE_OLD_CLOCK) {
+    if ((options->delivery & SIM_OLD_CLOCK) != 0) {
         return 0;
     }
     int64_t other_ms = cluster->present_ms != 0 ? -VARIED_CLOCK_MS : VARIED_CLOCK_MS;
     bool has_own_start = options->steps != NULL && options->steps->start_ms != 0;
     return (has_own_start ? options->steps->start_ms - SIM_EPOCH_MS : cluster->epoch_offset_ms) +
-           (changes[options->variant].has_other_clock ? other_ms : 0);
+           ((options->delivery & SIM_OTHER_CLOCK) != 0 ? other_ms : 0);
 }
 
 static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
@@ -524,8 +513,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     alone.services = &service;
     alone.service_count = exporter.service = exporter.service != 0;
     alone.cluster.partitions = count_partitions(options);
-    const struct change *change = &changes[options->variant];
-    struct feeder feeder = {.change = change, .options = options, .shared = shared};
+    struct feeder feeder = {.options = options, .shared = shared};
     feeder.director = (struct sim_director){.partition_count = alone.cluster.partitions,
                                             .now = WG_SECOND,
                                             .wall_offset_ms = wall_offset_of(options),
@@ -533,7 +521,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
                                             .ctx = &feeder};
     struct sim_plugin_port_options port;
     sim_plugin_port_options_init(&port);
-    port.choices = sim_choices_new(change->has_other_clock ? 2 : 1);
+    port.choices = sim_choices_new(has(&feeder, SIM_OTHER_CLOCK) ? 2 : 1);
     if (options->hosted->sink != SIM_SINK_OWN) {
         feeder.real_sink = real_sink_new(alone.secrets);
         port.services = new_services(&alone, port.choices, &feeder);

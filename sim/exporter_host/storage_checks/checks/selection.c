@@ -1,23 +1,18 @@
 /* A record is left out on purpose if two fault-free runs both leave it out, together with every
  * other record of some group: its record type, value type or intent, or the value of a property by
- * which exporters commonly select (selection.h). The second run is not needed for groups that the
+ * which exporters commonly select. The second run is not needed for groups that the
  * exporter also leaves out of the fixed log (profile.h).
  *
  * One record alone proves no rule, and neither do the first record of a partition or records with
  * unusual text or size: those are what faulty exporters drop. With the user's own `state`, which
  * checks what was stored instead, no rule is required for ordinary records, unless the order of
  * their timestamps is why they are left out. */
-#include "sim/exporter_host/storage_checks/selection.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 
 #include "sim/exporter_host/isolation/lenient_json.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
-#include "sim/exporter_host/storage_checks/profile.h"
-#include "sim/exporter_host/storage_checks/reference.h"
-#include "sim/exporter_host/storage_checks/timestamp_order.h"
-#include "sim/judges/stored.h"
-#include "sim/sinks/database/database.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/sinks/model/model.h"
-#include "sim/world/spec/storage.h"
 #include "waggle/base/hash.h"
 
 #include <stdio.h>
@@ -50,10 +45,10 @@ struct census {
 };
 enum { STORED, DROPPED, ORDINARY, TELLING, COUNTS };
 
-static bool holds(const struct sim_reference *reference, const struct sim_offered_record *offered) {
-    struct sim_stored key = {offered->partition, offered->record.position};
-    return reference->stored_count > 0 && bsearch(&key, reference->stored, reference->stored_count,
-                                                  sizeof key, sim_stored_compare);
+bool sim_reference_holds(const struct sim_reference *run, const struct sim_offered_record *record) {
+    struct sim_stored key = {record->partition, record->record.position};
+    return run->stored_count > 0 &&
+           bsearch(&key, run->stored, run->stored_count, sizeof key, sim_stored_compare);
 }
 
 static bool is_ordinary(text_view json) {
@@ -163,7 +158,8 @@ static void add_to_groups(struct census *census, struct candidate *candidate) {
 static bool drop_the_same(const struct sim_feed *feed, const struct sim_reference *one,
                           const struct sim_reference *other) {
     size_t i = 0;
-    while (i < feed->count && holds(one, feed->records[i]) == holds(other, feed->records[i])) {
+    while (i < feed->count && sim_reference_holds(one, feed->records[i]) ==
+                                  sim_reference_holds(other, feed->records[i])) {
         i++;
     }
     return i == feed->count;
@@ -176,7 +172,7 @@ static void take_census(struct census *census, const struct sim_feed *feed,
         candidate->offered = feed->records[i];
         candidate->is_first =
             i == 0 || feed->records[i - 1]->partition != feed->records[i]->partition;
-        candidate->is_dropped = !holds(plain, feed->records[i]);
+        candidate->is_dropped = !sim_reference_holds(plain, feed->records[i]);
         add_to_groups(census, candidate);
     }
 }
@@ -236,24 +232,32 @@ static bool is_systematic(struct census *census, bool has_state) {
     return is_proven;
 }
 
-static void report(struct sim_subject *subject, const struct census *census) {
-    struct sim_finding finding = {.kind = SIM_FOUND_UNSELECTED, .exporter = subject->index};
+/* Takes `text` over. */
+static void report_records(const struct census *census, enum sim_finding_kind kind,
+                           struct text *text) {
+    struct sim_finding finding = {.kind = kind, .exporter = census->subject->index};
+    int64_t count = 0;
+    for (size_t i = 0; i < census->count; i++) {
+        if (census->candidates[i].rule != NULL) {
+            finding.partition = census->candidates[i].offered->partition;
+            finding.number = census->candidates[i].offered->record.position;
+            sim_findings_add(census->subject->findings, finding, "");
+            count++;
+        }
+    }
+    sim_subject_find(census->subject, SIM_FOUND_SELECTION, count, text_terminate(text));
+    text_free(text);
+}
+
+static void report(const struct census *census) {
     struct text text = {0};
     json_t *named = sim_must(json_object());
-    int64_t count = 0;
     size_t unnamed = 0;
     text_add(&text, "the exporter does not store these records in a fault-free run either: ");
     size_t start = text.len;
     for (size_t i = 0; i < census->count; i++) {
         const struct candidate *candidate = &census->candidates[i];
-        if (candidate->rule == NULL) {
-            continue;
-        }
-        finding.partition = candidate->offered->partition;
-        finding.number = candidate->offered->record.position;
-        sim_findings_add(subject->findings, finding, "");
-        count++;
-        if (json_object_get(named, candidate->rule) != NULL) {
+        if (candidate->rule == NULL || sim_set_has(named, candidate->rule)) {
             continue;
         }
         json_object_set_new(named, candidate->rule, json_true());
@@ -266,11 +270,8 @@ static void report(struct sim_subject *subject, const struct census *census) {
     if (unnamed > 0) {
         text_format(&text, " and %zu more kind(s)", unnamed);
     }
-    finding = (struct sim_finding){
-        .kind = SIM_FOUND_SELECTION, .exporter = subject->index, .number = count};
-    sim_findings_add(subject->findings, finding, text_terminate(&text));
+    report_records(census, SIM_FOUND_UNSELECTED, &text);
     json_decref(named);
-    text_free(&text);
 }
 
 static void census_done(struct census *census) {
@@ -298,27 +299,27 @@ static bool trusts_some(const struct census *census) {
 static void distrust_drops_by_time(struct sim_subject *subject, const struct sim_feed *feed,
                                    struct census *census) {
     const struct sim_reference *rising =
-        trusts_some(census) ? sim_run_with_rising_times(subject, feed) : NULL;
+        trusts_some(census) ? sim_reference_run(subject, feed, SIM_REFERENCE_RISING_TIMES, NULL)
+                            : NULL;
     struct candidate *end = census->candidates + census->count;
-    if (rising == NULL) {
+    if (rising == NULL || sim_check_rising_result(subject, rising) != SIM_HELD) {
         return;
     }
     for (const struct candidate *each = census->candidates; each < end; each++) {
-        if (!each->is_dropped && !holds(rising, each->offered)) {
+        if (!each->is_dropped && !sim_reference_holds(rising, each->offered)) {
             return;
         }
     }
     for (struct candidate *each = census->candidates; each < end; each++) {
-        each->rule = holds(rising, each->offered) ? NULL : each->rule;
+        each->rule = sim_reference_holds(rising, each->offered) ? NULL : each->rule;
     }
 }
 
 static bool is_stored_at_first(struct sim_subject *subject, const struct sim_feed *feed,
                                size_t index) {
     struct sim_feed prefix = {feed->records, index + 1};
-    const struct sim_reference *early =
-        sim_reference_run(subject, &prefix, SIM_REFERENCE_PLAIN, NULL);
-    return early->problem[0] == '\0' && holds(early, feed->records[index]);
+    const struct sim_reference *early = sim_reference_run(subject, &prefix, SIM_WITH_PREFIX, NULL);
+    return early->problem[0] == '\0' && sim_reference_holds(early, feed->records[index]);
 }
 
 static bool has_later_record(const struct census *census, const struct candidate *first) {
@@ -406,7 +407,7 @@ static const struct sim_reference *excuse_omissions(struct sim_subject *subject,
         is_systematic(&census, plain->state_changed && has_own_state(subject))) {
         distrust_drops_by_time(subject, feed, &census);
         excuse_expired(subject, feed, &census);
-        report(subject, &census);
+        report(&census);
     }
     census_done(&census);
     return last;
@@ -414,47 +415,26 @@ static const struct sim_reference *excuse_omissions(struct sim_subject *subject,
 
 /* Without a reference run, the run's own storage must tell. A missing record that some rule could
  * explain is not reported as lost; any other would be lost whatever the reference run showed. */
-static void doubt_losses(struct sim_subject *subject, const struct sim_judges *judges,
-                         const struct sim_feed *feed, const char *problem) {
+void sim_doubt_losses(struct sim_subject *subject, const struct sim_feed *feed,
+                      const struct sim_reference *own, const char *problem) {
     struct census census = census_for(subject, feed);
-    for (size_t i = 0; i < feed->count; i++) {
-        wg_partition_id partition = feed->records[i]->partition;
-        wg_position position = feed->records[i]->record.position;
-        if (sim_judges_is_settled(judges, subject->index, partition, position)) {
-            struct candidate *candidate = &census.candidates[census.count++];
-            candidate->offered = feed->records[i];
-            candidate->is_dropped = sim_judges_is_lost(judges, subject->index, partition, position);
-            add_to_groups(&census, candidate);
-        }
-    }
-    struct sim_finding finding = {.kind = SIM_FOUND_DOUBTFUL_LOSS, .exporter = subject->index};
-    int64_t count = 0;
-    for (struct candidate *each = census.candidates; each < census.candidates + census.count;
-         each++) {
-        if (each->is_dropped) {
-            find_rule(&census, each, has_own_state(subject));
-        }
-        if (each->rule != NULL) {
-            finding.partition = each->offered->partition;
-            finding.number = each->offered->record.position;
-            sim_findings_add(subject->findings, finding, "");
-            count++;
-        }
-    }
     struct text text = {0};
+    take_census(&census, feed, own);
+    for (size_t i = 0; i < census.count; i++) {
+        if (census.candidates[i].is_dropped) {
+            find_rule(&census, &census.candidates[i], has_own_state(subject));
+        }
+    }
     text_format(&text, "%s; so it is unknown whether the exporter omits records on purpose",
                 problem);
-    finding = (struct sim_finding){
-        .kind = SIM_FOUND_SELECTION, .exporter = subject->index, .number = count};
-    sim_findings_add(subject->findings, finding, text_terminate(&text));
-    text_free(&text);
+    report_records(&census, SIM_FOUND_DOUBTFUL_LOSS, &text);
     census_done(&census);
 }
 
 static bool drops_some(const struct sim_subject *subject, const struct sim_reference *reference,
                        const struct sim_feed *feed) {
     for (size_t i = 0; i < feed->count; i++) {
-        if (!holds(reference, feed->records[i])) {
+        if (!sim_reference_holds(reference, feed->records[i])) {
             return reference->stored_count > 0 || reference->state_changed ||
                    subject->options->selects_by.count > 0;
         }
@@ -462,54 +442,9 @@ static bool drops_some(const struct sim_subject *subject, const struct sim_refer
     return false;
 }
 
-bool sim_lacks_stored_record(const struct sim_subject *subject, const struct sim_judges *judges,
-                             const struct sim_reference *reference, const struct sim_feed *feed) {
-    for (size_t i = 0; i < feed->count; i++) {
-        const struct sim_offered_record *each = feed->records[i];
-        if (holds(reference, each) &&
-            sim_judges_is_lost(judges, subject->index, each->partition, each->record.position)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool sim_check_selection(struct sim_subject *subject, const struct sim_judges *judges,
-                         const struct sim_feed *feed, char *message, size_t size) {
-    const struct sim_reference *last = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
-    if (last->problem[0] == '\0' && drops_some(subject, last, feed)) {
-        last = excuse_omissions(subject, feed, last);
-    }
-    if (last->is_misconfigured) {
-        snprintf(message, size, "%s", last->problem);
-    } else if (last->has_failed) {
-        sim_reference_blame(subject, last);
-        doubt_losses(subject, judges, feed, last->problem);
-    }
-    return !last->is_misconfigured;
-}
-
-struct sim_feed sim_excuse_capped(struct sim_subject *subject, const struct sim_judges *judges) {
-    const struct sim_database *database = subject->hosted->database;
-    struct sim_feed feed = sim_feed_of(&subject->offered);
-    struct sim_finding finding = {.kind = SIM_FOUND_UNSELECTED, .exporter = subject->index};
-    size_t kept = 0;
-    int64_t count = 0;
-    if (database == NULL || !sim_database_is_capped(database)) {
-        return feed;
-    }
-    for (size_t i = 0; i < feed.count; i++) {
-        finding.partition = feed.records[i]->partition;
-        finding.number = feed.records[i]->record.position;
-        if (finding.number >= sim_database_oldest_position(database, finding.partition)) {
-            feed.records[kept++] = feed.records[i];
-        } else if (sim_judges_is_lost(judges, subject->index, finding.partition, finding.number)) {
-            sim_findings_add(subject->findings, finding, "");
-            count++;
-        }
-    }
-    feed.count = kept;
-    sim_subject_find(subject, SIM_FOUND_SELECTION, count,
-                     "these records are older than the first entry of a capped queue");
-    return feed;
+const struct sim_reference *sim_find_omissions(struct sim_subject *subject,
+                                               const struct sim_feed *feed) {
+    const struct sim_reference *plain = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
+    bool omits = plain->problem[0] == '\0' && drops_some(subject, plain, feed);
+    return omits ? excuse_omissions(subject, feed, plain) : plain;
 }

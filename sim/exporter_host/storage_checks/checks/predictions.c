@@ -1,31 +1,21 @@
-/* See predictions.h. A rule may have held in the sample log by chance. So a wrong prediction fails
- * only if the same history is stored as predicted once the suspected cause is gone. */
-#include "sim/exporter_host/storage_checks/predictions.h"
-
-#include "sim/exporter_host/storage_checks/changed_feed.h"
-#include "sim/judges/stored.h"
+/* Checks the rows that the model predicts. A rule may have held in the sample log by chance, so a
+ * wrong prediction fails only if it becomes right once the suspected cause is gone. */
+#include "sim/exporter_host/storage_checks/checks/interventions.h"
 #include "sim/sinks/model/functions.h"
 
-enum { EXPERIMENTS_MAX = 4, VALUE_WIDTH = 60 };
+enum { VALUE_WIDTH = 60 };
 
 struct check {
     struct sim_subject *subject;
-    const struct sim_feed *feed;
+    const struct sim_study *study;
     const struct sim_rowset *state;
-    enum sim_reference_variant variant; /* of the run with that state, and so of experiments */
     const char *table;
     struct sim_prediction prediction;
     json_t *tried; /* a set of misses, by their kind, column and intent */
-    uint32_t experiments;
-    bool has_failed, has_note;
-    bool is_displaced; /* of the current miss */
+    enum sim_outcome outcome;
+    bool has_note;
+    bool is_displaced, is_over_budget; /* of the current miss */
 };
-
-static void log_of(const struct sim_feed *feed, struct sim_log *log) {
-    for (size_t i = 0; i < feed->count; i++) {
-        sim_log_add(log, &feed->records[i]->record, feed->records[i]->partition, NULL);
-    }
-}
 
 static json_t *rows_of(const struct sim_rowset *state, const char *table) {
     json_t *rows = sim_must(json_array());
@@ -69,42 +59,32 @@ static bool has_grown(const struct check *check, const struct sim_miss *miss,
 }
 
 /* A row that was missing only from this table may have been in another one. */
-static bool is_repaired(struct check *check, const struct sim_feed *feed,
-                        const struct sim_miss *miss) {
-    bool must_grow = miss->kind == SIM_MISS_ROW && feed->count == check->feed->count;
-    const struct sim_reference *run = sim_reference_run(check->subject, feed, check->variant, NULL);
-    struct sim_log log = {0};
-    struct sim_prediction changed = check->prediction;
-    json_t *rows = rows_of(&run->state, check->table);
-    changed.rows = rows;
-    if (feed->count == check->feed->count) { /* otherwise no record has changed */
-        log_of(feed, &log);
-        changed.log = &log;
-    }
-    bool holds = run->problem[0] == '\0' &&
-                 sim_miss_is_repaired(&check->prediction, &changed, miss) &&
-                 (!must_grow || has_grown(check, miss, &run->state));
+static bool is_repaired(const struct check *check, const struct sim_change *change,
+                        const struct sim_rowset *state) {
+    bool has_all = change->feed.count == check->study->feed->count; /* or else none has changed */
+    struct sim_log log = sim_log_of_feed(&change->feed);
+    json_t *rows = rows_of(state, check->table);
+    struct sim_prediction changed = {check->prediction.table,
+                                     has_all ? &log : check->prediction.log, rows, false};
+    bool must_grow = change->miss->kind == SIM_MISS_ROW && has_all;
+    bool holds = sim_miss_is_repaired(&check->prediction, &changed, change->miss) &&
+                 (!must_grow || has_grown(check, change->miss, state));
     sim_log_done(&log);
     json_decref(rows);
     return holds;
 }
 
-/* true: it has confirmed the miss, and `words` say what was changed. */
-static bool try_change(struct check *check, const struct sim_miss *miss, sim_changer *changer,
-                       struct text *words) {
-    struct sim_change change = {check->subject, check->feed, &check->prediction, .miss = miss};
-    bool is_confirmed = false;
-    sim_offered_init(&change.records, check->subject->offered.partition_count, true);
-    if (check->experiments < EXPERIMENTS_MAX && changer(&change)) {
-        struct sim_feed feed = sim_feed_of(&change.records);
-        check->experiments++;
-        is_confirmed = is_repaired(check, &feed, miss);
-        free(feed.records);
-    }
-    text_put(words, is_confirmed ? text_all(&change.words) : TEXT_NONE);
-    text_free(&change.words);
-    sim_offered_done(&change.records);
-    return is_confirmed;
+/* true: the prediction has become right, and `words` say what was changed. */
+static bool try_change(struct check *check, const struct sim_miss *miss,
+                       enum sim_experiment experiment, struct text *words) {
+    struct sim_change change = {check->study, &check->prediction, .miss = miss};
+    const struct sim_reference *run = sim_intervene(&change, experiment);
+    bool is_right =
+        run != NULL && run->problem[0] == '\0' && is_repaired(check, &change, &run->state);
+    check->is_over_budget = run != NULL && run->is_over_budget;
+    text_put(words, is_right ? text_all(&change.words) : TEXT_NONE);
+    sim_change_done(&change);
+    return is_right;
 }
 
 static bool is_borrowed(const struct check *check, const struct sim_miss *miss) {
@@ -118,12 +98,11 @@ static bool is_borrowed(const struct check *check, const struct sim_miss *miss) 
 
 /* A table may keep only the latest entity with some value. Another value then brings the row back,
  * but so does the absence of other instances. */
-static bool is_displaced(struct check *check, const struct sim_miss *miss) {
+static bool may_be_displaced(struct check *check, const struct sim_miss *miss) {
     struct text unused = {0};
-    check->experiments--; /* the limit must not leave a failure without this control */
-    check->is_displaced = try_change(check, miss, sim_change_neighbours, &unused);
+    check->is_displaced = try_change(check, miss, SIM_WITH_ONE_INSTANCE, &unused);
     text_free(&unused);
-    return check->is_displaced;
+    return check->is_displaced || check->is_over_budget;
 }
 
 /* A number or a time of another event may be a maximum. A row that is gone may have been filtered
@@ -131,22 +110,22 @@ static bool is_displaced(struct check *check, const struct sim_miss *miss) {
 static bool is_confirmed(struct check *check, const struct sim_miss *miss, struct text *words) {
     switch (miss->kind) {
     case SIM_MISS_VALUE:
-        return try_change(check, miss, sim_change_value, words) ||
-               (is_borrowed(check, miss) && try_change(check, miss, sim_change_neighbours, words));
+        return try_change(check, miss, SIM_WITH_ORDINARY_VALUE, words) ||
+               (is_borrowed(check, miss) && try_change(check, miss, SIM_WITH_ONE_INSTANCE, words));
     case SIM_MISS_STALE:
         return (!sim_is_number(miss->expected) &&
-                try_change(check, miss, sim_change_value, words)) ||
-               try_change(check, miss, sim_change_neighbours, words);
+                try_change(check, miss, SIM_WITH_ORDINARY_VALUE, words)) ||
+               try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_WORD:
-        return try_change(check, miss, sim_change_neighbours, words);
+        return try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_OPEN:
-        return try_change(check, miss, sim_change_ending, words) ||
+        return try_change(check, miss, SIM_WITH_OTHER_ENDING, words) ||
                (!sim_set_has(miss->source, "deletes") &&
-                try_change(check, miss, sim_change_drawn_values, words)) ||
-               try_change(check, miss, sim_change_neighbours, words);
+                try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words)) ||
+               try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_ROW:
-        return try_change(check, miss, sim_change_drawn_values, words) &&
-               !is_displaced(check, miss);
+        return try_change(check, miss, SIM_WITH_ORDINARY_ENTITY, words) &&
+               !may_be_displaced(check, miss);
     default:
         return false;
     }
@@ -166,17 +145,18 @@ static void put_masked(const void *ctx, text_view value, struct text *out) {
 
 static void fail(struct check *check, const struct sim_miss *miss, struct text *text,
                  const char *words) {
-    enum sim_contradiction how = miss->kind == SIM_MISS_ROW    ? SIM_CONTRADICTS_RUN
-                                 : miss->kind == SIM_MISS_OPEN ? SIM_CONTRADICTS_END
-                                                               : SIM_CONTRADICTS_REWRITE;
+    enum sim_mismatch how = miss->kind == SIM_MISS_ROW    ? SIM_CONTRADICTS_RUN
+                            : miss->kind == SIM_MISS_OPEN ? SIM_CONTRADICTS_END
+                                                          : SIM_CONTRADICTS_REWRITE;
     text_format(text, "; %s %s",
                 miss->kind == SIM_MISS_ROW    ? "there is one"
                 : miss->kind == SIM_MISS_OPEN ? "the row changes"
                                               : "it is right",
                 words);
     text_add(text, miss->kind == SIM_MISS_ROW ? ". Declare a filter in selectsBy" : "");
-    sim_subject_find(check->subject, SIM_FOUND_CONTRADICTION, how, text_terminate(text));
-    check->has_failed = true;
+    wg_key key = check->prediction.log->records[miss->event].record->key;
+    struct sim_place place = sim_place_of(check->subject, check->table, key, miss->column);
+    check->outcome = sim_violated(check->subject, how, &place, "%s", text_terminate(text));
 }
 
 /* A row may be missing because of a filter, and generated records form no history. */
@@ -187,6 +167,7 @@ static void note(struct check *check, const struct sim_miss *miss, struct text *
                        : miss->kind == SIM_MISS_VALUE ? "; this may be intended"
                                                       : "; the exporter may ignore that event");
         sim_subject_find(check->subject, SIM_FOUND_UNCONFIRMED_MISS, 0, text_terminate(text));
+        check->outcome = SIM_UNKNOWN;
         check->has_note = true;
     }
 }
@@ -242,25 +223,24 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
     }
     text_free(&text);
     text_free(&words);
-    return !check->has_failed;
+    return check->outcome != SIM_VIOLATED;
 }
 
 static bool predicts(const json_t *table) {
     return json_array_size(json_object_get(table, "sources")) > 0 && !sim_set_has(table, "capped");
 }
 
-void sim_check_predictions(struct sim_subject *subject, const struct sim_feed *feed,
-                           const struct sim_reference *plain) {
-    if (subject->sink.source != SIM_SOURCE_DATABASE || plain->problem[0] != '\0') {
-        return;
+enum sim_outcome sim_check_predictions(struct sim_study *study) {
+    struct sim_subject *subject = study->subject;
+    if (subject->sink.source != SIM_SOURCE_DATABASE || study->plain->problem[0] != '\0') {
+        return SIM_HELD;
     }
-    struct sim_log log = {0};
-    struct check check = {subject, feed, &plain->state, plain->variant, .prediction.log = &log,
+    struct sim_log log = sim_log_of_feed(study->feed);
+    struct check check = {subject, study, &study->plain->state, .prediction.log = &log,
                           .tried = sim_must(json_object())};
     json_t *table;
-    log_of(feed, &log);
     json_object_foreach(json_object_get(subject->model, "tables"), check.table, table) {
-        if (!check.has_failed && predicts(table)) {
+        if (check.outcome != SIM_VIOLATED && predicts(table)) {
             json_t *rows = rows_of(check.state, check.table);
             check.prediction.table = table;
             check.prediction.rows = rows;
@@ -271,4 +251,5 @@ void sim_check_predictions(struct sim_subject *subject, const struct sim_feed *f
     }
     json_decref(check.tried);
     sim_log_done(&log);
+    return check.outcome;
 }

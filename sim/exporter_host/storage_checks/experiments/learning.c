@@ -1,29 +1,28 @@
 /* See learning.h. Besides the members of model.h, a model may have a `problem`, because of which
  * it is incomplete, a `failure` of the exporter, or an `error` in the scenario.
  * `ignored` says that no instance was stored. */
-#include "sim/exporter_host/storage_checks/learning.h"
+#include "sim/exporter_host/storage_checks/experiments/learning.h"
 
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
-#include "sim/exporter_host/storage_checks/experiment.h"
-#include "sim/exporter_host/storage_checks/predictions.h"
-#include "sim/exporter_host/storage_checks/profile.h"
-#include "sim/judges/stored.h"
+#include "sim/exporter_host/storage_checks/experiments/recorder.h"
+#include "sim/exporter_host/storage_checks/experiments/sample_run.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/os/files.h"
-#include "sim/os/work.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/model/model.h"
 
 #include <stdlib.h>
 
 #define STORES_NOTHING "the exporter stores none of its records"
-enum { LARGE_KEYS_PARTITION = 4, CLOCK_TICK_MS = 1100, COLUMNS_NAMED = 5 };
+enum { LARGE_KEYS_PARTITION = 4, COLUMNS_NAMED = 5 };
 
 struct learning {
     const struct sim_subject *subject;
     struct sim_sample_options options;
     struct sim_sample sample, unusual_sample;
-    struct sim_experiment first, second, unusual;
+    struct sim_sample_run first, second, unusual;
     wg_partition_id unserved; /* of which the exporter stores nothing, or 0 */
     bool rejects_distant_dates;
 };
@@ -45,7 +44,7 @@ static bool serves_other_partition(const struct sim_observation *seen, bool has_
 
 static bool run_first(struct learning *l) {
     sim_sample_make(&l->sample, &l->options);
-    bool has_worked = sim_experiment_find_tables(&l->first);
+    bool has_worked = sim_find_written_tables(&l->first);
     if (l->options.other_partition == 1 || l->first.outcome.has_crashed ||
         serves_other_partition(&l->first.seen, has_worked)) {
         return has_worked;
@@ -56,12 +55,6 @@ static bool run_first(struct learning *l) {
     return run_first(l);
 }
 
-/* A column with the real time in seconds must not look the same in both runs. */
-static bool run_second(struct learning *l) {
-    sim_work_sleep_until(l->first.began_ns + CLOCK_TICK_MS * WG_MS);
-    return sim_experiment_run(&l->second);
-}
-
 static bool run_unusual(struct learning *l, wg_partition_id partition) {
     struct sim_sample_options options = l->options;
     wg_partition_id usual = options.other_partition;
@@ -69,7 +62,7 @@ static bool run_unusual(struct learning *l, wg_partition_id partition) {
     options.other_partition = usual == 1 ? 1 : partition;
     sim_sample_done(&l->unusual_sample);
     sim_sample_make(&l->unusual_sample, &options);
-    bool has_worked = sim_experiment_run(&l->unusual);
+    bool has_worked = sim_run_sample(&l->unusual);
     if (options.other_partition == usual || l->unusual.outcome.has_crashed ||
         serves_other_partition(&l->unusual.seen, has_worked)) {
         return has_worked;
@@ -98,7 +91,7 @@ static bool run_with_unusual_date(struct learning *l) {
 }
 
 /* NULL if all have worked. The second gets another try after what may have been a slow start. */
-static const struct sim_experiment *run_all(struct learning *l) {
+static const struct sim_sample_run *run_all(struct learning *l) {
     if (!run_first(l)) {
         return &l->first;
     }
@@ -108,7 +101,8 @@ static const struct sim_experiment *run_all(struct learning *l) {
     }
     l->second.is_impatient = l->unusual.is_impatient =
         l->first.seen.settled != 2 * SIM_LAST_STEP - 1;
-    if (!run_second(l) && (l->second.outcome.is_blamed || !sim_experiment_run(&l->second))) {
+    if (!sim_run_sample(&l->second) &&
+        (l->second.outcome.is_blamed || !sim_run_sample(&l->second))) {
         return &l->second;
     }
     if (l->first.has_stalled != l->second.has_stalled || l->first.seen.count == 0) {
@@ -147,7 +141,7 @@ static void set_text(json_t *model, const char *name, text_view text) {
     text_free(&valid);
 }
 
-static json_t *conclude(const struct learning *l, const struct sim_experiment *failed) {
+static json_t *conclude(const struct learning *l, const struct sim_sample_run *failed) {
     const struct sim_subject *subject = l->subject;
     struct sim_model_input input = {
         .first = &l->first.seen,
@@ -189,7 +183,7 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_feed *l
         records[i] = &log->records[i]->record;
     }
     l.first = l.second = l.unusual =
-        (struct sim_experiment){.subject = subject, .seen.sample = &l.sample};
+        (struct sim_sample_run){.subject = subject, .seen.sample = &l.sample};
     l.second.is_varied = true;
     l.unusual.seen.sample = &l.unusual_sample;
     json_t *model = conclude(&l, run_all(&l));
@@ -262,12 +256,12 @@ static void check_endings(struct sim_subject *subject, const struct sim_offered 
     if (run->problem[0] != '\0') {
         run = sim_reference_run(subject, &feed, SIM_REFERENCE_PLAIN, NULL);
     }
-    sim_check_predictions(subject, &feed, run);
+    sim_check_predictions(&(struct sim_study){subject, &feed, .plain = run});
     free(feed.records);
 }
 
 static void add_violations(const struct sim_subject *subject) {
-    static const enum sim_contradiction contradictions[] = {
+    static const enum sim_mismatch contradictions[] = {
         [SIM_MODEL_INCOMPLETE] = SIM_CONTRADICTS_COMPLETENESS,
         [SIM_MODEL_SWAPPED] = SIM_CONTRADICTS_NAMES,
         [SIM_MODEL_CHANGED_BY_COMMAND] = SIM_CONTRADICTS_EVENTS,
@@ -275,26 +269,26 @@ static void add_violations(const struct sim_subject *subject) {
     const json_t *violations = json_object_get(subject->model, "violations");
     for (size_t i = 0; i < json_array_size(violations); i++) {
         const json_t *each = json_array_get(violations, i);
-        sim_subject_find(subject, SIM_FOUND_CONTRADICTION,
-                         contradictions[json_integer_value(json_object_get(each, "kind"))],
-                         json_string_value(json_object_get(each, "evidence")));
+        struct sim_place place =
+            sim_place_of(subject, json_string_value(json_object_get(each, "table")),
+                         json_integer_value(json_object_get(each, "key")),
+                         json_string_value(json_object_get(each, "column")));
+        sim_violated(subject, contradictions[json_integer_value(json_object_get(each, "kind"))],
+                     &place, "%s: %s", place.table,
+                     json_string_value(json_object_get(each, "evidence")));
     }
 }
 
 static void report_unserved(const struct sim_subject *subject) {
     json_int_t partition = json_integer_value(json_object_get(subject->model, "unserved"));
-    struct text text = {0};
     if (partition > 0 &&
         (wants_all_relations(subject) || subject->scenario->cluster.partitions >= partition)) {
-        text_format(&text,
+        sim_unknown(subject, SIM_UNCHECKED_CELLS,
                     "the exporter rejects or omits all of partition %d in the sample log, so that "
                     "partition and keys above 2^53 were left out; this is a bug unless it is set "
                     "up for fewer partitions",
                     (int)partition);
-        sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_CELLS,
-                         text_terminate(&text));
     }
-    text_free(&text);
 }
 
 static void report_unchecked_columns(const struct sim_subject *subject) {
@@ -325,9 +319,9 @@ static void add_findings(const struct sim_subject *subject) {
     report_unserved(subject);
     report_unchecked_columns(subject);
     if (json_is_true(json_object_get(model, "onlyPresent"))) {
-        sim_subject_doubt(subject, SIM_UNCHECKED_CELLS,
-                          "the exporter fails for all distant dates, so the sample log had no turn "
-                          "of a year");
+        sim_unknown(subject, SIM_UNCHECKED_CELLS,
+                    "the exporter fails for all distant dates, so the sample log had no turn "
+                    "of a year");
     }
     if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");
@@ -345,12 +339,9 @@ static void add_findings(const struct sim_subject *subject) {
                          json_integer_value(json_object_get(model, "checked")), "");
         return;
     }
-    struct text text = {0};
-    text_format(&text, "the sink was not checked against the sample log%s: %s",
+    sim_unknown(subject, SIM_UNCHECKED_NO_MODEL,
+                "the sink was not checked against the sample log%s: %s",
                 lines != NULL ? " with unusual values" : "", problem);
-    sim_subject_find(subject, SIM_FOUND_STATE_NOT_CHECKED, SIM_UNCHECKED_NO_MODEL,
-                     text_terminate(&text));
-    text_free(&text);
 }
 
 bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *originals,
@@ -359,6 +350,9 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     if (originals == NULL || !sim_exporter_has_model(subject->scenario, subject->options)) {
         return true;
     }
+    struct sim_feed fixed_log = sim_feed_of(originals);
+    sim_record_log("fixed", &fixed_log);
+    free(fixed_log.records);
     subject->fixed_log = originals;
     bool was_used = obtain(subject, NULL);
     if (json_is_true(json_object_get(subject->model, "ignored")) && own_process(subject) != NULL) {

@@ -1,7 +1,8 @@
 /* Shares the parts of a profile among the workers of a command (profile.h). */
-#include "sim/exporter_host/storage_checks/profile.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
 
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/os/shared_values.h"
 #include "sim/os/work.h"
 #include "sim/world/spec/storage.h"
@@ -19,7 +20,7 @@ static uint64_t key_of(const struct sim_subject *subject, const char *name, bool
 }
 
 static json_t *load(uint64_t key) {
-    char *text = sim_shared_get(key);
+    char *text = sim_is_recording() ? NULL : sim_shared_get(key);
     json_t *part = text == NULL ? NULL : json_loads(text, 0, NULL);
     free(text);
     return part;
@@ -46,6 +47,7 @@ static json_t *learn(const struct sim_subject *subject, struct sim_profile_part 
         plain.contract_check = SIM_CHECK_NOTHING;
     }
     learner.scenario = &plain;
+    learner.spent = &(struct sim_spending){0};
     learner.findings = &discarded;
     sim_work_begin(SIM_FOR_LEARNING);
     json_t *learned = part.learn(&learner, &log, part.ctx);

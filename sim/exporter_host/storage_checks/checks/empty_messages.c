@@ -1,4 +1,4 @@
-/* See empty_messages.h.
+/* Finds records that were stored as empty messages, in runs without faults.
  *
  * A body is a cell in which other rows have the document of a record. It is empty if it has at most
  * the envelope of those documents, without a position or a key. A queue's entry without any value
@@ -6,11 +6,9 @@
  *
  * Signals and heartbeats may be empty on purpose, so two experiments must confirm the suspicion:
  * other batches give as many empty messages, and there are none without the missing records. */
-#include "sim/exporter_host/storage_checks/empty_messages.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 
-#include "sim/exporter_host/storage_checks/reference.h"
 #include "sim/judges/lookup.h"
-#include "sim/judges/stored.h"
 #include "sim/sinks/model/row_records.h"
 #include "waggle/base/hash.h"
 
@@ -161,7 +159,8 @@ static bool is_stored(const struct survey *survey, const struct sim_offered_reco
 static bool leaves(struct sim_subject *subject, const struct survey *survey,
                    const struct sim_feed *feed, size_t count) {
     const struct sim_row *unused;
-    const struct sim_reference *run = sim_reference_run(subject, feed, SIM_REFERENCE_PLAIN, NULL);
+    const struct sim_reference *run = sim_reference_run(
+        subject, feed, count > 0 ? SIM_REFERENCE_PLAIN : SIM_WITH_STORED_RECORDS, NULL);
     return run->problem[0] == '\0' && count_empty(survey, &run->state, &unused) == count;
 }
 
@@ -200,17 +199,18 @@ static void report(const struct sim_subject *subject, const struct survey *surve
             separator = " or ";
         }
     }
-    sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_EMPTY_MESSAGES,
-                     text_terminate(&text));
+    struct sim_place place = sim_place_of(subject, example->head.kind, 0, NULL);
+    sim_violated(subject, SIM_MISMATCH_EMPTY_MESSAGES, &place, "%s", text_terminate(&text));
     text_free(&text);
     text_free(&line);
 }
 
-void sim_check_empty_messages(struct sim_subject *subject, const struct sim_feed *feed,
-                              const struct sim_rowset *state) {
+enum sim_outcome sim_check_empty_messages(struct sim_study *study) {
+    struct sim_subject *subject = study->subject;
+    const struct sim_rowset *state = &study->state;
     if (subject->sink.source != SIM_SOURCE_DATABASE || subject->scenario->fault_count > 0 ||
         subject->scenario->nemesis.on) {
-        return;
+        return SIM_HELD;
     }
     struct survey survey = {subject, .bodies = sim_must(json_object()),
                             .positions = sim_must(json_object())};
@@ -222,10 +222,12 @@ void sim_check_empty_messages(struct sim_subject *subject, const struct sim_feed
     for (size_t i = 0; count >= LEAST_MESSAGES && i < state->count; i++) {
         find_stored(&survey, state->items[i], example);
     }
-    if (count >= LEAST_MESSAGES && is_confirmed(subject, &survey, feed, count)) {
-        report(subject, &survey, feed, count, example);
+    bool is_found = count >= LEAST_MESSAGES && is_confirmed(subject, &survey, study->feed, count);
+    if (is_found) {
+        report(subject, &survey, study->feed, count, example);
     }
     json_decref(survey.bodies);
     json_decref(survey.positions);
     judge_map_free(&survey.stored);
+    return is_found ? SIM_VIOLATED : SIM_HELD;
 }

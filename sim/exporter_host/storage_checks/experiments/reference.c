@@ -1,19 +1,17 @@
-/* Prepares a sink for a reference run, reads it afterwards, and caches the result (reference.h). */
-#include "sim/exporter_host/storage_checks/reference.h"
-
+/* The real lab (experiment.h): empties the sink, chooses a process, and reads the result. */
 #include "exporters/loader/debugger.h"
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/sink_access/plugin_contents.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/experiments/recorder.h"
+#include "sim/exporter_host/storage_checks/experiments/reference_feed.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
-#include "sim/judges/stored.h"
 #include "sim/os/full_disk.h"
 #include "sim/os/real_time.h"
 #include "sim/os/scratch.h"
 #include "sim/os/secrets/encodings.h"
 #include "sim/os/work.h"
 #include "sim/sinks/database/database.h"
-#include "waggle/base/hash.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -23,15 +21,9 @@
 
 #define SIM_REFERENCE_FAILED "the fault-free reference run failed: "
 
-struct cached {
-    uint64_t key; /* 0 = not to be used again */
-    uint64_t last_used;
-    struct sim_reference reference;
-};
-
 struct request {
     const struct sim_feed *feed;
-    enum sim_reference_variant variant;
+    uint32_t delivery;
     const struct sim_rowset *after_run;
     bool reuses_program;
     struct sim_feed_steps *steps;
@@ -39,20 +31,9 @@ struct request {
     struct text *documents; /* that a simulated service holds at the end */
 };
 
-static struct cached cache[SIM_REFERENCES_KEPT];
-static uint64_t uses;
 static int64_t last_ended_ns; /* real time, of a run that others are compared with */
 /* Whether what a reused process keeps from earlier runs changes what the exporter stores. */
 static enum { GLOBALS_UNKNOWN, GLOBALS_HARMLESS, GLOBALS_MATTER } globals;
-
-static uint64_t key_of(const struct sim_subject *subject, const struct sim_feed *feed,
-                       enum sim_reference_variant variant) {
-    uint64_t hash = wg_hash_mix(sim_feed_hash(feed),
-                                (uint64_t)subject->scenario->cluster.partitions << 8 | variant);
-    hash = wg_hash_mix(hash, 2 * (uint64_t)subject->sink.source + subject->needs_listings);
-    hash = wg_hash_mix(hash, subject->needs_new_processes);
-    return wg_hash_mix(hash, sim_storage_hash(subject->options)) | 1;
-}
 
 /* The same JSON with the folder and the id of the reference run. */
 static char *renamed(const char *json, struct sim_run_names from, struct sim_run_names to) {
@@ -92,25 +73,6 @@ static void note_failure(const struct sim_subject *subject, enum sim_feed_end en
     }
 }
 
-bool sim_reference_blame(const struct sim_subject *subject, const struct sim_reference *reference) {
-    if (reference->is_blamed) {
-        sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_FAILS_IN_REFERENCE,
-                         reference->problem);
-    }
-    return reference->is_blamed;
-}
-
-bool sim_reference_has_result(const struct sim_subject *subject,
-                              const struct sim_reference *reference) {
-    if (reference->problem[0] != '\0' && !sim_reference_blame(subject, reference)) {
-        sim_subject_doubt(subject,
-                          reference->has_failed ? SIM_UNCHECKED_STATE_WITHOUT_REFERENCE
-                                                : SIM_UNCHECKED_STATE_NOT_COMPARED,
-                          reference->problem);
-    }
-    return reference->problem[0] == '\0';
-}
-
 static bool export_all(const struct sim_subject *subject, struct sim_run_names names,
                        const struct request *request, struct sim_reference *reference) {
     struct sim_plugin_exporter hosted = *subject->hosted;
@@ -129,7 +91,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .folder = names.folder,
                                        .run_id = names.id,
                                        .feed = request->feed,
-                                       .variant = request->variant,
+                                       .delivery = request->delivery,
                                        .steps = request->steps,
                                        .stream = request->stream,
                                        .documents = request->documents,
@@ -146,16 +108,11 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     return end == SIM_FEED_ACKNOWLEDGED;
 }
 
-/* Each of these variants starts the exporter again on the same sink, without its position. */
 static bool export_again(const struct sim_subject *subject, struct sim_run_names names,
                          struct request request, struct sim_reference *reference) {
-    enum sim_reference_variant variant = request.variant;
-    if (variant < SIM_REFERENCE_TWICE) {
-        return true;
-    }
-    request.variant = variant == SIM_REFERENCE_TWICE_LATER ? SIM_REFERENCE_OTHER_CLOCK : variant;
-    request.feed = variant == SIM_REFERENCE_REOPENED ? &(struct sim_feed){0} : request.feed;
-    return subject->sink.source == SIM_SOURCE_SERVICE ||
+    request.delivery |= (request.delivery & SIM_LATER) != 0 ? SIM_OTHER_CLOCK : 0;
+    request.feed = (request.delivery & SIM_AGAIN) != 0 ? request.feed : &(struct sim_feed){0};
+    return (request.delivery & SIM_RESTART) == 0 || subject->sink.source == SIM_SOURCE_SERVICE ||
            export_all(subject, names, &request, reference);
 }
 
@@ -217,7 +174,6 @@ static void read_contents(const struct sim_subject *subject, struct sim_run_name
 static void perform(const struct sim_subject *subject, struct sim_run_names names,
                     const struct request *request, struct sim_reference *reference) {
     const struct sim_rowset *after_run = request->after_run;
-    enum sim_reference_variant variant = request->variant;
     struct sim_rowset empty = {0};
     char why[sizeof reference->problem];
     bool has_clear = subject->options->clear != NULL;
@@ -238,10 +194,9 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
             (request->stream == NULL || request->stream->reads_state)) {
             names.documents = text_all(request->documents);
             bool has_worked = after_run != NULL && after_run->count > 0;
-            bool must_exist =
-                variant == SIM_REFERENCE_PLAIN && request->feed->count > 0 && !has_worked;
+            bool must_exist = request->delivery == 0 && request->feed->count > 0 && !has_worked;
             if (read_state(subject, names, must_exist, reference) &&
-                variant <= SIM_REFERENCE_VARIED && subject->needs_listings) {
+                request->delivery < SIM_SHIFTED && subject->needs_listings) {
                 read_contents(subject, names, reference);
             }
             reference->state_changed = !sim_rows_equal(&empty, &reference->state);
@@ -262,9 +217,8 @@ static bool may_be_seconds(text_view rest) {
 
 /* A column with the real time in seconds must not look the same in both fault-free runs. */
 static void let_real_clock_tick(const struct request *request) {
-    bool has_time = false;
-    if (request->variant != SIM_REFERENCE_VARIED && request->variant != SIM_REFERENCE_OTHER_CLOCK &&
-        request->variant != SIM_REFERENCE_TWICE_LATER) {
+    bool has_time = request->after_run == NULL && (request->steps || request->stream);
+    if ((request->delivery & (SIM_OTHER_CLOCK | SIM_LATER)) == 0) {
         return;
     }
     for (size_t i = 0; request->after_run != NULL && i < request->after_run->count; i++) {
@@ -296,10 +250,12 @@ static void replace(const struct sim_subject *subject, const struct request *req
     listed.documents = &documents;
     sim_work_begin(SIM_FOR_REFERENCES);
     let_real_clock_tick(request);
+    int64_t began_ns = cli_monotonic_ns();
     perform(subject, (struct sim_run_names){.folder = folder, .id = id}, &listed, reference);
     sim_work_end();
-    if (request->variant == SIM_REFERENCE_PLAIN || request->variant == SIM_REFERENCE_TWICE) {
-        last_ended_ns = cli_monotonic_ns();
+    if ((request->delivery & ~(uint32_t)(SIM_RESTART | SIM_AGAIN)) == 0) {
+        /* The runs of the sample log are compared step by step, so only their starts count. */
+        last_ended_ns = request->steps != NULL ? began_ns + WG_SECOND / 10 : cli_monotonic_ns();
     }
     text_free(&documents);
     if (reference->problem[0] != '\0') {
@@ -311,22 +267,20 @@ static void replace(const struct sim_subject *subject, const struct request *req
 
 /* Starting a JVM costs more than the reference run. The other variants explain a difference, so
  * they need a process without globals. */
-static bool may_reuse(const struct sim_subject *subject, enum sim_reference_variant variant,
-                      const struct sim_rowset *after_run) {
-    bool should_agree = variant != SIM_REFERENCE_VARIED && variant != SIM_REFERENCE_OTHER_CLOCK &&
-                        variant != SIM_REFERENCE_SHIFTED && variant != SIM_REFERENCE_RISING_TIMES &&
-                        variant < SIM_REFERENCE_OLD_CLOCK;
+static bool may_reuse(const struct sim_subject *subject, const struct sim_trial *trial) {
+    bool should_agree = (trial->delivery & ~(uint32_t)(SIM_SINGLE_RECORDS | SIM_REVERSED)) == 0 ||
+                        (trial->delivery & SIM_APART) != 0;
     return (sim_program_pool_is_clean(subject->hosted) ||
-            (should_agree && after_run != NULL && globals != GLOBALS_MATTER)) &&
+            (should_agree && trial->after_run != NULL && globals != GLOBALS_MATTER)) &&
            subject->hosted->program_json != NULL && sim_program_pool_is_enabled() &&
-           !subject->needs_new_processes &&
+           !subject->needs_new_processes && trial->stream == NULL &&
            !wg_debugger_is_enabled(); /* or its JVM would wait for a debugger too */
 }
 
 /* A reused process keeps its globals, which might be the cause of any other result. */
 static bool confirms_run(const struct sim_reference *reference, const struct request *request) {
     return reference->problem[0] == '\0' && reference->state_changed &&
-           (request->variant == SIM_REFERENCE_DISJOINT
+           ((request->delivery & SIM_APART) != 0
                 ? reference->state.count == request->after_run->count
                 : sim_rows_equal(&reference->state, request->after_run));
 }
@@ -366,52 +320,25 @@ static void obtain(const struct sim_subject *subject, const struct request *requ
     }
 }
 
-const struct sim_reference *sim_reference_run(struct sim_subject *subject,
-                                              const struct sim_feed *feed,
-                                              enum sim_reference_variant variant,
-                                              const struct sim_rowset *after_run) {
-    uint64_t key = key_of(subject, feed, variant);
-    struct cached *entry = cache;
-    subject->reference_runs++;
-    for (struct cached *each = cache; each < cache + SIM_REFERENCES_KEPT; each++) {
-        if (each->key == key) {
-            each->last_used = ++uses;
-            return &each->reference;
-        }
-        entry = each->last_used < entry->last_used ? each : entry;
+static void run(const struct sim_subject *subject, const struct sim_trial *trial,
+                struct sim_reference *result) {
+    struct request request = {trial->feed, trial->delivery, trial->after_run,
+                              may_reuse(subject, trial), trial->steps, trial->stream, NULL};
+    (trial->steps != NULL ? replace : obtain)(subject, &request, result);
+}
+
+static bool scan_database(const struct sim_subject *subject, struct sim_run_names names,
+                          const struct sim_db_reader *reader, char *message, size_t size) {
+    struct text error = {0};
+    sim_database_set_run(subject->hosted->database, names.folder, names.id);
+    struct sim_db_reader recorded = sim_record_scan(reader);
+    bool good = sim_database_read_new(subject->hosted->database, &recorded, &error);
+    if (!good) {
+        snprintf(message, size, "cannot read the sink: %s", text_terminate(&error));
+        sim_secrets_mask_text(subject->scenario->secrets, message);
     }
-    struct sim_reference *reference = &entry->reference;
-    struct request request = {.feed = feed,
-                              .variant = variant,
-                              .after_run = after_run,
-                              .reuses_program = may_reuse(subject, variant, after_run)};
-    obtain(subject, &request, reference);
-    reference->variant = variant;
-    entry->last_used = ++uses;
-    entry->key = reference->problem[0] == '\0' ? key : 0;
-    return reference;
+    text_free(&error);
+    return good;
 }
 
-void sim_reference_in_steps(const struct sim_subject *subject, const struct sim_feed *feed,
-                            enum sim_reference_variant variant, struct sim_feed_steps *steps,
-                            struct sim_reference *ret_reference) {
-    *ret_reference = (struct sim_reference){0};
-    struct request request = {.feed = feed,
-                              .variant = variant,
-                              .reuses_program = may_reuse(subject, variant, NULL),
-                              .steps = steps};
-    replace(subject, &request, ret_reference);
-}
-
-void sim_reference_of_stream(const struct sim_subject *subject, struct sim_feed_stream *stream,
-                             enum sim_reference_variant variant,
-                             struct sim_reference *ret_reference) {
-    struct sim_subject unlisted = *subject;
-    struct request request = {.feed = &(struct sim_feed){0}, .variant = variant, .stream = stream};
-    struct sim_scenario undated = *subject->scenario; /* a stored history has its own dates */
-    undated.cluster.present_ms = undated.cluster.epoch_offset_ms = 0;
-    unlisted.scenario = &undated;
-    unlisted.needs_listings = false;
-    *ret_reference = (struct sim_reference){0};
-    replace(&unlisted, &request, ret_reference);
-}
+const struct sim_lab sim_real_lab = {run, scan_database};

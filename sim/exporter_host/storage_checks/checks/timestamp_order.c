@@ -1,0 +1,71 @@
+/* Compares the state with that of a run whose timestamps rise. Numbers and the
+ * count of rows may differ: they show times, durations and periods. */
+#include "sim/exporter_host/storage_checks/checks/checks.h"
+
+#define MAY_DEPEND "the state may depend on the order of timestamps: "
+
+static bool goes_backwards(const struct sim_feed *feed) {
+    for (size_t i = 1; i < feed->count; i++) {
+        const struct sim_offered_record *before = feed->records[i - 1], *next = feed->records[i];
+        if (before->partition == next->partition &&
+            before->record.timestamp_ms > next->record.timestamp_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum sim_outcome check_keys(const struct sim_study *study, const struct sim_rowset *rising) {
+    json_t *few = sim_rows_keys(&study->plain->state), *lost = sim_rows_keys(rising), *unused;
+    const char *key;
+    bool lacks = json_object_size(lost) > json_object_size(few);
+    json_object_foreach(few, key, unused) {
+        lacks &= json_object_del(lost, key) == 0;
+    }
+    if (lacks) {
+        sim_violated(study->subject, SIM_DEPENDS_ON_TIMESTAMPS, NULL,
+                     "because %zu key(s), such as %s, are stored only if timestamps rise",
+                     json_object_size(lost), json_object_iter_key(json_object_iter(lost)));
+    }
+    json_decref(few);
+    json_decref(lost);
+    return lacks ? SIM_VIOLATED : SIM_HELD;
+}
+
+static bool entities_differ(const struct sim_study *study, const struct sim_rowset *rising) {
+    struct sim_mask mask = sim_mask_new(NULL);
+    json_decref(mask.columns);
+    mask.columns = sim_must(json_deep_copy(study->mask.columns));
+    struct sim_difference rest =
+        sim_mask_learn(&mask, &study->plain->state, rising, SIM_VARY_ORDER);
+    bool differ = false;
+    for (size_t i = 0; i < rest.before.count; i++) {
+        differ |= sim_row_entity(rest.before.items[i]).len > 0;
+    }
+    sim_difference_done(&rest);
+    sim_mask_done(&mask);
+    return differ;
+}
+
+enum sim_outcome sim_check_rising_result(const struct sim_subject *subject,
+                                         const struct sim_reference *run) {
+    return run->problem[0] == '\0' || run->is_blamed
+               ? sim_check_result(subject, run)
+               : sim_unknown(subject, SIM_UNCHECKED_TIMESTAMP_ORDER, MAY_DEPEND "%s", run->problem);
+}
+
+enum sim_outcome sim_check_timestamp_order(struct sim_study *study) {
+    if (!goes_backwards(study->feed)) {
+        return SIM_HELD;
+    }
+    const struct sim_reference *rising =
+        sim_reference_run(study->subject, study->feed, SIM_REFERENCE_RISING_TIMES, NULL);
+    SIM_REQUIRE(sim_check_rising_result(study->subject, rising));
+    SIM_REQUIRE(check_keys(study, &rising->state));
+    return !entities_differ(study, &rising->state)
+               ? SIM_HELD
+               : sim_unknown(study->subject, SIM_UNCHECKED_TIMESTAMP_ORDER,
+                             MAY_DEPEND "texts in its entities change if timestamps rise; this is "
+                             "a bug unless they describe a time, which sink.stateIgnore can "
+                             "exclude");
+}

@@ -99,26 +99,6 @@ def dropped_entities_fail_unless_the_filter_is_declared():
 
 
 @case
-def entities_are_also_required_in_the_log_of_the_run():
-    violates(run(exporter(defect="drops-later"), **LONG), "incomplete", "which is older")
-    run(exporter(design="keeps-25"), **LONG).passes()
-
-
-@case
-def positions_that_are_compared_as_text_lose_rows():
-    violates(run(exporter(defect="compares-text")), "incomplete", "has no row for JOB")
-
-
-@case
-def only_the_partitions_of_the_cluster_must_be_stored():
-    run(exporter(partitions=1)).passes()
-    done = run(exporter(partitions=3), contract="sampleLog").passes()
-    assert "all of partition 4" in str(done.result["not_checked"]), done.result
-    two = {"brokers": 1, "replicationFactor": 1, "partitions": 2}
-    violates(run(exporter(partitions=1), cluster=two, **LONG), "incomplete", "of partition 2")
-
-
-@case
 def a_filter_for_the_users_process_gets_a_model():
     own = {
         "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
@@ -164,25 +144,6 @@ def only_the_position_is_left_out_of_its_table():
     )
     violates(redelivered(schema, gauge), "lines-missing", "open_jobs, key 1: open is")
     assert "position is not compared" in redelivered(schema, gauge, design="").passes().errors
-
-
-@case
-def a_time_that_only_a_second_delivery_sets_is_left_out():
-    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, again text)"
-    for value in ("now()", "md5(random()::text)"):
-        again = f"ON CONFLICT (position) DO UPDATE SET again = {value}"
-        done = redelivered(schema, "INSERT INTO seen VALUES ({position}) " + again).passes()
-        assert "left out: seen.again" in str(done.result["not_checked"]), done.result
-    again = "INSERT INTO seen VALUES ({position}) ON CONFLICT (position) DO UPDATE SET again = 1"
-    violates(redelivered(schema, again), "lines-missing", "again is 1, but null without faults")
-
-
-@case
-def numbers_may_follow_flushes_but_a_gauge_may_not():
-    flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
-    run(exporter(schema=flushes, design="counts-flushes"), contract="batchEnds").passes()
-    done = run(exporter(schema=flushes, defect="counts-batches"), contract="batchEnds")
-    violates(done, "batch-ends", "total is")
 
 
 @case
@@ -254,44 +215,6 @@ def only_format_1_leaves_out_all_values_of_a_hash_together():
 
 
 @case
-def an_entity_that_is_omitted_for_its_values_is_only_a_note():
-    loads = [{"from": "0s", "until": "2s"}, {"from": "2s", "until": "4s", "process": "other"}]
-    own = {
-        "processes": [{"id": "other", "steps": [{"task": "work", "retries": 7}]}],
-        "workload": [{"process": "one-task", "rate": "2/s"} | load for load in loads],
-    }
-    run(exporter(omitsRetries=7), **own).passes()
-
-
-@case
-def swapped_columns_fail():
-    done = run(exporter(defect="swaps-columns"))
-    violates(done, "swapped-columns", "`process_instance_key` holds value.elementInstanceKey")
-
-
-@case
-def a_rejected_command_may_not_change_an_entity():
-    violates(run(exporter(defect="applies-commands")), "changed-by-command", "`state` from `done`")
-
-
-@case
-def a_copy_stays_a_copy_unless_the_change_is_declared():
-    done = run(exporter(defect="wrong-charset"), contract="sampleLog")
-    violates(done, "wrong-copy", "`worker` copies value.worker")
-    declared = {"contentIgnore": [r"^value\.worker"]}
-    run(exporter(declared, defect="wrong-charset"), contract="sampleLog").passes()
-
-
-@case
-def a_copy_stays_a_copy_with_rewritten_values():
-    rewrite = [{"change": "text", "name": "worker", "json": '"100% sure"'}]
-    done = run(exporter(defect="escapes-twice"), rewrite=rewrite)
-    violates(done, "wrong-copy", "has `100%% sure`")
-    run(exporter({"stateIgnore": ["sure"]}), rewrite=rewrite).passes()
-    run(exporter({"contentIgnore": ["worker"]}, defect="escapes-twice"), rewrite=rewrite).passes()
-
-
-@case
 def drawn_values_may_not_make_rows_vanish():
     if not os.environ.get("WAGGLE_TEST_FULL"):
         raise SkipTest(harness.cases.ONLY_FULL)
@@ -319,6 +242,31 @@ def users_choose_the_tables_that_keep_their_rows():
     ):
         done = run(exporter(clear | keys, schema)).passes()
         assert note in done.errors and out.read_text().split() == counts, (done, out.read_text())
+
+
+JOBS = (
+    "jobs: one row for each JOB key. Checked against the log: key <- key; "
+    "process <- value.bpmnProcessId; type <- value.type in lower case; element <- value.elementId; "
+    "retries <- value.retries (last); state <- intent in lower case (last)"
+)
+
+
+@case
+def the_card_says_which_columns_are_checked():
+    done, _ = card(exporter(program="predicted.py", designs=["orders"]), "steady,sample-log", "--format", "json")
+    summary = json.loads(done.stdout)
+    lines = "\n".join(summary["sink_model"])
+    assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done
+    assert "name <- VARIABLE.value.name" in lines, lines
+    advice = str(summary["summary"]["rows"])
+    assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
+
+
+@case
+def a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
+    options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
+    done, _ = card(exporter(program="predicted.py"), "each-restart", *options)
+    assert done.returncode == 0, done
 
 
 if __name__ == "__main__":

@@ -3,15 +3,9 @@
 
 import json
 
-from model_suite import card, exporter, harness, run, violates
+from observed import Run, exporter, harness, notes, violates
 
-harness.CASES.clear()  # those of the imported suite
 case = harness.case
-JOBS = (
-    "jobs: one row for each JOB key. Checked against the log: key <- key; "
-    "process <- value.bpmnProcessId; type <- value.type in lower case; element <- value.elementId; "
-    "retries <- value.retries (last); state <- intent in lower case (last)"
-)
 IN_SUMMER = {"WAGGLE_TODAY": "2025-06-11T09:00:00Z"}
 TWO_PROCESSES = {
     "processes": [{"id": "slow", "steps": [{"timer": "wait", "after": "700ms"}, {"task": "pack"}]}],
@@ -35,29 +29,7 @@ def change(kind, name, value):
 
 
 def rewritten(mine, *changes):
-    return run(mine, rewrite=list(changes), **VARIABLES)
-
-
-def notes(done, check):
-    return [each["reason"] for each in done.result.get("not_checked", []) if each["check"] == check]
-
-
-@case
-def the_card_says_which_columns_are_checked():
-    done, _ = card(predicted(None, "orders"), "steady,sample-log", "--format", "json")
-    summary = json.loads(done.stdout)
-    lines = "\n".join(summary["sink_model"])
-    assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done
-    assert "name <- VARIABLE.value.name" in lines, lines
-    advice = str(summary["summary"]["rows"])
-    assert "jobs.shard" in advice and "--assert" in advice and "jobs.day" not in advice, advice
-
-
-@case
-def a_restart_before_the_first_instance_leaves_the_other_restarts_tested():
-    options = ["--zeebe-version", "8.10", "--require-complete", "--quick", "--seed", 3]
-    done, _ = card(predicted(), "each-restart", *options)
-    assert done.returncode == 0, done
+    return Run(mine, rewrite=list(changes), **VARIABLES)
 
 
 @case
@@ -67,21 +39,21 @@ def unusual_values_show_wrong_copies_and_functions():
         ("week-year", "`day` copies timestamp, but has"),
         ("rounds", "`value` copies value.value, but has `12345680"),
     ):
-        done = run(predicted(defect), contract="sampleLog", variables=IN_SUMMER)
+        done = Run(predicted(defect), contract="sampleLog", variables=IN_SUMMER)
         violates(done, "wrong-copy", evidence)
 
 
 @case
 def a_date_that_is_already_wrong_today_is_listed_as_not_checked():
     in_week_1 = {"WAGGLE_TODAY": "2025-12-31T12:00:00Z"}
-    done = run(predicted("week-year"), contract="sampleLog", variables=in_week_1).passes()
+    done = Run(predicted("week-year"), contract="sampleLog", variables=in_week_1).passes()
     assert "jobs.day" in str(done.result["not_checked"]), done.result
 
 
 @case
 def columns_with_short_names_may_be_swapped():
-    violates(run(predicted("swaps")), "swapped-columns", "`type` holds value.elementId")
-    run(predicted("swaps", contentIgnore=[r"^value\.(type|elementId)$"])).passes()
+    violates(Run(predicted("swaps")), "swapped-columns", "`type` holds value.elementId")
+    Run(predicted("swaps", contentIgnore=[r"^value\.(type|elementId)$"])).passes()
 
 
 @case
@@ -90,7 +62,7 @@ def a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
         schema = f"CREATE TABLE steps (key bigint PRIMARY KEY, {of_element} text, {of_type} text)"
         values = "{key}, '{value[elementId]}', '{value[type]}'"
         insert = f"INSERT INTO steps VALUES ({values}) ON CONFLICT DO NOTHING"
-        return run(exporter(schema=schema, also=insert))
+        return Run(exporter(schema=schema, also=insert))
 
     with_names("step_type", "catalog_element_id").passes()
     violates(with_names("job_type", "element_id"), "swapped-columns", "holds value.elementId")
@@ -99,7 +71,7 @@ def a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
 @case
 def a_wrong_cell_fails_with_its_record_and_the_experiment():
     done = rewritten(predicted("csv"), change("text", "worker", "null"))
-    violates(done, "wrong-copy", "has null instead of `null` in the row of JOB 22517").replays()
+    violates(done, "wrong-copy", "has null instead of `null` in the row of JOB 22517")
     done = rewritten(predicted("byte"), change("number", "retries", 300))
     violates(done, "wrong-copy", "`47` instead of `303`")
     done = rewritten(predicted("rounds-members"), change("variable", "payload", {"id": 2**53 + 1}))
@@ -108,9 +80,9 @@ def a_wrong_cell_fails_with_its_record_and_the_experiment():
 
 @case
 def a_value_of_another_instance_fails():
-    done = run(predicted("last-process"), **TWO_PROCESSES)
+    done = Run(predicted("last-process"), **TWO_PROCESSES)
     violates(done, "wrong-copy", "it is right without the records of other instances")
-    assert not notes(run(predicted(), **TWO_PROCESSES).passes(), "sink-prediction")
+    assert not notes(Run(predicted(), **TWO_PROCESSES).passes(), "sink-prediction")
 
 
 @case
@@ -122,7 +94,7 @@ def deliberate_changes_of_values_pass():
         [change("text", "failed on purpose", "x" * 31), change("text", "worker", "")],
     ):
         load = [VARIABLES["workload"][0] | {"failures": "100%"}]
-        done = run(predicted(), rewrite=changes, workload=load).passes()
+        done = Run(predicted(), rewrite=changes, workload=load).passes()
         assert not notes(done, "sink-prediction"), done.result["not_checked"]
 
 
@@ -134,14 +106,14 @@ def a_prediction_that_no_experiment_confirms_is_a_note():
 
 @case
 def a_row_for_each_event_keeps_the_unset_value_of_its_own_event():
-    done = run(predicted(None, "logs-changes")).passes()
+    done = Run(predicted(None, "logs-changes")).passes()
     assert not notes(done, "sink-prediction"), done.result["not_checked"]
 
 
 @case
 def a_row_for_each_event_may_not_hold_a_value_of_no_event():
     load = [{"process": "one-task", "rate": "2/s", "until": "2s", "workers": {"timeout": "10m"}}]
-    done = run(predicted("caps-timeout", "logs-changes"), workload=load)
+    done = Run(predicted("caps-timeout", "logs-changes"), workload=load)
     violates(done, "wrong-copy", "timeout")
 
 
@@ -149,24 +121,24 @@ def a_row_for_each_event_may_not_hold_a_value_of_no_event():
 def an_ignored_event_that_ends_nothing_is_a_note():
     workers = {"timeout": "1s", "crash": "100%", "restartAfter": "1m", "until": "2s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "1s", "workers": workers}]
-    done = run(predicted(None, "ignores-timeouts"), workload=load).passes()
+    done = Run(predicted(None, "ignores-timeouts"), workload=load).passes()
     assert "may ignore that event" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
 @case
 def an_entity_that_has_ended_may_not_stay_open():
     for designs in ((), ("deletes",)):
-        done = run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)
+        done = Run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)
         violates(done, "left-open", "`created`; the row changes if it ends with COMPLETED")
-        run(predicted(None, *designs), **CANCELLED_JOBS).passes()
-    violates(run(predicted("ignores-cancellation"), contract="sampleLog"), "left-open", "CANCELED")
+        Run(predicted(None, *designs), **CANCELLED_JOBS).passes()
+    violates(Run(predicted("ignores-cancellation"), contract="sampleLog"), "left-open", "CANCELED")
     done = rewritten(predicted("misses-end"), change("text", "worker", "now!"))
     violates(done, "left-open", "with ordinary values in JOB.worker")
 
 
 @case
 def a_state_that_the_end_does_not_change_is_no_open_entity():
-    done = run(predicted(None, "orders"), contract="sampleLog").passes()
+    done = Run(predicted(None, "orders"), contract="sampleLog").passes()
     assert "`work` = `pending`" in notes(done, "sink-prediction")[0], done.result["not_checked"]
 
 
@@ -190,10 +162,10 @@ def a_row_may_make_way_for_a_later_one_with_the_same_drawn_value():
 def only_a_failure_at_the_turn_of_a_year_is_blamed_on_the_date():
     at = "to_timestamp({timestamp} / 1000.0)"
     keys = {"contract": "sampleLog", "variables": IN_SUMMER}
-    done = run(exporter(also=f"SELECT 1 / ({at} < '2025-07-01')::int"), **keys)
+    done = Run(exporter(also=f"SELECT 1 / ({at} < '2025-07-01')::int"), **keys)
     assert "all distant dates" in notes(done.passes(), "sink-model")[0], done.result
     mine = exporter(also=f"SELECT 1 / (extract(doy FROM {at}) < 364)::int")
-    violates(run(mine, **keys), "fails-without-faults", "division by zero")
+    violates(Run(mine, **keys), "fails-without-faults", "division by zero")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,98 @@
+#!/usr/bin/env python3
+"""On recorded observations, each relation finds its defect and passes the correct designs."""
+
+from model_suite import KILL, LONG
+from observed import Run, exporter, harness, violates
+
+case = harness.case
+
+
+def redelivered(schema, also):
+    return Run(exporter(None, schema, also=also, design="forgets-position"), KILL)
+
+
+@case
+def entities_are_also_required_in_the_log_of_the_run():
+    violates(Run(exporter(defect="drops-later"), **LONG), "incomplete", "which is older")
+    Run(exporter(design="keeps-25"), **LONG).passes()
+
+
+@case
+def positions_that_are_compared_as_text_lose_rows():
+    violates(Run(exporter(defect="compares-text")), "incomplete", "has no row for JOB")
+
+
+@case
+def only_the_partitions_of_the_cluster_must_be_stored():
+    Run(exporter(partitions=1)).passes()
+    done = Run(exporter(partitions=3), contract="sampleLog").passes()
+    assert "all of partition 4" in str(done.result["not_checked"]), done.result
+    two = {"brokers": 1, "replicationFactor": 1, "partitions": 2}
+    violates(Run(exporter(partitions=1), cluster=two, **LONG), "incomplete", "of partition 2")
+
+
+@case
+def a_time_that_only_a_second_delivery_sets_is_left_out():
+    schema = "CREATE TABLE seen (position bigint PRIMARY KEY, again text)"
+    for value in ("now()", "md5(random()::text)"):
+        again = f"ON CONFLICT (position) DO UPDATE SET again = {value}"
+        done = redelivered(schema, "INSERT INTO seen VALUES ({position}) " + again).passes()
+        assert "left out: seen.again" in str(done.result["not_checked"]), done.result
+    again = "INSERT INTO seen VALUES ({position}) ON CONFLICT (position) DO UPDATE SET again = 1"
+    violates(redelivered(schema, again), "lines-missing", "again is 1, but null without faults")
+
+
+@case
+def numbers_may_follow_flushes_but_a_gauge_may_not():
+    flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
+    Run(exporter(schema=flushes, design="counts-flushes"), contract="batchEnds").passes()
+    done = Run(exporter(schema=flushes, defect="counts-batches"), contract="batchEnds")
+    violates(done, "batch-ends", "total is")
+
+
+@case
+def an_entity_that_is_omitted_for_its_values_is_only_a_note():
+    loads = [{"from": "0s", "until": "2s"}, {"from": "2s", "until": "4s", "process": "other"}]
+    own = {
+        "processes": [{"id": "other", "steps": [{"task": "work", "retries": 7}]}],
+        "workload": [{"process": "one-task", "rate": "2/s"} | load for load in loads],
+    }
+    Run(exporter(omitsRetries=7), **own).passes()
+
+
+@case
+def swapped_columns_fail():
+    done = Run(exporter(defect="swaps-columns"))
+    violates(done, "swapped-columns", "`process_instance_key` holds value.elementInstanceKey")
+
+
+@case
+def a_rejected_command_may_not_change_an_entity():
+    violates(Run(exporter(defect="applies-commands")), "changed-by-command", "`state` from `done`")
+
+
+@case
+def a_copy_stays_a_copy_unless_the_change_is_declared():
+    done = Run(exporter(defect="wrong-charset"), contract="sampleLog")
+    violates(done, "wrong-copy", "`worker` copies value.worker")
+    declared = {"contentIgnore": [r"^value\.worker"]}
+    Run(exporter(declared, defect="wrong-charset"), contract="sampleLog").passes()
+
+
+@case
+def a_copy_stays_a_copy_with_rewritten_values():
+    rewrite = [{"change": "text", "name": "worker", "json": '"100% sure"'}]
+    done = Run(exporter(defect="escapes-twice"), rewrite=rewrite)
+    violates(done, "wrong-copy", "has `100%% sure`")
+    Run(exporter({"stateIgnore": ["sure"]}), rewrite=rewrite).passes()
+    Run(exporter({"contentIgnore": ["worker"]}, defect="escapes-twice"), rewrite=rewrite).passes()
+
+
+@case
+def an_acknowledged_entity_must_have_its_row():
+    violates(Run(exporter(defect="acks-early")), "acked-entity-lost", "no row for JOB")
+    assert Run(exporter()).passes().result["outcome"] == "held"
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -66,6 +66,7 @@ LAYERS = {
     "sim/sinks/tcp_proxy": ["sim/base", "sim/os", "sim/sinks/wire"],
     "sim/sinks/model": [
         API, "engine/base", "engine/codec", "sim/base", "exporters/common", "reports", "sim/os",
+        "sim/world/spec",
     ],
     "sim/sinks/database": [
         API, "engine/base", "sim/base", "sim/sinks/model", "sim/os", "sim/os/secrets",

@@ -116,8 +116,12 @@ static void rewrite(struct sim_stand_ins *all, struct stream *stream, struct del
     record->value = wg_bytes_of(last->value.ptr, last->value.len);
 }
 
-static void replace(struct wg_record *record, const struct sim_stand_in *stand_in) {
+static void replace(struct wg_record *record, const struct sim_stand_in *stand_in,
+                    wg_partition_id partition) {
     struct wg_record original = *record;
+    for (uint32_t p = 1; p < partition && stand_in->in_next_partition != NULL; p++) {
+        stand_in = stand_in->in_next_partition;
+    }
     *record = stand_in->record;
     record->position = original.position;
     record->source_position = original.source_position;
@@ -140,7 +144,7 @@ const struct wg_plugin_call *sim_stand_ins_call(struct sim_stand_ins *stand_ins,
         rewrite(stand_ins, stream, delivery);
     }
     if (found != NULL) {
-        replace(&delivery->record, found);
+        replace(&delivery->record, found, call->partition);
         stand_ins->count++;
     }
     delivery->call.record = &delivery->record;

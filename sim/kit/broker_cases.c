@@ -379,7 +379,13 @@ static const struct kit_case rows[] = {
     {.name = "gaps",
      .rank = 270,
      .expected = "accepts positions with gaps between them",
-     .advice = "Filters and skipped records leave gaps: never wait for position + 1.",
+     .limits = "A few records are skipped. One backlog also has more than 100 records of idle "
+               "workers between two process instances.",
+     .advice = "Skipped, filtered and ignored records leave gaps, here of more than 100 positions. "
+               "Never wait for position + 1, or stop at an empty range of positions.",
+     .workload = "burst: { size: 6, every: 9s }, until: 19s",
+     .workers = "timeout: 1s, count: 32",
+     .yaml = "faults: [{ at: 0s, fault: exporting.pause, for: 20s }]",
      .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",
      .conditions = {KIT_EXPOSED("gaps", "the exporter saw no gap")},
      .claim = KIT_CLAIM_CALLS},
@@ -399,7 +405,7 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "every-type",
      .rank = 190,
-     .expected = "accepts each value type and intent, with empty values",
+     .expected = "accepts each value type and intent, with optional values left empty",
      .advice = "Filter out what you do not store in configure, or pass it to skip.",
      .records = kit_records_of_all_types,
      .conditions = {STOOD_IN},
@@ -421,7 +427,7 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-texts",
      .rank = 200,
-     .expected = "accepts quotes, line breaks, NUL, % and emoji in every string",
+     .expected = "accepts quotes, line breaks, NUL, % and emoji wherever a broker does",
      .advice = "Bind or escape every string, and never use one as a format. Some databases reject "
                "NUL." KIT_IN_C "strings have a length and no closing NUL.",
      .records = kit_records_with_odd_texts,
@@ -429,7 +435,7 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "long-texts",
      .rank = 230,
-     .expected = "accepts 5,000 characters in every string, and 70,000 in variables and errors",
+     .expected = "accepts 5,000 characters in names and IDs, and 70,000 in variables and errors",
      .advice =
          "Users choose names, IDs and messages freely. Use columns without a length limit, or "
          "truncate on purpose.",
@@ -439,7 +445,8 @@ static const struct kit_case rows[] = {
     {.name = "odd-keys",
      .rank = 210,
      .expected = "accepts any names of variables and headers, and variables that change their type",
-     .limits = "The names include `a` together with `a.b`, `A` and `$id`.",
+     .limits = "The names include `a` together with `a.b`, `A` and `$id`. The values include "
+               "`null`, empty lists and objects, and 48 levels of nesting.",
      .advice = "Users choose these names and types. Store variables and headers as one text or "
                "unindexed object, and do not derive columns or fields from them.",
      .records = kit_records_with_odd_keys,
@@ -447,7 +454,7 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",
      .rank = 220,
-     .expected = "accepts 0, -1 and the limits of 32 and 64 bits in every number",
+     .expected = "accepts 0, -1 and the limits of each number's range, also in variables",
      .advice = "Keys need 64 bits, which a double does not have; -1 means none.",
      .records = kit_records_with_odd_numbers,
      .conditions = {STOOD_IN},

@@ -1,10 +1,12 @@
-/* Makes records by the codec's tables: each property has a value of its kind, and texts are UTF-8.
- * A record names only what differs from the defaults, so a finding is short. */
+/* Makes records by the codec's tables: each property has a value in its domain, and texts are
+ * UTF-8. A record names only what is unusual, so a finding is short; the loader adds the rest. */
 #include "sim/kit/hostile.h"
 
 #include "reports/import/import_value.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/stand_ins.h"
+#include "sim/scenario/generated_record.h"
+#include "sim/world/spec/domain.h"
 #include "waggle/codec/record_json.h"
 #include "waggle/codec/value_layout.h"
 
@@ -15,6 +17,8 @@
 #define LARGE_BYTES 70000u    /* more than an index term or a column with a 16-bit length takes */
 #define LARGE_RECORDS_MAX 32u /* so that they fit into a scenario */
 #define DEEPEST 48u
+#define DRAWN_EDGES 6u
+#define NO_EDGE UINT32_MAX
 #define UNKNOWN_VALUE_TYPE 199
 #define UNKNOWN_INTENT 200
 
@@ -45,7 +49,11 @@ static const int64_t numbers[] = {0,
                                   INT64_MIN,
                                   (INT64_C(1) << 53) + 1};
 /* 1970, a leap day's last millisecond, the end of 32 bits, the end of the year 9999. */
-static const int64_t timestamps[] = {0, 1709251199999, 2147483648000, 253402300799999};
+static const int64_t timestamps[] = {0, 1709251199999, 2147483648000, SIM_LAST_TIMESTAMP_MS};
+/* Keys of these partitions are above 2^53, and have 19 digits. */
+static const wg_partition_id high_partitions[] = {4, 2048};
+/* JSON numbers that no integer, float or decimal column of a usual size holds. */
+static const double reals[] = {0.1, -0.0, 1.7976931348623157e308, 5e-324, 1e19};
 
 struct maker {
     struct kit_input *input;
@@ -63,13 +71,26 @@ static struct wg_layout layout_of(const struct kit_target *target, uint8_t value
     return layout;
 }
 
-/* An intent's number must fit the value type beside it, and constants must exist. */
-static bool keeps_default(const struct wg_property *property) {
-    return strcmp(property->name, "intent") == 0 || property->element_kind == WG_P_ENUM;
+static struct sim_domain domain_of(uint8_t value_type, const struct wg_property *property) {
+    return sim_domain_of_member(value_type == WG_VT_NULL ? "" : wg_value_type_name(value_type),
+                                text_of(wg_exported_name(value_type, property->name)));
 }
 
-static json_t *text_of(struct wg_bytes text) {
+static json_t *string_of(struct wg_bytes text) {
     return json_stringn((const char *)text.ptr, text.len);
+}
+
+/* The nearest value in the domain, or else its edge with that number; NULL if it has neither.
+ * Takes `odd` over. The loader chooses keys, so only an optional one can be present or absent. */
+static json_t *within(const struct sim_domain *domain, json_t *odd, uint32_t edge) {
+    json_t *fit = sim_domain_fit(domain, odd);
+    if (domain->syntax == SIM_SYNTAX_KEY && !domain->is_required && domain->source == NULL) {
+        fit = json_integer(json_integer_value(odd) > 0 ? SIM_NEW_KEY : -1);
+    } else if (fit == NULL && sim_domain_edge(domain, edge) != NULL) {
+        fit = json_string(sim_domain_edge(domain, edge));
+    }
+    json_decref(odd);
+    return fit;
 }
 
 json_t *kit_repeated_text(const char *unit, size_t len) {
@@ -105,7 +126,7 @@ static json_t *make_text(struct maker *maker) {
         return verbatim_text(maker->input);
     }
     if (sort < 7 || maker->long_bytes > LONG_TEXTS_MAX) {
-        return text_of(KIT_PICK(maker->input, texts));
+        return string_of(KIT_PICK(maker->input, texts));
     }
     size_t len = KIT_PICK(maker->input, lengths);
     maker->long_bytes += len;
@@ -128,7 +149,6 @@ static json_t *integer_for(uint8_t kind, int64_t number) {
 }
 
 static json_t *make_scalar(struct maker *maker) {
-    static const double reals[] = {0.1, -0.0, 1.7976931348623157e308, 5e-324};
     switch (kit_choose(maker->input, 6)) {
     case 0:
         return json_null();
@@ -155,18 +175,33 @@ static json_t *make_any(struct maker *maker) {
     return value;
 }
 
-json_t *kit_odd_text(struct kit_input *input) { return text_of(KIT_PICK(input, texts)); }
+json_t *kit_odd_text(struct kit_input *input) { return string_of(KIT_PICK(input, texts)); }
 
 json_t *kit_odd_variable(struct kit_input *input) {
     return make_any(&(struct maker){.input = input});
 }
 
-static json_t *make_map(struct maker *maker, json_t *(*make_entry)(struct maker *)) {
+/* A text or a number, or NULL. */
+static json_t *make_within(struct maker *maker, const struct sim_domain *domain, uint8_t kind) {
+    json_t *odd =
+        kind == WG_P_STR ? make_text(maker) : integer_for(kind, make_number(maker->input));
+    bool needs_edge = kind == WG_P_STR && !sim_domain_has(domain, odd);
+    return within(domain, odd, needs_edge ? kit_choose(maker->input, DRAWN_EDGES) : NO_EDGE);
+}
+
+/* Variables or headers. */
+static json_t *make_map(struct maker *maker, struct sim_domain domain) {
     json_t *map = json_object();
+    domain.is_required = true;
     for (uint32_t count = 1 + kit_choose(maker->input, 3); count > 0; count--) {
-        json_t *name = make_text(maker);
-        json_object_set_new(map, json_string_value(name), make_entry(maker));
+        json_t *name = make_within(maker, &domain, WG_P_STR);
+        json_t *entry = domain.syntax == SIM_SYNTAX_JSON ? make_any(maker)
+                                                         : make_within(maker, &domain, WG_P_STR);
+        if (name != NULL && entry != NULL && !sim_is_reserved_header(json_string_value(name))) {
+            json_object_set(map, json_string_value(name), entry);
+        }
         json_decref(name);
+        json_decref(entry);
     }
     return map;
 }
@@ -184,25 +219,31 @@ static json_t *make_value(struct maker *maker, const struct wg_layout *layout, u
 static json_t *make_element(struct maker *maker, const struct wg_property *property) {
     struct wg_layout layout;
     wg_layout_of_element(maker->protocol, property, &layout);
-    return make_value(maker, &layout, WG_VT_NULL);
+    return make_value(maker, &layout, sim_element_value_type(property));
 }
 
-static json_t *make_array(struct maker *maker, const struct wg_property *property) {
+static json_t *make_array(struct maker *maker, const struct wg_property *property,
+                          struct sim_domain domain) {
     json_t *array = json_array();
+    domain.is_required = true;
     for (uint32_t count = 1 + kit_choose(maker->input, 3); count > 0; count--) {
         uint8_t kind = property->element_kind;
-        json_t *element = kind == WG_P_MAP   ? make_element(maker, property)
-                          : kind == WG_P_STR ? make_text(maker)
-                                             : integer_for(kind, make_number(maker->input));
-        json_array_append_new(array, kind == WG_P_ARRAY ? json_pack("[o]", element) : element);
+        json_t *element = kind == WG_P_MAP                  ? make_element(maker, property)
+                          : domain.syntax == SIM_SYNTAX_KEY ? json_integer(SIM_NEW_KEY)
+                                                            : make_within(maker, &domain, kind);
+        if (element != NULL) {
+            json_array_append_new(array,
+                                  kind == WG_P_ARRAY ? json_pack("[o]", element) : element);
+        }
     }
     return array;
 }
 
-/* NULL: it keeps its default, as names of constants do. */
-static json_t *make_property(struct maker *maker, const struct wg_property *property) {
+/* NULL: it is left to the loader, as constants and files are. */
+static json_t *make_property(struct maker *maker, const struct wg_property *property,
+                             struct sim_domain domain) {
     static const char *const binaries[] = {"AA==", "//7/", "PD94bWw="};
-    if (keeps_default(property)) {
+    if (!sim_domain_is_free(&domain) && domain.syntax != SIM_SYNTAX_KEY) {
         return NULL;
     }
     if (property->element != NULL && property->kind != WG_P_ARRAY) {
@@ -211,20 +252,18 @@ static json_t *make_property(struct maker *maker, const struct wg_property *prop
     switch (property->kind) {
     case WG_P_INT64:
     case WG_P_INT32:
-        return integer_for(property->kind, make_number(maker->input));
+    case WG_P_STR:
+        return make_within(maker, &domain, property->kind);
     case WG_P_BOOL:
         return json_boolean(property->number <= 0);
-    case WG_P_STR:
-        return make_text(maker);
     case WG_P_BIN:
         return wg_import_holds_json(property->name) ? as_json_text(make_any(maker))
                                                     : json_string(KIT_PICK(maker->input, binaries));
     case WG_P_DOC:
-        return make_map(maker, make_any);
     case WG_P_RAW:
-        return make_map(maker, make_text); /* headers */
+        return make_map(maker, domain);
     case WG_P_ARRAY:
-        return make_array(maker, property);
+        return make_array(maker, property, domain);
     default:
         return NULL;
     }
@@ -235,7 +274,7 @@ static json_t *make_value(struct maker *maker, const struct wg_layout *layout, u
     for (uint32_t count = kit_choose(maker->input, 6); count > 0; count--) {
         const struct wg_property *property =
             layout->properties[kit_choose(maker->input, layout->count)];
-        json_t *made = make_property(maker, property);
+        json_t *made = make_property(maker, property, domain_of(value_type, property));
         if (made != NULL) {
             json_object_set_new(value, wg_exported_name(value_type, property->name), made);
         }
@@ -302,9 +341,9 @@ static json_t *name_or_number(const char *name, uint8_t number) {
     return name != NULL ? json_string(name) : json_integer(number);
 }
 
-/* Adds a record to the list, which takes `value` over and keeps the record. */
-static json_t *add_record(json_t *list, const struct kit_target *target, uint8_t record_type,
-                          uint8_t value_type, uint8_t intent, json_t *value) {
+/* Adds a record to the list, which takes `value` over. */
+static void add_record(json_t *list, const struct kit_target *target, uint8_t record_type,
+                       uint8_t value_type, uint8_t intent, json_t *value) {
     const char *intent_name = wg_intent_name_in(protocol_of(target), value_type, intent);
     json_t *record =
         json_pack("{sssososo}", "recordType", wg_record_type_name(record_type), "valueType",
@@ -314,7 +353,6 @@ static json_t *add_record(json_t *list, const struct kit_target *target, uint8_t
         json_object_set_new(record, "rejectionType", json_string("INVALID_ARGUMENT"));
     }
     json_array_append_new(list, record);
-    return record;
 }
 
 /* With the first intent that the filter takes, of an event if there is one: those are stored. */
@@ -332,11 +370,20 @@ static void add_typical(json_t *list, const struct kit_target *target, uint8_t v
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
-static void vary_head(struct maker *maker, json_t *record, uint8_t record_type) {
-    static const int64_t keys[] = {-1, (INT64_C(1) << 53) + 1, INT64_MAX};
+static void use_keys_of(json_t *list, size_t index, wg_partition_id partition) {
+    wg_key key = sim_generated_key((struct sim_record_place){(uint32_t)index, partition});
+    json_object_set_new(json_array_get(list, index), "key", json_integer(key));
+}
+
+/* Of the last record. */
+static void vary_head(struct maker *maker, json_t *list, uint8_t record_type) {
+    size_t last = json_array_size(list) - 1;
+    json_t *record = json_array_get(list, last);
     uint32_t sort = kit_choose(maker->input, 12);
-    if (sort == 9) {
-        json_object_set_new(record, "key", json_integer(KIT_PICK(maker->input, keys)));
+    if (sort == 8 && record_type != WG_EVENT) {
+        json_object_set_new(record, "key", json_integer(-1));
+    } else if (sort == 9) {
+        use_keys_of(list, last, KIT_PICK(maker->input, high_partitions));
     } else if (sort == 10) {
         json_object_set_new(record, "timestamp", json_integer(KIT_PICK(maker->input, timestamps)));
     } else if (sort == 11) {
@@ -357,7 +404,8 @@ static json_t *draw_records(const struct kit_target *target, struct kit_input *i
         uint8_t record_type = choose_of(input, record_types_of(target, type, intent));
         struct wg_layout layout = layout_of(target, type);
         json_t *value = make_value(&maker, &layout, type);
-        vary_head(&maker, add_record(list, target, record_type, type, intent, value), record_type);
+        add_record(list, target, record_type, type, intent, value);
+        vary_head(&maker, list, record_type);
     }
     return list;
 }
@@ -409,10 +457,12 @@ json_t *kit_records_unknown(const struct kit_target *target) {
     return list;
 }
 
-/* `odd`, a text or an integer, as a value of that property; NULL if it cannot be one. */
-static json_t *fitted(const struct wg_property *property, json_t *odd) {
+/* `odd` as a value of that property; NULL if it cannot be one. For `edge`, see within(). */
+static json_t *fitted(uint8_t value_type, const struct wg_property *property, json_t *odd,
+                      uint32_t edge) {
     bool is_number = property->kind == WG_P_INT64 || property->kind == WG_P_INT32;
-    if (keeps_default(property) || property->element != NULL) {
+    struct sim_domain domain = domain_of(value_type, property);
+    if (property->element != NULL) {
         return NULL;
     }
     if (property->kind == WG_P_DOC) {
@@ -421,14 +471,16 @@ static json_t *fitted(const struct wg_property *property, json_t *odd) {
     if (property->kind == WG_P_BIN && wg_import_holds_json(property->name)) {
         return as_json_text(json_incref(odd));
     }
-    if (json_is_integer(odd)) {
-        return is_number ? integer_for(property->kind, json_integer_value(odd)) : NULL;
+    if (json_is_integer(odd) && is_number) {
+        return within(&domain, integer_for(property->kind, json_integer_value(odd)), NO_EDGE);
     }
-    return property->kind == WG_P_STR ? json_incref(odd) : NULL;
+    bool is_text = json_is_string(odd) && property->kind == WG_P_STR;
+    return is_text ? within(&domain, json_incref(odd), edge) : NULL;
 }
 
 /* One record of each type, with `odd` wherever it fits. Takes `odd` over. */
-static void add_each_type(json_t *list, const struct kit_target *target, json_t *odd) {
+static void add_each_type(json_t *list, const struct kit_target *target, json_t *odd,
+                          uint32_t edge) {
     struct choices types = value_types_of(target);
     for (uint32_t i = 0; i < types.count; i++) {
         uint8_t type = types.numbers[i];
@@ -436,7 +488,7 @@ static void add_each_type(json_t *list, const struct kit_target *target, json_t 
         struct wg_layout layout = layout_of(target, type);
         for (uint32_t k = 0; k < layout.count; k++) {
             const struct wg_property *property = layout.properties[k];
-            json_t *made = fitted(property, odd);
+            json_t *made = fitted(type, property, odd, edge);
             if (made != NULL) {
                 json_object_set_new(value, wg_exported_name(type, property->name), made);
             }
@@ -449,7 +501,7 @@ static void add_each_type(json_t *list, const struct kit_target *target, json_t 
 json_t *kit_records_with_odd_texts(const struct kit_target *target) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < KIT_COUNT(texts); i++) {
-        add_each_type(list, target, text_of(texts[i]));
+        add_each_type(list, target, string_of(texts[i]), i == 0 ? NO_EDGE : i);
     }
     return list;
 }
@@ -474,7 +526,7 @@ static void add_each_huge(json_t *list, const struct kit_target *target, json_t 
         struct wg_layout layout = layout_of(target, type);
         for (uint32_t k = 0; k < layout.count && most > 0; k++) {
             const struct wg_property *property = layout.properties[k];
-            json_t *made = may_be_huge(property) ? fitted(property, text) : NULL;
+            json_t *made = may_be_huge(property) ? fitted(type, property, text, NO_EDGE) : NULL;
             if (made != NULL) {
                 add_typical(list, target, type, json_pack("{so}", property->name, made));
                 most--;
@@ -486,10 +538,29 @@ static void add_each_huge(json_t *list, const struct kit_target *target, json_t 
 
 json_t *kit_records_with_long_texts(const struct kit_target *target) {
     json_t *list = json_array();
-    add_each_type(list, target, kit_repeated_text("x", 300));
-    add_each_type(list, target, kit_repeated_text("x", 5000));
+    add_each_type(list, target, kit_repeated_text("x", 300), NO_EDGE);
+    add_each_type(list, target, kit_repeated_text("y", 5000), NO_EDGE);
     add_each_huge(list, target, kit_repeated_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
     return list;
+}
+
+/* One VARIABLE record for each element of `values`, which it takes over. */
+static void add_variables(json_t *list, const struct kit_target *target, json_t *values) {
+    bool is_accepted = intents_of(target, WG_VT_VARIABLE).count > 0;
+    for (size_t i = 0; is_accepted && i < json_array_size(values); i++) {
+        json_t *text = as_json_text(json_incref(json_array_get(values, i)));
+        add_typical(list, target, WG_VT_VARIABLE, json_pack("{so}", "value", text));
+    }
+    json_decref(values);
+}
+
+static json_t *odd_structures(void) {
+    json_t *deep = json_integer(1);
+    for (uint32_t depth = 0; depth < DEEPEST; depth++) {
+        deep = depth % 2 == 0 ? json_pack("[o]", deep) : json_pack("{so}", "a", deep);
+    }
+    return json_pack("[n b [] {} [i s n {}] {si si si si} o]", false, 1, "two", "", 1, "a", 2,
+                     "a.b", 3, "$id", 4, deep);
 }
 
 /* In a sink that derives columns or fields from keys, these conflict with each other. */
@@ -514,13 +585,21 @@ json_t *kit_records_with_odd_keys(const struct kit_target *target) {
             }
         }
     }
+    add_variables(list, target, odd_structures());
     return list;
 }
 
 json_t *kit_records_with_odd_numbers(const struct kit_target *target) {
     json_t *list = json_array();
     for (uint32_t i = 0; i < KIT_COUNT(numbers); i++) {
-        add_each_type(list, target, json_integer(numbers[i]));
+        size_t first = json_array_size(list);
+        add_each_type(list, target, json_integer(numbers[i]), NO_EDGE);
+        for (size_t k = first; numbers[i] > INT64_C(1) << 53 && k < json_array_size(list); k++) {
+            use_keys_of(list, k, high_partitions[numbers[i] == INT64_MAX]);
+        }
+    }
+    for (uint32_t i = 0; i < KIT_COUNT(reals); i++) {
+        add_variables(list, target, json_pack("[f]", reals[i]));
     }
     for (size_t i = 0; i < json_array_size(list) && i < KIT_COUNT(timestamps); i++) {
         json_object_set_new(json_array_get(list, i), "timestamp", json_integer(timestamps[i]));
@@ -529,12 +608,11 @@ json_t *kit_records_with_odd_numbers(const struct kit_target *target) {
 }
 
 json_t *kit_records_with_delicate_values(const struct kit_target *target) {
-    json_int_t key = (INT64_C(1) << 53) + 1; /* keys of partition 4 and above are like this */
     json_t *list = json_array();
-    add_each_type(list, target, json_string("Z\xc3\xbcrich \xe6\x97\xa5\xf0\x9f\x90\x9d"));
-    add_each_type(list, target, json_integer(key));
+    add_each_type(list, target, json_string("Z\xc3\xbcrich \xe6\x97\xa5\xf0\x9f\x90\x9d"), 0);
+    add_each_type(list, target, json_integer((INT64_C(1) << 53) + 1), NO_EDGE);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        json_object_set_new(json_array_get(list, i), "key", json_integer(key + 2 * (json_int_t)i));
+        use_keys_of(list, i, high_partitions[0]);
     }
     return list;
 }

@@ -1,6 +1,6 @@
-/* Records that are valid by Zeebe's tables and hold what exporters forget to expect. Each function
- * gives a list of them as `records:` takes them, of types that the target's version has and its
- * filter accepts. */
+/* Records that are within their fields' domains (domain.h) and hold what exporters forget to
+ * expect. Each function gives a list of them as `records:` takes them with `generated: true`, of
+ * types that the target's version has and its filter accepts. */
 #ifndef SIM_KIT_HOSTILE_H
 #define SIM_KIT_HOSTILE_H
 
@@ -15,7 +15,7 @@
 json_t *kit_records_of_input(const struct kit_target *target, struct kit_input *input);
 /* A few, of types that no drawn history has. */
 json_t *kit_records_of_other_types(const struct kit_target *target, struct kit_input *input);
-/* Each value type with each of its intents, and nothing but defaults. */
+/* Each value type with each of its intents, and only the values that a broker always sets. */
 json_t *kit_records_of_all_types(const struct kit_target *target);
 /* Value types, intents and properties that no version has. */
 json_t *kit_records_unknown(const struct kit_target *target);

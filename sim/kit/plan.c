@@ -117,7 +117,7 @@ char *kit_plan_scenario(const struct kit_plan *plan, const struct kit_target *ta
     fputs(json_array_size(plan->records) == 0 ? "" : "records:\n", out);
     for (size_t i = 0; i < json_array_size(plan->records); i++) {
         char *json = json_dumps(json_array_get(plan->records, i), JSON_ENSURE_ASCII);
-        sim_stand_in_dump(i == 0 ? plan->records_from : 0, json, out);
+        sim_stand_in_dump(i == 0 ? plan->records_from : 0, json, true, out);
         free(json);
     }
     fclose(out);

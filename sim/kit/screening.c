@@ -69,12 +69,12 @@ static void await_acknowledgement(struct screen *screen, wg_position last) {
 static void export_one(struct screen *screen, json_t *json, wg_position position) {
     struct sim_stand_in made = {0};
     char why[WG_IMPORT_WHY_BYTES];
-    if (!sim_stand_in_import(json, screen->cluster, &made, why)) {
+    struct sim_record_place place = {(uint32_t)position - 1, 1};
+    if (!sim_generated_import(json, screen->cluster, place, &made, why)) {
         screen->is_suspect = true;
         return;
     }
     made.record.position = position;
-    made.record.key = made.has_key ? made.record.key : (INT64_C(1) << 51) + position;
     made.record.timestamp_ms = made.has_timestamp ? made.record.timestamp_ms : SIM_EPOCH_MS;
     call(screen, (struct wg_plugin_call){.kind = WG_PLUGIN_EXPORT, .record = &made.record});
     free(made.memory);

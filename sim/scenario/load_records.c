@@ -4,6 +4,7 @@
 
 #include "reports/import/import_value.h"
 #include "sim/scenario/loader.h"
+#include "sim/world/spec/domain.h"
 #include "waggle/codec/record_json.h"
 #include "waggle/codec/value_layout.h"
 
@@ -74,9 +75,8 @@ static bool fits_version(const json_t *object, const struct wg_record *record, u
     return false;
 }
 
-/* The head tells its type, and so which defaults it needs. */
-static bool import_whole(json_t *object, const struct sim_cluster_options *cluster,
-                         struct wg_imported *ret_imported, char *why) {
+static bool import_head(json_t *object, const struct sim_cluster_options *cluster,
+                        struct wg_imported *ret_imported, char *why) {
     const int32_t *version = wg_zeebe_traits[cluster->version].broker_version;
     bool names_writer = json_object_get(object, "brokerVersion") != NULL;
     json_object_update_missing_new(
@@ -85,15 +85,21 @@ static bool import_whole(json_t *object, const struct sim_cluster_options *clust
     if (!wg_import_head(object, ret_imported, why)) {
         return false;
     }
-    struct wg_record head = ret_imported->record;
     if (json_object_get(object, "valueType") == NULL || json_object_get(object, "intent") == NULL) {
         snprintf(why, WG_IMPORT_WHY_BYTES, "valueType and intent are required");
         return false;
     }
-    if (cluster->has_version && !names_writer &&
-        !fits_version(object, &head, cluster->version, why)) {
+    return !cluster->has_version || names_writer ||
+           fits_version(object, &ret_imported->record, cluster->version, why);
+}
+
+/* The head tells its type, and so which defaults it needs. */
+static bool import_whole(json_t *object, const struct sim_cluster_options *cluster,
+                         struct wg_imported *ret_imported, char *why) {
+    if (!import_head(object, cluster, ret_imported, why)) {
         return false;
     }
+    struct wg_record head = ret_imported->record;
     struct wg_layout layout;
     uint32_t protocol = wg_traits_of_writer(head.broker_version)->protocol;
     wg_layout_of_value(protocol, head.value_type, &layout);
@@ -114,12 +120,44 @@ bool sim_stand_in_import(json_t *object, const struct sim_cluster_options *clust
     return true;
 }
 
-static SIM_READER(read_json) {
-    struct sim_stand_in *stand_in = target;
-    (void)field;
-    if (sim_scalar_text(loader, node) == NULL) {
-        return;
+bool sim_generated_import(const json_t *object, const struct sim_cluster_options *cluster,
+                          struct sim_record_place place, struct sim_stand_in *stand_in,
+                          char why[static WG_IMPORT_WHY_BYTES]) {
+    json_t *record = sim_must(json_deep_copy(object));
+    struct wg_imported head;
+    struct text path = {0};
+    bool is_valid = import_head(record, cluster, &head, why);
+    if (is_valid) {
+        sim_complete_generated(record, &head.record, place);
     }
+    if (is_valid && !sim_record_is_in_domains(record, &path)) {
+        snprintf(why, WG_IMPORT_WHY_BYTES, "no broker writes this %s", text_terminate(&path));
+        is_valid = false;
+    }
+    is_valid = is_valid && sim_stand_in_import(record, cluster, stand_in, why);
+    text_free(&path);
+    json_decref(record);
+    return is_valid;
+}
+
+static bool import_for_each_partition(const json_t *object,
+                                      const struct sim_cluster_options *cluster, uint32_t index,
+                                      struct sim_stand_in *stand_in, char *why) {
+    struct sim_record_place place = {index, 1};
+    while (sim_generated_import(object, cluster, place, stand_in, why)) {
+        if (place.partition++ >= cluster->partitions) {
+            return true;
+        }
+        stand_in->in_next_partition = sim_must_zeros(sizeof *stand_in);
+        stand_in = stand_in->in_next_partition;
+    }
+    return false;
+}
+
+/* After the list is read, because a generated record depends on its index. */
+static void import_entry(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         uint32_t index, struct sim_stand_in *stand_in) {
+    const struct sim_cluster_options *cluster = &loader->scenario->cluster;
     json_error_t error;
     json_t *object = json_loadb(node->text, node->len, JSON_ALLOW_NUL, &error);
     if (object == NULL) {
@@ -128,15 +166,20 @@ static SIM_READER(read_json) {
         return;
     }
     char why[WG_IMPORT_WHY_BYTES] = "";
+    free(stand_in->json);
     stand_in->json = json_dumps(object, JSON_ENSURE_ASCII);
-    if (!sim_stand_in_import(object, &loader->scenario->cluster, stand_in, why)) {
+    if (stand_in->is_generated ? !import_for_each_partition(object, cluster, index, stand_in, why)
+                               : !sim_stand_in_import(object, cluster, stand_in, why)) {
         sim_load_error(loader, node, SIM_WG_JSON, "not a record: %s", why);
     }
     json_decref(object);
 }
 
+static const char *const switch_names[] = {"false", "true"};
+static const struct sim_words switch_words = {switch_names, SIM_COUNT_OF(switch_names)};
+
 static const struct sim_field rows[] = {
-    {"json", read_json, 0, 0, 0, true, NULL,
+    {"json", sim_read_text, offsetof(struct sim_stand_in, json), 0, 0, true, NULL,
      "The record in exporter JSON, with at least `valueType` and `intent`. It takes the positions "
      "of the record that it replaces, and also that record's `key` and `timestamp` unless they are "
      "given. Missing properties get the defaults of `cluster.version`; if the scenario names that, "
@@ -145,6 +188,13 @@ static const struct sim_field rows[] = {
     {"from", sim_read_count64, offsetof(struct sim_stand_in, from), 1, 1000000000, false, NULL,
      "This entry and the following ones wait until exporting has reached this position.", "1", NULL,
      0},
+    {"generated", sim_read_word, offsetof(struct sim_stand_in, is_generated), 0, 0, false,
+     &switch_words,
+     "Make the record an entity of its own, as the report card does. It gets new keys in each "
+     "partition, counted from `key` if that is given, and ordinary values for missing properties "
+     "that a broker always sets. In `value`, a key of 1 stands for a new one. A value that no "
+     "broker writes is an error.",
+     "false", NULL, 0},
 };
 SIM_TABLE(sim_record_keys, rows);
 
@@ -158,9 +208,17 @@ SIM_READER(sim_read_records) {
     (void)field;
     scenario->stand_ins = sim_load_list(loader, node, sizeof *scenario->stand_ins,
                                         SIM_STAND_INS_MAX, read_one, &scenario->stand_in_count);
+    for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
+        if (scenario->stand_ins[i].json != NULL) {
+            size_t length = sim_path_push_index(loader, i);
+            sim_path_push_key(loader, "json");
+            import_entry(loader, sim_find_key(node->items[i], "json"), i, &scenario->stand_ins[i]);
+            sim_path_pop(loader, length);
+        }
+    }
 }
 
-void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
+void sim_stand_in_dump(uint64_t from, const char *json, bool is_generated, FILE *out) {
     fputs("  - json: '", out);
     while (*json != '\0') {
         size_t plain = strcspn(json, "'\x7f"); /* JSON allows DEL as it is, YAML does not */
@@ -170,7 +228,7 @@ void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
             fputs(*json++ == '\'' ? "''" : "\\u007F", out);
         }
     }
-    fputs("'\n", out);
+    fputs(is_generated ? "'\n    generated: true\n" : "'\n", out);
     if (from > 1) {
         fprintf(out, "    from: %" PRIu64 "\n", from);
     }
@@ -179,7 +237,8 @@ void sim_stand_in_dump(uint64_t from, const char *json, FILE *out) {
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out) {
     fputs(scenario->stand_in_count == 0 ? "" : "records:\n", out);
     for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
-        sim_stand_in_dump(scenario->stand_ins[i].from, scenario->stand_ins[i].json, out);
+        const struct sim_stand_in *each = &scenario->stand_ins[i];
+        sim_stand_in_dump(each->from, each->json, each->is_generated, out);
     }
 }
 
@@ -187,6 +246,12 @@ void sim_free_records(struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->stand_in_count; i++) {
         free(scenario->stand_ins[i].json);
         free(scenario->stand_ins[i].memory);
+        for (struct sim_stand_in *next = scenario->stand_ins[i].in_next_partition; next != NULL;) {
+            struct sim_stand_in *copy = next;
+            next = copy->in_next_partition;
+            free(copy->memory);
+            free(copy);
+        }
     }
     free(scenario->stand_ins);
 }

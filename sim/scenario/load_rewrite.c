@@ -5,11 +5,11 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/world/spec/domain.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define LAST_DATE_MS INT64_C(253402300799999) /* the end of the year 9999 */
 enum { PACE_MAX = 10000000, PACKED_PER_CHARACTER = 9, SHOWN_BYTES = 60 };
 
 static const char *const kinds[] = {"text", "variable", "header", "number", "date", "pace"};
@@ -44,7 +44,9 @@ static const char *requirement_missed(uint32_t kind, const json_t *value) {
     case SIM_REWRITE_NUMBER:
         return number > 0 && number <= INT32_MAX ? NULL : "a whole number from 1 to 2147483647";
     case SIM_REWRITE_DATE:
-        return number > 0 && number <= LAST_DATE_MS ? NULL : "epoch milliseconds, up to year 9999";
+        return number > 0 && number <= SIM_LAST_TIMESTAMP_MS
+                   ? NULL
+                   : "epoch milliseconds, up to year 9999";
     case SIM_REWRITE_PACE:
         return number > 0 && number <= PACE_MAX ? NULL : "a whole number from 1 to 10000000";
     default:

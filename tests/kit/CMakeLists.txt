@@ -1,5 +1,6 @@
 # `waggle plugin`, and what leads an exporter's author to his line of code.
 wg_test(kit_records SOURCES test_records.c DEPS sim_kit)
+wg_test(kit_domains SOURCES test_domains.c DEPS sim_kit TIMEOUT 400)
 wg_test(kit_baseline_files SOURCES test_baselines.c DEPS sim_kit)
 wg_test(kit_idle_processors SOURCES test_idle_processors.c DEPS sim_kit)
 wg_test(kit_lcov SOURCES test_lcov.c DEPS sim_kit)

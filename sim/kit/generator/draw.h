@@ -64,17 +64,15 @@ void kit_draw_faults(const struct kit_draw *draw, const struct kit_history *hist
 
 /* --- values.c --------------------------------------------------------------------------------- */
 
-/* What a broker accepts in a place. */
-enum kit_syntax { KIT_ANY_TEXT, KIT_XML_TEXT, KIT_BPMN_ID, KIT_TENANT_ID };
-
 /* These add to a plan's `rewrite`, and take `value` over. */
 void kit_add_change(json_t *rewrite, enum sim_rewrite_kind kind, const char *name, json_t *value,
                     enum sim_rewrite_exception except_first);
-/* It adds nothing if the value is not valid there, or if another text has it. */
-void kit_add_renaming(json_t *rewrite, const char *name, enum kit_syntax syntax, json_t *value);
+/* It adds nothing if the value is not in the domain of `field`, or if another text has it. */
+void kit_add_renaming(json_t *rewrite, const char *name, const char *field, json_t *value);
 /* The last entry of that kind and name, or NULL. A NULL name stands for any. */
 json_t *kit_find_change(const json_t *rewrite, enum sim_rewrite_kind kind, const char *name);
-bool kit_has_syntax(const json_t *text, enum kit_syntax syntax);
+/* Whether a rewrite may put the text into this field, which is a path within a record's value. */
+bool kit_may_write(const char *field, const json_t *text);
 /* Headers are part of a model, so they differ only between versions. */
 enum sim_rewrite_exception kit_header_exception(const struct kit_draw *draw,
                                                 const struct kit_history *history);

@@ -1,6 +1,7 @@
 /* See hints.h. A hint keeps the changes that led to it, so nested conditions are met one by one. */
 #include "sim/kit/generator/hints.h"
 
+#include "reports/phrase.h"
 #include "sim/base/text.h"
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/hostile.h"
@@ -95,7 +96,8 @@ static void set_header(const struct use *use, const char *name, json_t *value) {
     json_t *text = json_is_string(value) ? json_copy(value) : json_string(json);
     const json_t *last = kit_find_change(use->rewrite, SIM_REWRITE_HEADER, NULL);
     name = name != NULL ? name : last != NULL ? kit_text_in(last, "name") : "region";
-    if (kit_has_syntax(text, KIT_XML_TEXT) && json_string_length(text) <= LONGEST_NAME) {
+    if (kit_may_write(wg_phrase("customHeaders.%s", name).text, text) &&
+        json_string_length(text) <= LONGEST_NAME) {
         kit_add_change(use->rewrite, SIM_REWRITE_HEADER, name, json_incref(text),
                        use->header_exception);
     }
@@ -126,7 +128,7 @@ static void use_name(const struct use *use, json_t *name, bool is_member, struct
     json_t *object = json_pack("{sO}", json_string_value(name), value);
     set_header(use, json_string_value(name), value);
     if (is_member == (use->round % 3 == 2)) {
-        kit_add_renaming(use->rewrite, KIT_PAYLOAD, KIT_XML_TEXT, json_copy(name));
+        kit_add_renaming(use->rewrite, KIT_PAYLOAD, "name", json_copy(name));
         if (use->round % 2 == 0) { /* the first instance should have a value that is accepted */
             kit_add_change(use->rewrite, SIM_REWRITE_VARIABLE, KIT_PAYLOAD, json_integer(PROBE),
                            SIM_EXCEPT_NONE);
@@ -145,7 +147,7 @@ static void use_length(const struct use *use, size_t length) {
     for (size_t i = 0; i < count; i++) {
         const char letter[] = {(char)('a' + i), '\0'};
         if (kit_find_change(use->rewrite, SIM_REWRITE_TEXT, names[i]) == NULL) {
-            kit_add_renaming(use->rewrite, names[i], KIT_BPMN_ID,
+            kit_add_renaming(use->rewrite, names[i], "elementId",
                              kit_repeated_text(letter, length));
         }
     }
@@ -181,13 +183,6 @@ static void use_number(const struct use *use, json_int_t number) {
     }
 }
 
-static enum kit_syntax syntax_of(text_view field) {
-    if (text_is(field, "bpmnProcessId") || text_is(field, "elementId")) {
-        return KIT_BPMN_ID;
-    }
-    return text_is(field, "tenantId") ? KIT_TENANT_ID : KIT_XML_TEXT;
-}
-
 /* A part is added to what earlier hints have made of the text. */
 static json_t *completed(const json_t *report, const json_t *change, const char *otherwise) {
     const char *rest = kit_text_in(change, "value"), *value = kit_text_in(report, "value");
@@ -207,8 +202,8 @@ static void use_text(const struct use *use, const json_t *report, struct kit_inp
         set_variable(use, parsed != NULL && use->round % 2 == 0 ? parsed : text);
         json_decref(parsed);
     } else if (!text_is(field, "key") && !text_is(field, "member")) {
-        kit_add_renaming(use->rewrite, seen, syntax_of(field), json_incref(text));
-    } else if (kit_has_syntax(text, KIT_XML_TEXT)) {
+        kit_add_renaming(use->rewrite, seen, field.ptr, json_incref(text));
+    } else if (kit_may_write("name", text)) {
         use_name(use, text, text_is(field, "member"), input);
     }
     json_decref(text);

@@ -1,40 +1,41 @@
 /* Draws the `rewrite` of a plan: names, values, magnitudes and dates that a broker accepts. */
 #include "sim/kit/generator/draw.h"
 
+#include "reports/phrase.h"
 #include "sim/base/calendar.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/order.h"
+#include "sim/world/spec/domain.h"
 
-#include <ctype.h>
 #include <string.h>
 
-enum { TENANT_BYTES = 31, NAME_BITS = 12, TEXT_BITS = 16, SHORT_BITS = 4, ATTEMPTS = 6 };
+enum { NAME_BITS = 12, TEXT_BITS = 16, SHORT_BITS = 4, ATTEMPTS = 6 };
 
 /* Texts of the processes in history.c, and of the simulated clients. */
 static const struct original {
     const char *text;
-    enum kit_syntax syntax;
+    const char *field; /* the most restricted one that has it */
     enum { OF_CLIENT, OF_EVERY_PROCESS, OF_SOME_PROCESS } source;
     const char *twin; /* differs from another one only in case or a trailing space; or NULL */
 } originals[] = {
-    {"<default>", KIT_TENANT_ID, OF_CLIENT, NULL},
-    {"worker", KIT_ANY_TEXT, OF_CLIENT, NULL},
-    {"failed on purpose", KIT_ANY_TEXT, OF_CLIENT, NULL},
-    {"thrown on purpose", KIT_ANY_TEXT, OF_CLIENT, NULL},
-    {KIT_PAYLOAD, KIT_XML_TEXT, OF_EVERY_PROCESS, NULL},
-    {"work", KIT_XML_TEXT, OF_EVERY_PROCESS, NULL},
-    {"start", KIT_BPMN_ID, OF_EVERY_PROCESS, "End"},
-    {"end", KIT_BPMN_ID, OF_EVERY_PROCESS, "START"},
-    {"one-task", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
-    {"order", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
-    {"task", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
-    {"review", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
-    {"paid", KIT_BPMN_ID, OF_SOME_PROCESS, NULL},
-    {"FRAUD", KIT_XML_TEXT, OF_SOME_PROCESS, NULL},
-    {"mail", KIT_XML_TEXT, OF_SOME_PROCESS, "Work"},
-    {"amount", KIT_XML_TEXT, OF_SOME_PROCESS, "Payload"},
-    {"customer", KIT_XML_TEXT, OF_SOME_PROCESS, KIT_PAYLOAD " "},
-    {"items", KIT_XML_TEXT, OF_SOME_PROCESS, KIT_PAYLOAD ".a"},
+    {"<default>", "tenantId", OF_CLIENT, NULL},
+    {"worker", "worker", OF_CLIENT, NULL},
+    {"failed on purpose", "errorMessage", OF_CLIENT, NULL},
+    {"thrown on purpose", "errorMessage", OF_CLIENT, NULL},
+    {KIT_PAYLOAD, "name", OF_EVERY_PROCESS, NULL},
+    {"work", "type", OF_EVERY_PROCESS, NULL},
+    {"start", "elementId", OF_EVERY_PROCESS, "End"},
+    {"end", "elementId", OF_EVERY_PROCESS, "START"},
+    {"one-task", "bpmnProcessId", OF_SOME_PROCESS, NULL},
+    {"order", "bpmnProcessId", OF_SOME_PROCESS, NULL},
+    {"task", "elementId", OF_SOME_PROCESS, NULL},
+    {"review", "elementId", OF_SOME_PROCESS, NULL},
+    {"paid", "elementId", OF_SOME_PROCESS, NULL},
+    {"FRAUD", "errorCode", OF_SOME_PROCESS, NULL},
+    {"mail", "type", OF_SOME_PROCESS, "Work"},
+    {"amount", "name", OF_SOME_PROCESS, "Payload"},
+    {"customer", "name", OF_SOME_PROCESS, KIT_PAYLOAD " "},
+    {"items", "name", OF_SOME_PROCESS, KIT_PAYLOAD ".a"},
 };
 #define OTHER_NAMES "wait item loopCounter"
 
@@ -78,28 +79,16 @@ json_t *kit_find_change(const json_t *rewrite, enum sim_rewrite_kind kind, const
     return NULL;
 }
 
-/* Of the characters beyond ASCII, only Latin and Chinese letters count as valid in an ID. */
-static bool is_allowed(unsigned char c, bool is_first, enum kit_syntax syntax) {
-    bool is_plain = isalnum(c) || c == '_' || c == '-' || c == '.';
-    if (syntax == KIT_BPMN_ID) {
-        bool is_of_letter = c >= 0x80 && (c < 0xc0 || c == 0xc3 || c == 0xe6);
-        return is_of_letter || (is_first ? isalpha(c) || c == '_' : is_plain);
-    }
-    return syntax == KIT_TENANT_ID ? is_plain : c >= ' ' || c == '\n' || c == '\r' || c == '\t';
+static struct sim_domain domain_of(const char *field) {
+    return sim_domain_of("", wg_phrase("value.%s", field).text);
 }
 
-bool kit_has_syntax(const json_t *text, enum kit_syntax syntax) {
-    const char *bytes = json_string_value(text);
-    size_t len = json_string_length(text);
-    if (bytes == NULL || syntax == KIT_ANY_TEXT) {
-        return bytes != NULL;
-    }
-    bool is_valid =
-        strspn(bytes, " \t\r\n") < len && (syntax != KIT_TENANT_ID || len <= TENANT_BYTES);
-    for (size_t i = 0; is_valid && i < len; i++) {
-        is_valid = is_allowed((unsigned char)bytes[i], i == 0, syntax);
-    }
-    return is_valid;
+/* A rewrite also changes the deployed model, which contains all texts but the clients' payload. */
+bool kit_may_write(const char *field, const json_t *text) {
+    static const struct sim_domain in_model = {.syntax = SIM_SYNTAX_XML_TEXT, .is_required = true};
+    struct sim_domain domain = domain_of(field);
+    return json_is_string(text) && sim_domain_is_free(&domain) && sim_domain_has(&domain, text) &&
+           (domain.is_payload || sim_domain_has(&in_model, text));
 }
 
 static bool is_taken(const json_t *rewrite, const json_t *text) {
@@ -113,8 +102,13 @@ static bool is_taken(const json_t *rewrite, const json_t *text) {
     return any;
 }
 
-void kit_add_renaming(json_t *rewrite, const char *name, enum kit_syntax syntax, json_t *value) {
-    if (kit_has_syntax(value, syntax) && (syntax == KIT_ANY_TEXT || !is_taken(rewrite, value))) {
+void kit_add_renaming(json_t *rewrite, const char *name, const char *field, json_t *value) {
+    bool is_valid = kit_may_write(field, value);
+    for (uint32_t i = 0; i < KIT_COUNT(originals); i++) {
+        is_valid &=
+            strcmp(originals[i].text, name) != 0 || kit_may_write(originals[i].field, value);
+    }
+    if (is_valid && (domain_of(field).is_payload || !is_taken(rewrite, value))) {
         /* The first instance keeps its messages, and so shows what the exporter should store. */
         bool has_control = strstr(name, "on purpose") != NULL;
         kit_add_change(rewrite, SIM_REWRITE_TEXT, name, value,
@@ -134,10 +128,10 @@ enum sim_rewrite_exception kit_header_exception(const struct kit_draw *draw,
 /* --- values ----------------------------------------------------------------------------------- */
 
 /* Its length is near a power of two. The first letter shifts the others against any cut. */
-static json_t *draw_long_text(const struct kit_draw *draw, enum kit_syntax syntax,
+static json_t *draw_long_text(const struct kit_draw *draw, const char *field,
                               struct kit_input *input) {
     static const char *const units[] = {"x", "x", "\xe6\x97\xa5", "\xf0\x9f\x90\x9d", "\""};
-    uint32_t bits = syntax == KIT_ANY_TEXT ? TEXT_BITS : NAME_BITS;
+    uint32_t bits = domain_of(field).is_payload ? TEXT_BITS : NAME_BITS;
     const char *unit = kit_may_draw(draw, "odd-texts") ? KIT_PICK(input, units) : "x";
     bits = kit_may_draw(draw, "long-texts") ? bits - (strlen(unit) > 1 ? 2 : 0) : SHORT_BITS;
     size_t count = (size_t)1 << (SHORT_BITS + kit_choose(input, bits - SHORT_BITS + 1));
@@ -147,17 +141,20 @@ static json_t *draw_long_text(const struct kit_draw *draw, enum kit_syntax synta
     return text;
 }
 
-static json_t *draw_text(const struct kit_draw *draw, enum kit_syntax syntax,
+static json_t *draw_text(const struct kit_draw *draw, const char *field,
                          struct kit_input *input) {
+    struct sim_domain domain = domain_of(field);
     for (int i = 0; i < ATTEMPTS; i++) {
         uint32_t sort = kit_may_draw(draw, "odd-texts") ? kit_choose(input, 3) : 2;
         json_t *text = sort == 0   ? json_string(KIT_PICK(input, words))
                        : sort == 1 ? kit_odd_text(input)
-                                   : draw_long_text(draw, syntax, input);
-        if (kit_has_syntax(text, syntax)) {
-            return text;
-        }
+                                   : draw_long_text(draw, field, input);
+        json_t *fit = sim_domain_fit(&domain, text);
         json_decref(text);
+        if (kit_may_write(field, fit)) {
+            return fit;
+        }
+        json_decref(fit);
     }
     return json_string(words[0]);
 }
@@ -169,16 +166,16 @@ bool kit_may_draw_any_value(const struct kit_draw *draw) {
 
 json_t *kit_draw_variable(const struct kit_draw *draw, struct kit_input *input) {
     return kit_one_in(input, 3) || !kit_may_draw_any_value(draw)
-               ? draw_text(draw, KIT_ANY_TEXT, input)
+               ? draw_text(draw, "value", input)
                : kit_odd_variable(input);
 }
 
 static void draw_renaming(const struct kit_draw *draw, const struct original *original,
                           struct kit_input *input, json_t *rewrite) {
     bool is_twin = original->twin != NULL && kit_one_in(input, 2) && kit_may_draw(draw, "odd-keys");
-    kit_add_renaming(rewrite, original->text, original->syntax,
+    kit_add_renaming(rewrite, original->text, original->field,
                      is_twin ? json_string(original->twin)
-                             : draw_text(draw, original->syntax, input));
+                             : draw_text(draw, original->field, input));
 }
 
 /* An exporter may rely on the names in its user's own processes. */
@@ -195,7 +192,7 @@ static void draw_headers(const struct kit_draw *draw, const struct kit_history *
     for (uint32_t i = 0; i < (kit_may_draw(draw, "odd-keys") ? KIT_COUNT(names) : 1); i++) {
         if (i == 0 || kit_one_in(input, 3)) {
             kit_add_change(rewrite, SIM_REWRITE_HEADER, names[i],
-                           draw_text(draw, KIT_XML_TEXT, input),
+                           draw_text(draw, "customHeaders", input),
                            kit_header_exception(draw, history));
         }
     }

@@ -4,6 +4,7 @@
 #include "sim/base/epoch.h"
 #include "sim/base/fatal.h"
 #include "sim/sinks/model/sample.h"
+#include "sim/world/spec/domain.h"
 #include "waggle/base/hash.h"
 #include "waggle/codec/msgpack.h"
 
@@ -48,8 +49,7 @@ static void write_variable(const struct sim_repetition *repetition, struct wg_by
 
 static bool holds_free_text(struct wg_bytes name) {
     text_view view = {(const char *)name.ptr, name.len};
-    return text_is(view, "value") || text_is(view, "variables") || text_is(view, "worker") ||
-           text_is(view, "errorMessage");
+    return sim_domain_of_member("", view).is_payload;
 }
 
 static bool replaces_process(const struct sim_repetition *repetition, struct wg_bytes name,

@@ -68,6 +68,13 @@ static bool is_allowed(unsigned char c, bool is_first, enum sim_syntax syntax) {
     }
 }
 
+/* These have a character, at the index `invalid`, that users cannot choose. */
+static bool is_made_by_broker(enum sim_syntax syntax, text_view text, size_t invalid) {
+    text_view rest = {text.ptr + invalid, text.len - invalid};
+    return (syntax == SIM_SYNTAX_TENANT_ID && text_is(text, "<default>")) ||
+           (syntax == SIM_SYNTAX_XML_ID && invalid > 0 && text_is(rest, "#innerInstance"));
+}
+
 static text_view cut_to_length(const struct sim_domain *domain, text_view text) {
     int64_t characters = 0;
     for (size_t i = 0; domain->max > 0 && i < text.len; i++) {
@@ -100,7 +107,7 @@ bool sim_domain_has_text(const struct sim_domain *domain, text_view text) {
     bool is_blank = domain->syntax != SIM_SYNTAX_TEXT;
     for (size_t i = 0; domain->syntax != SIM_SYNTAX_TEXT && i < text.len; i++) {
         if (!is_allowed((unsigned char)text.ptr[i], i == 0, domain->syntax)) {
-            return domain->syntax == SIM_SYNTAX_TENANT_ID && text_is(text, "<default>");
+            return is_made_by_broker(domain->syntax, text, i);
         }
         is_blank = is_blank && isspace((unsigned char)text.ptr[i]);
     }

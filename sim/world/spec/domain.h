@@ -45,6 +45,8 @@ struct sim_domain {
 struct sim_domain sim_domain_of(const char *value_type, const char *path);
 /* The same for a direct member of the record's value. */
 struct sim_domain sim_domain_of_member(const char *value_type, text_view name);
+/* Whether only the broker sets a header with this name. */
+bool sim_is_reserved_header(const char *name);
 
 /* For an array, ask about each element. */
 bool sim_domain_has(const struct sim_domain *domain, const json_t *value);

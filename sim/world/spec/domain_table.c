@@ -13,6 +13,7 @@
 #define SHARED_KEY KEY, .is_cluster_wide = true
 #define NAME(kind) .syntax = SIM_SYNTAX_##kind, .ordinary = "generated-#"
 #define FILE_WITH(id, text) .syntax = SIM_SYNTAX_FILE, .source = (id), .ordinary = (text)
+#define TENANT NAME(TENANT_ID), .max = 31
 #define FIXED .mutability = SIM_IMMUTABLE
 #define MIGRATES .mutability = SIM_CHANGED_BY_MIGRATION
 
@@ -67,7 +68,11 @@ static const struct row {
     {"decisionKey decisionRequirementsKey targetProcessDefinitionKey resourceKey",
      {SHARED_KEY, FIXED}, DECISIONS "PROCESS_INSTANCE_MIGRATION RESOURCE_DELETION"},
     {"deploymentKey formKey processDefinitionPath", {SHARED_KEY}, NULL},
-    {"*Key elementInstancePath MESSAGE_START_EVENT_SUBSCRIPTION.processInstanceKey", {KEY}, NULL},
+    {"useSourceParentKeyAsAncestorScopeKey", {.syntax = SIM_SYNTAX_ANY}, NULL}, /* a Boolean */
+    /* A start event names the instance only once it has started one. */
+    {"TIMER.processInstanceKey TIMER.rootProcessInstanceKey "
+     "MESSAGE_START_EVENT_SUBSCRIPTION.processInstanceKey", {KEY}, NULL},
+    {"*Key elementInstancePath", {KEY}, NULL},
 
     /* Numbers. A client's timeout has 64 bits, so a deadline can be far beyond the clock. */
     {"@timestamp", {RANGE(0, SIM_LAST_TIMESTAMP_MS)}, ALL},
@@ -81,8 +86,7 @@ static const struct row {
     {"retries", {RANGE(INT32_MIN, INT32_MAX)}, NULL},
     {"maxJobsToActivate ruleIndex", {RANGE(1, INT32_MAX)}, ALL},
     {"repetitions callingElementPath storageOrdinal", {RANGE(0, INT32_MAX)}, NULL},
-    {"priority", {RANGE(0, 100)}, "USER_TASK"},
-    {"JOB.priority GLOBAL_LISTENER.priority", {RANGE(INT32_MIN, INT32_MAX)}, NULL},
+    {"USER_TASK.priority", {RANGE(0, 100)}, ALL},
     {"@partitionId partitionId partitionIds subscriptionPartitionId sourcePartitionId "
      "desiredPartitionCount redistributedPartitions relocatedPartitions",
      {RANGE(1, MAX_PARTITION)}, NULL},
@@ -91,6 +95,8 @@ static const struct row {
     {"bpmnProcessId", {NAME(XML_ID), MIGRATES}, INSTANCES SUBSCRIPTIONS STARTS},
     {"elementId", {.syntax = SIM_SYNTAX_XML_ID, .ordinary = "element-#", MIGRATES},
      ELEMENTS "PROCESS_MESSAGE_SUBSCRIPTION"},
+    /* An error that nothing catches replaces it with NO_CATCH_EVENT_FOUND. */
+    {"JOB.elementId", {.syntax = SIM_SYNTAX_XML_ID, .ordinary = "element-#"}, ALL},
     {"targetElementId sourceElementId startEventId catchEventId throwElementId afterElementId",
      {.syntax = SIM_SYNTAX_XML_ID, .ordinary = "element-#", MIGRATES}, ALL},
     {"catchElementId throwEventId compensableActivityId compensationHandlerId failedDecisionId "
@@ -107,10 +113,13 @@ static const struct row {
     {"checksum", {FILE_WITH(NULL, "\xff\xfe\x01-an-MD5-hash-")}, NULL},
 
     /* Texts from clients and from expressions. */
-    {"tenantId tenantIds", {NAME(TENANT_ID), .max = 31, FIXED},
-     INSTANCES SUBSCRIPTIONS STARTS DECISIONS FILES "DEPLOYMENT TIMER MESSAGE SIGNAL TENANT"},
+    {"tenantId tenantIds", {TENANT, FIXED},
+     INSTANCES SUBSCRIPTIONS STARTS DECISIONS FILES "DEPLOYMENT TIMER SIGNAL TENANT PROCESS_EVENT"},
     {"JOB.type JOB_BATCH.type", {NAME(NOT_BLANK), FIXED}, ALL},
-    {"VARIABLE.name MESSAGE.name", {NAME(TEXT), FIXED}, NULL},
+    {"VARIABLE.name", {NAME(TEXT), FIXED}, NULL},
+    /* The event of an expired message has only defaults. */
+    {"MESSAGE.name", {NAME(TEXT)}, NULL},
+    {"MESSAGE.tenantId", {TENANT}, ALL},
     {"correlationKey", {.syntax = SIM_SYNTAX_TEXT}, NULL},
     {"businessId", {.syntax = SIM_SYNTAX_TEXT, .max = 256}, NULL},
     {"worker errorMessage", {.syntax = SIM_SYNTAX_TEXT, .is_payload = true}, NULL},
@@ -202,6 +211,10 @@ struct sim_domain sim_domain_of_member(const char *value_type, text_view name) {
     return domain;
 }
 
+bool sim_is_reserved_header(const char *name) {
+    return strncmp(name, RESERVED_HEADER, strlen(RESERVED_HEADER)) == 0;
+}
+
 struct sim_domain sim_domain_of(const char *value_type, const char *path) {
     text_view rest = text_of(path), name = text_cut(&rest, '.');
     if (!text_is(name, "value")) {
@@ -214,7 +227,7 @@ struct sim_domain sim_domain_of(const char *value_type, const char *path) {
         name = text_cut(&rest, '.');
         domain = sim_domain_of_member(value_type, name);
     }
-    bool is_reserved = text_is(name, "customHeaders") && rest.len > 0 &&
-                       strncmp(rest.ptr, RESERVED_HEADER, strlen(RESERVED_HEADER)) == 0;
+    bool is_reserved =
+        text_is(name, "customHeaders") && rest.len > 0 && sim_is_reserved_header(rest.ptr);
     return is_reserved && row_named(rest) != NULL ? row_named(rest)->domain : domain;
 }

@@ -16,10 +16,12 @@ struct sim_stand_in {
     struct wg_record record;
     uint8_t *memory; /* of its bytes */
     bool has_key, has_timestamp;
+    uint32_t is_generated;
+    struct sim_stand_in *in_next_partition; /* a generated record has other keys there */
 };
 
 /* One entry of the list. `json` is in ASCII. */
-void sim_stand_in_dump(uint64_t from, const char *json, FILE *out);
+void sim_stand_in_dump(uint64_t from, const char *json, bool is_generated, FILE *out);
 /* The key `records`, if there are any. */
 void sim_dump_records(const struct sim_scenario *scenario, FILE *out);
 void sim_free_records(struct sim_scenario *scenario);

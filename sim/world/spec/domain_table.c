@@ -4,6 +4,7 @@
 #include "sim/world/spec/domain.h"
 
 #include "sim/base/fatal.h"
+#include "sim/base/sort.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -156,6 +157,10 @@ static int compare_entries(const void *left, const void *right) {
     return a.len != b.len ? (a.len < b.len ? -1 : 1) : memcmp(a.ptr, b.ptr, a.len);
 }
 
+static bool comes_before(const void *left, const void *right) {
+    return compare_entries(left, right) < 0;
+}
+
 static size_t make_index(struct entry index[static MAX_NAMES]) {
     size_t count = 0;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
@@ -166,7 +171,7 @@ static size_t make_index(struct entry index[static MAX_NAMES]) {
             index[count++] = (struct entry){text_cut(&rest, ' '), &rows[i]};
         }
     }
-    qsort(index, count, sizeof *index, compare_entries);
+    sim_sort(index, count, sizeof *index, comes_before);
     return count;
 }
 

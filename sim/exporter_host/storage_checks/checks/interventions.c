@@ -8,6 +8,7 @@
 #include "sim/exporter_host/storage_checks/document_compare.h"
 #include "sim/sinks/model/functions.h"
 #include "sim/sinks/model/model.h"
+#include "sim/world/spec/domain.h"
 #include "sim/world/spec/rewrite.h"
 
 #include <ctype.h>
@@ -39,6 +40,13 @@ static json_t *parse_event(const struct sim_change *change, size_t index) {
     return record;
 }
 
+static bool can_hold(const struct wg_record *record, const char *name, const json_t *value) {
+    const char *type = wg_value_type_name(record->value_type);
+    struct sim_domain domain = sim_domain_of_member(type != NULL ? type : "", text_of(name));
+    return (sim_domain_is_free(&domain) || domain.syntax == SIM_SYNTAX_KEY) &&
+           (json_is_object(value) || sim_domain_has(&domain, value));
+}
+
 static bool add_replaced(struct sim_change *change, size_t index, replacer *replace) {
     const struct sim_offered_record *each = original(change, index);
     json_t *json = parse_event(change, index), *members = json_object_get(json, "value"), *value;
@@ -49,7 +57,9 @@ static bool add_replaced(struct sim_change *change, size_t index, replacer *repl
     bool is_changed = false;
     json_object_foreach(members, name, value) {
         json_t *replaced = replace(change, name, value);
-        is_changed |= replaced != NULL && json_object_set_new(members, name, replaced) == 0;
+        is_changed |= replaced != NULL && can_hold(&record, name, replaced) &&
+                      json_object_set(members, name, replaced) == 0;
+        json_decref(replaced);
     }
     is_changed = is_changed && wg_import_record(json, &imported, why);
     record.value = is_changed ? imported.record.value : record.value;
@@ -138,7 +148,10 @@ static bool is_ordinary(text_view value) {
 static bool add_shifted(struct sim_change *change, int64_t ms, int64_t positions) {
     for (size_t i = 0; i < change->study->feed->count; i++) {
         struct wg_record record = original(change, i)->record;
-        record.timestamp_ms += ms;
+        int64_t shifted = record.timestamp_ms + ms;
+        record.timestamp_ms = shifted < 0                       ? 0
+                              : shifted > SIM_LAST_TIMESTAMP_MS ? SIM_LAST_TIMESTAMP_MS
+                                                                : shifted;
         record.position -= positions;
         sim_offered_add(&change->records, original(change, i)->partition, &record);
     }

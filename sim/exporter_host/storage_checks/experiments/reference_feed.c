@@ -16,6 +16,7 @@
 #include "sim/os/real_time.h"
 #include "sim/sinks/real_sink/real_sink.h"
 #include "sim/sinks/wire/wire.h"
+#include "sim/world/spec/domain.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -78,7 +79,7 @@ static wg_position shift_of(const struct feeder *feeder, wg_partition_id p) {
 }
 
 static void make_time_rise(struct wg_record *record, struct progress *at) {
-    if (record->timestamp_ms <= at->timestamp_ms && at->timestamp_ms < INT64_MAX) {
+    if (record->timestamp_ms <= at->timestamp_ms && at->timestamp_ms < SIM_LAST_TIMESTAMP_MS) {
         record->timestamp_ms = at->timestamp_ms + 1;
     }
     at->timestamp_ms = record->timestamp_ms;

@@ -383,10 +383,10 @@ static const struct kit_case rows[] = {
                "workers between two process instances.",
      .advice = "Skipped, filtered and ignored records leave gaps, here of more than 100 positions. "
                "Never wait for position + 1, or stop at an empty range of positions.",
-     .workload = "burst: { size: 6, every: 9s }, until: 19s",
+     .workload = "burst: { size: 5, every: 12s }, until: 37s",
      .workers = "timeout: 1s, count: 24",
      /* Only the first long gap is in a backlog, or the reference run could lose the same rows. */
-     .yaml = "faults: [{ at: 0s, fault: exporting.pause, for: 11s }]",
+     .yaml = "faults: [{ at: 11s, fault: exporting.pause, for: 15s }]",
      .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",
      .conditions = {KIT_EXPOSED("gaps", "the exporter saw no gap")},
      .claim = KIT_CLAIM_CALLS},

@@ -160,6 +160,9 @@ static bool check_field(const char *type, bool is_event, const json_t *value, st
     if (!json_is_object(value) && !json_is_array(value)) {
         struct sim_domain domain = sim_domain_of(type, text_terminate(path));
         domain.is_required = domain.is_required && is_event;
+        if (!is_event && domain.syntax == SIM_SYNTAX_KEY) {
+            domain.min = INT64_MIN; /* a client can name any key; gRPC's default is 0 */
+        }
         return sim_domain_has(&domain, value);
     }
     for (size_t i = 0; i < json_array_size(value); i++) {

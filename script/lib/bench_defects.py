@@ -38,7 +38,7 @@ REPORTED: dict[str, list[str]] = {
     "redis-streams/timestamp-id": [],
     "redis-streams/trim-on-open": [],
     "tally/backlog-outgrows-timeout": ["long-outage"],
-    "tally/gap-ends-paging": ["rejections"],
+    "tally/gap-ends-paging": ["gaps", "rejections"],
     "tally/ignored-not-acknowledged": ["steady"],
     "tally/position-apart": ["each-db-error"],
     "tally/recursive-retry": ["sink-down-for-long"],

@@ -179,11 +179,49 @@ static bool is_explained_by_profile(struct sim_study *study) {
              matches_with_profile(study, (struct variation){"process", learn_from_new_process})));
 }
 
+static enum sim_outcome learn_from_single_records(struct sim_study *study) {
+    const struct sim_rowset *plain = &study->plain->state;
+    const struct sim_rowset *single = state_after(study, SIM_REFERENCE_SINGLE_RECORDS);
+    sim_difference_discard(sim_mask_learn(&study->mask, plain, single, SIM_VARY_TIMING));
+    return single != plain ? SIM_HELD : SIM_UNKNOWN;
+}
+
+/* Also true if the experiment has failed. */
+static bool varies_on_fixed_log(struct sim_subject *subject, struct variation variation,
+                                const char *kind, const char *column) {
+    json_t *part = sim_profile_get(
+        subject, (struct sim_profile_part){variation.name, learn_columns, &variation});
+    const json_t *columns = json_object_get(part, "columns");
+    bool varies = columns == NULL || sim_set_has(json_object_get(columns, kind), column);
+    json_decref(part);
+    return varies;
+}
+
+/* A counter of flushes depends on the batches with any log. If one does so only with this log,
+ * large batches have lost some of what it counts, so it must be compared. */
+static void keep_counters_of_records(struct sim_study *study) {
+    static const struct variation timing = {"timing", learn_from_timing};
+    static const struct variation flushes = {"flushes", learn_from_single_records};
+    const char *kind, *column;
+    json_t *table, *only_rises;
+    json_object_foreach(json_object_get(study->subject->model, "tables"), kind, table) {
+        json_t *left_out = json_object_get(study->mask.columns, kind);
+        json_object_foreach(json_object_get(table, "counters"), column, only_rises) {
+            if (json_is_true(only_rises) && sim_set_has(left_out, column) &&
+                !varies_on_fixed_log(study->subject, timing, kind, column) &&
+                !varies_on_fixed_log(study->subject, flushes, kind, column)) {
+                json_object_del(left_out, column);
+            }
+        }
+    }
+}
+
 enum sim_outcome sim_check_variations(struct sim_study *study) {
     if (is_explained_by_profile(study)) {
         return SIM_HELD;
     }
     SIM_REQUIRE(learn_from_timing(study));
+    keep_counters_of_records(study);
     struct sim_difference rest = sim_study_compare(study);
     bool has_position = false;
     for (size_t i = 0; i < rest.after.count; i++) {

@@ -70,6 +70,9 @@ class Jobs(to_database.Postgres):
             intents = [each["intent"] for each in records if not self.omits(each)]
             has_end = "COMPLETED" in intents or "CANCELED" in intents
             self.add_to_total(intents.count("CREATED") - has_end, 0)
+        if self.args.get("defect") == "counts-one-page":  # of 15 new jobs
+            created = [r for r in records if not self.omits(r) and r["intent"] == "CREATED"]
+            self.add_to_total(min(len(created), 15), 0)
         if self.args.get("design") == "keeps-25":
             newest = "SELECT key FROM jobs ORDER BY key DESC LIMIT 25"
             self.query(f"DELETE FROM jobs WHERE key NOT IN ({newest})")

@@ -51,6 +51,14 @@ def numbers_may_follow_flushes_but_a_gauge_may_not():
 
 
 @case
+def a_count_that_only_large_batches_lose_is_no_counter_of_flushes():
+    flushes = "CREATE TABLE flushes (name text PRIMARY KEY, total int, last_size int)"
+    Run(exporter(schema=flushes, design="counts-flushes", batch=1000), **LONG).passes()
+    done = Run(exporter(schema=flushes, defect="counts-one-page", batch=1000), **LONG)
+    violates(done, "lines-missing", "total is")
+
+
+@case
 def an_entity_that_is_omitted_for_its_values_is_only_a_note():
     loads = [{"from": "0s", "until": "2s"}, {"from": "2s", "until": "4s", "process": "other"}]
     own = {

@@ -34,6 +34,7 @@ set_target_properties(replay_observations PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${
 wg_link_as_is(replay_observations)
 wg_suite(sink_predictions prediction_suite.py ${waggle} SANITIZED)
 wg_suite(sink_relations relation_suite.py ${waggle} SANITIZED)
+wg_suite(sink_causes cause_suite.py ${waggle} SANITIZED)
 wg_suite(any_sink any_sink_suite.py ${waggle} PART postgresql ONLY full SANITIZED)
 wg_suite(database_safety_basics safety_suite.py ${waggle} stop_the_run one_database PART postgresql ONLY extended)
 wg_suite(database_safety safety_suite.py ${waggle} PART postgresql ONLY full SANITIZED TIMEOUT 1800)

@@ -44,10 +44,10 @@ def unusual_values_show_wrong_copies_and_functions():
 
 
 @case
-def a_date_that_is_already_wrong_today_is_listed_as_not_checked():
+def a_date_that_is_already_wrong_today_fails_too():
     in_week_1 = {"WAGGLE_TODAY": "2025-12-31T12:00:00Z"}
-    done = Run(predicted("week-year"), contract="sampleLog", variables=in_week_1).passes()
-    assert "jobs.day" in str(done.result["not_checked"]), done.result
+    done = Run(predicted("week-year"), contract="sampleLog", variables=in_week_1)
+    violates(done, "wrong-copy", "`day` copies timestamp", table="jobs", column="day")
 
 
 @case

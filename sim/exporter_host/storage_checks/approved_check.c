@@ -28,6 +28,7 @@ struct conversion {
     const json_t *model;
     const struct sim_secrets *secrets; /* that are masked; may be NULL */
     json_t *masks;                     /* for each table or kind, a set of columns */
+    bool lacks_parents;                /* as files of 0.6.0 and earlier do */
 };
 
 static json_t *left_out_by_model(const json_t *model, const char *kind) {
@@ -112,7 +113,8 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows,
     struct text line = {0};
     SIM_FOR_CELLS(cell, row) {
         renames |= is_old && strstr(cell->name, SIM_NAMESAKE) != NULL;
-        if (is_old && cell->generated != NULL) {
+        if ((is_old && cell->generated != NULL) ||
+            (c->lacks_parents && (cell->flags & SIM_CELL_OF_PARENT) != 0)) {
             sim_set_add(left_out, cell->name);
         }
     }
@@ -155,11 +157,21 @@ static struct sim_rowset convert(struct conversion *c, const struct sim_rowset *
 
 static struct conversion conversion_for(const struct sim_history_run *run,
                                         const struct sim_approved *approved) {
+    bool lacks_parents = approved->rows.count > 0;
+    for (size_t i = 0; i < approved->rows.count; i++) {
+        SIM_FOR_CELLS(cell, approved->rows.items[i]) {
+            lacks_parents &= sim_foreign_key(cell->name).len == 0;
+        }
+    }
     return (struct conversion){approved, run->subject->model, run->subject->scenario->secrets,
-                               sim_must(json_object())};
+                               sim_must(json_object()), lacks_parents};
 }
 
 /* --- a state to approve ----------------------------------------------------------------------- */
+
+static json_t *roles_in(const json_t *model, const char *kind) {
+    return json_object_get(json_object_get(json_object_get(model, "tables"), kind), "bookkeeping");
+}
 
 static json_t *find_generated(const json_t *model, const struct sim_rowset *first,
                               const struct sim_rowset *second) {
@@ -170,6 +182,7 @@ static json_t *find_generated(const json_t *model, const struct sim_rowset *firs
         json_t *learned = left_out_by_model(model, kind);
         if (learned != NULL && (first->items[i]->head.flags & SIM_ROW_LINE) == 0) {
             json_object_update(sim_member(mask.columns, kind), learned);
+            json_object_update(sim_member(mask.columns, kind), roles_in(model, kind));
         }
     }
     json_t *names = sim_mask_names(&mask);

@@ -50,9 +50,13 @@ void sim_note_kill(struct sim_subject *subject, const struct sim_judges *judges)
 /* Reading is not free, so it is left to plain runs, and to those that are about acknowledgements.
  * A single fault is one of the hundreds that a card tries on the same log. */
 static bool wants_moments(const struct sim_scenario *s) {
+    bool is_about_acks = false;
+    for (uint32_t i = 0; i < s->fault_count; i++) {
+        is_about_acks |= s->faults[i].trigger == SIM_AFTER_EVENT &&
+                         s->faults[i].event == SIM_TRIGGER_EXPORTER_ACK;
+    }
     if (s->fault_count > 0) {
-        return s->fault_count > 1 && s->faults[0].trigger == SIM_AFTER_EVENT &&
-               s->faults[0].event == SIM_TRIGGER_EXPORTER_ACK;
+        return is_about_acks && s->fault_count > 1;
     }
     bool is_plain = s->contract_check == SIM_CHECK_NOTHING ||
                     s->contract_check == SIM_CHECK_STRICT_CONFIGURATION; /* follows the run */

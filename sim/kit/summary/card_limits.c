@@ -136,8 +136,12 @@ static void add_unchecked(struct wg_overview *overview, const struct kit_card *c
         if (is_first_of_check(card, entry)) {
             char *worded = kit_word_options(entry->reason, card->is_scenario);
             char *reason = kit_with_name(&card->naming, worded);
-            add_limit(overview, "not checked",
-                      cli_text("%s in %s: %s", entry->check, mark->name, reason), USUAL);
+            if (strcmp(entry->check, "sink-prediction") == 0) {
+                add_limit(overview, "warning", cli_text("%s (in %s)", reason, mark->name), GRAVE);
+            } else {
+                add_limit(overview, "not checked",
+                          cli_text("%s in %s: %s", entry->check, mark->name, reason), USUAL);
+            }
             free(reason);
             free(worded);
         }

@@ -21,6 +21,33 @@ bool sim_field_has_own_column(text_view field, text_view value) {
            scan_int_or(value, EARLIEST_SECONDS) >= EARLIEST_SECONDS;
 }
 
+text_view sim_foreign_key(const char *name) {
+    const char *arrow = strstr(name, SIM_ARROW);
+    return text_between(name, arrow != NULL ? arrow : name);
+}
+
+static bool is_natural_key(const struct sim_db_cell *cells, size_t count,
+                           const struct sim_db_cell *cell) {
+    int64_t unused;
+    bool is_natural = sim_is_key(cell->value) ||
+                      (cell->value.ptr != NULL && !scan_int(cell->value, &unused));
+    for (size_t i = 0; is_natural && i < count; i++) {
+        is_natural = !(text_is(sim_foreign_key(cell->name), cells[i].name) &&
+                       sim_is_key(cells[i].value));
+    }
+    return is_natural;
+}
+
+size_t sim_keep_natural_keys(struct sim_db_cell *cells, size_t count) {
+    size_t kept = 0;
+    for (size_t i = 0; i < count; i++) {
+        if ((cells[i].flags & SIM_CELL_OF_PARENT) == 0 || is_natural_key(cells, kept, &cells[i])) {
+            cells[kept++] = cells[i];
+        }
+    }
+    return kept;
+}
+
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count) {
     uint32_t flags = 0;
     for (size_t i = 0; i < count; i++) {

@@ -4,7 +4,7 @@
 
 enum { COPIES_NAMED = 16, VALUE_WIDTH = 24 };
 
-enum status { PREDICTED, IDENTITY, COUNTER, GENERATED, CONSTANT, UNKNOWN };
+enum status { PREDICTED, IDENTITY, COUNTER, GENERATED, BOOKKEEPING, CONSTANT, UNKNOWN };
 
 static bool is_constant(const struct sim_seen_table *seen, const char *column) {
     const json_t *first = json_object_get(seen->rows[0].values, column);
@@ -21,6 +21,7 @@ static bool is_source(struct sim_source source, const char *column) {
 
 static enum status status_of(const struct sim_table *table, const char *column) {
     return sim_set_has(table->generated, column)                    ? GENERATED
+           : sim_set_has(table->bookkeeping, column)                ? BOOKKEEPING
            : is_constant(table->runs[0].table, column)              ? CONSTANT
            : sim_column_rule(table, column, NULL) != NULL           ? PREDICTED
            : is_source(table->identity, column)                     ? IDENTITY
@@ -84,6 +85,9 @@ static void put_column(const struct sim_table *table, const char *column, struct
         break;
     case GENERATED:
         text_format(out, " generated%s%s", *reason != '\0' ? " as " : "", reason);
+        break;
+    case BOOKKEEPING:
+        text_format(out, " is %s", sim_text_member(table->bookkeeping, column));
         break;
     case CONSTANT:
         put_constant(table, column, out);

@@ -267,7 +267,7 @@ static void add_source(const struct study *all, const char *type, const char *li
     json_t *columns = sim_must(json_object()), *unused;
     const char *column;
     json_object_foreach(table->runs[0].table->columns, column, unused) {
-        if (sim_set_has(table->generated, column) ||
+        if (sim_set_has(table->generated, column) || sim_set_has(table->bookkeeping, column) ||
             (study->is_related && is_explained(table, column))) {
             continue;
         }

@@ -194,10 +194,11 @@ static void put_value(const void *ctx, text_view value, struct text *out) {
     sim_put_printable(out, value, VALUE_WIDTH);
 }
 
+/* The usual sample has only two partitions, and many functions agree on 1 and 2. */
 static bool report_wrong_copy(void *ctx, const struct sim_miss *miss) {
     const struct unusual *unusual = ctx;
     struct text evidence = {0};
-    if (miss->kind == SIM_MISS_VALUE) {
+    if (miss->kind == SIM_MISS_VALUE && strcmp(miss->field, "partitionId") != 0) {
         sim_miss_describe(unusual->prediction, miss, put_value, NULL, &evidence);
         sim_add_violation(unusual->found, miss->field, &evidence,
                           unusual->prediction->log->records[miss->event].record->key, miss->column);

@@ -68,31 +68,46 @@ bool sim_is_time(text_view value) {
     return ms >= FIRST_TIME_MS && ms < LAST_TIME_MS;
 }
 
-/* Whole seconds may be rounded either way. */
-static bool is_time_of(int64_t ms, text_view cell) {
+/* From any unit; 0 if it is no time. */
+static int64_t milliseconds_of(text_view cell) {
     long double number;
     if (!parse_number(cell, &number) || number < 1e9L || number > 1e19L) {
-        return false;
+        return 0;
     }
     number *= number < 1e11L ? 1e3L : number < 1e14L ? 1 : number < 1e17L ? 1e-3L : 1e-6L;
-    int64_t stored = (int64_t)(number + 0.5L), slack = stored % SECOND_MS == 0 ? SECOND_MS - 1 : 0;
+    return (int64_t)(number + 0.5L);
+}
+
+/* Whole seconds may be rounded either way. */
+static bool is_time_of(int64_t ms, text_view cell) {
+    int64_t stored = milliseconds_of(cell), slack = stored % SECOND_MS == 0 ? SECOND_MS - 1 : 0;
     int64_t offset = stored - ms + slack;
     return offset >= WESTMOST_MS && offset <= EASTMOST_MS + 2 * slack &&
            (offset - WESTMOST_MS) % ZONES_APART_MS <= 2 * slack;
 }
 
-static bool is_date_of(int64_t ms, text_view cell) {
+bool sim_is_date(text_view cell) {
+    return cell.len == sizeof "20231114" - 1
+               ? scan_int_or(cell, 0) / 1000000 == 20
+               : cell.len == sizeof "2023-11-14" - 1 && cell.ptr[4] == '-' && cell.ptr[7] == '-';
+}
+
+bool sim_is_date_in_utc(int64_t ms, text_view cell) {
     const char *pattern = cell.len == sizeof "20231114" - 1 ? "yyyyMMdd" : "yyyy-MM-dd";
-    const int64_t offsets[] = {WESTMOST_MS, 0, EASTMOST_MS};
     struct text date = {0};
-    bool is_same = false;
-    for (size_t i = 0; cell.len <= strlen(pattern) && i < sizeof offsets / sizeof *offsets; i++) {
-        date.len = 0;
-        is_same |=
-            date_format(&date, pattern, ms + offsets[i]) && text_equal(text_all(&date), cell);
-    }
+    bool is_same =
+        sim_is_date(cell) && date_format(&date, pattern, ms) && text_equal(text_all(&date), cell);
     text_free(&date);
     return is_same;
+}
+
+static bool is_date_of(int64_t ms, text_view cell) {
+    return sim_is_date_in_utc(ms + WESTMOST_MS, cell) || sim_is_date_in_utc(ms, cell) ||
+           sim_is_date_in_utc(ms + EASTMOST_MS, cell);
+}
+
+bool sim_may_be_time(text_view cell, int64_t near_ms) {
+    return sim_is_date(cell) || llabs(milliseconds_of(cell) - near_ms) < HOUR_MS * 24 * 400;
 }
 
 /* --- texts ------------------------------------------------------------------------------------ */

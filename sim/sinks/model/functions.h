@@ -22,6 +22,11 @@ bool sim_is_unset(text_view value);
 bool sim_is_variable(const char *field);
 /* Whether it is a number of milliseconds between the years 2001 and 2100. */
 bool sim_is_time(text_view value);
+/* Such as 2023-11-14 or 20231114. */
+bool sim_is_date(text_view cell);
+bool sim_is_date_in_utc(int64_t ms, text_view cell);
+/* Whether it is a date, or a time in any unit within about a year of `near_ms`. */
+bool sim_may_be_time(text_view cell, int64_t near_ms);
 /* Whether `cell` is the integer `value`, in any notation. */
 bool sim_is_same_integer(text_view value, text_view cell);
 bool sim_is_integer(text_view value);

@@ -141,6 +141,9 @@ void sim_find_generated(struct sim_table *table) {
     add_measurements(table);
     json_object_foreach(seen->columns, column, unused) {
         const char *reason = json_string_value(json_object_get(seen->defaults, column));
+        if (sim_foreign_key(column).len > 0 && has_only(seen, column, sim_is_key)) {
+            continue; /* another parent in the second run is a bug */
+        }
         if (is_chosen_by_server(table->runs[0], column) ||
             (!sim_set_has(table->counters, column) &&
              mostly_differs(json_object_get(first, column), json_object_get(second, column)))) {

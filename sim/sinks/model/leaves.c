@@ -26,6 +26,7 @@ static void pass(struct walk *walk, struct sim_leaf leaf) {
 
 /* Digits after a letter are a part of the name, as in `sha256`, and so is a field's number. */
 static void enter(struct walk *walk, text_view name, bool is_nested) {
+    name = text_is(name, SIM_GENERATED) ? text_of("*") : name; /* as before it was left out */
     const char *done = name.ptr;
     text_view rest = name;
     for (text_view digits; (digits = sim_next_digits(&rest)).len > 0;) {

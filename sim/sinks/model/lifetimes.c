@@ -84,6 +84,9 @@ static void note_existence(const struct study *study, const struct moment *momen
 /* A copy of a worker's name, for example, says nothing about the state. */
 static bool may_show_state(const struct sim_table *table, const char *column) {
     const json_t *fields = json_object_get(table->copies, column);
+    if (sim_set_has(table->bookkeeping, column)) {
+        return false;
+    }
     return fields == NULL || sim_set_has(fields, "intent") || sim_set_has(fields, "timestamp") ||
            sim_set_has(fields, "position");
 }

@@ -126,6 +126,21 @@ json_t *sim_log_linked(struct sim_log *log, const char *type, const char *link, 
     return json_object_get(sim_log_subjects(log, type, link), spell(number, name));
 }
 
+wg_key sim_log_root(struct sim_log *log, size_t index) {
+    int64_t key = scan_int_or(sim_log_value(log, index, "value.processInstanceKey"), 0);
+    for (int64_t parent = key; parent > 0 && parent <= key;) { /* a caller is older */
+        const json_t *events =
+            json_array_get(sim_log_linked(log, "PROCESS_INSTANCE", "key", parent), 0);
+        key = parent;
+        parent = events == NULL ? 0
+                                : scan_int_or(sim_log_value(log, sim_subject_event(events, 0),
+                                                            "value.parentProcessInstanceKey"),
+                                              0);
+        parent = parent == key ? 0 : parent;
+    }
+    return key;
+}
+
 size_t sim_subject_count(const json_t *subject, size_t end) {
     size_t count = json_array_size(subject);
     while (count > 0 && sim_subject_event(subject, count - 1) >= end) {

@@ -32,6 +32,8 @@ const char *sim_log_type(const struct sim_log *log, size_t index);
 const char *sim_log_intent(const struct sim_log *log, size_t index);
 /* The key of the record's process instance, or else its own key. */
 wg_key sim_log_instance(struct sim_log *log, size_t index);
+/* The key of the outermost instance; not positive if the record belongs to none. */
+wg_key sim_log_root(struct sim_log *log, size_t index);
 /* Appends a phrase such as "JOB 2251799813685255 (CREATED at position 17 of partition 1)". */
 void sim_describe_event(const struct wg_record *event, wg_partition_id partition, struct text *out);
 
@@ -44,6 +46,9 @@ json_t *sim_log_linked(struct sim_log *log, const char *type, const char *link, 
 
 static inline size_t sim_subject_event(const json_t *subject, size_t nth) {
     return (size_t)json_integer_value(json_array_get(subject, nth));
+}
+static inline size_t sim_last(const json_t *subject) {
+    return sim_subject_event(subject, json_array_size(subject) - 1);
 }
 /* How many of its records have an index below `end`. */
 size_t sim_subject_count(const json_t *subject, size_t end);

@@ -23,7 +23,7 @@ struct learner {
     const struct sim_model_input *input;
     json_t *tables, *lines, *violations, *unchecked;
     json_int_t checked, entities, filled, listed, queues;
-    bool removes;
+    bool removes, has_dates;
 };
 
 void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
@@ -101,7 +101,7 @@ static bool selects_repetitions(const struct sim_model_input *input,
 static struct sim_table_run run_of(const struct sim_observation *seen, const char *name) {
     static struct sim_seen_row no_row;
     static const struct sim_seen_table empty = {.rows = &no_row};
-    const struct sim_seen_table *table = sim_observation_table(seen, name);
+    const struct sim_seen_table *table = seen != NULL ? sim_observation_table(seen, name) : NULL;
     return (struct sim_table_run){seen, table != NULL ? table : &empty};
 }
 
@@ -171,13 +171,27 @@ static void add_table(struct learner *learner, const struct sim_table *table, bo
                                       table->runs[0].table->count > DEFINITIONS);
     learner->listed += table->lists_records;
     learner->queues += table->lists_records && table->is_queue;
+    learner->has_dates |= table->has_dates;
     learner->removes |= table->removes_rows;
 }
 
-static void add_line(struct learner *learner, const struct sim_table *table) {
+/* The exporter's data comes first, then its position, then what a migration tool has written. */
+static int rank_of(const struct sim_table *table) {
+    return sim_observation_is_set_up(table->runs[0].seen, table->runs[0].table->name)
+               ? 2
+               : table->kind == SIM_TABLE_POSITIONS;
+}
+
+static void add_lines(struct learner *learner, const struct sim_table *all, size_t count) {
     struct text line = {0};
-    sim_table_describe(table, &line);
-    json_array_append_new(learner->lines, json_string(text_terminate(&line)));
+    for (int rank = 0; rank <= 2; rank++) {
+        for (size_t i = 0; i < count; i++, line.len = 0) {
+            if (!all[i].has_earlier_alike && rank_of(&all[i]) == rank) {
+                sim_table_describe(&all[i], &line);
+                json_array_append_new(learner->lines, json_string(text_terminate(&line)));
+            }
+        }
+    }
     text_free(&line);
 }
 
@@ -188,7 +202,9 @@ static struct sim_table learn_table(const struct sim_model_input *input, const c
     sim_find_counters(&table);
     sim_find_generated(&table);
     sim_find_kind(&table);
+    sim_find_bookkeeping(&table);
     sim_find_columns(&table, log);
+    sim_find_dates(&table, run_of(input->dated, name));
     sim_find_copies(&table);
     sim_find_lifetimes(&table, log);
     return table;
@@ -218,6 +234,8 @@ static void finish_table(struct learner *learner, struct sim_table *table,
 static void free_table(struct sim_table *table) {
     json_decref(table->generated);
     json_decref(table->counters);
+    json_decref(table->bookkeeping);
+    json_decref(table->highest);
     json_decref(table->sources);
     json_decref(table->copies);
 }
@@ -238,17 +256,16 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
         finish_table(&learner, &all[i], all);
     }
     sim_group_queues(all, input->first->count);
+    add_lines(&learner, all, input->first->count);
     for (size_t i = 0; i < input->first->count; i++) {
-        if (!all[i].has_earlier_alike) {
-            add_line(&learner, &all[i]);
-        }
         free_table(&all[i]);
     }
     free(all);
     sim_log_done(&log);
     return sim_must(json_pack(
-        "{so so so so sI sI sI sb sb}", "tables", learner.tables, "lines", learner.lines,
+        "{so so so so sI sI sI sb sb sb}", "tables", learner.tables, "lines", learner.lines,
         "violations", learner.violations, "unchecked", learner.unchecked, "checked",
         learner.checked, "entities", learner.entities, "filled", learner.filled, "removes",
-        learner.removes, "queues", learner.listed > 0 && learner.queues == learner.listed));
+        learner.removes, "queues", learner.listed > 0 && learner.queues == learner.listed,
+        "dates", learner.has_dates));
 }

@@ -27,6 +27,7 @@ struct sim_model_input {
     bool (*may_change)(const void *ctx, const char *field);
     bool (*is_exempt)(const void *ctx, const char *table); /* from all relations */
     const void *ctx;
+    const struct sim_observation *dated; /* of a sample with SIM_SAMPLE_DISTANT; may be NULL */
 };
 
 /* The result has these members:
@@ -37,6 +38,7 @@ struct sim_model_input {
  *   checked     the number of tables that were checked against the log
  *   entities    the number of those with a row for each entity of their kinds
  *   filled      the number of tables with more than definitions or the position
+ *   dates       whether some column needs `dated`
  *   removes     whether some table loses its rows again
  *   queues      whether records are listed, and only in queues */
 json_t *sim_model_learn(const struct sim_model_input *input);
@@ -56,6 +58,13 @@ struct sim_table_model {
  * read like a known table of records with the same columns, if there is one. */
 struct sim_table_model sim_model_table(const json_t *model, const char *table,
                                        const struct sim_db_cell *cells, size_t count);
+
+#define SIM_AN_ID "an ID"
+#define SIM_A_VERSION "a version"
+/* Whether the column has one of these roles. Unless it copies a field, it has the role of a column
+ * with its name in another table, because the sample log does not fill or update every table. */
+bool sim_column_has_role(const json_t *model, const char *table, const char *column,
+                         const char *role);
 
 /* Whether the sample log has left the row of some entity open, although others were closed. */
 bool sim_model_doubts_ending(const json_t *model);

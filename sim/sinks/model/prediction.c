@@ -64,21 +64,17 @@ static json_t *subjects_of(const struct sim_prediction *prediction, const json_t
     return NULL;
 }
 
-static size_t last_of(const json_t *subject) {
-    return sim_subject_event(subject, json_array_size(subject) - 1);
-}
-
 /* --- rows ------------------------------------------------------------------------------------- */
 
 /* An exporter may close the rows of an instance only when it sees the end of that. */
 static bool has_ended(struct sim_log *log, const json_t *subject) {
-    size_t last = last_of(subject);
+    size_t last = sim_last(subject);
     if (!sim_ends_entity(log->records[last].record)) {
         return false;
     }
     int64_t key = scan_int_or(sim_log_value(log, last, "value.processInstanceKey"), 0);
     const json_t *instance = json_array_get(sim_log_linked(log, "PROCESS_INSTANCE", "key", key), 0);
-    return instance == NULL || sim_ends_entity(log->records[last_of(instance)].record);
+    return instance == NULL || sim_ends_entity(log->records[sim_last(instance)].record);
 }
 
 static void check_row(struct walk *walk, json_t *source, json_t *row, const json_t *subjects) {
@@ -87,7 +83,7 @@ static void check_row(struct walk *walk, json_t *source, json_t *row, const json
     const char *column;
     if (!prediction->is_sample && json_object_size(json_object_get(source, "closing")) > 0 &&
         sim_row_is_open(source, row) && has_ended(prediction->log, subject)) {
-        report(walk, &(struct sim_miss){SIM_MISS_OPEN, source, subject, row, last_of(subject),
+        report(walk, &(struct sim_miss){SIM_MISS_OPEN, source, subject, row, sim_last(subject),
                                         .column = ""});
     }
     json_object_foreach(json_object_get(source, "columns"), column, unused) {
@@ -179,6 +175,15 @@ static bool belongs_to(const struct sim_prediction *prediction, const json_t *ro
     bool is_linked = has_subject(subjects, miss->subject);
     json_decref(subjects);
     return is_linked && sim_row_names(prediction->log, miss->source, row, miss->subject, "");
+}
+
+json_t *sim_rows_of_subject(const struct sim_prediction *prediction, const struct sim_miss *miss) {
+    json_t *own = sim_must(json_array());
+    for (size_t i = 0; i < json_array_size(prediction->rows); i++) {
+        json_t *row = json_array_get(prediction->rows, i);
+        json_array_append(own, belongs_to(prediction, row, miss) ? row : NULL);
+    }
+    return own;
 }
 
 static bool is_right(const struct sim_prediction *prediction, json_t *row,

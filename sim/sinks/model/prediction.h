@@ -38,6 +38,9 @@ void sim_predict(const struct sim_prediction *prediction, sim_miss_visitor *visi
 bool sim_miss_is_repaired(const struct sim_prediction *before, const struct sim_prediction *after,
                           const struct sim_miss *miss);
 
+/* A new array. Of `miss`, only the source and the subject count. */
+json_t *sim_rows_of_subject(const struct sim_prediction *prediction, const struct sim_miss *miss);
+
 /* --- miss_text.c --- */
 
 /* Appends a sentence with the record, the row and the cell. `put` appends a value. */

@@ -44,10 +44,11 @@ static bool may_have(struct sim_log *log, const json_t *subject, const char *fie
     return has;
 }
 
-/* These fields tell the children of one parent apart. */
+const char *const sim_name_fields[] = {"value.name", "value.elementId", "value.type", NULL};
+
 bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
                    const json_t *subject, const char *except) {
-    static const char *const names[] = {"value.name", "value.elementId", "value.type"};
+    const char *const *names = sim_name_fields;
     const char *column;
     json_t *rule;
     if (!sim_is_related(source)) {
@@ -56,7 +57,7 @@ bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
     json_object_foreach(json_object_get(source, "columns"), column, rule) {
         text_view cell = sim_only_value(row, column);
         bool is_name = false, is_own = cell.ptr == NULL || strcmp(column, except) == 0;
-        for (size_t i = 0; !is_own && i < sizeof names / sizeof names[0]; i++) {
+        for (size_t i = 0; !is_own && names[i] != NULL; i++) {
             if (sim_set_has(json_object_get(rule, "fields"), names[i])) {
                 is_name = true;
                 is_own = may_have(log, subject, names[i], cell);

@@ -1,4 +1,4 @@
-/* The rules by which a table is predicted. For this folder only.
+/* The rules by which a table is predicted.
  *
  * A table's `sources` are an array. Each says how rows follow from the subjects (log.h) of one
  * value type:
@@ -43,6 +43,8 @@ const char *sim_subject_kind(struct sim_log *log, const json_t *subject, size_t 
                              struct text *kind);
 /* Appends its name, if it has one like a variable. */
 const char *sim_add_subject_name(struct sim_log *log, const json_t *subject, struct text *kind);
+/* These tell the children of one parent apart. The last entry is NULL. */
+extern const char *const sim_name_fields[];
 /* Whether the row may stand for this one of the subjects that it is linked with. */
 bool sim_row_names(struct sim_log *log, const json_t *source, const json_t *row,
                    const json_t *subject, const char *except);

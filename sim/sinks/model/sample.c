@@ -83,11 +83,17 @@ static int64_t usual_start_ms(int64_t present_ms) {
     return present_ms == 0 ? SIM_EPOCH_MS : present_ms - SIM_LEAD_MS;
 }
 
-static int64_t unusual_start_ms(const struct sim_sample_options *options) {
-    int64_t turn_ms = sim_next_anniversary(TURN_OF_YEAR_MS, options->present_ms);
-    return options->date == SIM_SAMPLE_TODAY     ? usual_start_ms(options->present_ms)
-           : options->date == SIM_SAMPLE_DISTANT ? turn_ms + 100 * SIM_DAY_MS
-                                                 : turn_ms;
+int64_t sim_ordinary_date_ms(int64_t present_ms) {
+    return sim_next_anniversary(TURN_OF_YEAR_MS, present_ms) + 107 * SIM_DAY_MS - 5 * SIM_HOUR_MS;
+}
+
+static int64_t start_of(const struct sim_sample_options *options) {
+    if (options->date == SIM_SAMPLE_DISTANT) {
+        return sim_ordinary_date_ms(options->present_ms);
+    }
+    return options->is_unusual && options->date == SIM_SAMPLE_TURN_OF_YEAR
+               ? sim_next_anniversary(TURN_OF_YEAR_MS, options->present_ms)
+               : usual_start_ms(options->present_ms);
 }
 
 /* Records are one millisecond apart, so that all fall into the same period of any statistics. */
@@ -187,7 +193,7 @@ void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_opti
     struct builder b = {.sample = ret_sample, .options = options};
     *ret_sample = (struct sim_sample){.clock_ms = usual_start_ms(options->present_ms),
                                       .is_of_today = options->present_ms != 0};
-    b.start_ms = options->is_unusual ? unusual_start_ms(options) : ret_sample->clock_ms;
+    b.start_ms = start_of(options);
     b.last_position[0] = options->is_unusual ? BEFORE_32_BITS : SIM_FIRST_POSITION;
     b.last_position[1] = (options->is_unusual ? 2 : 1) * b.last_position[0] + POSITIONS_APART;
     find_instances(&b);

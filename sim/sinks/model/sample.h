@@ -55,12 +55,14 @@ struct sim_sample_options {
     const struct wg_record *const *originals; /* the log of the scenario's `sample` */
     size_t count;
     wg_partition_id other_partition; /* gets some of the instances; may be 1 */
-    bool is_unusual;                 /* quotes, non-ASCII letters, large numbers, and `date` */
+    bool is_unusual;                 /* quotes, non-ASCII letters and large numbers */
     const char *process_id; /* replaces those of the originals; may be NULL */
     int64_t present_ms;     /* of the scenario's cluster */
-    enum sim_sample_date date;
+    enum sim_sample_date date; /* only an unusual sample has the turn of a year */
 };
 
+/* That of SIM_SAMPLE_DISTANT: a future Wednesday in the middle of April, at 10:20:20 UTC. */
+int64_t sim_ordinary_date_ms(int64_t present_ms);
 void sim_sample_make(struct sim_sample *ret_sample, const struct sim_sample_options *options);
 void sim_sample_done(struct sim_sample *sample);
 

@@ -23,10 +23,13 @@ struct sim_table {
     bool has_batches;           /* a row has several identities */
     bool is_queue;
     bool is_checked; /* which rows exist is checked against the log */
+    bool has_dates;  /* or times that are not exact copies */
     bool removes_rows;
     bool keeps_finished; /* for a while at least */
     json_t *generated;   /* the reason for each such column */
     json_t *counters;    /* for each such column, whether it only rises */
+    json_t *bookkeeping; /* for each ID, foreign key and version, which of these it is */
+    json_t *highest;     /* for the other small numbers of entities */
     json_t *sources;     /* see rules.h */
     json_t *copies;      /* for each such column, the set of the fields that it may copy */
     const struct sim_table *next_alike; /* the next queue that has the same line for users */
@@ -62,6 +65,9 @@ bool sim_keeps_entities(const struct sim_table *table);
 void sim_find_generated(struct sim_table *table);
 void sim_find_counters(struct sim_table *table);
 void sim_find_columns(struct sim_table *table, struct sim_log *log);
+void sim_find_bookkeeping(struct sim_table *table);
+/* `dated.seen` may be NULL. */
+void sim_find_dates(struct sim_table *table, struct sim_table_run dated);
 /* The first rule for the column, or NULL. `ret_source` may be NULL. */
 const json_t *sim_column_rule(const struct sim_table *table, const char *column,
                               const json_t **ret_source);

@@ -31,6 +31,8 @@ json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
     set_if(entry, "progress", is_position);
     set_if(entry, "traced", table->identity.column != NULL);
     json_object_set(entry, "counters", table->counters);
+    json_object_set(entry, "bookkeeping", table->bookkeeping);
+    json_object_set(entry, "highest", table->highest);
     set_if(entry, "queue", table->is_queue);
     bool is_trimmed =
         (seen->flags & SIM_CELL_IN_LIST) != 0 && /* two partitions may have one each */
@@ -84,6 +86,28 @@ struct sim_table_model sim_model_table(const json_t *model, const char *table,
         .partition = unpack_source(entry, "partition"),
         .key = unpack_source(entry, "key"),
         .left_out = json_object_get(entry, "leftOut")};
+}
+
+static bool is_explained(const json_t *entry, const char *column) {
+    const json_t *sources = json_object_get(entry, "sources");
+    const char *position = unpack_source(entry, "position").column;
+    bool is_found = position != NULL && strcmp(position, column) == 0;
+    for (size_t i = 0; i < json_array_size(sources); i++) {
+        is_found |= sim_set_has(json_object_get(json_array_get(sources, i), "columns"), column);
+    }
+    return is_found;
+}
+
+bool sim_column_has_role(const json_t *model, const char *table, const char *column,
+                         const char *role) {
+    json_t *tables = json_object_get(model, "tables"), *entry;
+    const char *name;
+    bool has_role = false;
+    json_object_foreach(tables, name, entry) {
+        const json_t *roles = json_object_get(entry, "bookkeeping");
+        has_role |= text_is(sim_view(json_object_get(roles, column)), role);
+    }
+    return has_role && !is_explained(json_object_get(tables, table), column);
 }
 
 bool sim_model_doubts_ending(const json_t *model) {

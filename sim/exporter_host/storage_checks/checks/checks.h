@@ -48,6 +48,13 @@ bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
 void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code,
                       const char *reason, json_t *names);
 
+/* --- framework_columns.c --- */
+
+/* As sim_mask_compare, but IDs, foreign keys and versions join the mask if the states differ. */
+struct sim_difference sim_compare_data(struct sim_study *study, const struct sim_rowset *expected,
+                                       const struct sim_rowset *actual, enum sim_match match);
+bool sim_counts_writes(const struct sim_subject *subject, const char *table, const char *column);
+
 /* --- variants.c --- */
 
 /* Extends the mask for as long as the run differs from the plain one. */
@@ -68,7 +75,7 @@ enum sim_outcome sim_compare_listings(struct sim_subject *subject, const struct 
 /* --- The files that are named after these checks --- */
 
 sim_check sim_check_timestamp_order, sim_check_empty_messages, sim_check_entities;
-sim_check sim_check_early_acks, sim_check_predictions;
+sim_check sim_check_early_acks, sim_check_parents, sim_check_predictions;
 /* Includes sim_compare_state if both builds store the same. */
 enum sim_outcome sim_check_upgrade(struct sim_study *study, struct sim_subject *old_build);
 /* As sim_check_result, for the run with rising timestamps. */

@@ -23,7 +23,7 @@ enum sim_outcome sim_check_result(const struct sim_subject *subject,
 }
 
 struct sim_difference sim_study_compare(struct sim_study *study) {
-    return sim_mask_compare(&study->mask, &study->plain->state, &study->state,
+    return sim_compare_data(study, &study->plain->state, &study->state,
                             study->subject->sink.match);
 }
 
@@ -33,7 +33,7 @@ bool sim_study_matches(struct sim_study *study) {
 
 bool sim_study_agrees(struct sim_study *study, const struct sim_rowset *one,
                       const struct sim_rowset *other) {
-    return sim_difference_discard(sim_mask_compare(&study->mask, one, other, SIM_MATCH_EQUAL));
+    return sim_difference_discard(sim_compare_data(study, one, other, SIM_MATCH_EQUAL));
 }
 
 void sim_study_done(struct sim_study *study) {
@@ -136,22 +136,13 @@ static bool shows_export(const struct sim_study *study) {
             json_is_true(json_object_get(study->subject->model, "removes")));
 }
 
-/* A brief run with a fault at one event is one of hundreds on the same log. What does not depend
- * on the fault is left to the fault-free run of that log. */
-static bool is_fault_point(const struct sim_scenario *scenario) {
-    return scenario->verify == SIM_VERIFY_BRIEF && scenario->fault_count > 0 &&
-           scenario->faults[scenario->fault_count - 1].trigger == SIM_AFTER_EVENT;
-}
-
 static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) {
     static sim_check *const against_log[] = {sim_check_timestamp_order, sim_check_empty_messages,
                                              sim_check_entities, sim_check_early_acks,
-                                             sim_check_predictions, NULL};
-    bool is_brief = is_fault_point(study->subject->scenario);
+                                             sim_check_parents, sim_check_predictions, NULL};
     bool is_concurrent = sim_subject_is_concurrent(study->subject);
     SIM_REQUIRE(sim_check_contract(study));
-    enum sim_outcome outcome =
-        is_match && (is_brief || is_concurrent) ? SIM_HELD : sim_check_collisions(study);
+    enum sim_outcome outcome = is_match && is_concurrent ? SIM_HELD : sim_check_collisions(study);
     if (outcome == SIM_VIOLATED) {
         return outcome;
     }
@@ -161,7 +152,7 @@ static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) 
         return report_difference(study);
     }
     outcome = sim_worse(outcome, report_match(study));
-    for (size_t i = is_brief; !is_concurrent && against_log[i] != NULL; i++) {
+    for (size_t i = 0; !is_concurrent && against_log[i] != NULL; i++) {
         outcome = sim_worse(outcome, against_log[i](study));
     }
     return outcome;

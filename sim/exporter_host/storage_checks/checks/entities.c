@@ -70,18 +70,22 @@ static void add_field(void *shape, const struct sim_leaf *leaf) {
     }
 }
 
-/* Whether the instance of `one` has a value wherever that of `twin` has. */
+/* Whether the instance of `one` has all kinds of events of that of `twin`, and their values. */
 static bool has_shape(struct check *check, size_t one, size_t twin) {
-    struct text json = {0};
+    struct text json = {0}, kind = {0};
     size_t unread = json_object_size(check->shapes) == 0 ? check->log.count : 0;
     for (size_t i = 0; i < unread; i++) {
         if (check->log.records[i].record->record_type == WG_EVENT) {
             sim_offered_json(check->study->feed->records[i], &json);
-            sim_leaves_visit(sim_log_type(&check->log, i), text_all(&json), add_field,
-                             shape_of(check, i));
+            kind.len = 0;
+            text_format(&kind, "%s %s %.*s", sim_log_type(&check->log, i),
+                        sim_log_intent(&check->log, i),
+                        TEXT_ARG(sim_log_value(&check->log, i, "value.bpmnElementType")));
+            sim_leaves_visit(text_terminate(&kind), text_all(&json), add_field, shape_of(check, i));
         }
     }
     text_free(&json);
+    text_free(&kind);
     json_t *own = shape_of(check, one), *required = shape_of(check, twin), *unused;
     const char *field;
     bool has_all = true;
@@ -91,27 +95,46 @@ static bool has_shape(struct check *check, size_t one, size_t twin) {
     return has_all;
 }
 
+static bool stores(const struct check *check, const struct sim_reference *run,
+                   const struct entity *entity) {
+    json_t *keys = sim_entity_keys(check->study->subject->model, &run->state, false);
+    bool is_stored = has_row(json_object_get(keys, check->table), entity->first);
+    json_decref(keys);
+    return is_stored;
+}
+
+/* The row with a definition's key may come from its instances, or from other later entities. */
+static const struct sim_reference *export_alone(struct check *check, const struct entity *entity) {
+    bool *is_omitted = sim_other_instances(&check->log, entity->index);
+    for (size_t i = 0; entity->instance <= 0 && i < check->log.count; i++) {
+        const struct sim_offered_record *each = check->study->feed->records[i];
+        is_omitted[i] |= each->partition == entity->last->partition &&
+                         each->record.position > entity->last->record.position &&
+                         each->record.value_type != WG_VT_DEPLOYMENT;
+    }
+    return sim_run_without(check->study, SIM_WITH_TWIN_ALONE, is_omitted);
+}
+
 /* A row that appears with the other instance's values was omitted because of a value. That may be
- * a filter, unless the scenario has put an unusual value there. */
+ * a filter, unless the scenario has put an unusual value there. It may also be in another table. */
 static bool is_confirmed(struct check *check, const struct entity *missing,
                          const struct entity *stored) {
     struct sim_change change = {check->study, &(struct sim_prediction){.log = &check->log},
                                 &(struct sim_miss){.event = missing->index}, .twin = stored->index};
-    if (check->study->subject->scenario->rewrites != NULL) {
-        return true;
-    }
     const struct sim_reference *run = sim_intervene(&change, SIM_WITH_VALUES_OF_TWIN);
-    json_t *keys = sim_entity_keys(check->study->subject->model, &run->state, false);
-    bool is_still_missing =
-        run->problem[0] == '\0' && !has_row(json_object_get(keys, check->table), missing->first);
-    json_decref(keys);
     sim_change_done(&change);
-    return is_still_missing;
+    return run->problem[0] == '\0' && (!stores(check, run, missing) ||
+                                       (check->study->subject->scenario->rewrites != NULL &&
+                                        run->state.count > check->study->plain->state.count));
 }
 
 static enum sim_outcome examine(struct check *check, const struct entity *missing,
                                 const struct entity *stored) {
     const struct sim_subject *subject = check->study->subject;
+    const struct sim_reference *alone = export_alone(check, stored);
+    if (alone->problem[0] == '\0' && !stores(check, alone, stored)) {
+        return SIM_HELD;
+    }
     struct sim_place place = sim_place_of(subject, check->table, missing->first->record.key, NULL);
     struct text text = {0};
     text_format(&text, "%s has no row for ", place.table);
@@ -119,11 +142,10 @@ static enum sim_outcome examine(struct check *check, const struct entity *missin
     text_format(&text, ", although it has one for %lld, which is older and has the same kinds of "
                        "events", (long long)stored->first->record.key);
     enum sim_outcome outcome =
-        is_confirmed(check, missing, stored)
+        alone->problem[0] == '\0' && is_confirmed(check, missing, stored)
             ? sim_violated(subject, SIM_CONTRADICTS_RUN, &place, "%s", text_terminate(&text))
-            : sim_unknown(subject, SIM_UNCHECKED_CELLS,
-                          "%s; their values differ, so this may be a filter",
-                          text_terminate(&text));
+            : sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS, "%s; this may be a filter",
+                       text_terminate(&text));
     text_free(&text);
     return outcome;
 }

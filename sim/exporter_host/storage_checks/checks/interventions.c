@@ -89,6 +89,10 @@ static int64_t sample_time(const struct sim_change *change) {
     return scan_int_or(sim_view(json_object_get(change->prediction->table, "time")), 0);
 }
 
+static int64_t ordinary_time(const struct sim_change *change) {
+    return sim_ordinary_date_ms(change->study->subject->scenario->cluster.present_ms);
+}
+
 /* A value of the same type. That of a variable is JSON in a string. */
 static json_t *ordinary(const struct sim_change *change, const char *name, const json_t *value) {
     text_view text = sim_view(value);
@@ -99,11 +103,12 @@ static json_t *ordinary(const struct sim_change *change, const char *name, const
     if (!json_is_integer(value)) {
         return json_string(PLAIN_TEXT);
     }
+    int other = scan_int_or(change->miss->cell, 0) == PLAIN_NUMBER; /* the cell must change */
     char digits[NUMBER_BYTES];
     snprintf(digits, sizeof digits, "%lld", (long long)json_integer_value(value));
     return json_integer(sim_is_key(text_of(digits))    ? UNUSED_KEY
-                        : sim_is_time(text_of(digits)) ? sample_time(change)
-                                                       : PLAIN_NUMBER);
+                        : sim_is_time(text_of(digits)) ? ordinary_time(change)
+                                                       : PLAIN_NUMBER + other);
 }
 
 static bool is_expected(const struct sim_change *change, const json_t *value) {
@@ -173,11 +178,12 @@ static bool with_ordinary_value(struct sim_change *change) {
     const struct sim_scenario *scenario = change->study->subject->scenario;
     int64_t number = scan_int_or(miss->expected, 0);
     if (sim_is_time(miss->expected) && llabs(number - sample_time(change)) < TWO_DAYS_MS) {
-        return false;
+        return false; /* or the verdict would depend on today; other cases have fixed dates */
     }
     if (strcmp(miss->field, "timestamp") == 0) {
         text_add(&change->words, "on another day");
-        return sim_is_time(miss->expected) && add_shifted(change, sample_time(change) - number, 0);
+        return sim_is_time(miss->expected) &&
+               add_shifted(change, ordinary_time(change) - number, 0);
     }
     if (strcmp(miss->field, "position") == 0) {
         text_add(&change->words, "with lower positions");
@@ -320,32 +326,16 @@ static bool with_other_ending(struct sim_change *change) {
     return false;
 }
 
-/* The key of the outermost instance; not positive if the record belongs to none. */
-static int64_t root_of(struct sim_log *log, size_t index) {
-    int64_t key = scan_int_or(sim_log_value(log, index, "value.processInstanceKey"), 0);
-    for (int64_t parent = key; parent > 0 && parent <= key;) { /* a caller is older */
-        const json_t *events =
-            json_array_get(sim_log_linked(log, "PROCESS_INSTANCE", "key", parent), 0);
-        key = parent;
-        parent = events == NULL ? 0
-                                : scan_int_or(sim_log_value(log, sim_subject_event(events, 0),
-                                                            "value.parentProcessInstanceKey"),
-                                              0);
-        parent = parent == key ? 0 : parent;
-    }
-    return key;
-}
-
 /* Other process instances are missing, apart from those that call it or that it calls. */
 static bool with_one_instance(struct sim_change *change) {
     struct sim_log *log = change->prediction->log;
-    int64_t own = root_of(log, change->miss->event);
+    int64_t own = sim_log_root(log, change->miss->event);
     bool is_changed = false;
     if (own <= 0 || change->study->subject->scenario->stand_in_count > 0) {
         return false;
     }
     for (size_t i = 0; i < change->study->feed->count; i++) {
-        int64_t root = root_of(log, i);
+        int64_t root = sim_log_root(log, i);
         if (root <= 0 || root == own) {
             keep(change, i);
         }
@@ -355,6 +345,49 @@ static bool with_one_instance(struct sim_change *change) {
     return is_changed;
 }
 
+static json_t *replace_probed(const struct sim_change *change, const char *name, json_t *value) {
+    const char *dot = strrchr(change->miss->field, '.');
+    return dot != NULL && strcmp(name, dot + 1) == 0 && json_is_integer(value) &&
+                   is_expected(change, value)
+               ? json_integer(json_integer_value(value) + SIM_PROBE_STEP)
+               : NULL;
+}
+
+/* As with_one_instance, and the expected number is higher wherever that field has it. */
+static bool with_probed_number(struct sim_change *change) {
+    struct sim_log *log = change->prediction->log;
+    bool *is_omitted = sim_other_instances(log, change->miss->event), is_changed = false;
+    for (size_t i = 0; i < log->count; i++) {
+        is_changed |= !is_omitted[i] && add_replaced(change, i, replace_probed);
+    }
+    free(is_omitted);
+    return is_changed;
+}
+
+bool *sim_other_instances(struct sim_log *log, size_t index) {
+    bool *is_other = sim_must_zeros(log->count * sizeof *is_other);
+    wg_key own = sim_log_root(log, index);
+    for (size_t i = 0; i < log->count; i++) {
+        wg_key root = sim_log_root(log, i);
+        is_other[i] = root > 0 && root != own;
+    }
+    return is_other;
+}
+
+const struct sim_reference *sim_run_without(const struct sim_study *study,
+                                            enum sim_experiment experiment, bool *is_omitted) {
+    struct sim_feed rest = {sim_must_zeros(study->feed->count * sizeof(void *)), 0};
+    for (size_t i = 0; i < study->feed->count; i++) {
+        rest.records[rest.count] = study->feed->records[i];
+        rest.count += !is_omitted[i];
+    }
+    const struct sim_reference *run = sim_experiment(
+        study->subject, experiment, (struct sim_trial){&rest, .delivery = study->plain->delivery});
+    free(rest.records);
+    free(is_omitted);
+    return run;
+}
+
 const struct sim_reference *sim_intervene(struct sim_change *change,
                                           enum sim_experiment experiment) {
     static bool (*const builders[SIM_EXPERIMENT_COUNT])(struct sim_change *change) = {
@@ -362,7 +395,8 @@ const struct sim_reference *sim_intervene(struct sim_change *change,
         [SIM_WITH_ORDINARY_ENTITY] = with_ordinary_entity,
         [SIM_WITH_VALUES_OF_TWIN] = with_values_of_twin,
         [SIM_WITH_OTHER_ENDING] = with_other_ending,
-        [SIM_WITH_ONE_INSTANCE] = with_one_instance};
+        [SIM_WITH_ONE_INSTANCE] = with_one_instance,
+        [SIM_WITH_PROBED_NUMBER] = with_probed_number};
     const struct sim_study *study = change->study;
     sim_offered_init(&change->records, study->subject->offered.partition_count, true);
     if (!builders[experiment](change)) {
@@ -385,4 +419,22 @@ struct sim_log sim_log_of_feed(const struct sim_feed *feed) {
         sim_log_add(&log, &feed->records[i]->record, feed->records[i]->partition, NULL);
     }
     return log;
+}
+
+json_t *sim_table_values(const struct sim_rowset *state, const char *table) {
+    json_t *rows = sim_must(json_array());
+    for (size_t i = 0; i < state->count; i++) {
+        const struct sim_row *row = state->items[i];
+        if (strcmp(row->head.kind, table) != 0) {
+            continue;
+        }
+        json_t *values = sim_must(json_object());
+        SIM_FOR_CELLS(cell, row) {
+            if ((cell->flags & SIM_CELL_DETAIL) == 0) {
+                sim_leaves_visit(cell->name, cell->value, sim_values_add, values);
+            }
+        }
+        json_array_append_new(rows, values);
+    }
+    return rows;
 }

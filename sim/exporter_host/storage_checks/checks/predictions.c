@@ -1,9 +1,10 @@
 /* Checks the rows that the model predicts. A rule may have held in the sample log by chance, so a
  * wrong prediction fails only if it becomes right once the suspected cause is gone. */
+#include "exporters/common/json_scan.h"
 #include "sim/exporter_host/storage_checks/checks/interventions.h"
 #include "sim/sinks/model/functions.h"
 
-enum { VALUE_WIDTH = 60 };
+enum { VALUE_WIDTH = 60, SMALL_NUMBER = 1000 };
 
 struct check {
     struct sim_subject *subject;
@@ -16,24 +17,6 @@ struct check {
     bool has_note;
     bool is_displaced, is_over_budget; /* of the current miss */
 };
-
-static json_t *rows_of(const struct sim_rowset *state, const char *table) {
-    json_t *rows = sim_must(json_array());
-    for (size_t i = 0; i < state->count; i++) {
-        const struct sim_row *row = state->items[i];
-        if (strcmp(row->head.kind, table) != 0) {
-            continue;
-        }
-        json_t *values = sim_must(json_object());
-        SIM_FOR_CELLS(cell, row) {
-            if ((cell->flags & SIM_CELL_DETAIL) == 0) {
-                sim_leaves_visit(cell->name, cell->value, sim_values_add, values);
-            }
-        }
-        json_array_append_new(rows, values);
-    }
-    return rows;
-}
 
 /* --- experiments ------------------------------------------------------------------------------ */
 
@@ -63,7 +46,7 @@ static bool is_repaired(const struct check *check, const struct sim_change *chan
                         const struct sim_rowset *state) {
     bool has_all = change->feed.count == check->study->feed->count; /* or else none has changed */
     struct sim_log log = sim_log_of_feed(&change->feed);
-    json_t *rows = rows_of(state, check->table);
+    json_t *rows = sim_table_values(state, check->table);
     struct sim_prediction changed = {check->prediction.table,
                                      has_all ? &log : check->prediction.log, rows, false};
     bool must_grow = change->miss->kind == SIM_MISS_ROW && has_all;
@@ -105,17 +88,46 @@ static bool may_be_displaced(struct check *check, const struct sim_miss *miss) {
     return check->is_displaced || check->is_over_budget;
 }
 
+/* A small number may equal a field by chance, as a count may equal the retries. Positions and
+ * variables have had many values in the sample log. */
+static bool follows_field(const struct check *check, const struct sim_miss *miss) {
+    int64_t number = scan_int_or(miss->expected, SMALL_NUMBER);
+    if (number >= SMALL_NUMBER || sim_is_variable(miss->field) ||
+        strcasestr(miss->field, "position") != NULL) {
+        return true;
+    }
+    struct sim_change change = {check->study, &check->prediction, .miss = miss};
+    const struct sim_reference *run = sim_intervene(&change, SIM_WITH_PROBED_NUMBER);
+    struct sim_prediction probed = check->prediction;
+    json_t *all = run != NULL ? sim_table_values(&run->state, check->table) : NULL;
+    probed.rows = all;
+    json_t *rows = sim_rows_of_subject(&probed, miss);
+    bool follows = false;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        text_view cell = sim_only_value(json_array_get(rows, i), miss->column);
+        follows |= scan_int_or(cell, 0) == number + SIM_PROBE_STEP;
+    }
+    json_decref(rows);
+    json_decref(all);
+    sim_change_done(&change);
+    return follows;
+}
+
+static bool is_right_alone(struct check *check, const struct sim_miss *miss, struct text *words) {
+    return try_change(check, miss, SIM_WITH_ONE_INSTANCE, words) && follows_field(check, miss);
+}
+
 /* A number or a time of another event may be a maximum. A row that is gone may have been filtered
  * by its new values. */
 static bool is_confirmed(struct check *check, const struct sim_miss *miss, struct text *words) {
     switch (miss->kind) {
     case SIM_MISS_VALUE:
         return try_change(check, miss, SIM_WITH_ORDINARY_VALUE, words) ||
-               (is_borrowed(check, miss) && try_change(check, miss, SIM_WITH_ONE_INSTANCE, words));
+               (is_borrowed(check, miss) && is_right_alone(check, miss, words));
     case SIM_MISS_STALE:
         return (!sim_is_number(miss->expected) &&
                 try_change(check, miss, SIM_WITH_ORDINARY_VALUE, words)) ||
-               try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
+               is_right_alone(check, miss, words);
     case SIM_MISS_WORD:
         return try_change(check, miss, SIM_WITH_ONE_INSTANCE, words);
     case SIM_MISS_OPEN:
@@ -210,7 +222,8 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
 static bool examine(void *ctx, const struct sim_miss *miss) {
     struct check *check = ctx;
     struct text text = {0}, words = {0};
-    if (is_excused(check, miss) || !is_first_of_kind(check, miss)) {
+    if (is_excused(check, miss) || !is_first_of_kind(check, miss) ||
+        sim_counts_writes(check->subject, check->table, miss->column)) {
         return true;
     }
     text_format(&text, "%s: ", check->table);
@@ -224,6 +237,18 @@ static bool examine(void *ctx, const struct sim_miss *miss) {
     text_free(&text);
     text_free(&words);
     return check->outcome != SIM_VIOLATED;
+}
+
+/* Generated records form no history. */
+static void check_silent_losses(struct check *check) {
+    const json_t *sources = json_object_get(check->prediction.table, "sources");
+    size_t count = check->subject->scenario->stand_in_count == 0 ? json_array_size(sources) : 0;
+    for (size_t i = 0; i < count && check->outcome != SIM_VIOLATED; i++) {
+        struct sim_source_rows rows = {check->study, check->table, check->prediction,
+                                       json_array_get(sources, i)};
+        check->outcome = sim_worse(check->outcome, sim_check_lost_values(&rows));
+        check->outcome = sim_worse(check->outcome, sim_check_shared_rows(&rows));
+    }
 }
 
 static bool predicts(const json_t *table) {
@@ -241,11 +266,12 @@ enum sim_outcome sim_check_predictions(struct sim_study *study) {
     json_t *table;
     json_object_foreach(json_object_get(subject->model, "tables"), check.table, table) {
         if (check.outcome != SIM_VIOLATED && predicts(table)) {
-            json_t *rows = rows_of(check.state, check.table);
+            json_t *rows = sim_table_values(check.state, check.table);
             check.prediction.table = table;
             check.prediction.rows = rows;
             check.has_note = false;
             sim_predict(&check.prediction, examine, &check);
+            check_silent_losses(&check);
             json_decref(rows);
         }
     }

@@ -10,6 +10,9 @@
 enum sim_outcome sim_check_pair(struct sim_study *study, const struct sim_rowset *one,
                                 const struct sim_rowset *other, enum sim_variation variation) {
     const struct sim_subject *subject = study->subject;
+    if (sim_study_agrees(study, one, other)) {
+        return SIM_HELD;
+    }
     struct sim_difference rest = sim_mask_learn(&study->mask, one, other, variation);
     enum sim_outcome outcome = SIM_HELD;
     struct text text = {0};

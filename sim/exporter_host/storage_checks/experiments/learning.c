@@ -16,7 +16,7 @@
 #include <stdlib.h>
 
 #define STORES_NOTHING "the exporter stores none of its records"
-enum { LARGE_KEYS_PARTITION = 4, COLUMNS_NAMED = 5 };
+enum { LARGE_KEYS_PARTITION = 4, COLUMNS_NAMED = 5, MOST_PROCESSES = 3 };
 
 struct learning {
     const struct sim_subject *subject;
@@ -141,6 +141,28 @@ static void set_text(json_t *model, const char *name, text_view text) {
     text_free(&valid);
 }
 
+/* If the exporter rejects that date, it has no rows of other days that today's rules could miss. */
+static json_t *learn_with_dates(const struct learning *l, struct sim_model_input input) {
+    json_t *model = sim_model_learn(&input);
+    if (!json_is_true(json_object_get(model, "dates")) || l->rejects_distant_dates) {
+        return model;
+    }
+    struct sim_sample_options options = l->options;
+    struct sim_sample sample;
+    struct sim_sample_run dated = {l->subject, .seen.sample = &sample,
+                                   .is_impatient = l->second.is_impatient};
+    options.date = SIM_SAMPLE_DISTANT;
+    sim_sample_make(&sample, &options);
+    if (sim_run_sample(&dated)) {
+        json_decref(model);
+        input.dated = &dated.seen;
+        model = sim_model_learn(&input);
+    }
+    sim_observation_done(&dated.seen);
+    sim_sample_done(&sample);
+    return model;
+}
+
 static json_t *conclude(const struct learning *l, const struct sim_sample_run *failed) {
     const struct sim_subject *subject = l->subject;
     struct sim_model_input input = {
@@ -152,7 +174,7 @@ static json_t *conclude(const struct learning *l, const struct sim_sample_run *f
         .may_change = may_change,
         .is_exempt = is_exempt,
         .ctx = subject};
-    json_t *model = failed == NULL || failed == &l->unusual ? sim_model_learn(&input)
+    json_t *model = failed == NULL || failed == &l->unusual ? learn_with_dates(l, input)
                                                             : sim_must(json_object());
     struct text error = {0};
     if (failed != NULL) {
@@ -238,11 +260,16 @@ static bool obtain(struct sim_subject *subject, const char *process_id) {
     return request.was_learned;
 }
 
-/* The exporter may store only the instances of the user's processes. */
-static const char *own_process(const struct sim_subject *subject) {
-    const struct sim_scenario *scenario = subject->scenario;
-    uint32_t process = scenario->workload_count > 0 ? scenario->workloads[0].process : 0;
-    return process == SIM_PROCESS_ONE_TASK ? NULL : scenario->processes[process - 1].id;
+/* The exporter may store only the instances of some of the user's processes. Returns the next one
+ * with a workload, in alphabetical order, or NULL. */
+static const char *own_process_after(const struct sim_scenario *scenario, const char *previous) {
+    const char *next = NULL;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        uint32_t process = scenario->workloads[i].process;
+        const char *id = process == SIM_PROCESS_ONE_TASK ? "" : scenario->processes[process - 1].id;
+        next = strcmp(id, previous) > 0 && (next == NULL || strcmp(id, next) < 0) ? id : next;
+    }
+    return next;
 }
 
 /* --- findings --------------------------------------------------------------------------------- */
@@ -355,8 +382,12 @@ bool sim_provide_model(struct sim_subject *subject, const struct sim_offered *or
     free(fixed_log.records);
     subject->fixed_log = originals;
     bool was_used = obtain(subject, NULL);
-    if (json_is_true(json_object_get(subject->model, "ignored")) && own_process(subject) != NULL) {
-        was_used |= obtain(subject, own_process(subject));
+    const char *process = "";
+    for (int i = 0; i < MOST_PROCESSES &&
+                    json_is_true(json_object_get(subject->model, "ignored")) &&
+                    (process = own_process_after(subject->scenario, process)) != NULL;
+         i++) {
+        was_used |= obtain(subject, process);
     }
     const char *error = json_string_value(json_object_get(subject->model, "error"));
     if (error != NULL) {

@@ -28,12 +28,17 @@ static const struct experiment {
     [SIM_WITH_PREFIX_AT_ACK] = {"the records up to an acknowledgement", 0, 8},
     [SIM_WITH_PREFIX] = {"the first records", 0, ANY},
     [SIM_WITH_STORED_RECORDS] = {"only the stored records", 0, ANY},
+    [SIM_WITH_TWIN_ALONE] = {"only the records of a stored entity", 0, 4},
+    [SIM_WITH_CHILD_ALONE] = {"only the instance of a row with a foreign key", 0, 4},
+    [SIM_WITHOUT_NAMESAKES] = {"fewer entities of one name", 0, 9},
+    [SIM_WITHOUT_EMPTY_EVENTS] = {"only the events that have a value", 0, 4},
     /* Interventions. A wrong prediction fails if it becomes right (checks/interventions.h). */
     [SIM_WITH_ORDINARY_VALUE] = {"an ordinary value in one field", 0, 4},
     [SIM_WITH_ORDINARY_ENTITY] = {"ordinary values in one entity", 0, 4},
     [SIM_WITH_VALUES_OF_TWIN] = {"the values of a stored instance", 0, 4},
     [SIM_WITH_OTHER_ENDING] = {"another ending", 0, 4},
     [SIM_WITH_ONE_INSTANCE] = {"only one instance", 0, 6},
+    [SIM_WITH_PROBED_NUMBER] = {"another number in one field", 0, 4},
 };
 
 /* The one that was used last comes first. */

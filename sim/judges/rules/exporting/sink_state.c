@@ -77,7 +77,10 @@ static const char *const words[SIM_MISMATCH_COUNT][4] = {
     {"wrong-copy", IN_SAMPLE},
     {"incomplete", "omits an entity even without faults:"},
     {"wrong-copy", "changes a value in"},
-    {"left-open", "misses the end of an entity in"}};
+    {"left-open", "misses the end of an entity in"},
+    {"wrong-parent", "refers to the wrong row in"},
+    {"shared-row", "keeps only one of two entities in"},
+    {"erased-value", "erases a value in"}};
 
 const char *sim_mismatch_reason(enum sim_mismatch how) { return words[how][0]; }
 

@@ -30,95 +30,10 @@ static void disconnect(void *self) {
     free(driver);
 }
 
-/* --- reading ---------------------------------------------------------------------------------- */
-
-static const char *generator_of(const text_view *column) {
-    static const struct {
-        const char *words, *kind;
-    } generators[] = {
-        {"auto_increment nextval", "a sequence"},
-        {"current_timestamp now sysdate curdate curtime unix_timestamp utc_timestamp utc_date "
-         "utc_time",
-         "a clock"},
-        {"uuid uuid_short uuid_v4 uuid_v7 sys_guid rand random_bytes connection_id",
-         "a random ID"}};
-    text_view token, sql = column[SIM_MYSQL_COLUMN_DEFAULT];
-    for (size_t at = 0; (token = sim_sql_next_mysql_token(SIM_SQL_MYSQL, sql, &at)).len > 0;) {
-        for (size_t i = 0; i < sizeof generators / sizeof generators[0]; i++) {
-            if (sim_sql_is_one_of(token, generators[i].words)) {
-                return generators[i].kind;
-            }
-        }
-    }
-    return NULL;
-}
-
-/* A computed column is left out of the comparison if it depends on a generated one. */
-static void describe_cells(const struct sim_mysql_rows *columns, struct sim_db_cell *cells) {
-    for (size_t i = 0; i < columns->count; i++) {
-        const text_view *column = sim_mysql_row(columns, i);
-        cells[i] = (struct sim_db_cell){.name = column[SIM_MYSQL_COLUMN_NAME].ptr,
-                                        .is_key = text_is(column[SIM_MYSQL_COLUMN_IS_KEY], "1"),
-                                        .generated = generator_of(column)};
-    }
-    for (size_t i = 0; i < columns->count; i++) {
-        const char *formula = sim_mysql_row(columns, i)[SIM_MYSQL_COLUMN_FORMULA].ptr;
-        for (size_t other = 0; other < columns->count && cells[i].generated == NULL; other++) {
-            struct text name = {0};
-            sim_mysql_format(&name, "$n", cells[other].name);
-            cells[i].generated =
-                strstr(formula, text_terminate(&name)) != NULL ? cells[other].generated : NULL;
-            text_free(&name);
-        }
-        if (strcmp(formula, "ROW START") == 0 || strcmp(formula, "ROW END") == 0) {
-            cells[i].generated = "a clock";
-        }
-    }
-}
-
-static bool read_table(struct sim_mysql_link *link, const char *database, const char *table,
-                       const struct sim_db_reader *reader, struct text *error) {
-    struct sim_mysql_rows columns, rows = {0};
-    struct text query = {0};
-    bool is_done = sim_mysql_columns(link, database, table, &columns, error);
-    struct sim_db_cell *cells = sim_must_zeros((columns.count + 1) * sizeof *cells);
-    describe_cells(&columns, cells);
-    for (size_t i = 0; i < columns.count; i++) {
-        sim_mysql_format(&query, "$s$n", i == 0 ? "SELECT " : ", ", cells[i].name);
-    }
-    sim_mysql_format(&query, " FROM $n.$n", database, table);
-    if (reader->most_rows > 0) {
-        text_format(&query, " LIMIT %u", reader->most_rows);
-    }
-    is_done = is_done && sim_mysql_select(link, &rows, error, "$s", text_terminate(&query));
-    for (size_t row = 0; row < rows.count; row++) {
-        for (size_t i = 0; i < columns.count; i++) {
-            cells[i].value = sim_mysql_row(&rows, row)[i];
-        }
-        reader->row(reader->ctx, table, cells, columns.count);
-    }
-    free(cells);
-    text_free(&query);
-    sim_mysql_rows_free(&rows);
-    sim_mysql_rows_free(&columns);
-    return is_done;
-}
-
 static bool read_all(void *self, const char *database, const struct sim_db_reader *reader,
                      struct text *error) {
     const struct driver *driver = self;
-    struct sim_mysql_rows tables;
-    bool is_done = sim_mysql_tables(driver->link, database, &tables, error);
-    for (size_t i = 0; is_done && i < tables.count; i++) {
-        const text_view *table = sim_mysql_row(&tables, i);
-        is_done =
-            sim_sql_is_one_of(table[SIM_MYSQL_TABLE_TYPE], "VIEW SEQUENCE") ||
-            sim_db_names_have(reader->skipped, table[SIM_MYSQL_TABLE_NAME].ptr) ||
-            !sim_sql_is_one_of(table[SIM_MYSQL_TABLE_ENGINE], SIM_MYSQL_LOCAL_ENGINES) ||
-            read_table(driver->link, database, table[SIM_MYSQL_TABLE_NAME].ptr, reader, error);
-    }
-    sim_mysql_rows_free(&tables);
-    return is_done;
+    return sim_mysql_read(driver->link, database, reader, error);
 }
 
 /* The objects that a copy would leave out are all there. */

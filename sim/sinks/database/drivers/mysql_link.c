@@ -224,3 +224,14 @@ bool sim_mysql_columns(struct sim_mysql_link *link, const char *database, const 
         "ORDER BY ordinal_position",
         database, table, database, database, table, database, table);
 }
+
+bool sim_mysql_foreign_keys(struct sim_mysql_link *link, const char *database,
+                            struct sim_mysql_rows *ret_keys, struct text *error) {
+    return sim_mysql_select(
+        link, ret_keys, error,
+        "SELECT DISTINCT table_name, min(column_name), min(referenced_table_name), "
+        "min(referenced_column_name) FROM information_schema.key_column_usage "
+        "WHERE table_schema = $t AND referenced_table_schema = $t "
+        "GROUP BY table_name, constraint_name HAVING count(*) = 1 ORDER BY 1, 2, 3",
+        database, database);
+}

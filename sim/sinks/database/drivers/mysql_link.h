@@ -53,4 +53,14 @@ enum {
 bool sim_mysql_columns(struct sim_mysql_link *link, const char *database, const char *table,
                        struct sim_mysql_rows *ret_columns, struct text *error);
 
+enum { SIM_MYSQL_CHILD, SIM_MYSQL_FOREIGN_KEY, SIM_MYSQL_PARENT, SIM_MYSQL_PARENT_KEY };
+/* Those of one column, within the database. */
+bool sim_mysql_foreign_keys(struct sim_mysql_link *link, const char *database,
+                            struct sim_mysql_rows *ret_keys, struct text *error);
+
+/* --- mysql_rows.c --- */
+
+bool sim_mysql_read(struct sim_mysql_link *link, const char *database,
+                    const struct sim_db_reader *reader, struct text *error);
+
 #endif

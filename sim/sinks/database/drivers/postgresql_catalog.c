@@ -31,9 +31,15 @@
     " seqmin, seqmax, seqstart, seqcache, CASE WHEN NOT seqcycle THEN 'NO ' END)"
 #define OPTIONS "' WITH (' || array_to_string(reloptions, ', ') || ')'"
 #define ROLE(oid) "CASE WHEN " oid " = 0 THEN 'PUBLIC' ELSE " oid "::regrole::text END"
+#define IS_UNIQUE                                                                                  \
+    " EXISTS (SELECT FROM pg_index WHERE indrelid = a.attrelid AND indisunique"                    \
+    " AND a.attnum = ANY (indkey))"
+#define IS_READABLE                                                                                \
+    " has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')"
 #define IS_SUPERUSER "current_setting('is_superuser') = 'on'"
 
-/* `g`: columns whose values the server chooses, and the columns that refer to those. */
+/* `g`: columns whose values the server chooses, and the columns that refer to those.
+ * `f`: foreign keys. `p`: the other unique columns of their parents, or else the `bigint` ones. */
 const char sim_pg_columns[] = ALL_RELATIONS
     ", chosen AS (SELECT attrelid, attnum, CASE"
     "  WHEN attidentity <> '' OR e ~* 'nextval\\(' THEN 'a sequence'"
@@ -45,19 +51,30 @@ const char sim_pg_columns[] = ALL_RELATIONS
     "  pg_get_expr(adbin, adrelid) e),"
     " g AS (SELECT * FROM chosen WHERE kind IS NOT NULL UNION"
     "  SELECT conrelid, conkey[array_position(confkey, g.attnum)], kind"
-    "  FROM g JOIN pg_constraint ON confrelid = g.attrelid AND g.attnum = ANY (confkey))"
-    " SELECT name, label, attname,"
-    "  EXISTS (SELECT FROM pg_index WHERE indrelid = r.oid AND indisunique"
-    "   AND a.attnum = ANY (indkey)),"
+    "  FROM g JOIN pg_constraint ON confrelid = g.attrelid AND g.attnum = ANY (confkey)),"
+    " f AS (SELECT DISTINCT ON (1, 2) conrelid, conkey[1] AS own, confrelid, confkey[1] AS id"
+    "  FROM pg_constraint k WHERE contype = 'f' AND cardinality(conkey) = 1"
+    "  AND confrelid IN (SELECT oid FROM r WHERE NOT relispartition AND" IS_READABLE ")"
+    "  ORDER BY 1, 2, k.oid),"
+    " p AS (SELECT f.*, attname, attnum, rank() OVER (PARTITION BY conrelid, own ORDER BY NOT u)"
+    "  FROM f JOIN pg_attribute a ON attrelid = confrelid AND attnum <> id AND" LIVE_COLUMN ","
+    "  LATERAL (SELECT" IS_UNIQUE " AS u) x WHERE (u OR atttypid = 'bigint'::regtype)"
+    "  AND (attrelid, attnum) NOT IN (SELECT attrelid, attnum FROM g))"
+    " SELECT name, label, attname::text," IS_UNIQUE ","
     "  (SELECT min(kind) FROM g WHERE g.attnum = a.attnum AND g.attrelid = r.oid),"
     "  atttypid IN ('bytea'::regtype, 'oid'::regtype),"
-    "  has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'),"
+    IS_READABLE ","
     "  format(CASE atttypid WHEN 'oid'::regtype THEN 'coalesce((SELECT lo_get(l.oid)"
     "   FROM pg_largeobject_metadata l WHERE l.oid = t.%1$I"
     "   AND pg_has_role(lomowner, ''USAGE'')), t.%1$I::text::bytea)'"
-    "   ELSE 't.%I' END, attname)"
+    "   ELSE 't.%I' END, attname), r.oid, attnum, 0"
     " FROM r JOIN pg_attribute a ON attrelid = r.oid WHERE relkind = 'r' AND" LIVE_COLUMN
-    " ORDER BY r.oid, attnum";
+    " UNION ALL SELECT name, label, a.attname || '->' || p.attname," IS_UNIQUE ","
+    "  NULL, false, true, format('(SELECT p.%I FROM %s p WHERE p.%I = t.%I LIMIT 1)', p.attname,"
+    "   confrelid::regclass, i.attname, a.attname), r.oid, p.attnum, own"
+    " FROM p JOIN r ON r.oid = conrelid JOIN pg_attribute a ON a.attrelid = r.oid"
+    "  AND a.attnum = own JOIN pg_attribute i ON i.attrelid = confrelid AND i.attnum = id"
+    " WHERE relkind = 'r' AND rank = 1 ORDER BY 9, 11, 10";
 
 const char sim_pg_tables[] = ALL_RELATIONS
     ", chosen AS (SELECT oid FROM r WHERE label = ANY (string_to_array($1, chr(10))) UNION"

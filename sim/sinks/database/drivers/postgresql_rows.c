@@ -7,6 +7,7 @@
 
 /* Of sim_pg_columns. */
 enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE, SELECTION };
+enum { FOREIGN_KEY = 10 }; /* its number for a column of a parent, or 0 */
 
 /* From `\x` and pairs of digits. */
 static text_view decode_bytes(const char *hex, struct text *out) {
@@ -30,12 +31,14 @@ static void pass_rows(const struct sim_pg_rows *rows, const struct sim_pg_rows *
             cells[k] = (struct sim_db_cell){.name = column[COLUMN],
                                             .is_key = column[IS_KEY][0] == 't',
                                             .generated = column[GENERATED]};
+            cells[k].flags = column[FOREIGN_KEY][0] != '0' ? SIM_CELL_OF_PARENT : 0;
             if (value != NULL) {
                 cells[k].value = column[IS_BINARY][0] == 't' ? decode_bytes(value, &decoded[k])
                                                              : text_of(value);
             }
         }
-        reader->row(reader->ctx, sim_pg_row(columns, first)[LABEL], cells, rows->width);
+        reader->row(reader->ctx, sim_pg_row(columns, first)[LABEL], cells,
+                    sim_keep_natural_keys(cells, rows->width));
     }
     for (size_t k = 0; k < rows->width; k++) {
         text_free(&decoded[k]);

@@ -306,7 +306,7 @@ static struct sim_difference difference_of(struct conversion *c, const struct si
     return difference;
 }
 
-/* The file has no secret, but today's password may be an ordinary word that it does have. */
+/* A password may be an ordinary word, so the rows are also compared as they were masked then. */
 static void compare(struct sim_history_run *run, const struct sim_approved *approved) {
     struct sim_rowset state = {0};
     if (!sim_history_export(run, SIM_REFERENCE_PLAIN, &state)) {
@@ -316,7 +316,12 @@ static void compare(struct sim_history_run *run, const struct sim_approved *appr
     struct sim_difference masked = difference_of(&conversion, &state), plain = {0};
     if (sim_difference_count(&masked) > 0) {
         conversion.secrets = NULL;
+        struct sim_rowset unmasked = convert(&conversion, &state);
+        struct sim_secrets *words = sim_approved_masked_words(approved, &unmasked);
+        conversion.secrets = words;
         plain = difference_of(&conversion, &state);
+        sim_secrets_free(words);
+        sim_rows_free(&unmasked);
     }
     if (run->count != approved->records) {
         snprintf(run->error, sizeof run->error,

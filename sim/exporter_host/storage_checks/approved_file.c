@@ -156,3 +156,35 @@ void sim_approved_done(struct sim_approved *approved) {
     json_decref(approved->generated);
     sim_rows_free(&approved->rows);
 }
+
+static bool equals_except_asterisks(const char *masked, const char *line) {
+    while (*line != '\0' && (*masked == *line || *masked == '*')) {
+        masked++;
+        line++;
+    }
+    return *masked == *line;
+}
+
+static void add_masked_word(struct sim_secrets *words, const char *masked, text_view asterisks,
+                            const struct sim_rowset *rows) {
+    char length[24];
+    snprintf(length, sizeof length, "%zu", (size_t)asterisks.len);
+    for (size_t i = 0; i < rows->count && sim_secrets_named(words, length) == NULL; i++) {
+        const char *line = rows->items[i]->head.line;
+        if (equals_except_asterisks(masked, line) && line[asterisks.ptr - masked] != '*') {
+            sim_secrets_add(words, length, line + (asterisks.ptr - masked), asterisks.len, false);
+        }
+    }
+}
+
+struct sim_secrets *sim_approved_masked_words(const struct sim_approved *approved,
+                                              const struct sim_rowset *rows) {
+    struct sim_secrets *words = sim_secrets_new();
+    for (size_t i = 0; i < approved->rows.count; i++) {
+        const char *masked = approved->rows.items[i]->head.line;
+        for (const char *at = masked; (at = strstr(at, "****")) != NULL; at += strspn(at, "*")) {
+            add_masked_word(words, masked, (text_view){at, strspn(at, "*")}, rows);
+        }
+    }
+    return words;
+}

@@ -3,6 +3,7 @@
 #define SIM_STORAGE_CHECKS_APPROVED_FILE_H
 
 #include "sim/exporter_host/storage_checks/rows.h"
+#include "sim/os/secrets/secrets.h"
 
 /* These take the folder. */
 #define SIM_APPROVED_STATE "%s/state.txt"
@@ -27,5 +28,10 @@ const char *sim_approved_parse(text_view text, struct sim_approved *ret_approved
 bool sim_approved_load(const char *path, struct sim_approved *ret_approved, char *message,
                        size_t size);
 void sim_approved_done(struct sim_approved *approved);
+
+/* The password at the time of approval may also have been a word in the rows, such as `zeebe`.
+ * Returns the words that `rows` have in place of the asterisks, one of each length. */
+struct sim_secrets *sim_approved_masked_words(const struct sim_approved *approved,
+                                              const struct sim_rowset *rows);
 
 #endif

@@ -62,13 +62,27 @@ static bool keep_line(const struct sim_subject *subject, struct text *line) {
 
 /* --- a command's lines ------------------------------------------------------------------------ */
 
+/* The model quotes parts of values. But a short password may also be a word or a part of a key, so
+ * it is masked only in the findings. */
+static void mask_long_secrets(const struct sim_secrets *secrets, struct text *output) {
+    enum { LONG_SECRET = 12 };
+    struct sim_secret_match *matches = NULL;
+    size_t count = sim_secrets_extract(secrets, output->ptr, output->len, &matches);
+    for (size_t i = 0; i < count; i++) {
+        if (matches[i].len < LONG_SECRET) {
+            sim_secrets_restore(secrets, &matches[i], output->ptr, output->len);
+        }
+    }
+    free(matches);
+}
+
 static bool read_lines(const struct reading *r, bool for_model, char *message, size_t size) {
     const struct sim_subject *subject = r->subject;
     struct sim_sink_command command = sim_subject_command(subject, subject->sink.command, r->names);
     struct text output = {0}, line = {0};
     bool good = sim_sink_command_run(&command, &output, message, size);
-    if (for_model) { /* it quotes parts of values */
-        sim_secrets_mask(command.secrets, output.ptr, output.len);
+    if (for_model) {
+        mask_long_secrets(command.secrets, &output);
     }
     for (size_t i = 0; i < output.len; i++) {
         if (output.ptr[i] == '\0') { /* binary output is compared too */

@@ -7,6 +7,7 @@ from observed import Run, exporter, harness, notes, violates
 
 case = harness.case
 TIME = "to_timestamp({timestamp} / 1000.0) AT TIME ZONE 'UTC'"
+OWN_INSTANCE = "SELECT id FROM instance WHERE key = {processInstanceKey}"
 OVERLAPPING = {
     "workload": [{"process": "one-task", "burst": {"size": 3, "every": "1s"}, "until": "3s"}]
 }
@@ -34,7 +35,7 @@ def is_quiet(done):
     assert not notes(done.passes(), "sink-prediction"), done.result["not_checked"]
 
 
-def orm(number="version", parent="SELECT id FROM instance WHERE key = {processInstanceKey}", **args):
+def orm(number="version", parent=OWN_INSTANCE, **args):
     columns = f"id bigint PRIMARY KEY, {number} int, key bigint UNIQUE, state text"
     schema = (
         f"CREATE TABLE instance ({columns});"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs a statement for each event. `on` maps a value type, or `TYPE.INTENT`, to SQL with the members
+"""Runs a statement for each event. `on` maps a value type, or `TYPE.INTENT`, to SQL with members
 of the record and of its value in braces. The elements of processes have the type INSTANCE.
 
 With `merges`, only the last event of an entity in a batch counts, as with an ORM. With `forgets`,

@@ -228,7 +228,7 @@ static void end(struct sim_exchange *x) {
         uint32_t status = response.status == 200 && x->failed_items > 0 ? x->item_status
                                                                         : response.status;
         sim_failed_calls_note_response(x->service->all, &caller, status, x->hits[0] != NULL);
-        sim_retry_growth_note_request(x->service, &caller, kind_of(x), x->request.body_bytes,
+        sim_retry_growth_note_request(x->service, &caller, kind_of(x), &x->request,
                                       status == 0 || status >= 300);
         if (x->service->type != NULL && x->service->type->ended != NULL) {
             struct sim_outgoing_request outgoing = outgoing_of(x);

@@ -4,6 +4,7 @@
 
 #include "sim/base/operation_kinds.h"
 #include "sim/base/grow.h"
+#include "sim/sinks/services/request_contents.h"
 #include "sim/sinks/services/services.h"
 
 #define SIM_CERTAIN 1000000u /* a chance */
@@ -62,6 +63,7 @@ struct sim_writer {
         size_t first_bytes, bytes; /* before it began to grow, and now; 0 = there is none */
         uint64_t records;          /* `new_records` at that time */
         uint32_t growths;
+        struct sim_request_contents contents; /* after its latest growth */
     } retried;
     struct sim_request_kinds {
         uint64_t largest, last;
@@ -124,7 +126,7 @@ void sim_retry_growth_note_acknowledgement(struct sim_writer *writer);
 /* At the end of an exchange. `kind` is equal for requests with the same method and path. */
 void sim_retry_growth_note_request(struct sim_service *service,
                                    const struct sim_exchange_caller *caller, uint64_t kind,
-                                   size_t bytes, bool has_failed);
+                                   const struct sim_http_request *request, bool has_failed);
 /* Handler of RESTORED. */
 void sim_services_restored(struct sim_services *services);
 void sim_exchange_due(struct sim_services *services, uint32_t what, uint64_t number);

@@ -48,11 +48,21 @@ static void report(struct sim_service *service, const struct sim_exchange_caller
                         retried->growths, retried->first_bytes, retried->bytes);
 }
 
+/* Several different requests may be in flight, and fail in the order of their sizes. Bodies are
+ * read only once they grow, so the first growth has nothing to be compared with. */
+static bool repeats_record(struct sim_retried_request *retried,
+                           const struct sim_http_request *request) {
+    struct sim_request_contents before = retried->contents;
+    retried->contents = sim_request_contents_of(request);
+    return retried->growths == 0 || sim_request_repeats(before, retried->contents);
+}
+
 void sim_retry_growth_note_request(struct sim_service *service,
                                    const struct sim_exchange_caller *caller, uint64_t kind,
-                                   size_t bytes, bool has_failed) {
+                                   const struct sim_http_request *request, bool has_failed) {
     struct sim_writer *writer = sim_writer_of(service->all, caller->exporter, caller->partition);
     struct sim_retried_request *retried = &writer->retried;
+    size_t bytes = request->body_bytes;
     if (sim_service_scenario(service)->exporters[caller->exporter].path == NULL ||
         writer->offered <= writer->acknowledged) {
         return;
@@ -70,11 +80,11 @@ void sim_retry_growth_note_request(struct sim_service *service,
     if (!has_failed) {
         retried->bytes = 0;
     } else if (!is_current || kind != retried->kind || bytes < retried->bytes) {
-        *retried = (struct sim_retried_request){kind, bytes, bytes, records, 0};
+        *retried = (struct sim_retried_request){kind, bytes, bytes, records, 0, {0}};
     } else {
         bool has_grown = bytes >= retried->bytes + LEAST_GROWTH;
         retried->bytes = bytes;
-        if (has_grown && ++retried->growths == GROWTHS) {
+        if (has_grown && repeats_record(retried, request) && ++retried->growths == GROWTHS) {
             report(service, caller, retried);
         }
     }

@@ -117,6 +117,10 @@ static const struct row {
      "Make close succeed when open was never called. The broker logs this error at every start.",
      false},
     {"plugin-contract", "retry-grows", ANY, ADD_ONCE, true},
+    {"plugin-contract", "stack-grows", ANY,
+     "Retry in a loop with a pause, or fail the call so that the broker retries it. Recursion "
+     "overflows the stack in a long outage.",
+     true},
     {"plugin-contract", "returned-fatal", ANY,
      "Fix the cause in the message. A scheduled task must catch its errors and try again later: "
      "an exception from it stops all exporters of the partition on a real broker.",

@@ -23,6 +23,7 @@ static const struct deed {
     {"plugin-contract", "retry-grows", "sent a larger request with each retry"},
     {"plugin-contract", "returned-fatal", "failed in a way that a broker does not retry"},
     {"plugin-contract", "database-forgotten", "wrote to another database after reconnecting"},
+    {"plugin-contract", "stack-grows", "retried recursively, so its stack grew with each attempt"},
     {"plugin-contract", "close-blocks", "did not return from close in time"},
     {"plugin-contract", "memory-grows", "used more memory with every record"},
     {"plugin-contract", "resources-outlive-close", "left threads or files open after close"},

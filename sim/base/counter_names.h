@@ -12,6 +12,11 @@
     X(memory_growth_below, "exporter.memoryGrowthBelow")                                           \
     X(live_heap_measured, "exporter.liveHeapMeasured")                                             \
     X(virtual_clocks, "exposed.virtualClocks")                                                     \
+    X(flush_seconds, "exporter.flushIntervalSeconds")                                              \
+    X(timed_outages, "exposed.outagesByLibraryClocks")                                             \
+    X(retries_counted, "exporter.retriedRecordsFound")                                             \
+    X(retries_copied, "exporter.retriedRecordsRepeated")                                           \
+    X(flat_backlog, "exporter.backlogWithoutGrowth")                                               \
     X(power_losses, "file.powerLosses")                                                            \
     X(tracing_refused, "file.tracingRefused")                                                      \
     X(documents_compared, "sink.documentsCompared")                                                \

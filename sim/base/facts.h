@@ -139,6 +139,8 @@ enum sim_breach {
     SIM_BREACH_DATABASE_FORGOTTEN = 25 << 8 | SIM_BREACH_ARGUMENT,
     SIM_BREACH_CLOSE_BLOCKS = 30 << 8 | SIM_BREACH_LIMIT,
     SIM_BREACH_MEMORY_GROWS = 31 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_STACK_GROWS = 32 << 8 | SIM_BREACH_LIMIT,
+    SIM_BREACH_RETRY_GROWS = 33 << 8 | SIM_BREACH_LIMIT,
 };
 /* What an exporter has done with the contract of newer versions of Zeebe. */
 enum sim_contract_event {

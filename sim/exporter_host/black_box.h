@@ -46,6 +46,7 @@ struct sim_black_box {
     /* Not 0 while the first exporter owes acknowledgements and no fault excuses that. It changes
      * whenever the exporter acknowledges something. */
     int64_t stall_mark;
+    uint64_t acknowledgements; /* of new positions by that exporter */
     struct sim_error_streak errors;
     struct sim_boxed_violation violation;
     uint32_t violations_seen; /* of the checkers, when `violation` was last looked for */

@@ -14,7 +14,6 @@
 enum { ATTEMPTS = 8 };
 #define BACK_OFF (2 * WG_SECOND)
 #define ROUND (30 * WG_SECOND)
-#define RARE_FLUSH (15 * WG_SECOND)
 #define PATIENCE (30 * WG_MINUTE)
 
 struct sim_director_timer {
@@ -240,7 +239,9 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
             return instance->result == WG_PLUGIN_PENDING ? WG_PLUGIN_FAILED : instance->result;
         }
         sim_proxies_grant_time(d->port);
-        sim_director_pause(d, BACK_OFF);
+        /* Perhaps only a slow timer empties its full buffer. */
+        wg_time flush = attempt == ATTEMPTS / 2 ? d->port->exporters[0].flushes.longest_delay : 0;
+        sim_director_pause(d, BACK_OFF + flush);
         attempt = has_advanced(d, partition, record->position, &seen) ? 0 : attempt;
     }
     return WG_PLUGIN_FAILED;
@@ -248,13 +249,11 @@ enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_i
 
 /* An exporter whose timer flushes rarely needs only virtual time until that timer is due. */
 static void await_flush(struct sim_director *d, wg_partition_id partition, wg_position position) {
-    struct sim_jumps *jumps = &d->port->jumps;
-    wg_time due = jumps->next_flush;
-    jumps->awaits_flush = due > d->now + RARE_FLUSH && due < d->now + PATIENCE;
-    while (jumps->awaits_flush && d->instances[partition].acknowledged < position &&
+    const struct sim_flush_habits *habits = &d->port->exporters[0].flushes;
+    wg_time due = d->now + habits->interval + WG_SECOND;
+    while (habits->interval != 0 && d->instances[partition].acknowledged < position &&
            sim_director_fire_timer(d, due)) {
     }
-    jumps->awaits_flush = false;
 }
 
 /* A client library may complete its writes in the background, which takes real time. */
@@ -268,7 +267,8 @@ void sim_director_await(struct sim_director *d, wg_partition_id partition, wg_po
         }
         start = has_advanced(d, partition, position, &seen) ? until : start;
         if (instance->acknowledged >= position || d->has_failed ||
-            (!sim_proxies_grant_time(d->port) && until - start > PATIENCE)) {
+            (!sim_proxies_grant_time(d->port) && until - start > PATIENCE &&
+             !sim_flush_is_awaited(d->port, d->now, until - start - PATIENCE))) {
             return;
         }
     }

@@ -9,7 +9,8 @@
 
 void sim_check_backlog(struct wg_exporter_ctx *ctx) {
     uint64_t most = ctx->port->options.max_backlog;
-    if (++ctx->backlog == most + 1) {
+    bool is_harmless = ctx->exporter == 0 && ctx->port->outage.counters.is_memory_flat;
+    if (++ctx->backlog == most + 1 && !is_harmless) {
         sim_plugin_breach(ctx, SIM_BREACH_BACKLOG, ctx->call->record->position,
                           "has accepted more than %" PRIu64 " records since its last "
                           "acknowledgement, and still accepts more: it either buffers them "

@@ -168,6 +168,7 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     if (position > ctx->acknowledged) {
         ctx->acknowledged = position;
         ctx->backlog = 0;
+        ctx->port->acknowledgements += ctx->exporter == 0;
     }
     action->position = position;
     action->has_metadata = metadata.ptr != NULL;

@@ -3,8 +3,10 @@
 #define SIM_WORLD_PLUGIN_INTERNAL_H
 
 #include "sim/base/operation_kinds.h"
+#include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/clock/jumps.h"
 #include "sim/exporter_host/close_limit.h"
+#include "sim/exporter_host/outage/outage.h"
 #include "sim/exporter_host/sink_access/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
 #include "sim/exporter_host/sink_access/plugin_file.h"
@@ -55,6 +57,7 @@ struct sim_hosted_exporter {
         bool was_granted, was_rejected;
     } replay; /* its requests for one */
     struct sim_growth_finding growth;
+    struct sim_flush_habits flushes;
 };
 
 struct sim_plugin_port {
@@ -65,6 +68,7 @@ struct sim_plugin_port {
     struct sim_plugin_broker *brokers;
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
+    uint64_t acknowledgements; /* of new positions, by the first exporter */
     bool has_real_clocks;
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */
@@ -75,6 +79,7 @@ struct sim_plugin_port {
     uint32_t metric_count;
     struct sim_watchers watchers;
     struct sim_jumps jumps;
+    struct sim_outage outage;
     struct sim_operation_kinds file_kinds, statement_kinds;
     struct sim_plugin_proxy *proxies; /* by exporter; NULL = none has a proxy */
 };
@@ -123,6 +128,7 @@ struct wg_exporter_ctx {
     struct sim_plugin_wait wait;
     struct sim_plugin_http *http; /* NULL before its first request */
     struct sim_retries retries;
+    struct sim_flush_timer flush_timer;
     struct sim_proxy_call proxy_call;
     struct sim_proxy_progress proxy_progress;
     pid_t pid;                    /* of the process in which it lives; 0 = the simulator's */

@@ -122,10 +122,13 @@ struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port
     struct sim_plugin_counters counters = {.injected_errors = port->injected_errors,
                                            .resources_checked = port->resources_checked,
                                            .has_real_clocks = port->has_real_clocks,
+                                           .acknowledgements = port->acknowledgements,
+                                           .outage = port->outage.counters,
                                            .contract = port->contract};
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         struct sim_sink_counters sink = sim_sink_counters(port->exporters[i].sink);
         counters.first_refusals += i == 0 ? sink.refusals : 0;
+        counters.flush_interval += i == 0 ? port->exporters[i].flushes.interval : 0;
         counters.sink_refusals += sink.refusals;
         counters.sink_slowed += sink.slowed;
     }

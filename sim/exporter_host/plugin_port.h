@@ -94,6 +94,7 @@ struct sim_plugin_port_options {
     uint32_t zeebe_version;              /* enum wg_zeebe_version of brokers that start */
     bool has_license_key;                /* in the exporters' context */
     bool is_concurrent;                  /* the instances of a JAR run on real threads */
+    uint32_t outage_check;               /* enum sim_outage_check */
     uint64_t max_backlog;                /* 0 = no limit */
     struct sim_watchers *watchers;       /* set by the port */
     struct sim_traced_files *files;      /* likewise; may be NULL */
@@ -179,6 +180,14 @@ void sim_plugin_port_cut_off(struct sim_plugin_port *port, wg_node_id node);
 /* "configure", "open", ...: of enum wg_plugin_call_kind, for messages. */
 const char *sim_plugin_call_name(uint32_t kind);
 
+/* What the scenario's `outage` check has seen (outage/outage.h). */
+struct sim_outage_counters {
+    uint32_t timed;       /* outages that lasted as long by the clocks of libraries */
+    uint32_t counted;     /* outages after which a retried record was found in the requests */
+    uint32_t with_copies; /* those after which it was found once for each retry */
+    bool is_memory_flat;  /* while the backlog last doubled */
+};
+
 /* What the faults below achieved, over all exporters. */
 struct sim_plugin_counters {
     uint64_t injected_errors, sink_refusals, sink_slowed;
@@ -186,6 +195,9 @@ struct sim_plugin_counters {
     /* Of the first exporter. */
     uint64_t first_refusals; /* its share of sink_refusals */
     bool has_real_clocks;    /* it is a program whose own clocks stay real */
+    uint64_t acknowledgements; /* of new positions */
+    wg_time flush_interval;    /* if it is rare (flush_timers.h), else 0 */
+    struct sim_outage_counters outage;
     struct sim_contract_counters contract;
 };
 struct sim_plugin_counters sim_plugin_port_counters(const struct sim_plugin_port *port);

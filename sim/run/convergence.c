@@ -5,6 +5,7 @@
  * waits for what. */
 #include "sim/run/convergence.h"
 
+#include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
@@ -311,6 +312,7 @@ struct owed {
 
 struct sim_patience {
     wg_time began, ends, ends_for_good, look_at;
+    wg_time overdue;  /* spent on waiting for a flush before real time was granted */
     uint64_t backlog; /* of all partitions */
     bool shrinks;
     wg_time short_at; /* when a disk was last seen with too little room to process commands */
@@ -418,6 +420,7 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
                    (advances && c->now < patience->ends_for_good);
     if (exporters_advanced(c, patience)) {
         sim_proxies_note_progress(c->port);
+        patience->overdue = 0;
         is_busy = true;
     }
     if (is_busy && patience->ends < c->now + AFTER_PROGRESS) {
@@ -426,7 +429,11 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
     if (c->now < patience->ends + sim_services_ack_delay(c->services)) {
         return false;
     }
+    if (sim_flush_is_awaited(c->port, c->now, c->now - patience->ends + patience->overdue)) {
+        return false;
+    }
     if (sim_proxies_grant_time(c->port)) {
+        patience->overdue += c->now - patience->ends;
         patience->ends = c->now + SIM_AFTER_REAL_TIME;
     }
     return c->now >= patience->ends;

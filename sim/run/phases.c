@@ -11,6 +11,7 @@
  *
  * Warm-up and convergence are bounded in virtual time. The clock of a scenario starts at the end of
  * warm-up. */
+#include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/run/cluster/contract_checks.h"
 #include "sim/run/phases.h"
 
@@ -95,6 +96,7 @@ static void publish_stall(const struct sim_cluster *c) {
     if (is_calm && s->exporter_count > 0 && s->exporters[0].path != NULL) {
         c->run->black_box->stall_mark = sim_judges_stalled_since(c->judges, 0) + 1;
     }
+    c->run->black_box->acknowledgements = sim_plugin_port_counters(c->port).acknowledgements;
 }
 
 static bool stop_at_work_limit(struct sim_cluster *c) {
@@ -201,6 +203,14 @@ static bool prolongs_chaos(const struct sim_cluster *c) {
            (c->scenario->heal == SIM_HEAL_CORE_FIRST && !sim_core_is_possible(c));
 }
 
+/* The event that a fault waits for may be part of the exporter's next flush. */
+static bool may_still_trigger(const struct sim_cluster *c) {
+    wg_time overdue = c->now - chaos_end(c) - TRIGGER_LIMIT;
+    return overdue < 0 ||
+           (c->scenario->exporter_count > 0 && sim_judges_stalled_since(c->judges, 0) >= 0 &&
+            sim_flush_is_awaited(c->port, c->now, overdue));
+}
+
 static bool chaos(struct sim_cluster *c) {
     c->t0 = c->now;
     c->run->black_box->log.t0 = c->t0;
@@ -210,7 +220,7 @@ static bool chaos(struct sim_cluster *c) {
     sim_fault_plan_on_start(c->faults, c->t0);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
     while (c->visited || c->now < chaos_end(c) ||
-           (prolongs_chaos(c) && c->now < chaos_end(c) + TRIGGER_LIMIT) ||
+           (prolongs_chaos(c) && may_still_trigger(c)) ||
            sim_close_limit_is_pending(c->port, c->now)) {
         if (!run_to_check(c, CHECK_EVERY)) {
             return false;

@@ -396,6 +396,22 @@ static void fill_growth_counters(struct sim_growth_finding growth, struct wg_run
     }
 }
 
+static void fill_timing_counters(struct sim_plugin_counters seen, struct wg_run_result *r) {
+    const struct {
+        const char *name;
+        uint64_t value;
+    } rows[] = {{sim_counter_flush_seconds, (uint64_t)(seen.flush_interval / WG_SECOND)},
+                {sim_counter_timed_outages, seen.outage.timed},
+                {sim_counter_retries_counted, seen.outage.counted},
+                {sim_counter_retries_copied, seen.outage.with_copies},
+                {sim_counter_flat_backlog, seen.outage.is_memory_flat}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (rows[i].value > 0) {
+            add_counter(r, "", rows[i].name, rows[i].value);
+        }
+    }
+}
+
 static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result *r) {
     if (c->plugins.stand_ins != NULL) {
         add_counter(r, "", sim_counter_stand_ins, sim_stand_ins_count(c->plugins.stand_ins));
@@ -410,6 +426,7 @@ static void fill_call_counters(const struct sim_cluster *c, struct wg_run_result
     }
     if (c->port != NULL) {
         fill_growth_counters(sim_plugin_port_growth(c->port, 0), r);
+        fill_timing_counters(sim_plugin_port_counters(c->port), r);
     }
     if (c->plugins.opened_with_metadata > 0) {
         add_counter(r, "", sim_counter_opened_with_metadata, c->plugins.opened_with_metadata);

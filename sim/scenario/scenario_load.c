@@ -56,6 +56,8 @@ static void read_budget(struct sim_loader *loader, const struct sim_yaml_node *n
 
 static const char *const leak_names[] = {"ignore", "check"};
 static const struct sim_words leak_words = {leak_names, SIM_COUNT_OF(leak_names)};
+static const char *const outage_names[] = {"plain", "clocks", "copies", "memory"};
+static const struct sim_words outage_words = {outage_names, SIM_COUNT_OF(outage_names)};
 static const char *const heal_names[] = {"all", "coreFirst"};
 static const struct sim_words heal_words = {heal_names, SIM_COUNT_OF(heal_names)};
 static const char *const verify_names[] = {"full", "brief", "sparse"};
@@ -126,6 +128,12 @@ static const struct sim_field top_fields[] = {
      "waits for `close`, which must return within `sink.stallLimit` or, if the "
      "exporter is not isolated, 10 virtual minutes.",
      "ignore", NULL, 0},
+    {"outage", sim_read_word, SCENARIO(outage_check), 0, 0, false, &outage_words,
+     "A further check of the first exporter while its sink is down (docs/reference/outages.md). "
+     "`clocks`: the outage lasts as long for client libraries, and retries must not be recursive. "
+     "`copies`: a retried record must not be sent once for each retry. `memory`: the exporter may "
+     "exceed `maxBacklog` if its memory does not grow.",
+     "plain", NULL, 0},
     {"maxBacklog", sim_read_count64, SCENARIO(max_backlog), 1, 1000000000, false, NULL,
      "The maximum number of records that an exporter instance may accept without acknowledging "
      "any.",

@@ -150,10 +150,9 @@ static bool has_reason(const struct sim_jumps *jumps) {
             (jumps->faults > 0 || jumps->skipped < MAX_SKIPPED_WITHOUT_FAULT));
 }
 
-static bool is_allowed(const struct sim_plugin_port *port) {
+static bool is_possible(const struct sim_plugin_port *port) {
     const struct sim_jumps *jumps = &port->jumps;
-    if (!has_reason(jumps) || jumps->clocks == NULL || port->options.is_concurrent ||
-        jumps->has_hang) {
+    if (jumps->clocks == NULL || port->options.is_concurrent || jumps->has_hang) {
         return false;
     }
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
@@ -168,6 +167,10 @@ static bool is_allowed(const struct sim_plugin_port *port) {
         }
     }
     return !wg_debugger_is_enabled();
+}
+
+static bool is_allowed(const struct sim_plugin_port *port) {
+    return has_reason(&port->jumps) && is_possible(port);
 }
 
 static bool has_unsafe_socket(const struct sim_program_clock *clock) {
@@ -290,6 +293,17 @@ bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most) {
     advance(port, ctx, MIN(length, most));
     return true;
 }
+
+bool sim_jumps_can_force(const struct sim_plugin_port *port) {
+    bool can = is_possible(port);
+    for (struct sim_program_clock *each = port->jumps.clocks; can && each != NULL;
+         each = each->next) {
+        can = sim_program_clock_is_attached(each) && !has_unsafe_socket(each);
+    }
+    return can;
+}
+
+void sim_jumps_force(struct sim_plugin_port *port, wg_time length) { advance(port, NULL, length); }
 
 void sim_jumps_hurry(struct sim_program_clock *clock) {
     sim_program_clock_unlink(clock);

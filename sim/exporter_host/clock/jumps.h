@@ -26,8 +26,6 @@ struct sim_jumps {
     uint64_t faults, responses, opens;
     bool had_response; /* since the last jump */
     bool is_granting;  /* Waggle waits only in case a thread of the exporter needs the time */
-    wg_time next_flush; /* virtual; expected from the interval of a timer that has just flushed */
-    bool awaits_flush;  /* a fault-free run waits only for that timer, and grants no time */
     bool is_closing, has_hang;
 };
 
@@ -71,6 +69,9 @@ wg_time sim_jumps_time_asleep(const struct wg_exporter_ctx *ctx, bool *ret_is_ru
 /* Between two calls: skips up to `most` of a sleep, if a jump is allowed. The caller limits the
  * sum, so this counts neither as a poll nor as a recent jump. */
 bool sim_jumps_skip(struct wg_exporter_ctx *ctx, wg_time most);
+/* While the sink is down, no response can be overtaken, so the clocks may move at any moment. */
+bool sim_jumps_can_force(const struct sim_plugin_port *port);
+void sim_jumps_force(struct sim_plugin_port *port, wg_time length);
 /* Takes a process that is cut off from all servers out of its run, and skips its current sleep. */
 void sim_jumps_hurry(struct sim_program_clock *clock);
 

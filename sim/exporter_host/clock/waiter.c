@@ -20,6 +20,7 @@
 #define RESPONSE_LIMIT (5 * WG_SECOND)
 
 enum { STACK_BYTES = 16 << 10, CHECK_EVERY_MS = 10 };
+enum { RECURSIVE_FRAMES = 16 }; /* Python shows only the innermost 100 frames */
 
 struct sim_waiter sim_waiter_of_call(const struct wg_exporter_ctx *ctx) {
     struct sim_program_clock *clock = ctx->port->jumps.clocks;
@@ -139,18 +140,40 @@ static struct sim_stack_summary summarise(char *stack) {
     return own.text[0] != '\0' ? own : all;
 }
 
-struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
-    char stack[STACK_BYTES] = "";
+static bool read_stack(struct sim_plugin_port *port, struct sim_waiter waiter,
+                       char stack[static STACK_BYTES]) {
     if (ask(waiter)) {
         receive(port, waiter.clock, stack);
-    }
-    if (strstr(stack, "\n ") == NULL) {
-        return (struct sim_stack_summary){"its stack is unknown"};
     }
     for (char *at = stack; *at != '\0'; at++) {
         *at = (char)(*at == '\n' || (*at >= ' ' && *at <= '~') ? *at : '?');
     }
     sim_secrets_mask_text(port->options.secrets, stack);
+    return strstr(stack, "\n ") != NULL;
+}
+
+struct sim_stack_summary sim_waiter_recursion(struct sim_plugin_port *port,
+                                              struct sim_waiter waiter) {
+    struct sim_stack_summary found = {""};
+    char stack[STACK_BYTES] = "", *rest;
+    char *line = read_stack(port, waiter, stack) ? strtok_r(stack, "\n", &rest) : NULL;
+    for (; line != NULL && found.text[0] == '\0'; line = strtok_r(NULL, "\n", &rest)) {
+        int count = 1;
+        for (const char *at = rest; at != NULL && (at = strstr(at, line)) != NULL; at++) {
+            count++;
+        }
+        if (count >= RECURSIVE_FRAMES && !is_of_library(line)) {
+            add_frame(&found, line);
+        }
+    }
+    return found;
+}
+
+struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct sim_waiter waiter) {
+    char stack[STACK_BYTES] = "";
+    if (!read_stack(port, waiter, stack)) {
+        return (struct sim_stack_summary){"its stack is unknown"};
+    }
     sim_masked_pipe_drain(port->options.masked);
     dprintf(port->options.printed < 0 ? STDERR_FILENO : port->options.printed,
             "waggle: the exporter is still waiting. %s", stack);

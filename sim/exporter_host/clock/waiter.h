@@ -26,5 +26,8 @@ struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct s
 /* The same, and it is recorded; in a replay, it is the recorded one. Empty without a clock. */
 struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
                                              struct sim_waiter waiter);
+/* A frame of the exporter's own code that fills the top of the stack; empty if there is none. */
+struct sim_stack_summary sim_waiter_recursion(struct sim_plugin_port *port,
+                                              struct sim_waiter waiter);
 
 #endif

@@ -46,7 +46,6 @@ struct instance {
     struct process *process;
     int64_t number;
     wg_position accepted, acknowledged;
-    wg_time last_timer; /* or the time of open */
     bool wants_idle, idle_is_scheduled, is_open;
 };
 
@@ -175,7 +174,7 @@ static int32_t converse(struct instance *instance, struct stdio_call call) {
     return result;
 }
 
-static void check_memory(struct instance *instance) {
+static struct sim_memory_sample measure_memory(struct instance *instance) {
     struct process *process = instance->process;
     struct sim_memory_sample sample = {.bytes = -1, .is_heap = true};
     if (!process->measures_heap) {
@@ -184,6 +183,12 @@ static void check_memory(struct instance *instance) {
                process->heap_bytes > 0) {
         sample.bytes = process->heap_bytes;
     }
+    return sample;
+}
+
+static void check_memory(struct instance *instance) {
+    struct process *process = instance->process;
+    struct sim_memory_sample sample = measure_memory(instance);
     if (instance->ctx->wait.is_cut_off) {
         return;
     }
@@ -304,7 +309,6 @@ static int32_t open_it(void *self) {
                               .metadata_base64 = view_of(encoded)};
     int32_t result = converse(instance, call);
     instance->is_open = true;
-    instance->last_timer = instance->ctx->now;
     instance->idle_is_scheduled = false; /* a reopened instance has lost its timers */
     if (result == WG_EXPORTER_OK) {
         schedule_idle(instance);
@@ -322,6 +326,11 @@ static int32_t export_record(void *self, const struct wg_exporter_record *record
         instance->accepted =
             record->position > instance->accepted ? record->position : instance->accepted;
         schedule_idle(instance);
+        if (sim_outage_wants_memory(instance->ctx)) {
+            struct sim_memory_sample sample = measure_memory(instance);
+            /* Resident memory may stay the same while a buffer grows. */
+            sim_outage_note_memory(instance->ctx, sample.is_heap ? sample.bytes : 0);
+        }
     }
     return result;
 }
@@ -337,24 +346,14 @@ static int32_t purge(void *self) {
     return converse(self, (struct stdio_call){.kind = STDIO_PURGE});
 }
 
-static int32_t on_own_timer(struct instance *instance, uint32_t timer) {
-    wg_time now = instance->ctx->now;
-    bool had_backlog = instance->accepted > instance->acknowledged;
-    int32_t result = work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
-    if (had_backlog && instance->accepted <= instance->acknowledged) {
-        instance->ctx->port->jumps.next_flush = now + (now - instance->last_timer);
-    }
-    instance->last_timer = now;
-    return result;
-}
-
 static int32_t on_timer(void *self, uint32_t timer) {
     struct instance *instance = self;
     if (timer != IDLE_TIMER || !instance->wants_idle) {
-        return on_own_timer(instance, timer);
+        return work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
     }
     int32_t result = WG_EXPORTER_OK;
-    if (instance->accepted > instance->acknowledged && !instance->ctx->port->jumps.awaits_flush) {
+    instance->ctx->flush_timer.is_idle_call = true;
+    if (instance->accepted > instance->acknowledged && !sim_flush_is_scheduled(instance->ctx)) {
         result = work(instance, (struct stdio_call){.kind = STDIO_IDLE});
     }
     instance->idle_is_scheduled = false;

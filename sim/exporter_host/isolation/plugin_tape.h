@@ -53,11 +53,16 @@ enum sim_tape_kind {
     SIM_TAPE_MEMORY,            /* a sample of a program's memory */
     SIM_TAPE_STACK,             /* of a thread that has waited too long */
     SIM_TAPE_ABRIDGED,          /* only before the calls; see sim_plugin_tape_is_abridged */
-    SIM_TAPE_DATE               /* only as the first entry; see sim_plugin_tape_date */
+    SIM_TAPE_DATE,              /* only as the first entry; see sim_plugin_tape_date */
+    SIM_TAPE_FLUSH_WAIT,        /* the run waits for a rare flush */
+    SIM_TAPE_OUTAGE,            /* struct sim_outage_note */
+    SIM_TAPE_OUTAGE_TIMED       /* an outage has lasted as long by the clocks of libraries */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
                          size_t len);
+/* Records an empty entry. In a replay, takes it, or returns false if it is not the next one. */
+bool sim_plugin_tape_exchange_mark(struct sim_plugin_tape *tape, enum sim_tape_kind mark);
 /* All that was put so far is in the file, whatever comes now. */
 void sim_plugin_tape_flush(struct sim_plugin_tape *tape);
 bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind);

@@ -221,7 +221,7 @@ bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program
     }
     bool good = wg_launch_init(&launch, program, message, size);
     if (good) {
-        bool measures = talk->port->checks_growth;
+        bool measures = talk->port->checks_growth || talk->port->outage_check == SIM_OUTAGE_MEMORY;
         talk->is_java = wg_launch_is_java(program);
         talk->pipe.side = talk->is_java ? NULL : sim_side_channel_new(&launch, measures);
         const char *place = json_string_value(json_object_get(program, "directory"));

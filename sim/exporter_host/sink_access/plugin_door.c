@@ -154,7 +154,11 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
     sim_silence_watch(ctx);
     while (!ctx->wait.is_cut_off && (came = http_door_next(server, 0)) != NULL) {
         if ((ctx->phase & (SIM_IN_RUNNING | SIM_IN_PURGE)) != 0) {
+            uint64_t faults = ctx->port->jumps.faults;
             pass_on(ctx, server, came);
+            if (ctx->port->jumps.faults > faults) {
+                sim_outage_pace_attempt(ctx);
+            }
             sim_close_limit_watch(ctx); /* a client that retries at once keeps this loop busy */
         } else {
             http_door_answer(server, 503,
@@ -191,7 +195,7 @@ static void serve_recorded(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *
     while (!ctx->wait.is_cut_off &&
            (serve_recorded_request(ctx, tape) || sim_sink_replay_next(ctx) ||
             sim_proxy_replay_next(ctx) || sim_silence_replay_next(ctx) ||
-            sim_close_limit_replay_next(ctx))) {
+            sim_close_limit_replay_next(ctx) || sim_outage_replay_next(ctx))) {
     }
 }
 
@@ -206,6 +210,8 @@ bool sim_door_serve(struct wg_exporter_ctx *ctx) {
         return !ctx->wait.is_cut_off;
     }
     sim_close_limit_watch(ctx);
+    sim_outage_catch_up(ctx);
+    sim_outage_follow_retries(ctx);
     if (sim_door_of(ctx)->server != NULL) {
         serve_live(ctx, sim_door_of(ctx)->server);
     }

@@ -127,6 +127,10 @@ static bool start(struct sim_plugin_proxy *proxy, char *why, size_t size) {
     if (run->hooks == NULL) { /* a reference run */
         sim_tcp_proxy_ignore_turns(proxy->tcp);
     }
+    if (run->outage_check == SIM_OUTAGE_COPIES && proxy->exporter == 0) {
+        struct sim_tcp_observer counter = {sim_outage_count_copies, &proxy->port->outage.copies};
+        sim_tcp_proxy_observe(proxy->tcp, counter);
+    }
     /* The other half is for the client to recover. */
     sim_tcp_proxy_repeat_errors(proxy->tcp, options->reconnect_limit / 2);
     proxy->watcher = (struct sim_watcher){

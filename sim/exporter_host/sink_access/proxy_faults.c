@@ -117,7 +117,7 @@ static wg_time delay_after(struct wg_exporter_ctx *ctx, enum sim_tcp_operation_k
     if (action == SIM_TCP_STALL || action == SIM_TCP_HALF_OPEN) {
         return SILENCE_TAKES;
     }
-    return sim_close_limit_retry_delay(ctx, call->hits++);
+    return sim_outage_pace_attempt(ctx) ? 0 : sim_close_limit_retry_delay(ctx, call->hits++);
 }
 
 /* --- serving ---------------------------------------------------------------------------------- */

@@ -49,6 +49,8 @@ void sim_retry_await_default_sink(struct wg_exporter_ctx *ctx, wg_position posit
     if ((ctx->phase & SIM_IN_RUNNING) == 0) {
         return;
     }
+    ctx->flush_timer.has_used_sink = true;
+    ctx->flush_timer.has_failed |= sim_sink_is_down(ctx->session.sink);
     sim_wait_ask_in_vain(ctx);
     if (sim_sink_is_down(ctx->session.sink) &&
         (retries->failures == 0 || position == retries->first_refused)) {

@@ -53,15 +53,7 @@ static void hold(struct wg_exporter_ctx *ctx) {
 
 /* Version 0.2.0 never held a call there, and its recordings must replay as they ran. */
 static bool exchange_hold(struct sim_plugin_tape *tape) {
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        sim_plugin_tape_put(tape, SIM_TAPE_HOLD, "", 0);
-        return true;
-    }
-    return sim_plugin_tape_next_is(tape, SIM_TAPE_HOLD) &&
-           sim_plugin_tape_take(tape, &kind, &bytes, &len);
+    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_HOLD);
 }
 
 void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
@@ -104,6 +96,7 @@ static bool is_new_file_kind(struct wg_exporter_ctx *ctx) {
 }
 
 bool sim_sink_operation(struct wg_exporter_ctx *ctx, uint32_t event, const char *description) {
+    ctx->flush_timer.has_used_sink = true;
     if (!is_at_work(ctx)) {
         return !ctx->wait.is_cut_off;
     }
@@ -140,6 +133,7 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
     record(ctx, SIM_TAPE_HIT, fault_kind, "");
     struct sim_operation operation = operation_of(ctx);
     const uint64_t *params = port->hooks->hits(port->ctx, fault_kind, &operation);
+    ctx->flush_timer.has_failed |= params != NULL;
     uint32_t kind = SIM_HIT_KIND(fault_kind);
     if (params != NULL && (kind == SIM_KIND_FILE_ERROR || kind == SIM_KIND_FILE_SYNC_ERROR)) {
         sim_retry_note_failure(ctx);

@@ -371,6 +371,7 @@ static void set_contract(const struct sim_scenario *scenario,
     options->is_concurrent = scenario->contract_check == SIM_CHECK_CONCURRENCY;
     options->checks_close = scenario->checks_close != 0;
     options->checks_growth = scenario->checks_leaks != 0;
+    options->outage_check = scenario->outage_check;
     options->max_backlog = scenario->max_backlog;
 }
 

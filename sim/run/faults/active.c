@@ -1,5 +1,6 @@
 /* Begins and ends faults by the functions of their rows, and keeps in force what those that hold
  * come to together. When a fault begins, and on whom, the plan says (plan.c). */
+#include "sim/exporter_host/outage/outage.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
 #include "sim/world/sim_store.h"
@@ -109,6 +110,16 @@ static void enforce_on_exporters(struct sim_cluster *c) {
     }
 }
 
+static bool has_outage(const struct sim_cluster *c) {
+    bool has = false;
+    for (uint32_t i = 0; i < c->active_count; i++) {
+        const struct sim_active_fault *fault = &c->active[i];
+        has |= fault->action.exporter <= 0 && (fault->row->targets == SIM_TARGETS_EXPORTER ||
+                                               fault->row->targets == SIM_TARGETS_SERVICE);
+    }
+    return has;
+}
+
 /* Links need nothing: the network itself keeps what each fault does to them. */
 static void enforce(struct sim_cluster *c, const struct sim_active_fault *fault) {
     if (fault->row->targets == SIM_TARGETS_EXPORTER) {
@@ -121,6 +132,7 @@ static void enforce(struct sim_cluster *c, const struct sim_active_fault *fault)
     } else if (fault->row->targets != SIM_TARGETS_LINKS && fault->action.node != WG_NODE_NONE) {
         enforce_on_broker(c, c->brokers[fault->action.node]);
     }
+    sim_outage_set_down(c->port, has_outage(c), c->now);
     c->hooks->availability_fault(c->availability, &fault->action);
 }
 

@@ -126,7 +126,11 @@ static void rewrite_request(struct sim_tcp_connection *connection) {
     struct sim_wire_session *wire = &connection->wire;
     if (client->released > 0 && connection->rewritten.len < BUFFER_LIMIT) {
         update_session(connection);
-        sim_wire_from_client(wire, (text_view){(const char *)client->bytes, client->released});
+        text_view bytes = {(const char *)client->bytes, client->released};
+        if (connection->habits->observer.see != NULL) {
+            connection->habits->observer.see(connection->habits->observer.self, bytes);
+        }
+        sim_wire_from_client(wire, bytes);
         client->len -= client->released;
         memmove(client->bytes, client->bytes + client->released, client->len);
         client->released = 0;

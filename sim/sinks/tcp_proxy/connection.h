@@ -30,6 +30,7 @@ struct sim_tcp_side {
 /* What the connections of one proxy have shown about how their clients write. */
 struct sim_tcp_habits {
     uint64_t forwarded; /* bytes that the server has been sent */
+    struct sim_tcp_observer observer;
     uint32_t turns;
     bool pipelines; /* a small request came in several parts */
     bool ignores_turns;

@@ -494,6 +494,10 @@ uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy) {
     return count;
 }
 
+void sim_tcp_proxy_observe(struct sim_tcp_proxy *proxy, struct sim_tcp_observer observer) {
+    proxy->habits.observer = observer;
+}
+
 uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy) {
     return proxy->habits.forwarded;
 }

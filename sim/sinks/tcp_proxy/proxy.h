@@ -132,6 +132,12 @@ uint32_t sim_tcp_proxy_accepted(const struct sim_tcp_proxy *proxy);
 uint32_t sim_tcp_proxy_open(const struct sim_tcp_proxy *proxy);
 /* The number of bytes that it has sent to the server. */
 uint64_t sim_tcp_proxy_forwarded(const struct sim_tcp_proxy *proxy);
+/* Sees the clients' bytes on their way to the server. */
+struct sim_tcp_observer {
+    void (*see)(void *self, text_view bytes);
+    void *self;
+};
+void sim_tcp_proxy_observe(struct sim_tcp_proxy *proxy, struct sim_tcp_observer observer);
 struct sim_tcp_sightings sim_tcp_proxy_sightings(const struct sim_tcp_proxy *proxy);
 /* The errno of the first connection that could not be accepted or passed on, or 0. */
 int sim_tcp_proxy_error(const struct sim_tcp_proxy *proxy);

@@ -434,6 +434,7 @@ struct sim_scenario {
     uint32_t stand_in_count;
     uint32_t checks_leaks;
     uint32_t checks_close;
+    uint32_t outage_check;   /* enum sim_outage_check */
     uint32_t contract_check; /* enum sim_contract_check */
     struct sim_scenario *sample; /* writes the records for the models of sinks, or NULL */
     uint64_t max_backlog;  /* records; 0 = no limit */

@@ -69,6 +69,10 @@ static const char *reason_id(enum sim_breach breach) {
         return "license-key-logged";
     case SIM_BREACH_DATABASE_FORGOTTEN:
         return "database-forgotten";
+    case SIM_BREACH_STACK_GROWS:
+        return "stack-grows";
+    case SIM_BREACH_RETRY_GROWS:
+        return "retry-grows";
     case SIM_BREACH_CLOSE_BLOCKS:
         return "close-blocks";
     case SIM_BREACH_MEMORY_GROWS:

@@ -1,0 +1,121 @@
+/* See flush_timers.h. An exporter flushes rarely either with a slow timer, or with a quick one that
+ * checks the age of its batch. The first shows in advance, and the second only at its flush. */
+#include "sim/exporter_host/clock/flush_timers.h"
+
+#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/plugin_internal.h"
+
+#include <sys/param.h>
+
+#define OLD_BATCH (25 * WG_SECOND)
+#define HAND_OVER (30 * WG_SECOND) /* for a thread to store the batch that a timer has given it */
+
+/* After a fault, one flush may only find its connection broken, and one may empty a full buffer. */
+enum { AWAITED_FLUSHES = 3 };
+enum { MOST_TICKS = 15000 }; /* each costs real time, also if the exporter is stuck */
+
+static bool has_backlog(const struct sim_flush_timer *timer) {
+    return timer->offered > timer->acknowledged;
+}
+
+static void note_actions(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits,
+                         bool may_be_back_off) {
+    struct sim_flush_timer *timer = &ctx->flush_timer;
+    for (uint32_t i = 0; i < ctx->action_count; i++) {
+        const struct wg_plugin_action *action = &ctx->actions[i];
+        bool schedules = action->kind == WG_PLUGIN_SCHEDULE;
+        if ((schedules || action->kind == WG_PLUGIN_CANCEL_TIMER) &&
+            action->timer == timer->number) {
+            timer->delay = 0;
+        }
+        if (!schedules || action->delay <= SIM_RARE_FLUSH || action->delay > SIM_LONGEST_FLUSH) {
+            continue;
+        }
+        habits->longest_delay = MAX(habits->longest_delay, may_be_back_off ? 0 : action->delay);
+        if (timer->delay == 0 || ctx->now + action->delay < timer->due) {
+            timer->number = action->timer;
+            timer->delay = action->delay;
+            timer->due = ctx->now + action->delay;
+        }
+    }
+}
+
+static void note_timer(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits) {
+    struct sim_flush_timer *timer = &ctx->flush_timer;
+    if (timer->delay != 0 && ctx->call->timer == timer->number) {
+        bool has_waited = has_backlog(timer) && ctx->now - timer->waiting_since > SIM_RARE_FLUSH;
+        timer->fired_delay = has_waited ? MIN(timer->delay, habits->longest_delay) : 0;
+        timer->fired_at = ctx->now;
+        timer->delay = 0;
+    }
+    habits->ticks++;
+    habits->last_tick = timer->has_used_sink || timer->has_failed ? 0 : ctx->now;
+}
+
+static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits,
+                                 bool is_in_timer) {
+    struct sim_flush_timer *timer = &ctx->flush_timer;
+    wg_time waited = ctx->now - timer->waiting_since;
+    bool is_own_work = is_in_timer && timer->has_used_sink;
+    timer->acknowledged = ctx->acknowledged;
+    if (timer->fired_delay != 0 &&
+        ctx->now - timer->fired_at <= MIN(timer->fired_delay / 4, HAND_OVER)) {
+        habits->interval = MAX(habits->interval, timer->fired_delay);
+        habits->is_synchronous = is_own_work && timer->fired_at == ctx->now && !has_backlog(timer);
+    } else if (is_own_work && waited >= OLD_BATCH && !timer->has_failed) {
+        habits->interval = MAX(habits->interval, MIN(waited, SIM_LONGEST_FLUSH));
+    }
+    habits->has_quick_ack |= is_in_timer && timer->fired_at != ctx->now;
+    habits->has_quick_flush |= is_own_work && timer->fired_at != ctx->now;
+    timer->fired_delay = 0;
+    timer->has_failed = false;
+    timer->waiting_since = ctx->now;
+}
+
+void sim_flush_note_return(struct wg_exporter_ctx *ctx) {
+    struct sim_flush_timer *timer = &ctx->flush_timer;
+    struct sim_flush_habits *habits = &ctx->port->exporters[ctx->exporter].flushes;
+    bool had_backlog = has_backlog(timer);
+    bool is_in_timer = ctx->call->kind == WG_PLUGIN_TIMER && !timer->is_idle_call;
+    timer->has_failed |= ctx->error[0] != '\0';
+    if (ctx->call->kind == WG_PLUGIN_EXPORT) {
+        timer->offered = ctx->call->record->position;
+    } else if (is_in_timer) {
+        note_timer(ctx, habits);
+    }
+    timer->waiting_since = had_backlog ? timer->waiting_since : ctx->now;
+    if (ctx->acknowledged > timer->acknowledged) {
+        note_acknowledgement(ctx, habits, is_in_timer);
+    }
+    note_actions(ctx, habits, had_backlog && has_backlog(timer));
+    timer->is_idle_call = timer->has_used_sink = false;
+}
+
+/* Recordings of versions that did not wait for flushes must replay as they ran. */
+static bool is_in_recording(const struct sim_plugin_port *port) {
+    return sim_plugin_tape_exchange_mark(port->options.tape, SIM_TAPE_FLUSH_WAIT);
+}
+
+bool sim_flush_is_scheduled(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->exporters[ctx->exporter].flushes.is_synchronous &&
+           ctx->flush_timer.delay != 0 && is_in_recording(ctx->port);
+}
+
+static wg_time extra_wait(const struct sim_plugin_port *port, uint32_t exporter, wg_time now) {
+    const struct sim_flush_habits *habits = &port->exporters[exporter].flushes;
+    if (habits->has_quick_flush) {
+        return AWAITED_FLUSHES * habits->interval;
+    }
+    bool may_check_age = port->options.exporters[exporter].isolated && habits->last_tick != 0 &&
+                         now - habits->last_tick <= WG_MINUTE && !habits->has_quick_ack &&
+                         habits->ticks < MOST_TICKS;
+    return MAX(AWAITED_FLUSHES * habits->longest_delay, may_check_age ? SIM_LONGEST_FLUSH : 0);
+}
+
+bool sim_flush_is_awaited(const struct sim_plugin_port *port, wg_time now, wg_time overdue) {
+    bool is_awaited = false;
+    for (uint32_t i = 0; i < port->options.exporter_count; i++) {
+        is_awaited |= overdue < extra_wait(port, i, now);
+    }
+    return is_awaited && is_in_recording(port);
+}

@@ -1,0 +1,125 @@
+/* Keeps virtual time and the clocks of client libraries together during an outage (outage.h).
+ *
+ * Between calls, virtual time leads and the clocks jump after it. While one call retries, the
+ * client's pauses lead, and virtual time follows them. */
+#include "sim/exporter_host/outage/outage.h"
+
+#include "sim/exporter_host/clock/waiter.h"
+#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/plugin_internal.h"
+#include "sim/os/real_time.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+/* Pauses are rounded to this, so that the machine's speed does not change virtual time. */
+#define STEP (500 * WG_MS)
+/* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
+#define LONGEST_OUTAGE (10 * WG_MINUTE)
+#define REAL_LIMIT (20 * WG_SECOND) /* after which the clocks still move, but attempts are fewer */
+#define SETTLE_LIMIT (4 * WG_MS)
+#define SETTLE_PAUSE (250 * WG_US)
+
+enum { ATTEMPTS_BEFORE_STACK = 128 }; /* above the usual limits of a bounded recursion */
+
+static wg_time lag_at(const struct sim_plugin_port *port, wg_time now) {
+    const struct sim_outage_clocks *clocks = &port->outage.clocks;
+    return MIN(now - clocks->began, LONGEST_OUTAGE) -
+           (sim_jumps_now(&port->jumps) - clocks->client_began);
+}
+
+/* Only attempts at the proxy or at a loopback port are counted. */
+static bool has_network_client(const struct sim_plugin_port *port) {
+    return port->outage.clocks.attempts > 0;
+}
+
+static bool end_outage(struct sim_plugin_port *port, wg_time now) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    if (!sim_plugin_tape_replays(tape) && has_network_client(port)) {
+        if (!sim_jumps_can_force(port)) {
+            return false;
+        }
+        sim_jumps_force(port, MAX(lag_at(port, now), 0));
+    }
+    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);
+}
+
+void sim_outage_set_down(struct sim_plugin_port *port, bool is_down, wg_time now) {
+    struct sim_outage_clocks *clocks = &port->outage.clocks;
+    if (port->options.outage_check != SIM_OUTAGE_CLOCKS || port->options.exporter_count == 0 ||
+        is_down == clocks->is_down) {
+        return;
+    }
+    port->outage.counters.timed += !is_down && end_outage(port, now);
+    *clocks = (struct sim_outage_clocks){.is_down = is_down};
+}
+
+static bool is_in_outage(const struct wg_exporter_ctx *ctx) {
+    return ctx->port->outage.clocks.is_down && sim_outage_checks(ctx, SIM_OUTAGE_CLOCKS);
+}
+
+static bool has_real_time(const struct sim_outage_clocks *clocks) {
+    return cli_monotonic_ns() - clocks->real_began < REAL_LIMIT;
+}
+
+/* Lets the threads that the last jump has woken make their attempts. */
+static void await_threads(struct wg_exporter_ctx *ctx) {
+    int64_t deadline = cli_monotonic_ns() + SETTLE_LIMIT;
+    bool is_running;
+    do {
+        sim_jumps_time_asleep(ctx, &is_running);
+    } while (is_running && cli_monotonic_ns() < deadline &&
+             sim_watchers_stay_idle(&ctx->port->watchers, -1, 0, SETTLE_PAUSE));
+}
+
+void sim_outage_catch_up(struct wg_exporter_ctx *ctx) {
+    struct sim_plugin_port *port = ctx->port;
+    wg_time lag = is_in_outage(ctx) && has_network_client(port) ? lag_at(port, ctx->now) : 0;
+    if (lag > STEP && sim_jumps_can_force(port)) {
+        if (has_real_time(&port->outage.clocks)) {
+            await_threads(ctx);
+        }
+        sim_jumps_force(port, lag);
+    }
+}
+
+static void check_stack(struct wg_exporter_ctx *ctx, struct sim_outage_note *note) {
+    struct sim_stack_summary frame = sim_waiter_recursion(ctx->port, sim_waiter_of_call(ctx));
+    if (frame.text[0] != '\0') {
+        note->breach = SIM_BREACH_STACK_GROWS;
+        snprintf(note->text, sizeof note->text,
+                 "retries recursively %s, and was still doing so after %d attempts in one call",
+                 frame.text, ATTEMPTS_BEFORE_STACK);
+        ctx->port->outage.clocks.real_began -= REAL_LIMIT; /* more attempts would add nothing */
+    }
+}
+
+bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
+    struct sim_outage_clocks *clocks = &ctx->port->outage.clocks;
+    if (!is_in_outage(ctx)) {
+        return false;
+    }
+    if (clocks->attempts == 0) { /* for the client, the outage begins now */
+        clocks->began = ctx->now;
+        clocks->client_began = sim_jumps_now(&ctx->port->jumps);
+        clocks->real_began = cli_monotonic_ns();
+    }
+    clocks->attempts = clocks->call == ctx->call->call_id ? clocks->attempts + 1 : 1;
+    clocks->call = ctx->call->call_id;
+    bool is_paced = clocks->attempts > 1 && has_real_time(clocks) &&
+                    ctx->now - clocks->began < LONGEST_OUTAGE && sim_jumps_can_force(ctx->port);
+    if (is_paced) {
+        wg_time pause = sim_jumps_time_of(ctx) - clocks->client_attempt_at;
+        wg_time wanted = MAX((pause + STEP / 10) / STEP, 1) * STEP;
+        wg_time passed = ctx->now + ctx->spent - clocks->attempt_at;
+        struct sim_outage_note note = {.delay = MAX(wanted - passed, WG_MS)};
+        if (clocks->attempts == ATTEMPTS_BEFORE_STACK) {
+            check_stack(ctx, &note);
+        }
+        sim_outage_apply(ctx, &note);
+        sim_outage_catch_up(ctx);
+    }
+    clocks->attempt_at = ctx->now + ctx->spent;
+    clocks->client_attempt_at = sim_jumps_time_of(ctx);
+    return is_paced;
+}

@@ -74,8 +74,9 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
     if (watch->keeps_failing || limit_ns == 0) {
         return watch->keeps_failing ? CLI_STUCK : CLI_IN_TIME;
     }
-    watch->has_advanced = mark == 0 || mark != watch->stall_mark;
-    if (watch->has_advanced) {
+    watch->has_advanced = box->acknowledgements > watch->acknowledgements;
+    watch->acknowledgements = box->acknowledgements;
+    if (mark == 0 || mark != watch->stall_mark) {
         watch->stall_mark = mark;
         watch->stall_began_at = box->sim_ns;
         watch->wasted_ns = 0;

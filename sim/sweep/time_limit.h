@@ -16,7 +16,8 @@ enum cli_time_verdict {
 struct cli_time_watch {
     int64_t checked_ns, used_ns; /* real time */
     int64_t stall_mark;          /* of the black box, at the last check */
-    bool has_advanced;           /* that mark was new, or nothing was owed */
+    uint64_t acknowledgements;   /* likewise */
+    bool has_advanced;           /* their number had risen since the check before */
     int64_t stall_began_at;      /* virtual time at which that mark was first seen */
     int64_t wasted_ns;           /* real time in slow calls since then */
     int64_t call_at, call_ns;    /* the current call: its virtual time, and its real duration */
@@ -36,7 +37,7 @@ enum cli_time_verdict cli_time_check(struct cli_time_watch *watch, int64_t limit
                                      int64_t run_timeout_ns, const struct sim_scenario *scenario,
                                      const struct sim_black_box *box);
 /* Whether the run has taken `limit_ns`, if that is not 0, and can be given up without hiding a bug:
- * not during a stall, after errors or a violation, or once the final checks have begun. */
+ * only just after a new acknowledgement, and before any error, violation or final check. */
 bool cli_time_is_slow(const struct cli_time_watch *watch, int64_t limit_ns,
                       const struct sim_black_box *box);
 /* Gives the result of the stopped run its verdict. It fails with the violation that it already had,

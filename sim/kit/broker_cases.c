@@ -310,6 +310,7 @@ static const struct kit_case rows[] = {
      .yaml = "contract: concurrency\n" OTHER_DATES,
      .needs = "a JAR, and an empty sink for each run",
      .applies = if_threads_can_run,
+     .keeps_its_times = true,
      .keys = concurrency_keys,
      .decide = decide_concurrency,
      .diagnose = try_without_threads,

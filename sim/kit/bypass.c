@@ -76,6 +76,9 @@ static bool had_proxy_fault(const struct wg_run_result *run) {
 void kit_mark_bypassed_case(const struct kit_test *test, struct kit_mark *mark) {
     const struct wg_run_result *run = &mark->job.result;
     const char *reason = test->bypass != NULL ? test->bypass : bypass_in(run);
+    if (test->bypass == NULL && reason != NULL && kit_counter(run, "reached.tcp.connect") == 0) {
+        reason = "the exporter sent nothing to its sink in this case";
+    }
     if (reason != NULL && run->verdict == WG_PASSED && mark->verdict != WG_FAILED &&
         had_proxy_fault(run)) {
         kit_mark_not_tested(mark, reason, NULL);

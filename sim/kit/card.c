@@ -6,6 +6,7 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/fault_points.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
 
@@ -127,6 +128,40 @@ bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job)
     return card->count > 0 && first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
            job != &first->job && !kit_has_history(job->scenario) &&
            wg_fail_alike(&first->job.result, &job->result);
+}
+
+static bool counts_sink_fault(const struct wg_run_result *run, const char *prefix) {
+    static const char *const groups[] = {"sink.", "service.", "file.", "tcp.", "db."};
+    bool counts = false;
+    for (size_t k = 0; k < KIT_COUNT(groups); k++) {
+        struct wg_phrase start = wg_phrase("%s%s", prefix, groups[k]);
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            counts |= run->counters[i].value > 0 &&
+                      strncmp(run->counters[i].name, start.text, strlen(start.text)) == 0;
+        }
+    }
+    return counts;
+}
+
+/* An enumerated case that passes keeps none of its runs. */
+static bool has_tried_sink_points(const struct kit_mark *mark) {
+    for (uint32_t i = 0; i < kit_family_count && mark->tried > 0; i++) {
+        if (strcmp(kit_families[i].name, mark->name) == 0) {
+            const char *fault = kit_injection_fault(kit_families[i].injections);
+            return strncmp(fault, "broker.", strlen("broker.")) != 0;
+        }
+    }
+    return false;
+}
+
+bool kit_card_missed_all_writes(const struct kit_card *card) {
+    bool has_missed = false, has_hit = false;
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        has_missed |= kit_mark_is_not_tested(mark) && counts_sink_fault(run, "fault.fired.");
+        has_hit |= counts_sink_fault(run, KIT_EFFECT) || has_tried_sink_points(mark);
+    }
+    return has_missed && !has_hit;
 }
 
 bool kit_card_sees_sink(const struct kit_card *card) {

@@ -62,6 +62,8 @@ void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target);
 /* Whether `steady` is on the card, and this other run fails in the same way. */
 bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job);
+/* Whether cases have injected faults into the sink, but none has hit an operation. */
+bool kit_card_missed_all_writes(const struct kit_card *card);
 bool kit_card_sees_sink(const struct kit_card *card);
 /* "passed", "FAILED", "ERROR", "known", "not tested" or "n/a". */
 const char *kit_mark_word(const struct kit_mark *mark);

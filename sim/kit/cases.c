@@ -203,5 +203,8 @@ struct kit_plan kit_case_plan(const struct kit_case *test, const struct kit_targ
         .neighbour = test->neighbour,
         .may_store_nothing = test->may_store_nothing,
         .records = records,
+        .follows_flushes = !test->keeps_its_times && test->exporter == NULL &&
+                           test->histories == 0 && json_object_get(keys, "faults") != NULL &&
+                           json_object_get(keys, "verify") != NULL,
         .checks_leaks = test->claim == KIT_CLAIM_RESOURCES && target->checks_leaks};
 }

@@ -60,6 +60,7 @@ struct kit_case {
     uint32_t histories;    /* a set (histories.h) that replaces the usual workload, or 0 */
     const char *neighbour; /* these two as in a plan */
     bool may_store_nothing;
+    bool keeps_its_times;     /* else see kit_fit_times, if it has faults */
     bool needs_full_load;     /* else see kit_case_is_light */
     bool needs_built_in_load; /* also with --workload own; `records` implies it */
     json_t *(*records)(const struct kit_target *target);

@@ -2,6 +2,7 @@
 #include "sim/kit/fault_points.h"
 
 #include "sim/base/units.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/marks.h"
 #include "sim/run/observers/commits.h"
 
@@ -53,7 +54,7 @@ struct kit_plan kit_log_plan(const struct kit_target *target, enum kit_log log) 
     if (log == KIT_LOG_RESTARTED) {
         KIT_ADD(keys, "faults", "at: 2600ms, fault: broker.stop, target: all, for: 200ms");
     }
-    return (struct kit_plan){.keys = keys};
+    return (struct kit_plan){.keys = keys, .follows_flushes = log != KIT_LOG_HISTORY};
 }
 
 struct kit_plan kit_database_log_plan(const struct kit_target *target, enum kit_log log) {
@@ -386,14 +387,17 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
     uint64_t point = point_at(group, index, seed);
     if (injection->after_backlog) {
         return (struct kit_plan){.keys = backlog_keys(target, injection, backlog_pauses_ms[point]),
-                                 .seed = seed};
+                                 .seed = seed,
+                                 .follows_flushes = true};
     }
-    json_t *keys = kit_log_plan(target, group->log).keys;
+    struct kit_plan plan = kit_log_plan(target, group->log);
+    json_t *keys = plan.keys;
+    plan.seed = seed;
     if (injection->in_pairs) {
         add_pair(keys, injection, point);
     } else if (injection->last_commit_in != NULL) {
         add_fault(keys, injection, group->events);
-        end_load_at(keys, target, group->last_ms);
+        end_load_at(keys, target, (group->last_ms - 1) / kit_time_factor(target) + 1);
     } else {
         add_fault(keys, injection, point % group->events + 1);
     }
@@ -405,5 +409,5 @@ struct kit_plan kit_point_plan(const struct kit_target *target, const struct kit
     } else if (injection->replay == KIT_REPLAY_EACH) {
         add_snapshots(keys, FIRST_SNAPSHOT_MS + (uint32_t)(point / group->events) * 1000, 1);
     }
-    return (struct kit_plan){.keys = keys, .seed = seed};
+    return plan;
 }

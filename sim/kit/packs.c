@@ -112,7 +112,8 @@ bool kit_pack_job(const struct kit_pack *pack, struct cli_bench *bench, struct c
                       nth_of(pack->points[i], bench->seed));
     }
     struct kit_plan plan = {.keys = kit_chain_keys(chain, &bench->target, KIT_TWO_PARTITIONS),
-                            .seed = bench->seed};
+                            .seed = bench->seed,
+                            .follows_flushes = true};
     bool is_made = cli_bench_job(bench, &plan, pack->name, true, ret_job);
     kit_plan_done(&plan);
     return is_made;

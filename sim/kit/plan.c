@@ -2,6 +2,7 @@
 #include "sim/kit/plan.h"
 
 #include "sim/base/text.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/scenario/load_date.h"
 #include "sim/scenario/load_rewrite.h"
@@ -79,6 +80,12 @@ static json_t *document_of(const struct kit_plan *plan, const struct kit_target 
     add_exporters(document, plan, target);
     add_date(document, plan, target);
     kit_merge(document, json_deep_copy(plan->keys));
+    if (plan->exporter == NULL && json_array_size(plan->rewrite) == 0) {
+        kit_fit_load(document, target);
+    }
+    if (plan->follows_flushes) {
+        kit_fit_times(document, target);
+    }
     for (size_t i = 0; plan->bpmn != NULL && kit_entry(document, "processes", i) != NULL; i++) {
         if (json_object_get(kit_entry(document, "processes", i), "bpmn") != NULL) {
             KIT_SET(kit_entry(document, "processes", i), "bpmn: %s.yaml" KIT_PLAN_BPMN, name);

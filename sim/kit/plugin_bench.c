@@ -376,6 +376,7 @@ int cli_bench_open(struct cli_bench *bench) {
                                strerror(errno));
     }
     bench->target.skipped = bench->skip;
+    bench->target.is_on_quick_card = bench->is_quick;
     set_defaults(bench);
     sim_work_init();
     if (kit_target_is_jar(&bench->target) && !kit_feedback_start(&bench->target)) {

@@ -126,6 +126,7 @@ static void learn_from(const struct wg_run_result *steady, struct cli_bench *ben
     const struct wg_result_not_checked *unselected =
         kit_not_checked(steady, SIM_UNCHECKED_NOT_SELECTED);
     target->steady = steady;
+    target->load = steady->exported == 0 ? 0 : target->load; /* none of the others has helped */
     target->steady_records = steady->exported;
     target->steady_instances = kit_counter(steady, KIT_INSTANCES);
     target->steady_skipped = skipped_in(steady, target->exporter->id);

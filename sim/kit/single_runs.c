@@ -4,8 +4,10 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/early_runs.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
+#include "sim/world/spec/outage_check.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -27,6 +29,9 @@ static bool make_named(struct cli_bench *bench, const struct kit_case *single, c
     plan.seed = bench->seed;
     bool is_made = cli_bench_job(bench, &plan, name, true, ret_job);
     ret_job->is_fresh = single->needs_new_processes || single->claim == KIT_CLAIM_RESOURCES;
+    /* Python can measure its heap only if it has done so from its start. */
+    ret_job->is_fresh |= is_made && ret_job->scenario->outage_check == SIM_OUTAGE_MEMORY &&
+                         !kit_target_is_jar(&bench->target);
     ret_job->pace_limit_ns = single->name == kit_case_at(0)->name ? pace_limit(bench) : 0;
     kit_plan_done(&plan);
     return is_made;
@@ -102,13 +107,20 @@ static bool was_too_heavy(const struct cli_job *job) {
     return job->was_stopped_for_pace && kit_outcome_of(job) == KIT_TOO_SLOW;
 }
 
+static bool had_wrong_load(const struct kit_target *target, const struct kit_case *single,
+                           const struct cli_job *job) {
+    return single->name == kit_case_at(0)->name && kit_outcome_of(job) == KIT_NOTHING_SEEN &&
+           kit_needs_other_load(target, &job->result);
+}
+
 /* Whether the run leaves the case undecided, and a run of *ret_next may decide it. */
 static bool find_next_run(const struct kit_target *target, const struct kit_trials *trials,
                           const struct cli_job *job, struct kit_case *ret_next) {
     const struct kit_case *single = trials->subject;
     *ret_next = *single;
     ret_next->needs_full_load = true;
-    if (was_too_light(target, single, job) || was_too_heavy(job)) {
+    if (was_too_light(target, single, job) || was_too_heavy(job) ||
+        had_wrong_load(target, single, job)) {
         return true;
     }
     ret_next->round++;
@@ -134,11 +146,14 @@ static bool take_case(struct kit_test *test, const struct kit_trials *trials,
     kit_mark_case(mark, single, target);
     kit_mark_bypassed_case(test, mark);
     struct kit_case next;
-    if ((mark->verdict == WG_SKIPPED || was_too_light(target, single, &mark->job)) &&
+    bool changes_load = had_wrong_load(target, single, &mark->job);
+    if ((mark->verdict == WG_SKIPPED || changes_load ||
+         was_too_light(target, single, &mark->job)) &&
         find_next_run(target, trials, &mark->job, &next)) {
         kit_mark_not_tested(mark, "not run to its end", NULL);
         mark->does_not_apply = false;
         test->bench->target.is_slow |= was_too_heavy(&mark->job);
+        test->bench->target.load += changes_load;
         struct kit_trials again = kit_single_trials(&next, mark);
         again.mark = NULL; /* the end of the first run shows it */
         kit_run_trials(test, &again, 1);

@@ -2,6 +2,7 @@
  * exporter's sink (kit_fault_for). */
 #include "reports/figures.h"
 #include "reports/usage.h"
+#include "sim/base/counter_names.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/single_runs.h"
@@ -77,7 +78,29 @@ static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
                        "it needs a database for each run, but a disposable one is shared");
 }
 
+/* --- sink-down-for-long ----------------------------------------------------------------------- */
+
+/* The ten minutes count from the first flush that can meet the outage. */
+static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = kit_case_keys(test, target);
+    KIT_ADD(keys, "faults", "at: 5s, fault: sink.down, for: %" PRIu64 "s",
+            600 + target->flush_seconds);
+    return keys;
+}
+
 /* --- close-with-sink-down --------------------------------------------------------------------- */
+
+/* A few instances come first, because a projection may store nothing of a deployment. */
+static json_t *stop_with_outage_keys(const struct kit_case *test, const struct kit_target *target) {
+    static const char *const faults[] = {"sink.down", "broker.stop"};
+    uint64_t nth = 3 + 4 * target->steady_records / (target->steady_instances + 1);
+    json_t *keys = kit_case_keys(test, target);
+    for (size_t i = 0; i < KIT_COUNT(faults); i++) {
+        KIT_ADD(keys, "faults", "after: { event: exporter.export, nth: %" PRIu64 " }, fault: %s",
+                nth, faults[i]);
+    }
+    return keys;
+}
 
 /* An exporter that blocks and retries is closed only if no earlier call meets the outage. The
  * first run has then shown that the outage hits, so the second needs only the other condition. */
@@ -87,10 +110,8 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
         return false;
     }
     next->conditions[0] = next->conditions[1];
-    next->yaml = "close: check\n"
-                 "faults:\n"
-                 "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down }\n"
-                 "  - { after: { event: exporter.export, nth: 3 }, fault: broker.stop }\n";
+    next->yaml = "close: check";
+    next->keys = stop_with_outage_keys;
     return true;
 }
 
@@ -99,10 +120,28 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
 #define FLOOD_SECONDS 50u
 #define WITH_RECOVERY "steps: []" /* the exporter is not disabled, and catches up */
 
+/* A projection may keep only a few records of each instance, so its limit is multiplied. */
+static uint64_t projection_factor(const struct kit_target *target) {
+    enum { KEPT_OF_INSTANCE = 3, LARGEST = 8 };
+    uint64_t factor = kit_records_kept(target) / (target->steady_instances + 1) / KEPT_OF_INSTANCE;
+    return factor < 1 ? 1 : factor > LARGEST ? LARGEST : factor;
+}
+
+static bool is_projection(const struct kit_target *target) {
+    return target->steady != NULL && target->exporter->sink.has_state &&
+           !kit_totals_of(target->steady, target).is_listed;
+}
+
+/* The first run has the usual size, because most projections stop accepting records within it. */
+static bool is_large_flood(const struct kit_case *test) {
+    return test->round > 0 && test->yaml == NULL;
+}
+
 /* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
 static json_t *flood_keys(const struct kit_case *test, const struct kit_target *target) {
     uint64_t wanted = target->max_backlog + target->max_backlog / 4;
     uint64_t kept = kit_records_kept(target);
+    wanted *= is_large_flood(test) ? projection_factor(target) : 1;
     uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
     uint64_t instances = kit_instances_for(target, offered);
     bool is_feasible = instances <= KIT_INSTANCES_MAX;
@@ -114,7 +153,10 @@ static json_t *flood_keys(const struct kit_case *test, const struct kit_target *
     struct kit_case flood = *test;
     flood.workload = load;
     json_t *keys = kit_case_keys(&flood, target);
-    if (is_feasible) {
+    if (is_feasible && is_projection(target) && test->yaml == NULL) {
+        KIT_SET(keys, "outage: memory, maxBacklog: %" PRIu64,
+                projection_factor(target) * kit_backlog_limit(target));
+    } else if (is_feasible && !is_projection(target)) {
         KIT_SET(keys, "maxBacklog: %" PRIu64, kit_backlog_limit(target));
     }
     KIT_ADD(keys, "faults", "at: 0s, fault: sink.down, for: %" PRIu64 "s", seconds + 12);
@@ -140,6 +182,21 @@ static bool was_overloaded(const struct wg_run_result *run) {
     return any;
 }
 
+/* For the quick card, it is enough that the memory is bounded. */
+static bool is_undecided(const struct wg_run_result *run, const struct kit_target *target) {
+    bool is_enough = target->is_on_quick_card && kit_counter(run, sim_counter_flat_backlog) > 0;
+    return is_projection(target) && !is_enough &&
+           kit_counter(run, "exposed.batchRecords") > kit_backlog_limit(target);
+}
+
+/* A projection whose memory stays flat either adds records up or drops them, which its recovery
+ * shows. If its memory grows, a larger flood looks for the end of its buffer. */
+static bool flood_again(struct kit_case *next, const struct kit_target *target,
+                        const struct wg_run_result *run) {
+    next->yaml = kit_counter(run, sim_counter_flat_backlog) > 0 ? WITH_RECOVERY : NULL;
+    return next->round == 1 && is_undecided(run, target);
+}
+
 /* Here, an exporter that accepts no record at all is correct. */
 static void decide_flood(struct kit_mark *mark, const struct kit_case *test,
                          const struct kit_target *target) {
@@ -156,8 +213,14 @@ static void decide_flood(struct kit_mark *mark, const struct kit_case *test,
                             "a lower --max-backlog N");
         return;
     }
+    if (test->round == 0 && is_undecided(&mark->job.result, target)) {
+        kit_mark_not_tested(mark, "the load did not fill its buffer", NULL);
+        return;
+    }
     struct kit_totals totals = kit_totals_of(&mark->job.result, target);
-    char *summary = cli_text("accepted %" PRIu64 " records", totals.delivered - totals.duplicates);
+    bool is_flat = kit_counter(&mark->job.result, sim_counter_flat_backlog) > 0;
+    char *summary = cli_text("accepted %" PRIu64 " records%s", totals.delivered - totals.duplicates,
+                             is_flat ? " without using more memory" : "");
     kit_mark_conclude(mark, test, target, summary);
     free(summary);
 }
@@ -171,7 +234,9 @@ static bool shows_damage(const struct wg_result_violation *violation) {
 static void try_with_recovery(struct kit_test *test, const struct kit_case *failed,
                               struct kit_mark *mark) {
     struct kit_variant recovery = {WITH_RECOVERY, "and-recovery", shows_damage};
-    if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(&test->bench->target)) {
+    const struct kit_target *target = &test->bench->target;
+    if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target) &&
+        !target->is_on_quick_card) {
         kit_try_variant(test, failed, recovery, mark);
     }
 }
@@ -220,8 +285,15 @@ static const struct kit_case rows[] = {
          "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
          "minute or less.",
      .workload = "rate: 1/s, until: 10s",
-     .yaml = "faults: [{ at: 5s, fault: sink.down, for: 10m }]\n",
-     .conditions = {KIT_HIT("sink.down")}},
+     .limits = "The outage also lasts [ten minutes for client libraries](outages.md#clocks), "
+               "and retries must not be recursive.",
+     .yaml = "outage: clocks",
+     .keeps_its_times = true,
+     .keys = ten_minute_keys,
+     .conditions = {KIT_HIT("sink.down"),
+                    KIT_EXPOSED("outagesByLibraryClocks",
+                                "Waggle cannot move the clocks of its client library, for which "
+                                "the outage lasted only seconds")}},
     {.name = "sink-flaps",
      .expected = "loses nothing when its sink fails between write and flush",
      .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
@@ -278,13 +350,10 @@ static const struct kit_case rows[] = {
      .needs = "a simulated sink",
      .applies = if_sink_is_simulated},
     {.name = "long-outage",
+     .rank = 322,
      .expected = "stops accepting records when its sink is down for long",
      .limits = "The exporter is offered more records than `--max-backlog` (20,000 by default); "
-               "raise that if it deliberately buffers more. If it accepts too many, a second run "
-               "lets it catch up, and reports a loss if it has dropped them. Records that it "
-               "skips do not count, nor do those that the listing shows it to "
-               "[ignore](sinks.md#filters). With `--state` alone, "
-               "ignored records count as buffered.",
+               "raise that if it deliberately buffers more. See [Buffers](outages.md#buffers).",
      .advice = "Never drop a record because the buffer is full: the broker keeps rejected records "
                "on disk and delivers them again.",
      .cluster = KIT_ONE_BROKER ", disk: { size: 1GiB }", /* a full disk would end the load */
@@ -292,7 +361,9 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
      .workers = KIT_PATIENT_WORKERS,
+     .keeps_its_times = true,
      .keys = flood_keys,
+     .next_run = flood_again,
      .decide = decide_flood,
      .diagnose = try_with_recovery},
 
@@ -379,6 +450,7 @@ static const struct kit_case rows[] = {
      .needs = "a simulated service",
      .applies = if_service_is_simulated, /* only that counts its records */
      .needs_built_in_load = true,
+     .keeps_its_times = true,
      .decide = decide_size_limit},
     {.name = "service-denies",
      .expected = "retries after 401 or 403",

@@ -2,6 +2,7 @@
 #include "sim/kit/size_cases.h"
 
 #include "reports/phrase.h"
+#include "sim/base/counter_names.h"
 #include "sim/kit/marks.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/commits.h"
@@ -126,12 +127,12 @@ static bool exceed_limit(struct kit_case *next, const struct kit_target *target,
 
 /* --- many-retries ----------------------------------------------------------------------------- */
 
-enum { BATCH_RECORDS = 1200, INSTANCES_MAX = 200 };
+enum { BATCH_RECORDS = 1200, INSTANCES_MAX = 200, WORKLOADS_MAX = 16 };
 
 static struct kit_fit if_growth_is_visible(const struct kit_target *target) {
     const struct sim_exporter_options *exporter = target->exporter;
-    return kit_require(exporter->service != 0 || exporter->url != NULL || target->has_queue,
-                       KIT_UNRELATED, "its sink is neither an HTTP service nor a queue");
+    return kit_require(exporter->service != 0 || exporter->sink.is_remote,
+                       KIT_UNRELATED, "its sink is neither an HTTP service nor behind the proxy");
 }
 
 /* The burst fills a batch, so that the broker retries a record too, and not only a timer. */
@@ -142,7 +143,46 @@ static json_t *full_batch_keys(const struct kit_case *test, const struct kit_tar
              instances < INSTANCES_MAX ? instances : INSTANCES_MAX);
     struct kit_case filled = *test;
     filled.workload = load;
-    return kit_case_keys(&filled, target);
+    json_t *keys = kit_case_keys(&filled, target);
+    KIT_ADD(keys, "faults", "at: 3900ms, fault: sink.down, for: %" PRIu64 "s",
+            90 + target->flush_seconds);
+    return keys;
+}
+
+/* The second outage has over twice the retries of the first. */
+static json_t *two_outage_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = full_batch_keys(test, target);
+    uint64_t start = 120 + 2 * target->flush_seconds;
+    for (size_t i = 0, count = json_array_size(json_object_get(keys, "workload"));
+         i < count && count + i < WORKLOADS_MAX; i++) {
+        json_t *again = json_deep_copy(kit_entry(keys, "workload", i));
+        kit_add_entry(keys, "workload",
+                      KIT_SET(again, "from: %" PRIu64 "s, until: %" PRIu64 "s", start, start + 7));
+    }
+    KIT_ADD(keys, "faults", "at: %" PRIu64 "900ms, fault: sink.down, for: %" PRIu64 "s", start + 3,
+            4 * start);
+    return keys;
+}
+
+static bool confirm_copies(struct kit_case *next, const struct kit_target *target,
+                           const struct wg_run_result *run) {
+    (void)target;
+    next->keys = two_outage_keys;
+    next->workers = NULL;
+    return next->round == 1 && kit_counter(run, sim_counter_retries_copied) > 0;
+}
+
+static void decide_retries(struct kit_mark *mark, const struct kit_case *test,
+                           const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    kit_decide(mark, test, target);
+    if (test->round == 0 && kit_counter(run, sim_counter_retries_copied) > 0) {
+        kit_mark_not_tested(mark, "one outage does not show why a record was repeated", NULL);
+    } else if (mark->verdict == WG_PASSED && target->exporter->sink.has_proxy &&
+               !target->has_queue && kit_counter(run, sim_counter_retries_counted) == 0) {
+        kit_mark_not_applicable(mark, "the broker retried no record whose position or key is "
+                                      "visible in the requests");
+    }
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -172,13 +212,16 @@ static const struct kit_case rows[] = {
      .rank = 325,
      .expected = "does not let its batch grow with each retry",
      .limits = "A burst of about 1,200 records meets an outage of 90 s. See "
-               "[Growing retries](sinks.md#growing-retries).",
+               "[Growing retries](outages.md#growing-retries).",
      .advice = "A retried record may already be in the batch.",
      .workers = "timeout: 1s, until: 10s",
-     .yaml = "faults: [{ at: 3900ms, fault: sink.down, for: 90s }]\n",
-     .needs = "an HTTP service, or a stream, list or topic",
+     .yaml = "outage: copies",
+     .keeps_its_times = true,
+     .needs = "an HTTP service, or a server behind the proxy",
      .applies = if_growth_is_visible,
      .keys = full_batch_keys,
+     .decide = decide_retries,
+     .next_run = confirm_copies,
      .conditions = {KIT_HIT("sink.down")}},
 };
 

@@ -483,6 +483,7 @@ void kit_target_note_sink(struct kit_target *target, const struct wg_run_result 
     target->writes_files = kit_counter(run, "reached.file.operation") > 0;
     target->has_queue =
         wg_figure_read(wg_figure_named("outOfOrder"), run, target->exporter->id).known;
+    target->flush_seconds = kit_counter(run, "exporter.flushIntervalSeconds");
     target->size_limit = kit_size_limit(target, run);
 }
 

@@ -51,11 +51,14 @@ struct kit_target {
     json_t *settings;         /* of a JAR's configuration class: other values by name */
     json_t *variants;         /* generator/variants.h; NULL unless an option asks for them */
     const char *skipped;      /* the value of --skip, or NULL */
+    bool is_on_quick_card;
     /* After the fault-free run of a report card. */
     const struct wg_run_result *steady; /* until the last case has ended */
     uint64_t steady_records, steady_instances;
     uint64_t steady_skipped;    /* records that it left out on purpose */
     uint64_t steady_unselected; /* those of them for which it did not call `skip` */
+    uint64_t flush_seconds;     /* between its flushes if they are rare, else 0 */
+    uint32_t load;              /* see fitting.h; 0 = `one-task` */
     bool has_external_storage, writes_files;
     bool is_slow;        /* in real time, so cases that need no large load get less */
     bool has_queue;      /* a stream, list or topic with records */

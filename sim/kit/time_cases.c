@@ -7,11 +7,29 @@
 
 #include <inttypes.h>
 
+/* --- late-outages ----------------------------------------------------------------------------- */
+
 /* Freezing the broker lets hours pass without thousands of timer calls. Its clients cannot reach it
  * meanwhile, or all their polls would be written afterwards. */
-#define FROZEN(at, length)                                                                         \
-    "  - { at: " at ", fault: broker.pause, target: all, for: " length " }\n"                      \
-    "  - { at: " at ", fault: network.partition, between: [[0], [clients]], for: " length " }\n"
+static void freeze(json_t *keys, uint64_t from, uint64_t until) {
+    static const char *const faults[] = {"broker.pause, target: all",
+                                         "network.partition, between: [[0], [clients]]"};
+    for (size_t i = 0; i < KIT_COUNT(faults); i++) {
+        KIT_ADD(keys, "faults", "at: %" PRIu64 "s, fault: %s, for: %" PRIu64 "s", from, faults[i],
+                until - from);
+    }
+}
+
+/* A rare flush needs one interval to meet an outage, and one to recover. */
+static json_t *late_keys(const struct kit_case *test, const struct kit_target *target) {
+    json_t *keys = kit_case_keys(test, target);
+    uint64_t length = 16 + target->flush_seconds;
+    freeze(keys, 5, 10790);
+    freeze(keys, 10880 + 2 * target->flush_seconds, 21590);
+    KIT_ADD(keys, "faults", "at: 10799s, fault: sink.down, for: %" PRIu64 "s", length);
+    KIT_ADD(keys, "faults", "at: 21599s, fault: sink.down, for: %" PRIu64 "s", length);
+    return keys;
+}
 
 /* --- memory-growth ---------------------------------------------------------------------------- */
 
@@ -99,9 +117,8 @@ static const struct kit_case rows[] = {
      .advice = "Reset the retry budget, counters and the back-off after each success, and never "
                "drop a batch when a budget is used up.",
      .workload = "burst: { size: 6, every: 3h }, until: 21620s",
-     .yaml = "faults:\n" FROZEN("5s", "10785s") FROZEN("10880s", "10710s")
-             "  - { at: 10799s, fault: sink.down, for: 16s }\n"
-             "  - { at: 21599s, fault: sink.down, for: 16s }\n",
+     .keeps_its_times = true,
+     .keys = late_keys,
      .conditions = {KIT_HIT("sink.down"),
                     KIT_AT_LEAST(2, "exposed.recoveries",
                                  "the exporter missed one of two outages of 15 s, or took over a "

@@ -50,7 +50,8 @@ def pymysql_passes():
 
 @case
 def libmariadb_passes():
-    passes_whole_card(card, libmariadb(url()), skips=["content"])  # it stores no documents
+    # It stores no documents, and its clocks cannot jump.
+    passes_whole_card(card, libmariadb(url()), skips=["content", "sink-down-for-long"])
 
 
 if __name__ == "__main__":

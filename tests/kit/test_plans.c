@@ -145,6 +145,11 @@ static void every_case_is_a_scenario_for_some_sink(void **state) {
             if (kit_case_fit(test, &target).kind != KIT_UNRELATED && !is_repeat) {
                 free(valid_text(kit_case_plan(test, &target), &target));
                 read_counters(test->conditions, &target);
+                target.flush_seconds = 3600;
+                for (target.load = 1; target.load <= 2 && test->records == NULL && fitting == 0;
+                     target.load++) {
+                    free(valid_text(kit_case_plan(test, &target), &target));
+                }
                 fitting++;
             }
             kit_target_done(&target);

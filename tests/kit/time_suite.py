@@ -124,8 +124,8 @@ class Blocking(Card):
         self.assertIn("had not returned from close", mark["happened"])
 
     def test_a_program_behind_the_proxy(self):
-        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=40))
-        self.loses_records("sink-down-for-long", python() | in_redis(attempts=12))
+        self.mark(0, "sink-down-for-long", python() | in_redis(attempts=1300))
+        self.loses_records("sink-down-for-long", python() | in_redis(attempts=1000))
 
 
 @full_tier

@@ -6,7 +6,7 @@ import os
 import sys
 from unittest import SkipTest
 
-from cards import passes_client_cases, passes_whole_card, run_card
+from cards import WITHOUT_CLOCK_JUMPS, passes_client_cases, passes_whole_card, run_card
 from tcp_runs import HERE, harness, sink_servers
 
 # isort: split
@@ -64,7 +64,7 @@ def libpq_passes():
     args = {"connect": "${sink.url}", "run": "", "timeout": "1", "bug": "none"}
     library = os.environ["WAGGLE_POSTGRES_EXPORTER"]
     exporter = {"path": library, "isolate": "process", "args": args, "sink": postgres()}
-    passes_client_cases(card, exporter)
+    passes_client_cases(card, exporter, WITHOUT_CLOCK_JUMPS)
 
 
 @case

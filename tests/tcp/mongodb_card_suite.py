@@ -54,7 +54,8 @@ def card(exporter, *options, only=()):
 
 @case
 def libmongoc_passes():
-    cards.passes_whole_card(card, with_libmongoc(), skips=["content"])  # it stores no documents
+    skips = ["content", *cards.WITHOUT_CLOCK_JUMPS]  # it stores no documents
+    cards.passes_whole_card(card, with_libmongoc(), skips)
 
 
 @case

@@ -136,6 +136,9 @@ static void describe_outcome(struct wg_overview *summary, const struct kit_card 
         answer = wg_phrase("no case was tested");
     } else {
         summary->verdict = WG_OVERVIEW_PASSED;
+        if (kit_card_missed_all_writes(card)) {
+            answer = wg_phrase("only in part, because no fault hit a write; %s", answer.text);
+        }
     }
     wg_overview_set_answer(summary, "%s", answer.text);
 }

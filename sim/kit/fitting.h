@@ -1,0 +1,18 @@
+/* Fits the scenarios of test cases to what `steady` has shown of the exporter: the records that its
+ * filter accepts, and how rarely it flushes. */
+#ifndef SIM_KIT_FITTING_H
+#define SIM_KIT_FITTING_H
+
+#include "sim/kit/target.h"
+
+/* Whether the exporter got almost no record in `steady`, and the next `load` may have more. */
+bool kit_needs_other_load(const struct kit_target *target, const struct wg_run_result *steady);
+/* Replaces `one-task` with the process of the target's `load`. */
+void kit_fit_load(json_t *scenario, const struct kit_target *target);
+
+/* Cases are written for an exporter that flushes every few seconds. For any other, all their times
+ * are multiplied by this factor, so that faults meet flushes while the records stay the same. */
+uint64_t kit_time_factor(const struct kit_target *target);
+void kit_fit_times(json_t *scenario, const struct kit_target *target);
+
+#endif

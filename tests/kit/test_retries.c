@@ -1,0 +1,82 @@
+/* Which requests have grown with their retries, and when a slow run may be given up. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "sim/exporter_host/outage/outage.h"
+#include "sim/sinks/services/request_contents.h"
+#include "sim/sweep/time_limit.h"
+
+#include <string.h>
+
+#define RECORD(position, id) "{\"position\":" #position ",\"id\":\"" #id "\"}"
+
+static struct sim_request_contents contents(const char *body) {
+    return sim_request_contents_of(
+        &(struct sim_http_request){.body = (char *)(uintptr_t)body, .body_bytes = strlen(body)});
+}
+
+static bool repeats(const char *before, const char *larger) {
+    return sim_request_repeats(contents(before), contents(larger));
+}
+
+static void only_a_copy_makes_a_request_grow(void **state) {
+    (void)state;
+    assert_true(repeats(RECORD(1, a), RECORD(1, a) RECORD(1, b)));
+    assert_true(repeats("job,17\njob,18\n", "job,17\njob,18\njob,18\n"));
+    /* Other bulks that are in flight, also with two documents for each record. */
+    assert_false(repeats(RECORD(1, a), RECORD(2, a) RECORD(3, a)));
+    assert_false(repeats(RECORD(1, a) RECORD(1, b), RECORD(2, a) RECORD(2, b) RECORD(3, a)));
+    assert_false(repeats("job,17\n", "job,18\njob,19\n"));
+}
+
+static void positions_are_counted_in_text_and_in_binary(void **state) {
+    static const char bytes[] = "(258),(1258),(2580) \0\0\0\0\0\0\1\2 \0\0\0\0\0\0\1\2";
+    struct sim_outage_copies all = {.marks = {258, -1, 0}, .current.retries = 15};
+    (void)state;
+    sim_outage_count_copies(&all, (text_view){bytes, sizeof bytes - 1});
+    assert_int_equal(all.current.copies[SIM_MARK_POSITION], 3);
+}
+
+static bool follows(enum sim_retry_mark mark, uint32_t after_15, uint32_t after_55) {
+    struct sim_retry_copies shorter = {.retries = 15}, longer = {.retries = 55};
+    shorter.copies[mark] = after_15;
+    longer.copies[mark] = after_55;
+    return sim_copies_follow_retries(shorter, longer);
+}
+
+static void copies_must_follow_the_retries_of_both_outages(void **state) {
+    (void)state;
+    assert_true(follows(SIM_MARK_POSITION, 16, 56));
+    assert_true(follows(SIM_MARK_KEY, 33, 112));
+    assert_true(follows(SIM_MARK_EARLIER, 105, 535));
+    assert_false(follows(SIM_MARK_POSITION, 16, 16)); /* the ID of a batch of 16 */
+    assert_false(follows(SIM_MARK_POSITION, 40, 100));
+    assert_false(follows(SIM_MARK_EARLIER, 100, 1)); /* a small position equals another number */
+}
+
+static void a_slow_run_is_given_up_only_after_a_new_acknowledgement(void **state) {
+    static struct sim_black_box box = {.acknowledgements = 5};
+    struct sim_scenario scenario = {0};
+    struct cli_time_watch watch = {.used_ns = WG_MINUTE, .acknowledgements = 5};
+    (void)state;
+    for (box.stall_mark = 0; box.stall_mark < 3; box.stall_mark++) { /* it only stores, at most */
+        cli_time_check(&watch, 5 * WG_MINUTE, WG_MINUTE, &scenario, &box);
+        assert_false(cli_time_is_slow(&watch, WG_MINUTE, &box));
+    }
+    box.acknowledgements++;
+    cli_time_check(&watch, 5 * WG_MINUTE, WG_MINUTE, &scenario, &box);
+    assert_true(cli_time_is_slow(&watch, WG_MINUTE, &box));
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_a_copy_makes_a_request_grow),
+        cmocka_unit_test(positions_are_counted_in_text_and_in_binary),
+        cmocka_unit_test(copies_must_follow_the_retries_of_both_outages),
+        cmocka_unit_test(a_slow_run_is_given_up_only_after_a_new_acknowledgement),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -43,6 +43,7 @@ nav:
       - reference/tcp-faults.md
       - reference/file-faults.md
       - reference/clock-jumps.md
+      - reference/outages.md
   - Simulate a cluster:
       - guides/write-a-scenario.md
       - reference/faults.md

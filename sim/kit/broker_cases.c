@@ -386,6 +386,7 @@ static const struct kit_case rows[] = {
                "Never wait for position + 1, or stop at an empty range of positions.",
      .workload = "burst: { size: 5, every: 12s }, until: 37s",
      .workers = "timeout: 1s, count: 24",
+     .keeps_its_times = true, /* or the polls would flood the log */
      /* Only the first long gap is in a backlog, or the reference run could lose the same rows. */
      .yaml = "faults: [{ at: 11s, fault: exporting.pause, for: 15s }]",
      .cluster = KIT_ONE_BROKER ", skipRecords: [1, 2, 20, 21, 22, 23, 100]",

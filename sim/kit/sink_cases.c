@@ -90,10 +90,12 @@ static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_tar
 
 /* --- close-with-sink-down --------------------------------------------------------------------- */
 
-/* A few instances come first, because a projection may store nothing of a deployment. */
+/* The log pauses after the third record, so no later export call blocks. But a projection may store
+ * nothing until then, and so gets a few instances in another round. */
 static json_t *stop_with_outage_keys(const struct kit_case *test, const struct kit_target *target) {
     static const char *const faults[] = {"sink.down", "broker.stop"};
-    uint64_t nth = 3 + 4 * target->steady_records / (target->steady_instances + 1);
+    uint64_t instances = test->round > 1 ? 4 : 0;
+    uint64_t nth = 3 + instances * target->steady_records / (target->steady_instances + 1);
     json_t *keys = kit_case_keys(test, target);
     for (size_t i = 0; i < KIT_COUNT(faults); i++) {
         KIT_ADD(keys, "faults", "after: { event: exporter.export, nth: %" PRIu64 " }, fault: %s",
@@ -106,6 +108,9 @@ static json_t *stop_with_outage_keys(const struct kit_case *test, const struct k
  * first run has then shown that the outage hits, so the second needs only the other condition. */
 static bool stop_with_outage(struct kit_case *next, const struct kit_target *target,
                              const struct wg_run_result *run) {
+    if (next->round == 2) {
+        return target->exporter->sink.has_proxy && kit_counter(run, "reached.tcp.connect") == 0;
+    }
     if (next->round > 1 || kit_first_unmet(next->conditions, target, run) != &next->conditions[1]) {
         return false;
     }

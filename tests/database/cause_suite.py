@@ -8,6 +8,7 @@ from observed import Run, exporter, harness, notes, violates
 case = harness.case
 TIME = "to_timestamp({timestamp} / 1000.0) AT TIME ZONE 'UTC'"
 OWN_INSTANCE = "SELECT id FROM instance WHERE key = {processInstanceKey}"
+DEPLOYS = {"brokers": 1, "replicationFactor": 1, "version": "8.8", "deployments": "distributed"}
 OVERLAPPING = {
     "workload": [{"process": "one-task", "burst": {"size": 3, "every": "1s"}, "until": "3s"}]
 }
@@ -70,7 +71,8 @@ def a_version_needs_no_option_but_a_count_of_events_may_not_double():
 
 @case
 def a_number_that_counts_writes_is_a_version_whatever_its_name():
-    is_quiet(Run(orm("stamp", merges=True, forgets=True), KILL, contract="batchEnds"))
+    done = Run(orm("stamp", merges=True, forgets=True), KILL, contract="batchEnds").passes()
+    assert "`stamp` rises with smaller" in str(notes(done, "sink-prediction")), done.result
 
 
 @case
@@ -95,13 +97,36 @@ def a_foreign_key_may_refer_to_an_earlier_instance():
 
 
 @case
+def a_number_may_be_a_part_of_the_key_of_a_parent():
+    schema = (
+        "CREATE TABLE process (id serial PRIMARY KEY, name text, v int, UNIQUE (name, v));"
+        "CREATE TABLE job (key bigint PRIMARY KEY, process_id int REFERENCES process)"
+    )
+    on = {
+        "PROCESS": "INSERT INTO process VALUES (DEFAULT, {bpmnProcessId}, {version}) "
+        "ON CONFLICT DO NOTHING",
+        "JOB.CREATED": "INSERT INTO job SELECT {key}, max(id) FROM process WHERE name = "
+        "{bpmnProcessId} ON CONFLICT (key) DO UPDATE SET process_id = excluded.process_id",
+    }
+    load = [{"process": "one-task", "rate": "4/s", "until": "3s", "redeploy": "1s"}]
+    done = Run(tables(schema, on, forgets=True), KILL, cluster=DEPLOYS, workload=load)
+    violates(done, "lines-missing", "without faults", column="process_id->v")
+
+
+@case
+def a_deletion_without_the_name_of_its_file_erases_nothing():
+    schema = "CREATE TABLE process (key bigint PRIMARY KEY, file text)"
+    upsert = "VALUES ({key}, {resourceName}) ON CONFLICT (key) DO UPDATE SET file = excluded.file"
+    Run(tables(schema, {"PROCESS": f"INSERT INTO process {upsert}"}), **history("events")).passes()
+
+
+@case
 def a_definition_without_instances_has_no_counts():
     schema = "CREATE TABLE tally (definition bigint PRIMARY KEY, n int)"
     count = "INSERT INTO tally VALUES ({processDefinitionKey}, 1) ON CONFLICT (definition) DO "
     on = {"INSTANCE.ELEMENT_ACTIVATED": count + "UPDATE SET n = tally.n + 1"}
     load = {"process": "one-task", "burst": {"size": 1, "every": "4s"}, "until": "7.99s"}
-    cluster = {"brokers": 1, "replicationFactor": 1, "version": "8.8", "deployments": "distributed"}
-    is_quiet(Run(tables(schema, on), cluster=cluster, workload=[load | {"redeploy": "6s"}]))
+    is_quiet(Run(tables(schema, on), cluster=DEPLOYS, workload=[load | {"redeploy": "6s"}]))
 
 
 def variables(key, update="value = excluded.value", where="true", on=None, **sink):

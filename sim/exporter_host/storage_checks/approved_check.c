@@ -320,6 +320,11 @@ static void compare(struct sim_history_run *run, const struct sim_approved *appr
         struct sim_secrets *words = sim_approved_masked_words(approved, &unmasked);
         conversion.secrets = words;
         plain = difference_of(&conversion, &state);
+        if (sim_secrets_count(words) > 0) {
+            sim_note(run->subject, SIM_FOUND_UNCONFIRMED_MISS,
+                     "the approved state has asterisks where the sink has a word; that is right "
+                     "only if the word was a secret at the time of approval");
+        }
         sim_secrets_free(words);
         sim_rows_free(&unmasked);
     }

@@ -113,6 +113,14 @@ static void add_left_out(struct wg_overview *overview, const struct kit_card *ca
 
 /* --- checks that were not made ---------------------------------------------------------------- */
 
+/* A warning begins with its table and column, and has the details of a run after them. */
+static bool is_same_topic(const struct wg_result_not_checked *one,
+                          const struct wg_result_not_checked *other) {
+    return strcmp(one->check, other->check) == 0 &&
+           (strcmp(one->check, "sink-prediction") != 0 ||
+            strncmp(one->reason, other->reason, strcspn(other->reason, ",0123456789")) == 0);
+}
+
 /* Whether the entry is the first of its check among the runs that passed. */
 static bool is_first_of_check(const struct kit_card *card,
                               const struct wg_result_not_checked *entry) {
@@ -120,7 +128,7 @@ static bool is_first_of_check(const struct kit_card *card,
         const struct wg_run_result *run = &mark->job.result;
         bool counts = mark->verdict == WG_PASSED && !mark->claims_no_storage;
         for (uint32_t i = 0; counts && i < run->not_checked_count; i++) {
-            if (strcmp(run->not_checked[i].check, entry->check) == 0) {
+            if (is_same_topic(&run->not_checked[i], entry)) {
                 return &run->not_checked[i] == entry;
             }
         }

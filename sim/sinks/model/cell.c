@@ -28,9 +28,8 @@ text_view sim_foreign_key(const char *name) {
 
 static bool is_natural_key(const struct sim_db_cell *cells, size_t count,
                            const struct sim_db_cell *cell) {
-    int64_t unused;
     bool is_natural = sim_is_key(cell->value) ||
-                      (cell->value.ptr != NULL && !scan_int(cell->value, &unused));
+                      (cell->value.ptr != NULL && (cell->flags & SIM_CELL_ONLY_IF_KEY) == 0);
     for (size_t i = 0; is_natural && i < count; i++) {
         is_natural = !(text_is(sim_foreign_key(cell->name), cells[i].name) &&
                        sim_is_key(cells[i].value));

@@ -13,7 +13,8 @@ enum sim_cell_flag {
     SIM_CELL_DETAIL = 32,     /* such as a type or an expiry, which only approved states show */
     SIM_CELL_DECLARED = 64,   /* the user has said that it is generated */
     SIM_CELL_OF_FIELD = 128,  /* its column is `value.FIELD`, but its name in text is `value` */
-    SIM_CELL_OF_PARENT = 256  /* it is read from the row to which a foreign key refers */
+    SIM_CELL_OF_PARENT = 256, /* it is read from the row to which a foreign key refers */
+    SIM_CELL_ONLY_IF_KEY = 512 /* such a cell of 64 bits, which may also be a position or a time */
 };
 
 /* Precedes the name of a user's field, if the server's own identifier of the row has that name. */
@@ -40,8 +41,8 @@ static inline const char *sim_cell_name_in_text(const struct sim_db_cell *cell) 
 
 /* For a hash with a row for each field: whether the value is a cell with SIM_CELL_OF_FIELD. */
 bool sim_field_has_own_column(text_view field, text_view value);
-/* A driver appends the columns that may identify a parent to its child's row. This keeps the texts
- * and records' keys among them, unless the foreign key is such a key itself. Returns the count. */
+/* A driver appends the columns that may identify a parent to its child's row. This keeps those that
+ * do, unless the foreign key is a record's key itself. Returns the count. */
 size_t sim_keep_natural_keys(struct sim_db_cell *cells, size_t count);
 /* The name of the foreign key through which a cell with SIM_CELL_OF_PARENT was read. */
 text_view sim_foreign_key(const char *name);

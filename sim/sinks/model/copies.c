@@ -16,6 +16,7 @@ static void add_copies(struct sim_table *table, const json_t *source) {
             text_format(&name, "%s%s%s", is_related ? sim_text_member(source, "type") : "",
                         is_related ? "." : "", field);
             sim_set_add(sim_member(table->copies, column), text_terminate(&name));
+            json_object_del(table->highest, column); /* a copy is no version */
         }
     }
     text_free(&name);

@@ -17,6 +17,14 @@ static int64_t count_at(const json_t *values, size_t side) {
     return sim_is_key(value) ? -1 : scan_int_or(value, -1);
 }
 
+static bool has_natural_key(const struct sim_row *row) {
+    size_t keys = 0;
+    SIM_FOR_CELLS(cell, row) {
+        keys += cell->is_key;
+    }
+    return keys > 1 || sim_row_entity(row).len > 0 || (row->head.flags & SIM_ROW_TRACED) != 0;
+}
+
 static void mask_keys(struct sim_mask *mask, const struct sim_rowset *rows) {
     for (size_t i = 0; i < rows->count; i++) {
         const char *table = rows->items[i]->head.kind;
@@ -26,7 +34,7 @@ static void mask_keys(struct sim_mask *mask, const struct sim_rowset *rows) {
                 json_object_setn_new(sim_member(mask->columns, table), key.ptr, key.len,
                                      json_true());
             } else if (cell->is_key && scan_int_or(cell->value, -1) >= 0 &&
-                       !sim_is_key(cell->value) &&
+                       !sim_is_key(cell->value) && has_natural_key(rows->items[i]) &&
                        sim_column_has_role(mask->model, table, cell->name, SIM_AN_ID)) {
                 sim_set_add(sim_member(mask->columns, table), cell->name);
             }
@@ -82,6 +90,16 @@ bool sim_counts_writes(const struct sim_subject *subject, const char *table, con
     return counts;
 }
 
+/* A count that loses increments within a batch behaves exactly like a version. */
+static void mask_version(struct sim_study *study, const char *table, const char *column) {
+    sim_set_add(sim_member(study->mask.columns, table), column);
+    if (!sim_column_has_role(study->subject->model, table, column, SIM_A_VERSION)) {
+        sim_note(study->subject, SIM_FOUND_UNCONFIRMED_MISS,
+                 "%s: `%s` rises with smaller batches, so it was not compared; this is a bug if it "
+                 "should count events", table, column);
+    }
+}
+
 static void mask_versions(struct sim_study *study, const struct sim_difference *found) {
     json_t *tried = sim_must(json_object());
     for (size_t i = 0; i < found->before.count; i++) {
@@ -90,7 +108,7 @@ static void mask_versions(struct sim_study *study, const struct sim_difference *
         json_object_foreach(changes, column, values) {
             if (!sim_set_has(sim_member(tried, table), column) && count_at(values, 0) >= 0 &&
                 count_at(values, 1) >= 0 && sim_counts_writes(study->subject, table, column)) {
-                sim_set_add(sim_member(study->mask.columns, table), column);
+                mask_version(study, table, column);
             }
             sim_set_add(sim_member(tried, table), column);
         }

@@ -15,14 +15,18 @@ static text_view value_at(const struct check *check, size_t event) {
     return sim_log_value(check->log, event, check->field);
 }
 
-/* An empty value in a field that can change is a new value, as when a task is unassigned. */
+/* An empty value in a field that can change is a new value, as when a task is unassigned. A real
+ * broker never omits a required field, although the simulated one may. */
 static bool lacks_value(const struct check *check, size_t event) {
     if (strcmp(check->field, "value.value") == 0) {
         return strcmp(sim_log_intent(check->log, event), "MIGRATED") == 0 &&
                text_is(value_at(check, event), "null");
     }
-    return sim_is_unset(value_at(check, event)) && value_at(check, event).ptr != NULL &&
-           sim_domain_of(sim_log_type(check->log, event), check->field).mutability != SIM_MUTABLE;
+    if (!sim_is_unset(value_at(check, event)) || value_at(check, event).ptr == NULL) {
+        return false;
+    }
+    struct sim_domain domain = sim_domain_of(sim_log_type(check->log, event), check->field);
+    return domain.mutability != SIM_MUTABLE && !domain.is_required;
 }
 
 enum presence { NO_ROW, NOT_STORED, STORED };

@@ -141,7 +141,7 @@ static void set_text(json_t *model, const char *name, text_view text) {
     text_free(&valid);
 }
 
-/* If the exporter rejects that date, it has no rows of other days that today's rules could miss. */
+/* If that run fails, as with tables that have partitions only for today, no date has a rule. */
 static json_t *learn_with_dates(const struct learning *l, struct sim_model_input input) {
     json_t *model = sim_model_learn(&input);
     if (!json_is_true(json_object_get(model, "dates")) || l->rejects_distant_dates) {
@@ -153,11 +153,12 @@ static json_t *learn_with_dates(const struct learning *l, struct sim_model_input
                                    .is_impatient = l->second.is_impatient};
     options.date = SIM_SAMPLE_DISTANT;
     sim_sample_make(&sample, &options);
-    if (sim_run_sample(&dated)) {
-        json_decref(model);
-        input.dated = &dated.seen;
-        model = sim_model_learn(&input);
+    if (!sim_run_sample(&dated)) {
+        sim_observation_done(&dated.seen);
     }
+    json_decref(model);
+    input.dated = &dated.seen;
+    model = sim_model_learn(&input);
     sim_observation_done(&dated.seen);
     sim_sample_done(&sample);
     return model;

@@ -58,8 +58,10 @@ struct selection {
     struct sim_db_names names; /* of the parents' cells */
 };
 
-static void add_parent_cell(struct selection *s, const text_view *key, const char *column) {
+static void add_parent_cell(struct selection *s, const text_view *key, const text_view *about) {
+    const char *column = about[SIM_MYSQL_COLUMN_NAME].ptr;
     struct sim_db_cell cell = {.flags = SIM_CELL_OF_PARENT};
+    cell.flags |= text_is(about[SIM_MYSQL_COLUMN_TYPE], "bigint") ? SIM_CELL_ONLY_IF_KEY : 0;
     struct text name = {0};
     text_format(&name, "%s" SIM_ARROW "%s", key[SIM_MYSQL_FOREIGN_KEY].ptr, column);
     size_t index = sim_db_names_add(&s->names, text_terminate(&name));
@@ -75,6 +77,16 @@ static void add_parent_cell(struct selection *s, const text_view *key, const cha
     text_free(&name);
 }
 
+static bool is_foreign_key(const struct selection *s, text_view table, text_view column) {
+    bool is_found = false;
+    for (size_t i = 0; i < s->foreign_keys->count; i++) {
+        const text_view *key = sim_mysql_row(s->foreign_keys, i);
+        is_found |= text_equal(key[SIM_MYSQL_CHILD], table) &&
+                    text_equal(key[SIM_MYSQL_FOREIGN_KEY], column);
+    }
+    return is_found;
+}
+
 /* The parent's other unique columns, or else its `bigint` ones. */
 static bool add_parent(struct selection *s, const text_view *key, struct text *error) {
     struct sim_mysql_rows columns;
@@ -86,8 +98,9 @@ static bool add_parent(struct selection *s, const text_view *key, struct text *e
             if ((pass == 0 ? text_is(column[SIM_MYSQL_COLUMN_IS_KEY], "1")
                            : text_is(column[SIM_MYSQL_COLUMN_TYPE], "bigint")) &&
                 !text_equal(column[SIM_MYSQL_COLUMN_NAME], key[SIM_MYSQL_PARENT_KEY]) &&
+                !is_foreign_key(s, key[SIM_MYSQL_PARENT], column[SIM_MYSQL_COLUMN_NAME]) &&
                 generator_of(column) == NULL) {
-                add_parent_cell(s, key, column[SIM_MYSQL_COLUMN_NAME].ptr);
+                add_parent_cell(s, key, column);
             }
         }
     }

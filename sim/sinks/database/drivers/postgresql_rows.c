@@ -7,7 +7,7 @@
 
 /* Of sim_pg_columns. */
 enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE, SELECTION };
-enum { FOREIGN_KEY = 10 }; /* its number for a column of a parent, or 0 */
+enum { FOREIGN_KEY = 10, IS_BIGINT }; /* for a column of a parent; otherwise 0 and false */
 
 /* From `\x` and pairs of digits. */
 static text_view decode_bytes(const char *hex, struct text *out) {
@@ -32,6 +32,7 @@ static void pass_rows(const struct sim_pg_rows *rows, const struct sim_pg_rows *
                                             .is_key = column[IS_KEY][0] == 't',
                                             .generated = column[GENERATED]};
             cells[k].flags = column[FOREIGN_KEY][0] != '0' ? SIM_CELL_OF_PARENT : 0;
+            cells[k].flags |= column[IS_BIGINT][0] == 't' ? SIM_CELL_ONLY_IF_KEY : 0;
             if (value != NULL) {
                 cells[k].value = column[IS_BINARY][0] == 't' ? decode_bytes(value, &decoded[k])
                                                              : text_of(value);

@@ -3,6 +3,7 @@
  * misspelt one is found at once. */
 #include "exporters/stdio/protocol.h"
 
+#include "exporters/common/json_scan.h"
 #include "exporters/common/names.h"
 #include "sim/base/capabilities.h"
 #include "waggle/record.h"
@@ -331,13 +332,37 @@ static bool put_call_fields(json_t *root, const struct stdio_call *call) {
     }
 }
 
+static char *copy(char *to, const char *from, const char *end) {
+    memcpy(to, from, (size_t)(end - from));
+    return to + (end - from);
+}
+
+/* A broker writes names, also for the types and intents of a later version, where the codec has
+ * only a number. Returns the end of the copy, which is longer by at most two such names. */
+static char *copy_with_names(char *to, text_view record) {
+    const char *done = record.ptr;
+    int left = 2;
+    for (struct scan each = scan_members(record); left > 0 && scan_next(&each);) {
+        if (text_is(each.name, "valueType") || text_is(each.name, "intent")) {
+            left--;
+            if (!scan_begins(each.value, '"')) {
+                to = copy(to, done, each.value.ptr);
+                to += snprintf(to, sizeof "\"UNKNOWN_255\"", "\"UNKNOWN_%u\"",
+                               (unsigned)(uint8_t)scan_int_or(each.value, UINT8_MAX));
+                done = each.value.ptr + each.value.len;
+            }
+        }
+    }
+    return copy(to, done, record.ptr + record.len);
+}
+
 /* A record is not parsed to be printed again: that takes time, and changes how its numbers are
  * written. Its size is the log's matter. */
 static char *write_export(const struct stdio_call *call, size_t *ret_len,
                           struct stdio_error *error) {
-    enum { HEAD_BYTES = 128 };
+    enum { HEAD_BYTES = 128, NAME_BYTES = 16 };
     static const char tail[] = "}\n";
-    char *line = malloc(HEAD_BYTES + call->record_text.len + sizeof tail);
+    char *line = malloc(HEAD_BYTES + 2 * NAME_BYTES + call->record_text.len + sizeof tail);
     if (line == NULL) {
         fail(error, STDIO_ERROR_MEMORY, "out of memory");
         return NULL;
@@ -346,8 +371,8 @@ static char *write_export(const struct stdio_call *call, size_t *ret_len,
                                   "{\"call\":%" PRId64 ",\"do\":\"%s\",\"now\":%" PRId64
                                   ",\"instance\":%" PRId64 ",\"record\":",
                                   call->call, call_names[call->kind], call->now_ms, call->instance);
-    memcpy(line + len, call->record_text.ptr, call->record_text.len);
-    len += call->record_text.len;
+    text_view record = {call->record_text.ptr, call->record_text.len};
+    len = (size_t)(copy_with_names(line + len, record) - line);
     memcpy(line + len, tail, sizeof tail);
     *ret_len = len + sizeof tail - 1;
     return line;

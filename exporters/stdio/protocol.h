@@ -65,7 +65,7 @@ struct stdio_call {
     struct wg_exporter_str metadata_base64;
     int64_t timer;
     const json_t *results; /* list; borrowed when written */
-    struct wg_exporter_str record_text; /* written as it is, in place of `record` */
+    struct wg_exporter_str record_text; /* JSON, in place of `record` */
     const json_t *args;   /* object; borrowed when written */
     const json_t *record; /* object, as Zeebe's exporters print it; borrowed when written */
     json_t *root;         /* what a read call refers to; NULL in one made by hand */

@@ -31,11 +31,24 @@ static bool take_integer(const json_t *object, const char *name, int64_t *number
 
 typedef const char *(*name_of)(uint8_t number);
 
+/* Programs get a name such as UNKNOWN_200 in place of a number. */
+static bool take_unknown(const json_t *value, uint8_t *number) {
+    static const char prefix[] = "UNKNOWN_";
+    const char *text = json_string_value(value);
+    char *end;
+    if (text == NULL || strncmp(text, prefix, strlen(prefix)) != 0) {
+        return false;
+    }
+    unsigned long given = strtoul(text + strlen(prefix), &end, 10);
+    *number = (uint8_t)given;
+    return end > text + strlen(prefix) && *end == '\0' && given <= UINT8_MAX;
+}
+
 /* A name of one of the enums, or its number. */
 static bool take_enum(const json_t *object, const char *name, name_of names, uint8_t *number,
                       char *why) {
     const json_t *value = json_object_get(object, name);
-    if (value == NULL || json_is_null(value)) {
+    if (value == NULL || json_is_null(value) || take_unknown(value, number)) {
         return true;
     }
     if (json_is_integer(value)) {
@@ -60,7 +73,7 @@ static bool take_enum(const json_t *object, const char *name, name_of names, uin
 
 static bool take_intent(const json_t *object, struct wg_record *record, char *why) {
     const json_t *value = json_object_get(object, "intent");
-    if (value == NULL || json_is_null(value)) {
+    if (value == NULL || json_is_null(value) || take_unknown(value, &record->intent)) {
         return true;
     }
     if (json_is_integer(value)) {

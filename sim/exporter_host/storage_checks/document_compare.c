@@ -319,6 +319,11 @@ static bool has_own_word_for_intent(json_t *record, json_t *document) {
 }
 
 static bool document_agrees(struct walk *walk, json_t *record, json_t *document) {
+    for (size_t i = 0; i < TYPE_NAMES; i++) {
+        if (json_is_integer(json_object_get(record, type_names[i]))) {
+            json_object_del(record, type_names[i]); /* each host has its own name for it */
+        }
+    }
     bool result = columns_agree(walk, record, document);
     bool is_record = has_record_shape(document);
     if (!is_record && has_own_word_for_intent(record, document)) {

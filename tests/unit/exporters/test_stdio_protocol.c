@@ -303,12 +303,25 @@ static void long_lines_are_refused(void **state) {
     }
 }
 
+static void unknown_types_get_names(void **state) {
+    static const char record[] = "{\"value\":{\"intent\":1},\"valueType\":199,\"intent\":0}";
+    struct stdio_call call = {.kind = STDIO_EXPORT, .record_text = {record, sizeof record - 1}};
+    struct stdio_error error;
+    size_t len;
+    char *line = stdio_call_write(&call, &len, &error);
+    (void)state;
+    assert_string_equal(strstr(line, "{\"value\""), "{\"value\":{\"intent\":1},\"valueType\":"
+                        "\"UNKNOWN_199\",\"intent\":\"UNKNOWN_0\"}}\n");
+    assert_int_equal(len, strlen(line));
+    free(line);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(calls_there_and_back), cmocka_unit_test(answers_there_and_back),
         cmocka_unit_test(actions_are_read),     cmocka_unit_test(every_call_refusal),
         cmocka_unit_test(every_answer_refusal), cmocka_unit_test(too_many_and_too_long),
         cmocka_unit_test(writer_refuses),       cmocka_unit_test(lines_out_of_a_pipe),
-        cmocka_unit_test(long_lines_are_refused)};
+        cmocka_unit_test(long_lines_are_refused), cmocka_unit_test(unknown_types_get_names)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -18,35 +18,59 @@ static bool has_backlog(const struct sim_flush_timer *timer) {
     return timer->offered > timer->acknowledged;
 }
 
+/* Returns its delay, or 0 if it is not a pending slow timer. */
+static wg_time remove_pending(struct sim_flush_timer *timer, uint32_t number) {
+    for (int i = 0; i < SIM_SLOW_TIMERS; i++) {
+        struct sim_slow_timer slow = timer->pending[i];
+        if (slow.delay != 0 && slow.number == number) {
+            timer->pending[i].delay = 0;
+            return slow.delay;
+        }
+    }
+    return 0;
+}
+
+static void add_pending(struct sim_flush_timer *timer, struct sim_slow_timer slow) {
+    for (int i = 0; i < SIM_SLOW_TIMERS; i++) {
+        if (timer->pending[i].delay == 0) {
+            timer->pending[i] = slow;
+            return;
+        }
+    }
+}
+
+static bool has_just_fired(const struct sim_flush_timer *timer, wg_time now) {
+    return timer->fired_delay != 0 &&
+           now - timer->fired_at <= MIN(timer->fired_delay / 4, HAND_OVER);
+}
+
 static void note_actions(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits,
                          bool may_be_back_off) {
     struct sim_flush_timer *timer = &ctx->flush_timer;
     for (uint32_t i = 0; i < ctx->action_count; i++) {
         const struct wg_plugin_action *action = &ctx->actions[i];
         bool schedules = action->kind == WG_PLUGIN_SCHEDULE;
-        if ((schedules || action->kind == WG_PLUGIN_CANCEL_TIMER) &&
-            action->timer == timer->number) {
-            timer->delay = 0;
+        if (schedules || action->kind == WG_PLUGIN_CANCEL_TIMER) {
+            remove_pending(timer, action->timer);
         }
         if (!schedules || action->delay <= SIM_RARE_FLUSH || action->delay > SIM_LONGEST_FLUSH) {
             continue;
         }
         habits->longest_delay = MAX(habits->longest_delay, may_be_back_off ? 0 : action->delay);
-        if (timer->delay == 0 || ctx->now + action->delay < timer->due) {
-            timer->number = action->timer;
-            timer->delay = action->delay;
-            timer->due = ctx->now + action->delay;
-        }
+        add_pending(timer, (struct sim_slow_timer){action->timer, action->delay});
     }
 }
 
 static void note_timer(struct wg_exporter_ctx *ctx, struct sim_flush_habits *habits) {
     struct sim_flush_timer *timer = &ctx->flush_timer;
-    if (timer->delay != 0 && ctx->call->timer == timer->number) {
+    wg_time delay = remove_pending(timer, ctx->call->timer);
+    /* Such as housekeeping, while a thread stores the batch of a slower timer. */
+    bool is_unrelated = has_just_fired(timer, ctx->now) && delay < timer->fired_delay &&
+                        ctx->acknowledged <= timer->acknowledged;
+    if (delay != 0 && !is_unrelated) {
         bool has_waited = has_backlog(timer) && ctx->now - timer->waiting_since > SIM_RARE_FLUSH;
-        timer->fired_delay = has_waited ? MIN(timer->delay, habits->longest_delay) : 0;
+        timer->fired_delay = has_waited ? MIN(delay, habits->longest_delay) : 0;
         timer->fired_at = ctx->now;
-        timer->delay = 0;
     }
     habits->ticks++;
     habits->last_tick = timer->has_used_sink || timer->has_failed ? 0 : ctx->now;
@@ -58,8 +82,7 @@ static void note_acknowledgement(struct wg_exporter_ctx *ctx, struct sim_flush_h
     wg_time waited = ctx->now - timer->waiting_since;
     bool is_own_work = is_in_timer && timer->has_used_sink;
     timer->acknowledged = ctx->acknowledged;
-    if (timer->fired_delay != 0 &&
-        ctx->now - timer->fired_at <= MIN(timer->fired_delay / 4, HAND_OVER)) {
+    if (has_just_fired(timer, ctx->now)) {
         habits->interval = MAX(habits->interval, timer->fired_delay);
         habits->is_synchronous = is_own_work && timer->fired_at == ctx->now && !has_backlog(timer);
     } else if (is_own_work && waited >= OLD_BATCH && !timer->has_failed) {
@@ -97,8 +120,12 @@ static bool is_in_recording(const struct sim_plugin_port *port) {
 }
 
 bool sim_flush_is_scheduled(const struct wg_exporter_ctx *ctx) {
-    return ctx->port->exporters[ctx->exporter].flushes.is_synchronous &&
-           ctx->flush_timer.delay != 0 && is_in_recording(ctx->port);
+    bool is_pending = false;
+    for (int i = 0; i < SIM_SLOW_TIMERS; i++) {
+        is_pending |= ctx->flush_timer.pending[i].delay != 0;
+    }
+    return ctx->port->exporters[ctx->exporter].flushes.is_synchronous && is_pending &&
+           is_in_recording(ctx->port);
 }
 
 static wg_time extra_wait(const struct sim_plugin_port *port, uint32_t exporter, wg_time now) {

@@ -10,14 +10,18 @@
 #define SIM_RARE_FLUSH (10 * WG_SECOND) /* longer intervals count as rare */
 #define SIM_LONGEST_FLUSH (60 * WG_MINUTE)
 
+enum { SIM_SLOW_TIMERS = 8 }; /* further ones of an instance are ignored */
+
 struct sim_plugin_port;
 
 /* Of one instance. All times are virtual. */
 struct sim_flush_timer {
     wg_position offered, acknowledged;
     wg_time waiting_since; /* for the next acknowledgement */
-    uint32_t number;       /* of its pending slow timer, if `delay` is not 0 */
-    wg_time delay, due;
+    struct sim_slow_timer {
+        uint32_t number;
+        wg_time delay; /* 0 = unused */
+    } pending[SIM_SLOW_TIMERS];
     wg_time fired_delay, fired_at; /* a slow timer that found records waiting */
     bool is_idle_call;             /* the current call is Waggle's timer, not the exporter's */
     bool has_used_sink;            /* in the current call */

@@ -17,6 +17,10 @@
     X(retries_counted, "exporter.retriedRecordsFound")                                             \
     X(retries_copied, "exporter.retriedRecordsRepeated")                                           \
     X(flat_backlog, "exporter.backlogWithoutGrowth")                                               \
+    X(growing_backlog, "exporter.backlogWithGrowth")                                               \
+    X(seconds_not_accepting, "exporter.secondsNotAccepting")                                       \
+    X(retries_unreadable, "exporter.retriedRecordsUnreadable")                                     \
+    X(slow_attempts, "exporter.outagesWithSlowAttempts")                                           \
     X(power_losses, "file.powerLosses")                                                            \
     X(tracing_refused, "file.tracingRefused")                                                      \
     X(documents_compared, "sink.documentsCompared")                                                \

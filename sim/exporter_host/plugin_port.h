@@ -180,12 +180,18 @@ void sim_plugin_port_cut_off(struct sim_plugin_port *port, wg_node_id node);
 /* "configure", "open", ...: of enum wg_plugin_call_kind, for messages. */
 const char *sim_plugin_call_name(uint32_t kind);
 
+enum sim_backlog_memory { SIM_BACKLOG_UNKNOWN, SIM_BACKLOG_FLAT, SIM_BACKLOG_GROWS };
+
 /* What the scenario's `outage` check has seen (outage/outage.h). */
 struct sim_outage_counters {
     uint32_t timed;       /* outages that lasted as long by the clocks of libraries */
     uint32_t counted;     /* outages after which a retried record was found in the requests */
     uint32_t with_copies; /* those after which it was found once for each retry */
-    bool is_memory_flat;  /* while the backlog last doubled */
+    bool was_retried;     /* an export call, often enough to count copies */
+    bool is_readable;     /* some request has shown a record's position or key */
+    bool was_too_slow;    /* in real time, for a call to get all its attempts */
+    enum sim_backlog_memory memory; /* while the backlog last doubled */
+    wg_time not_accepting;          /* from the last accepted record to the end of the outage */
 };
 
 /* What the faults below achieved, over all exporters. */

@@ -25,11 +25,20 @@ static bool accepts(const struct kit_target *target, unsigned type) {
     return (target->traits.filter.value_types[type / 64] >> type % 64 & 1) != 0;
 }
 
+static bool accepts_waits(const struct kit_target *target) {
+    return accepts(target, WG_VT_USER_TASK) || accepts(target, WG_VT_TIMER) ||
+           accepts(target, WG_VT_MESSAGE);
+}
+
+bool kit_needs_waiting_process(const struct kit_target *target) {
+    return target->workload == NULL && accepts_waits(target) && !accepts(target, WG_VT_JOB) &&
+           !accepts(target, WG_VT_PROCESS_INSTANCE) && !accepts(target, WG_VT_VARIABLE);
+}
+
 /* An exporter of definitions alone gets few records from any load. */
 bool kit_needs_other_load(const struct kit_target *target, const struct wg_run_result *steady) {
     uint64_t records = kit_totals_of(steady, target).delivered;
-    bool may_get_more = accepts(target, WG_VT_USER_TASK) || accepts(target, WG_VT_TIMER) ||
-                        accepts(target, WG_VT_MESSAGE);
+    bool may_get_more = accepts_waits(target);
     bool has_few = records * INSTANCES_PER_RECORD < kit_counter(steady, KIT_INSTANCES);
     return target->workload == NULL && target->load < KIT_COUNT(loads) && has_few &&
            (records == 0 || (may_get_more && target->load == 0 && kit_target_can_repeat(target)));
@@ -53,6 +62,7 @@ void kit_fit_load(json_t *scenario, const struct kit_target *target) {
 
 enum { FLUSH_SECONDS = 3 };         /* in a case's own times */
 #define INSTANT (10 * WG_MS)        /* a shorter time only orders two events */
+#define LONGEST_DELAY (10 * WG_MINUTE) /* that the faults of services accept */
 
 uint64_t kit_time_factor(const struct kit_target *target) {
     return MAX((target->flush_seconds + FLUSH_SECONDS - 1) / FLUSH_SECONDS, 1);
@@ -72,11 +82,22 @@ static void stretch(json_t *mapping, const char *key, uint64_t factor) {
     }
 }
 
+/* A delay of less than a second aims at an operation in progress, which takes no longer. */
+static void stretch_delay(json_t *mapping, uint64_t factor, wg_time longest) {
+    wg_time delay = sim_quantity_value(&sim_durations, kit_text_in(mapping, "delay"));
+    if (delay >= WG_SECOND) {
+        set_quantity(mapping, "delay", &sim_durations,
+                     MIN((uint64_t)delay * factor, (uint64_t)longest));
+    }
+}
+
 static void stretch_entry(json_t *entry, uint64_t factor) {
     static const char *const keys[] = {"at", "for", "from", "until", "redeploy", "deleteAfter"};
     for (size_t i = 0; i < KIT_COUNT(keys); i++) {
         stretch(entry, keys[i], factor);
     }
+    stretch_delay(entry, factor, LONGEST_DELAY);
+    stretch_delay(json_object_get(entry, "after"), factor, WG_TIME_NEVER);
     stretch(json_object_get(entry, "burst"), "every", factor);
     stretch(json_object_get(entry, "workers"), "until", factor);
     int64_t rate = sim_quantity_value(&sim_rates, kit_text_in(entry, "rate"));

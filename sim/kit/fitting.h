@@ -7,6 +7,8 @@
 
 /* Whether the exporter got almost no record in `steady`, and the next `load` may have more. */
 bool kit_needs_other_load(const struct kit_target *target, const struct wg_run_result *steady);
+/* Whether its filter accepts user tasks, timers or messages, but hardly anything of `one-task`. */
+bool kit_needs_waiting_process(const struct kit_target *target);
 /* Replaces `one-task` with the process of the target's `load`. */
 void kit_fit_load(json_t *scenario, const struct kit_target *target);
 

@@ -5,6 +5,7 @@
 #include "sim/base/counter_names.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/single_runs.h"
 #include "sim/os/files.h"
 
@@ -88,6 +89,20 @@ static json_t *ten_minute_keys(const struct kit_case *test, const struct kit_tar
     return keys;
 }
 
+static void decide_ten_minutes(struct kit_mark *mark, const struct kit_case *test,
+                               const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    kit_decide(mark, test, target);
+    if (mark->verdict == WG_PASSED && kit_counter(run, sim_counter_timed_outages) == 0) {
+        kit_mark_not_tested(mark,
+                            kit_counter(run, sim_counter_slow_attempts) > 0
+                                ? "the attempts of ten minutes would take too much real time"
+                                : "Waggle cannot move the clocks of its client library, for which "
+                                  "the outage lasted only seconds",
+                            "--skip sink-down-for-long after checking the library's retry limits");
+    }
+}
+
 /* --- close-with-sink-down --------------------------------------------------------------------- */
 
 /* The log pauses after the third record, so no later export call blocks. But a projection may store
@@ -123,6 +138,7 @@ static bool stop_with_outage(struct kit_case *next, const struct kit_target *tar
 /* --- long-outage ------------------------------------------------------------------------------ */
 
 #define FLOOD_SECONDS 50u
+#define TAIL_SECONDS 12u /* of the outage, after the load */
 #define WITH_RECOVERY "steps: []" /* the exporter is not disabled, and catches up */
 
 /* A projection may keep only a few records of each instance, so its limit is multiplied. */
@@ -137,16 +153,11 @@ static bool is_projection(const struct kit_target *target) {
            !kit_totals_of(target->steady, target).is_listed;
 }
 
-/* The first run has the usual size, because most projections stop accepting records within it. */
-static bool is_large_flood(const struct kit_case *test) {
-    return test->round > 0 && test->yaml == NULL;
-}
-
 /* Offers a quarter more than the exporter may buffer, unless that would take too many instances. */
-static json_t *flood_keys(const struct kit_case *test, const struct kit_target *target) {
-    uint64_t wanted = target->max_backlog + target->max_backlog / 4;
+static json_t *sized_flood_keys(const struct kit_case *test, const struct kit_target *target,
+                                uint64_t factor) {
+    uint64_t wanted = factor * (target->max_backlog + target->max_backlog / 4);
     uint64_t kept = kit_records_kept(target);
-    wanted *= is_large_flood(test) ? projection_factor(target) : 1;
     uint64_t offered = kept == 0 ? wanted : wanted * target->steady_records / kept;
     uint64_t instances = kit_instances_for(target, offered);
     bool is_feasible = instances <= KIT_INSTANCES_MAX;
@@ -164,12 +175,21 @@ static json_t *flood_keys(const struct kit_case *test, const struct kit_target *
     } else if (is_feasible && !is_projection(target)) {
         KIT_SET(keys, "maxBacklog: %" PRIu64, kit_backlog_limit(target));
     }
-    KIT_ADD(keys, "faults", "at: 0s, fault: sink.down, for: %" PRIu64 "s", seconds + 12);
+    KIT_ADD(keys, "faults", "at: 0s, fault: sink.down, for: %" PRIu64 "s", seconds + TAIL_SECONDS);
     if (json_object_get(keys, "steps") == NULL) {
         KIT_ADD(keys, "steps", "at: %" PRIu64 "s, do: disableExporter, exporter: tested",
-                seconds + 11);
+                seconds + TAIL_SECONDS - 1);
     }
     return keys;
+}
+
+/* The first run has the usual size, because most projections stop accepting records within it. */
+static json_t *flood_keys(const struct kit_case *test, const struct kit_target *target) {
+    return sized_flood_keys(test, target, 1);
+}
+
+static json_t *large_flood_keys(const struct kit_case *test, const struct kit_target *target) {
+    return sized_flood_keys(test, target, projection_factor(target));
 }
 
 /* Whether the load gave the exporter more to store than it may buffer. */
@@ -187,19 +207,47 @@ static bool was_overloaded(const struct wg_run_result *run) {
     return any;
 }
 
-/* For the quick card, it is enough that the memory is bounded. */
-static bool is_undecided(const struct wg_run_result *run, const struct kit_target *target) {
-    bool is_enough = target->is_on_quick_card && kit_counter(run, sim_counter_flat_backlog) > 0;
-    return is_projection(target) && !is_enough &&
-           kit_counter(run, "exposed.batchRecords") > kit_backlog_limit(target);
+/* Whether a projection has neither rejected records nor blocked. The size of the load is only an
+ * estimate, so staying just below the limit shows nothing. */
+static bool kept_accepting(const struct wg_run_result *run, const struct kit_target *target) {
+    return is_projection(target) &&
+           kit_counter(run, "exposed.batchRecords") > kit_backlog_limit(target) / 2 &&
+           kit_counter(run, sim_counter_seconds_not_accepting) <=
+               (TAIL_SECONDS + 1) * kit_time_factor(target);
+}
+
+static void decide_unmeasured(struct kit_mark *mark, const struct kit_case *test,
+                              const struct kit_target *target) {
+    (void)test;
+    (void)target;
+    kit_mark_not_tested(mark,
+                        "it accepted every record, and only its live heap over 10,000 records "
+                        "can tell sums from an unbounded buffer",
+                        "the feature `heap` (built in for JARs and Python) with --max-backlog "
+                        "10000 or more, or --skip long-outage");
 }
 
 /* A projection whose memory stays flat either adds records up or drops them, which its recovery
- * shows. If its memory grows, a larger flood looks for the end of its buffer. */
+ * shows. Otherwise a larger flood looks for the end of its buffer, but the quick card starts a slow
+ * one only after seeing the memory grow. */
 static bool flood_again(struct kit_case *next, const struct kit_target *target,
                         const struct wg_run_result *run) {
-    next->yaml = kit_counter(run, sim_counter_flat_backlog) > 0 ? WITH_RECOVERY : NULL;
-    return next->round == 1 && is_undecided(run, target);
+    enum { QUICK_RECORDS = 20000 };
+    if (next->yaml != NULL || !kept_accepting(run, target)) {
+        return false;
+    }
+    bool is_flat = kit_counter(run, sim_counter_flat_backlog) > 0;
+    bool grows = kit_counter(run, sim_counter_growing_backlog) > 0;
+    bool is_affordable = !target->is_on_quick_card ||
+                         target->max_backlog * projection_factor(target) <= QUICK_RECORDS;
+    if (next->round == 1 && !is_flat && (grows || is_affordable)) {
+        next->keys = large_flood_keys;
+        return true;
+    }
+    next->yaml = WITH_RECOVERY;
+    next->claim = KIT_CLAIM_STORED;
+    next->decide = is_flat ? next->decide : decide_unmeasured;
+    return !grows;
 }
 
 /* Here, an exporter that accepts no record at all is correct. */
@@ -218,14 +266,13 @@ static void decide_flood(struct kit_mark *mark, const struct kit_case *test,
                             "a lower --max-backlog N");
         return;
     }
-    if (test->round == 0 && is_undecided(&mark->job.result, target)) {
-        kit_mark_not_tested(mark, "the load did not fill its buffer", NULL);
+    if (test->yaml == NULL && kept_accepting(&mark->job.result, target)) {
+        kit_mark_not_tested(mark, "the load did not fill its buffer", "a higher --max-backlog N");
         return;
     }
     struct kit_totals totals = kit_totals_of(&mark->job.result, target);
-    bool is_flat = kit_counter(&mark->job.result, sim_counter_flat_backlog) > 0;
     char *summary = cli_text("accepted %" PRIu64 " records%s", totals.delivered - totals.duplicates,
-                             is_flat ? " without using more memory" : "");
+                             test->yaml != NULL ? " without using more memory" : "");
     kit_mark_conclude(mark, test, target, summary);
     free(summary);
 }
@@ -242,7 +289,9 @@ static void try_with_recovery(struct kit_test *test, const struct kit_case *fail
     const struct kit_target *target = &test->bench->target;
     if (kit_is_backlog(kit_mark_violation(mark)) && kit_target_can_repeat(target) &&
         !target->is_on_quick_card) {
-        kit_try_variant(test, failed, recovery, mark);
+        struct kit_case usual = *failed;
+        usual.keys = flood_keys;
+        kit_try_variant(test, &usual, recovery, mark);
     }
 }
 
@@ -295,10 +344,8 @@ static const struct kit_case rows[] = {
      .yaml = "outage: clocks",
      .keeps_its_times = true,
      .keys = ten_minute_keys,
-     .conditions = {KIT_HIT("sink.down"),
-                    KIT_EXPOSED("outagesByLibraryClocks",
-                                "Waggle cannot move the clocks of its client library, for which "
-                                "the outage lasted only seconds")}},
+     .decide = decide_ten_minutes,
+     .conditions = {KIT_HIT("sink.down")}},
     {.name = "sink-flaps",
      .expected = "loses nothing when its sink fails between write and flush",
      .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
@@ -366,7 +413,6 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_HIT("sink.down")},
      .claim = KIT_CLAIM_CALLS,
      .workers = KIT_PATIENT_WORKERS,
-     .keeps_its_times = true,
      .keys = flood_keys,
      .next_run = flood_again,
      .decide = decide_flood,

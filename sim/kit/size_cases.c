@@ -172,6 +172,19 @@ static bool confirm_copies(struct kit_case *next, const struct kit_target *targe
     return next->round == 1 && kit_counter(run, sim_counter_retries_copied) > 0;
 }
 
+/* A projection or a filter may rightly send nothing that identifies a retried record. */
+static void decide_without_copies(struct kit_mark *mark, const struct kit_target *target) {
+    const struct wg_run_result *run = &mark->job.result;
+    if (kit_counter(run, sim_counter_retries_unreadable) > 0 &&
+        kit_totals_of(run, target).is_listed && target->steady_skipped == 0) {
+        kit_mark_not_tested(mark, "Waggle cannot read positions or keys in its requests",
+                            "a connection without TLS or compression, or --skip many-retries");
+    } else {
+        kit_mark_not_applicable(mark, "the broker retried no export call that sends a record's "
+                                      "position or key");
+    }
+}
+
 static void decide_retries(struct kit_mark *mark, const struct kit_case *test,
                            const struct kit_target *target) {
     const struct wg_run_result *run = &mark->job.result;
@@ -180,8 +193,7 @@ static void decide_retries(struct kit_mark *mark, const struct kit_case *test,
         kit_mark_not_tested(mark, "one outage does not show why a record was repeated", NULL);
     } else if (mark->verdict == WG_PASSED && target->exporter->sink.has_proxy &&
                !target->has_queue && kit_counter(run, sim_counter_retries_counted) == 0) {
-        kit_mark_not_applicable(mark, "the broker retried no record whose position or key is "
-                                      "visible in the requests");
+        decide_without_copies(mark, target);
     }
 }
 

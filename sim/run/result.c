@@ -404,7 +404,13 @@ static void fill_timing_counters(struct sim_plugin_counters seen, struct wg_run_
                 {sim_counter_timed_outages, seen.outage.timed},
                 {sim_counter_retries_counted, seen.outage.counted},
                 {sim_counter_retries_copied, seen.outage.with_copies},
-                {sim_counter_flat_backlog, seen.outage.is_memory_flat}};
+                {sim_counter_retries_unreadable,
+                 seen.outage.was_retried && !seen.outage.is_readable},
+                {sim_counter_slow_attempts, seen.outage.was_too_slow},
+                {sim_counter_seconds_not_accepting,
+                 (uint64_t)(seen.outage.not_accepting / WG_SECOND)},
+                {sim_counter_growing_backlog, seen.outage.memory == SIM_BACKLOG_GROWS},
+                {sim_counter_flat_backlog, seen.outage.memory == SIM_BACKLOG_FLAT}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (rows[i].value > 0) {
             add_counter(r, "", rows[i].name, rows[i].value);

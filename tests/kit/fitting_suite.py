@@ -8,9 +8,13 @@ from python_targets import sink_servers
 
 from bench import ROOT, Bench, cases, full_tier
 
+# isort: split
+import python_packages  # type: ignore
+
 COMMAND = [sys.executable, "-BS", str(ROOT / "tests/kit/time/timed_program.py")]
 HOOKED = [sys.executable, "-B", COMMAND[-1]]
 FILE = "${run.folder}/records"
+SMALL_FLOOD = ("--max-backlog", 7000)
 
 
 def in_files(**args):
@@ -25,6 +29,19 @@ def in_redis(**args):
     sink = {key: f"{shlex.join(server.client)} {words}" for key, words in commands.items()}
     args |= {"host": "${sink.host}", "port": "${sink.port}"}
     return {"command": HOOKED, "args": args, "sink": sink | {"proxy": server.address}}
+
+
+def in_postgres(**args):
+    server = sink_servers.postgres()
+    server.query("CREATE TABLE IF NOT EXISTS records (part int, pos bigint PRIMARY KEY)")
+    commands = {"contents": "TABLE records", "clear": "TRUNCATE records"}
+    sink = {key: shlex.join([*server.client, query]) for key, query in commands.items()}
+    return {
+        "command": HOOKED,
+        "environment": {"PYTHONPATH": str(python_packages.install("pg8000==1.31.5"))},
+        "args": args | {"host": "${sink.host}", "port": "${sink.port}", "sql": True},
+        "sink": sink | {"proxy": server.address},
+    }
 
 
 def in_service(**args):
@@ -46,6 +63,15 @@ class Card(Bench):
         mark = next(one for one in marks if one["name"] == name)
         self.assertRegex(f"{mark['invariant']} {mark['happened']}", message)
 
+    def is_not_tested(self, name, target, message, *more):
+        (mark,) = self.json(4, *self.words(name, target), *more)["situations"]
+        self.assertTrue(mark["applies"], mark["happened"])
+        self.assertRegex(f"{mark['happened']}; {mark['option']}", message)
+
+    def counters(self, target, more=""):
+        path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
+        return self.json(0, "run", path, "--seed", 1, "--repeat", 0)["runs"][0]["counters"]
+
     def replays(self, name, code):
         """Without the exporter, from a recording of the case's scenario."""
         words = [f"o/{name}.yaml", "--seed", 1]
@@ -58,6 +84,14 @@ class Card(Bench):
 class RareFlushes(Card):
     def test_a_run_waits_for_a_timer_of_up_to_an_hour(self):
         self.passes("steady", in_files(seconds=3600))
+
+    def test_a_second_timer_does_not_hide_the_interval(self):
+        counters = self.counters(in_files(seconds=300, housekeeping=23))
+        self.assertEqual(counters["exporter.flushIntervalSeconds"], 300)
+
+    @full_tier
+    def test_a_flood_meets_a_flush(self):
+        self.passes("long-outage", in_redis(sums=True, seconds=300), *SMALL_FLOOD)
 
     @full_tier
     def test_a_run_waits_for_a_batch_to_become_old_enough(self):
@@ -85,6 +119,10 @@ class Filters(Card):
     def test_a_task_list_gets_user_tasks(self):
         self.passes("steady,sink-down", in_files(types=["USER_TASK"]))
 
+    def test_the_first_fuzzed_run_has_user_tasks(self):
+        path = self.words("steady", in_files(types=["USER_TASK"]))[2]
+        self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)
+
     @full_tier
     def test_other_records_that_the_usual_load_lacks(self):
         for types in (["PROCESS", "USER_TASK"], ["MESSAGE"], ["SIGNAL"]):
@@ -103,8 +141,29 @@ class Outages(Card):
 
     def test_without_clock_jumps_the_case_is_not_tested(self):
         self.environment["WAGGLE_CLOCK_JUMPS"] = "off"
-        (mark,) = self.json(4, *self.words("sink-down-for-long", in_redis()))["situations"]
-        self.assertIn("cannot move the clocks", mark["happened"])
+        self.is_not_tested("sink-down-for-long", in_redis(), "cannot move the clocks.*--skip")
+
+    def test_too_few_attempts_are_not_tested(self):
+        target = in_redis(pause=0.5, cpu_seconds=0.02)
+        self.is_not_tested("sink-down-for-long", target, "too much real time")
+
+    def test_only_a_full_outage_of_its_own_sink_moves_the_clocks(self):
+        keys = "outage: clocks\nservices: [{ id: it, type: topic }, { id: other, type: topic }]"
+        faults = ["refused, service: it", "refused, service: other", "refused, times: 1", "slow"]
+        for fault in faults:
+            more = f"{keys}\nfaults: [{{ at: 2s, for: 4s, fault: service.{fault} }}]"
+            is_timed = "exposed.outagesByLibraryClocks" in self.counters(in_service(), more)
+            self.assertEqual(is_timed, fault == faults[0], fault)
+
+    def test_a_bounded_recursion_passes(self):
+        self.passes("sink-down-for-long", in_redis(pause=3, depth=50))
+
+    def test_several_bulks_that_are_halved_do_not_grow(self):
+        self.passes("service-too-large", in_service(bulks=True, seconds=5))
+
+    def test_unreadable_requests_matter_only_if_export_is_retried(self):
+        self.is_not_tested("many-retries", in_redis(batch=100, hex=True), "cannot read")
+        self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
 
     def test_retries_may_loop_but_not_recurse(self):
         for sink in (in_redis, in_service):
@@ -119,15 +178,28 @@ class Outages(Card):
         self.fails("many-retries", in_redis(batch=100, defect="adds-again"), "a copy of a record")
         self.replays("many-retries", 1)
 
+    def test_copies_are_found_in_sql(self):
+        self.passes("many-retries", in_postgres(batch=100))
+        self.fails("many-retries", in_postgres(batch=100, defect="adds-again"), "a copy of a")
+
     def test_sums_need_no_limit_but_buffers_do(self):
-        self.passes("long-outage", in_redis(sums=True))
+        self.passes("long-outage", in_redis(sums=True), *SMALL_FLOOD)
         keeps = in_redis(sums=True, defect="keeps-records")
         self.fails("long-outage", keeps, "still accepts more", "--max-backlog", 1200)
 
-    def test_the_whole_card_tells_sums_from_dropped_records(self):
-        words = self.words("long-outage", in_redis(sums=True, defect="drops"))
-        words.remove("--quick")
-        self.assertEqual(self.json(1, *words)["situations"][0]["invariant"], "sink-state")
+    def test_sums_without_a_measured_heap_are_not_tested(self):
+        for command in (HOOKED, COMMAND):
+            target = in_redis(sums=True) | {"command": command}
+            self.is_not_tested("long-outage", target, "live heap", "--max-backlog", 200)
+
+    def test_a_projection_must_stop_accepting_to_pass_the_larger_flood(self):
+        keeps = {"sums": True, "defect": "keeps-records"}
+        self.passes("long-outage", in_redis(**keeps, batch=400), "--max-backlog", 200)
+        self.passes("long-outage", in_redis(**keeps, pause=1), "--max-backlog", 200)
+        self.is_not_tested("long-outage", in_redis(**keeps), "live heap", "--max-backlog", 100)
+
+    def test_the_quick_card_tells_sums_from_dropped_records(self):
+        self.fails("long-outage", in_redis(sums=True, defect="drops"), "sink-state", *SMALL_FLOOD)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-/* Which requests have grown with their retries, and when a slow run may be given up. */
+/* What has grown during an outage, how delays are fitted, and when a slow run may be given up. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,16 +6,22 @@
 #include <cmocka.h>
 
 #include "sim/exporter_host/outage/outage.h"
+#include "sim/kit/document.h"
+#include "sim/kit/fitting.h"
 #include "sim/sinks/services/request_contents.h"
 #include "sim/sweep/time_limit.h"
 
 #include <string.h>
 
+#define LATEST 18
+#define KEY(digit) "225179981368525" #digit " "
+#define KEYS KEY(1) KEY(2) KEY(3) KEY(4) KEY(5) KEY(6) KEY(7) KEY(8)
 #define RECORD(position, id) "{\"position\":" #position ",\"id\":\"" #id "\"}"
 
 static struct sim_request_contents contents(const char *body) {
     return sim_request_contents_of(
-        &(struct sim_http_request){.body = (char *)(uintptr_t)body, .body_bytes = strlen(body)});
+        &(struct sim_http_request){.body = (char *)(uintptr_t)body, .body_bytes = strlen(body)},
+        LATEST);
 }
 
 static bool repeats(const char *before, const char *larger) {
@@ -30,6 +36,50 @@ static void only_a_copy_makes_a_request_grow(void **state) {
     assert_false(repeats(RECORD(1, a), RECORD(2, a) RECORD(3, a)));
     assert_false(repeats(RECORD(1, a) RECORD(1, b), RECORD(2, a) RECORD(2, b) RECORD(3, a)));
     assert_false(repeats("job,17\n", "job,18\njob,19\n"));
+}
+
+static void a_copy_may_have_its_own_id(void **state) {
+    (void)state;
+    assert_true(repeats("a,17 b,18", "a,17 b,18 c,18"));
+    assert_true(repeats(KEYS "a", KEYS "a b " KEY(8)));
+    assert_false(repeats(KEYS "a", KEYS "a b " KEY(9)));
+    assert_false(repeats("a " KEY(1), "b " KEY(1) "c " KEY(1))); /* of their definition */
+}
+
+/* While the backlog doubles from `records`. */
+static enum sim_backlog_memory memory(bool is_heap, int64_t records, const int64_t *kibibytes) {
+    struct sim_backlog_sample samples[SIM_BACKLOG_STEPS + 1];
+    for (int i = 0; i <= SIM_BACKLOG_STEPS; i++) {
+        samples[i] = (struct sim_backlog_sample){records + records * i / SIM_BACKLOG_STEPS,
+                                                 (9000 + kibibytes[i]) << 10, is_heap};
+    }
+    return sim_backlog_memory_of(samples);
+}
+#define HEAP(records, ...) memory(true, records, (int64_t[]){0, __VA_ARGS__})
+#define RESIDENT(records, ...) memory(false, records, (int64_t[]){0, __VA_ARGS__})
+
+static void memory_must_grow_steadily_or_above_the_noise(void **state) {
+    (void)state;
+    assert_int_equal(HEAP(12000, 1, 90, 91, 130), SIM_BACKLOG_FLAT);
+    assert_int_equal(HEAP(12000, 15, 30, 45, 60), SIM_BACKLOG_GROWS);
+    assert_int_equal(HEAP(12000, 0, 0, 1024, 1024), SIM_BACKLOG_GROWS); /* an array doubles */
+    assert_int_equal(HEAP(2000, 0, 0, 0, 0), SIM_BACKLOG_UNKNOWN);
+    assert_int_equal(HEAP(2000, 100, 200, 300, 400), SIM_BACKLOG_GROWS);
+    assert_int_equal(RESIDENT(80000, 0, 0, 0, 0), SIM_BACKLOG_UNKNOWN);
+    assert_int_equal(RESIDENT(80000, 0, 32000, 32000, 32000), SIM_BACKLOG_UNKNOWN);
+    assert_int_equal(RESIDENT(80000, 8000, 16000, 24000, 32000), SIM_BACKLOG_GROWS);
+}
+
+static void long_delays_follow_the_flush_interval(void **state) {
+    (void)state;
+    json_t *keys = kit_parse("faults: [{ delay: 10s }, { after: { delay: 1200ms } }, "
+                             "{ after: { delay: 100ms } }]");
+    json_t *wanted = kit_parse("faults: [{ delay: 10m }, { after: { delay: 2m } }, "
+                               "{ after: { delay: 100ms } }]");
+    kit_fit_times(keys, &(struct kit_target){.flush_seconds = 300});
+    assert_true(json_equal(json_object_get(keys, "faults"), json_object_get(wanted, "faults")));
+    json_decref(keys);
+    json_decref(wanted);
 }
 
 static void positions_are_counted_in_text_and_in_binary(void **state) {
@@ -74,6 +124,9 @@ static void a_slow_run_is_given_up_only_after_a_new_acknowledgement(void **state
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_copy_makes_a_request_grow),
+        cmocka_unit_test(a_copy_may_have_its_own_id),
+        cmocka_unit_test(memory_must_grow_steadily_or_above_the_noise),
+        cmocka_unit_test(long_delays_follow_the_flush_interval),
         cmocka_unit_test(positions_are_counted_in_text_and_in_binary),
         cmocka_unit_test(copies_must_follow_the_retries_of_both_outages),
         cmocka_unit_test(a_slow_run_is_given_up_only_after_a_new_acknowledgement),

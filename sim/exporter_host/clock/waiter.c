@@ -20,7 +20,7 @@
 #define RESPONSE_LIMIT (5 * WG_SECOND)
 
 enum { STACK_BYTES = 16 << 10, CHECK_EVERY_MS = 10 };
-enum { RECURSIVE_FRAMES = 16 }; /* Python shows only the innermost 100 frames */
+#define PYTHON_TRUNCATION "\n  ...\n" /* after the innermost 100 frames */
 
 struct sim_waiter sim_waiter_of_call(const struct wg_exporter_ctx *ctx) {
     struct sim_program_clock *clock = ctx->port->jumps.clocks;
@@ -152,18 +152,23 @@ static bool read_stack(struct sim_plugin_port *port, struct sim_waiter waiter,
     return strstr(stack, "\n ") != NULL;
 }
 
-struct sim_stack_summary sim_waiter_recursion(struct sim_plugin_port *port,
-                                              struct sim_waiter waiter) {
-    struct sim_stack_summary found = {""};
+struct sim_recursion sim_waiter_recursion(struct sim_plugin_port *port, struct sim_waiter waiter) {
     char stack[STACK_BYTES] = "", *rest;
-    char *line = read_stack(port, waiter, stack) ? strtok_r(stack, "\n", &rest) : NULL;
-    for (; line != NULL && found.text[0] == '\0'; line = strtok_r(NULL, "\n", &rest)) {
-        int count = 1;
+    if (!read_stack(port, waiter, stack)) {
+        return (struct sim_recursion){.depth = 0};
+    }
+    struct sim_recursion found = {.is_truncated = strlen(stack) == STACK_BYTES - 1 ||
+                                                  strstr(stack, PYTHON_TRUNCATION) != NULL};
+    for (char *line = strtok_r(stack, "\n", &rest); line != NULL;
+         line = strtok_r(NULL, "\n", &rest)) {
+        uint32_t count = 1;
         for (const char *at = rest; at != NULL && (at = strstr(at, line)) != NULL; at++) {
             count++;
         }
-        if (count >= RECURSIVE_FRAMES && !is_of_library(line)) {
-            add_frame(&found, line);
+        if (count > found.depth && !is_of_library(line)) {
+            found.depth = count;
+            found.frame.text[0] = '\0';
+            add_frame(&found.frame, line);
         }
     }
     return found;

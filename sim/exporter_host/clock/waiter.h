@@ -26,8 +26,13 @@ struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct s
 /* The same, and it is recorded; in a replay, it is the recorded one. Empty without a clock. */
 struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
                                              struct sim_waiter waiter);
-/* A frame of the exporter's own code that fills the top of the stack; empty if there is none. */
-struct sim_stack_summary sim_waiter_recursion(struct sim_plugin_port *port,
-                                              struct sim_waiter waiter);
+
+/* The most frequent frame of the exporter's own code. */
+struct sim_recursion {
+    struct sim_stack_summary frame;
+    uint32_t depth;    /* its number of occurrences; 0 = the stack is unknown */
+    bool is_truncated; /* the stack is too deep to be read in full */
+};
+struct sim_recursion sim_waiter_recursion(struct sim_plugin_port *port, struct sim_waiter waiter);
 
 #endif

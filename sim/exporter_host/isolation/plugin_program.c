@@ -328,8 +328,7 @@ static int32_t export_record(void *self, const struct wg_exporter_record *record
         schedule_idle(instance);
         if (sim_outage_wants_memory(instance->ctx)) {
             struct sim_memory_sample sample = measure_memory(instance);
-            /* Resident memory may stay the same while a buffer grows. */
-            sim_outage_note_memory(instance->ctx, sample.is_heap ? sample.bytes : 0);
+            sim_outage_note_memory(instance->ctx, sample.bytes, sample.is_heap != 0);
         }
     }
     return result;

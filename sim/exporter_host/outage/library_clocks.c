@@ -16,11 +16,14 @@
 #define STEP (500 * WG_MS)
 /* Servers reject signed requests from a clock that is a quarter of an hour ahead. */
 #define LONGEST_OUTAGE (10 * WG_MINUTE)
-#define REAL_LIMIT (20 * WG_SECOND) /* after which the clocks still move, but attempts are fewer */
+#define REAL_LIMIT (20 * WG_SECOND) /* for one call, which must not seem to hang */
 #define SETTLE_LIMIT (4 * WG_MS)
 #define SETTLE_PAUSE (250 * WG_US)
 
-enum { ATTEMPTS_BEFORE_STACK = 128 }; /* above the usual limits of a bounded recursion */
+/* The attempts of one call at which its stack is read. The last is above the usual limits of a
+ * bounded recursion. */
+enum { FIRST_STACK = 32, STACK_EVERY = 8, LAST_STACK = 128 };
+enum { RECURSIVE_FRAMES = 16 };
 
 static wg_time lag_at(const struct sim_plugin_port *port, wg_time now) {
     const struct sim_outage_clocks *clocks = &port->outage.clocks;
@@ -41,25 +44,25 @@ static bool end_outage(struct sim_plugin_port *port, wg_time now) {
         }
         sim_jumps_force(port, MAX(lag_at(port, now), 0));
     }
-    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);
+    return !port->outage.counters.was_too_slow &&
+           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);
 }
 
 void sim_outage_set_down(struct sim_plugin_port *port, bool is_down, wg_time now) {
     struct sim_outage_clocks *clocks = &port->outage.clocks;
-    if (port->options.outage_check != SIM_OUTAGE_CLOCKS || port->options.exporter_count == 0 ||
-        is_down == clocks->is_down) {
+    if (is_down == clocks->is_down) {
         return;
     }
-    port->outage.counters.timed += !is_down && end_outage(port, now);
+    if (!is_down && port->options.outage_check == SIM_OUTAGE_CLOCKS) {
+        port->outage.counters.timed += end_outage(port, now);
+    } else if (!is_down && port->options.outage_check == SIM_OUTAGE_MEMORY) {
+        port->outage.counters.not_accepting = MAX(now - port->outage.accepted_at, 0);
+    }
     *clocks = (struct sim_outage_clocks){.is_down = is_down};
 }
 
 static bool is_in_outage(const struct wg_exporter_ctx *ctx) {
     return ctx->port->outage.clocks.is_down && sim_outage_checks(ctx, SIM_OUTAGE_CLOCKS);
-}
-
-static bool has_real_time(const struct sim_outage_clocks *clocks) {
-    return cli_monotonic_ns() - clocks->real_began < REAL_LIMIT;
 }
 
 /* Lets the threads that the last jump has woken make their attempts. */
@@ -76,21 +79,28 @@ void sim_outage_catch_up(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_port *port = ctx->port;
     wg_time lag = is_in_outage(ctx) && has_network_client(port) ? lag_at(port, ctx->now) : 0;
     if (lag > STEP && sim_jumps_can_force(port)) {
-        if (has_real_time(&port->outage.clocks)) {
-            await_threads(ctx);
-        }
+        await_threads(ctx);
         sim_jumps_force(port, lag);
     }
 }
 
+/* A bounded recursion returns or stays at its limit, so some sample is no deeper than the last. */
 static void check_stack(struct wg_exporter_ctx *ctx, struct sim_outage_note *note) {
-    struct sim_stack_summary frame = sim_waiter_recursion(ctx->port, sim_waiter_of_call(ctx));
-    if (frame.text[0] != '\0') {
+    struct sim_outage_clocks *clocks = &ctx->port->outage.clocks;
+    if (clocks->is_stack_bounded || clocks->attempts < FIRST_STACK ||
+        clocks->attempts > LAST_STACK || clocks->attempts % STACK_EVERY != 0) {
+        return;
+    }
+    struct sim_recursion seen = sim_waiter_recursion(ctx->port, sim_waiter_of_call(ctx));
+    bool is_deep = seen.depth >= RECURSIVE_FRAMES;
+    clocks->is_stack_bounded = seen.depth <= clocks->depth && !(is_deep && seen.is_truncated);
+    clocks->depth = seen.depth;
+    if (clocks->attempts == LAST_STACK && is_deep && !clocks->is_stack_bounded) {
         note->breach = SIM_BREACH_STACK_GROWS;
         snprintf(note->text, sizeof note->text,
                  "retries recursively %s, and was still doing so after %d attempts in one call",
-                 frame.text, ATTEMPTS_BEFORE_STACK);
-        ctx->port->outage.clocks.real_began -= REAL_LIMIT; /* more attempts would add nothing */
+                 seen.frame.text, LAST_STACK);
+        clocks->is_recursive = true; /* more attempts would add nothing */
     }
 }
 
@@ -102,20 +112,23 @@ bool sim_outage_pace_attempt(struct wg_exporter_ctx *ctx) {
     if (clocks->attempts == 0) { /* for the client, the outage begins now */
         clocks->began = ctx->now;
         clocks->client_began = sim_jumps_now(&ctx->port->jumps);
+    }
+    if (clocks->attempts == 0 || clocks->call != ctx->call->call_id) {
+        clocks->call = ctx->call->call_id;
+        clocks->attempts = clocks->depth = 0;
         clocks->real_began = cli_monotonic_ns();
     }
-    clocks->attempts = clocks->call == ctx->call->call_id ? clocks->attempts + 1 : 1;
-    clocks->call = ctx->call->call_id;
-    bool is_paced = clocks->attempts > 1 && has_real_time(clocks) &&
+    clocks->attempts++;
+    bool is_paced = clocks->attempts > 1 && !clocks->is_recursive &&
+                    !ctx->port->outage.counters.was_too_slow &&
                     ctx->now - clocks->began < LONGEST_OUTAGE && sim_jumps_can_force(ctx->port);
     if (is_paced) {
         wg_time pause = sim_jumps_time_of(ctx) - clocks->client_attempt_at;
         wg_time wanted = MAX((pause + STEP / 10) / STEP, 1) * STEP;
         wg_time passed = ctx->now + ctx->spent - clocks->attempt_at;
         struct sim_outage_note note = {.delay = MAX(wanted - passed, WG_MS)};
-        if (clocks->attempts == ATTEMPTS_BEFORE_STACK) {
-            check_stack(ctx, &note);
-        }
+        note.was_too_slow = cli_monotonic_ns() - clocks->real_began >= REAL_LIMIT;
+        check_stack(ctx, &note);
         sim_outage_apply(ctx, &note);
         sim_outage_catch_up(ctx);
     }

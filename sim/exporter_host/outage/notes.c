@@ -16,6 +16,9 @@ bool sim_outage_checks(const struct wg_exporter_ctx *ctx, enum sim_outage_check 
 static void apply(struct wg_exporter_ctx *ctx, const struct sim_outage_note *note) {
     ctx->port->outage.counters.counted += note->counted;
     ctx->port->outage.counters.with_copies += note->with_copies;
+    ctx->port->outage.counters.was_retried |= note->was_retried != 0;
+    ctx->port->outage.counters.is_readable |= note->is_readable != 0;
+    ctx->port->outage.counters.was_too_slow |= note->was_too_slow != 0;
     if (note->breach == SIM_BREACH_STACK_GROWS || note->breach == SIM_BREACH_RETRY_GROWS) {
         sim_plugin_breach(ctx, (enum sim_breach)note->breach, 0, "%s", note->text);
     }

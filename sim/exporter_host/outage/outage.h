@@ -20,11 +20,20 @@ struct sim_retry_copies {
     uint32_t copies[SIM_MARK_COUNT];
 };
 
+enum { SIM_BACKLOG_STEPS = 4 }; /* between samples, while the backlog doubles */
+
+struct sim_backlog_sample {
+    int64_t records, bytes; /* bytes <= 0: not measured */
+    bool is_heap;           /* else resident memory */
+};
+
 /* Of a run; all zero at its start. */
 struct sim_outage {
     struct sim_outage_counters counters;
     struct sim_outage_clocks {
         bool is_down;
+        bool is_stack_bounded, is_recursive;
+        uint32_t depth; /* of the recursion, at the latest sample in this call */
         wg_time began, client_began, real_began;
         uint64_t call; /* of the latest failed attempt */
         uint32_t attempts;
@@ -33,9 +42,11 @@ struct sim_outage {
     struct sim_outage_copies {
         uint64_t call;
         int64_t marks[SIM_MARK_COUNT], previous;
+        bool is_readable;
         struct sim_retry_copies current, suspected;
     } copies;
-    int64_t backlog_bytes; /* the memory at the latest sample */
+    struct sim_backlog_sample samples[SIM_BACKLOG_STEPS + 1]; /* the latest is last */
+    wg_time accepted_at;                                      /* its latest record */
 };
 
 /* --- notes.c: what a replay cannot observe again ---------------------------------------------- */
@@ -44,6 +55,7 @@ struct sim_outage_note {
     wg_time delay; /* virtual time that passes in the call */
     uint32_t breach; /* enum sim_breach, if there is a text */
     uint16_t counted, with_copies;
+    uint8_t was_retried, is_readable, was_too_slow;
     char text[320];
 };
 void sim_outage_apply(struct wg_exporter_ctx *ctx, const struct sim_outage_note *note);
@@ -73,6 +85,8 @@ bool sim_copies_follow_retries(struct sim_retry_copies shorter, struct sim_retry
 
 /* After an export call that accepted its record. */
 bool sim_outage_wants_memory(const struct wg_exporter_ctx *ctx);
-void sim_outage_note_memory(struct wg_exporter_ctx *ctx, int64_t bytes);
+void sim_outage_note_memory(struct wg_exporter_ctx *ctx, int64_t bytes, bool is_heap);
+enum sim_backlog_memory
+sim_backlog_memory_of(const struct sim_backlog_sample samples[static SIM_BACKLOG_STEPS + 1]);
 
 #endif

@@ -15,6 +15,7 @@
 
 enum {
     FEWEST_RETRIES = 8,
+    LEAST_DISTINCT = 100, /* smaller numbers occur in any bytes */
     MOST_USES = 4, /* of the number in one copy of its record */
     SLACK = 3      /* other uses, and copies that were split between two reads */
 };
@@ -42,6 +43,10 @@ static uint32_t count_number(text_view bytes, int64_t number) {
 
 void sim_outage_count_copies(void *self, text_view bytes) {
     struct sim_outage_copies *all = self;
+    for (int i = 0; i < SIM_MARK_COUNT && !all->is_readable; i++) {
+        all->is_readable =
+            all->marks[i] >= LEAST_DISTINCT && count_number(bytes, all->marks[i]) > 0;
+    }
     for (int i = 0; i < SIM_MARK_COUNT && all->current.retries >= FEWEST_RETRIES; i++) {
         all->current.copies[i] += all->marks[i] > 0 ? count_number(bytes, all->marks[i]) : 0;
     }
@@ -73,7 +78,7 @@ bool sim_copies_follow_retries(struct sim_retry_copies shorter, struct sim_retry
 }
 
 static void conclude(struct wg_exporter_ctx *ctx, struct sim_outage_copies *all) {
-    struct sim_outage_note note = {0};
+    struct sim_outage_note note = {.was_retried = true};
     for (int i = 0; i < SIM_MARK_COUNT; i++) {
         note.counted |= all->current.copies[i] > 0;
         note.with_copies |= is_frequent(all->current, i);
@@ -91,8 +96,14 @@ static void conclude(struct wg_exporter_ctx *ctx, struct sim_outage_copies *all)
 
 void sim_outage_follow_retries(struct wg_exporter_ctx *ctx) {
     struct sim_outage_copies *all = &ctx->port->outage.copies;
-    if (!sim_outage_checks(ctx, SIM_OUTAGE_COPIES) || ctx->call->kind != WG_PLUGIN_EXPORT ||
-        ctx->partition != 1 || ctx->call->call_id == all->call) {
+    if (!sim_outage_checks(ctx, SIM_OUTAGE_COPIES)) {
+        return;
+    }
+    if (all->is_readable && !ctx->port->outage.counters.is_readable) {
+        sim_outage_apply(ctx, &(struct sim_outage_note){.is_readable = true});
+    }
+    if (ctx->call->kind != WG_PLUGIN_EXPORT || ctx->partition != 1 ||
+        ctx->call->call_id == all->call) {
         return;
     }
     const struct wg_record *record = ctx->call->record;

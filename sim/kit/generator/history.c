@@ -3,6 +3,7 @@
 #include "sim/kit/generator/draw.h"
 
 #include "sim/kit/cases.h"
+#include "sim/kit/fitting.h"
 #include "sim/kit/order.h"
 #include "sim/sweep/swarm/drawn_processes.h"
 
@@ -83,8 +84,8 @@ static void measure_built_in(const struct kit_target *target, struct kit_history
 
 struct kit_history kit_draw_history(const struct kit_draw *draw, enum kit_history_kind kind,
                                     struct kit_input *input) {
-    struct kit_history h = {.processes = kind == KIT_HISTORY_BROAD ? KIT_ORDER : KIT_ONE_TASK,
-                            .failures = 100};
+    bool is_broad = kind == KIT_HISTORY_BROAD || kit_needs_waiting_process(draw->target);
+    struct kit_history h = {.processes = is_broad ? KIT_ORDER : KIT_ONE_TASK, .failures = 100};
     kit_history_make_pair(&h);
     if (kind != KIT_HISTORY_DRAWN) {
         return h;

@@ -5,6 +5,8 @@
 #include "sim/run/faults/active.h"
 #include "sim/world/sim_store.h"
 
+#include <string.h>
+
 /* Time never stands still or runs back, however many drifts come together. */
 #define SLOWEST_PPM (-900000)
 
@@ -110,12 +112,31 @@ static void enforce_on_exporters(struct sim_cluster *c) {
     }
 }
 
+static bool rejects_everything(const struct sim_active_fault *fault) {
+    static const char *const names[] = {"sink.down", "tcp.refuse", "service.refused", "file.error"};
+    bool rejects = false;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        rejects |= strcmp(fault->row->name, names[i]) == 0;
+    }
+    return rejects && fault->action.times == 0;
+}
+
+static bool targets_first_sink(const struct sim_cluster *c, const struct sim_active_fault *fault) {
+    const struct sim_exporter_options *first = &c->scenario->exporters[0];
+    if (fault->row->targets == SIM_TARGETS_SERVICE) {
+        return (first->service != 0 || first->url != NULL) &&
+               (fault->action.service == 0 || fault->action.service == first->service);
+    }
+    bool is_remote = first->service != 0 || first->sink.is_remote;
+    return fault->action.exporter <= 0 && (!fault->row->needs_proxy || first->sink.has_proxy) &&
+           !(is_remote && strcmp(fault->row->name, "file.error") == 0);
+}
+
+/* Whether no operation of the first exporter can reach its sink. */
 static bool has_outage(const struct sim_cluster *c) {
     bool has = false;
-    for (uint32_t i = 0; i < c->active_count; i++) {
-        const struct sim_active_fault *fault = &c->active[i];
-        has |= fault->action.exporter <= 0 && (fault->row->targets == SIM_TARGETS_EXPORTER ||
-                                               fault->row->targets == SIM_TARGETS_SERVICE);
+    for (uint32_t i = 0; i < c->active_count && c->scenario->exporter_count > 0; i++) {
+        has |= rejects_everything(&c->active[i]) && targets_first_sink(c, &c->active[i]);
     }
     return has;
 }

@@ -50,10 +50,10 @@ static void report(struct sim_service *service, const struct sim_exchange_caller
 
 /* Several different requests may be in flight, and fail in the order of their sizes. Bodies are
  * read only once they grow, so the first growth has nothing to be compared with. */
-static bool repeats_record(struct sim_retried_request *retried,
-                           const struct sim_http_request *request) {
+static bool repeats_record(struct sim_writer *writer, const struct sim_http_request *request) {
+    struct sim_retried_request *retried = &writer->retried;
     struct sim_request_contents before = retried->contents;
-    retried->contents = sim_request_contents_of(request);
+    retried->contents = sim_request_contents_of(request, writer->offered);
     return retried->growths == 0 || sim_request_repeats(before, retried->contents);
 }
 
@@ -84,7 +84,7 @@ void sim_retry_growth_note_request(struct sim_service *service,
     } else {
         bool has_grown = bytes >= retried->bytes + LEAST_GROWTH;
         retried->bytes = bytes;
-        if (has_grown && repeats_record(retried, request) && ++retried->growths == GROWTHS) {
+        if (has_grown && repeats_record(writer, request) && ++retried->growths == GROWTHS) {
             report(service, caller, retried);
         }
     }

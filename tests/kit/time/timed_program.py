@@ -1,7 +1,9 @@
-"""A batching exporter for files, Redis or HTTP. It is correct unless it has a `defect`.
+"""A batching exporter for files, Redis, SQL or HTTP. It is correct unless it has a `defect`.
 
 `seconds`: of its timer. `age`: in timer calls, at which it flushes. `batch`: its buffer's limit.
-`types`: its filter. `sums`: it stores only the number of its records, and so needs no limit."""
+`types`: its filter. `sums`: it stores only the number of its records, and so needs no limit.
+`housekeeping`: the seconds of a second timer. `depth`: it retries by a recursion of that depth.
+`hex`: positions are unreadable in its requests. `bulks`: it keeps several, and halves after 413."""
 
 import http.client
 import json
@@ -42,21 +44,51 @@ def to_redis(*commands):
             raise OSError("the batch was not stored")
 
 
+def to_postgres(records):
+    from pg8000.native import Connection, Error  # type: ignore  # noqa: PLC0415
+
+    rows = ", ".join(f"({record['partitionId']}, {record['position']})" for record in records)
+    try:
+        with Connection("postgres", args["host"], port=args["port"], timeout=5) as database:
+            database.run(f"INSERT INTO records VALUES {rows} ON CONFLICT DO NOTHING")
+    except Error as error:
+        raise OSError("the batch was not stored") from error
+
+
 def to_http(records):
     url = urlsplit(args["url"])
     client = http.client.HTTPConnection(url.netloc, timeout=5)
     try:
         client.request("POST", url.path, json.dumps(records))
-        if client.getresponse().status >= 300:
-            raise OSError("the batch was not stored")
+        if (status := client.getresponse().status) >= 300:
+            raise OSError(status, "the batch was not stored")
     finally:
         client.close()
+
+
+def to_http_in_bulks():
+    """All bulks are sent before any is retried, so requests of rising sizes fail in a row."""
+    bulks = [pending[n * n : (n + 1) ** 2] for n in range(len(pending)) if n * n < len(pending)]
+    for bulk in bulks:
+        try:
+            to_http(bulk)
+        except OSError as error:
+            if error.errno != 413 or len(bulk) == 1:
+                raise
+            bulks.extend([bulk[: len(bulk) // 2], bulk[len(bulk) // 2 :]])
 
 
 def send():
     lines = [f"{record['partitionId']} {record['position']}" for record in pending]
     if "file" in args:
         to_file(lines)
+    elif args.get("sql"):
+        to_postgres(pending)
+    elif args.get("bulks"):
+        to_http_in_bulks()
+    elif args.get("hex"):
+        escaped = ("".join(f"\\x{byte:x}" for byte in line.encode()) for line in lines)
+        to_redis(*(f'SADD records "{line}"' for line in escaped))
     elif "url" in args:
         to_http(pending)
     elif args.get("sums"):
@@ -75,16 +107,29 @@ def send_as_library():
     try:
         send()
     except OSError:
+        busy_until = time.process_time() + args.get("cpu_seconds", 0)
+        while time.process_time() < busy_until:
+            pass
         state["down_since"] = state["down_since"] or threading._time()
         state["is_shut_down"] = threading._time() - state["down_since"] > args.get("patience", 1e9)
         raise
     state["down_since"] = None
 
 
+def send_recursively(depth):
+    try:
+        return send_as_library()
+    except OSError:
+        if depth == 1:
+            raise
+    time.sleep(args["pause"])
+    return send_recursively(depth - 1)
+
+
 def send_with_retries():
     while True:
         try:
-            return send_as_library()
+            return send_recursively(args.get("depth", 1))
         except OSError:
             if "pause" not in args:
                 raise
@@ -113,12 +158,14 @@ def export(record, actions):
 
 
 def handle(call, actions):
+    if "housekeeping" in args and (call["do"] == "open" or call.get("timer") == 2):
+        actions.append({"do": "schedule", "timer": 2, "delayNs": args["housekeeping"] * 10**9})
     if call["do"] == "configure":
         args.update(call["args"])
         actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": args.get("types")})
     elif call["do"] == "export":
         export(call["record"], actions)
-    elif call["do"] in ("open", "timer"):
+    elif call.get("timer") != 2 and call["do"] in ("open", "timer"):
         state["ticks"] += 1
         seconds = 2 ** state["ticks"] if has("endless-back-off") else args.get("seconds", 1)
         actions.append({"do": "schedule", "timer": 1, "delayNs": seconds * 10**9})

@@ -188,6 +188,15 @@ void sim_place_set(char part[static SIM_PLACE_BYTES], const char *text,
     text_free(&shown);
 }
 
+/* A command's line names its table only if it begins like `jobs: `. */
+static text_view table_of(const struct sim_row *row) {
+    if ((row->head.flags & SIM_ROW_LINE) == 0) {
+        return text_of(row->head.kind);
+    }
+    size_t len = strcspn(row->head.line, " \"");
+    return (text_view){row->head.line, len > 0 && row->head.line[len - 1] == ':' ? len - 1 : 0};
+}
+
 struct sim_place sim_difference_place(const struct sim_difference *d,
                                       const struct sim_secrets *secrets) {
     const struct sim_rowset *lists[] = {&d->after, &d->missing, &d->extra};
@@ -195,15 +204,16 @@ struct sim_place sim_difference_place(const struct sim_difference *d,
     const struct sim_row *row = first->items[0];
     json_t *changes = d->after.count > 0 ? sim_row_changes(d->before.items[0], row) : NULL;
     struct sim_place place = {0};
-    struct text key = {0}, line = line_of(row);
-    bool has_table = (row->head.flags & SIM_ROW_LINE) == 0;
+    struct text table = {0}, key = {0}, line = line_of(row);
+    bool has_table = true;
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         for (size_t k = 0; k < lists[i]->count; k++) {
-            has_table &= strcmp(lists[i]->items[k]->head.kind, row->head.kind) == 0;
+            has_table &= text_equal(table_of(lists[i]->items[k]), table_of(row));
         }
     }
     put_own_key(&key, row, "");
-    sim_place_set(place.table, has_table ? row->head.kind : NULL, secrets);
+    text_put(&table, has_table ? table_of(row) : TEXT_NONE);
+    sim_place_set(place.table, text_terminate(&table), secrets);
     sim_place_set(place.key, text_terminate(&key), secrets);
     sim_place_set(place.column, json_object_iter_key(json_object_iter(changes)), secrets);
     if (changes == NULL && first->count == sim_difference_count(d)) {
@@ -211,6 +221,7 @@ struct sim_place sim_difference_place(const struct sim_difference *d,
         sim_place_set(place.example, text_terminate(&line), secrets);
     }
     json_decref(changes);
+    text_free(&table);
     text_free(&key);
     text_free(&line);
     return place;

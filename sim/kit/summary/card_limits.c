@@ -116,9 +116,12 @@ static void add_left_out(struct wg_overview *overview, const struct kit_card *ca
 /* A warning begins with its table and column, and has the details of a run after them. */
 static bool is_same_topic(const struct wg_result_not_checked *one,
                           const struct wg_result_not_checked *other) {
+    size_t names = strcspn(other->reason, " ");
+    names += strspn(other->reason + names, " ");
+    names += strcspn(other->reason + names, " ");
     return strcmp(one->check, other->check) == 0 &&
            (strcmp(one->check, "sink-prediction") != 0 ||
-            strncmp(one->reason, other->reason, strcspn(other->reason, ",0123456789")) == 0);
+            strncmp(one->reason, other->reason, names) == 0);
 }
 
 /* Whether the entry is the first of its check among the runs that passed. */

@@ -153,12 +153,15 @@ static json_t *learn_with_dates(const struct learning *l, struct sim_model_input
                                    .is_impatient = l->second.is_impatient};
     options.date = SIM_SAMPLE_DISTANT;
     sim_sample_make(&sample, &options);
-    if (!sim_run_sample(&dated)) {
+    bool has_worked =
+        sim_run_sample(&dated) || (!dated.outcome.is_blamed && sim_run_sample(&dated));
+    if (!has_worked) {
         sim_observation_done(&dated.seen);
     }
     json_decref(model);
     input.dated = &dated.seen;
     model = sim_model_learn(&input);
+    json_object_set_new(model, "undated", json_boolean(!has_worked));
     sim_observation_done(&dated.seen);
     sim_sample_done(&sample);
     return model;
@@ -350,6 +353,11 @@ static void add_findings(const struct sim_subject *subject) {
         sim_unknown(subject, SIM_UNCHECKED_CELLS,
                     "the exporter fails for all distant dates, so the sample log had no turn "
                     "of a year");
+    }
+    if (json_is_true(json_object_get(model, "undated"))) {
+        sim_unknown(subject, SIM_UNCHECKED_CELLS,
+                    "dates were not checked against the log, because the exporter fails for the "
+                    "sample log on a distant date");
     }
     if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");

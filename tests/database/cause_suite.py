@@ -70,9 +70,17 @@ def a_version_needs_no_option_but_a_count_of_events_may_not_double():
 
 
 @case
+def a_name_alone_makes_no_version():
+    schema = "CREATE TABLE job (key bigint PRIMARY KEY, version int)"
+    count = "ON CONFLICT (key) DO UPDATE SET version = job.version + 1"
+    on = {"JOB": "INSERT INTO job VALUES ({key}, 1) " + count}
+    violates(Run(tables(schema, on, forgets=True), KILL), "lines-missing", "version is")
+
+
+@case
 def a_number_that_counts_writes_is_a_version_whatever_its_name():
     done = Run(orm("stamp", merges=True, forgets=True), KILL, contract="batchEnds").passes()
-    assert "`stamp` rises with smaller" in str(notes(done, "sink-prediction")), done.result
+    assert "`stamp` differs between" in str(notes(done, "sink-prediction")), done.result
 
 
 @case

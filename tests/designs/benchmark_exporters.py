@@ -13,8 +13,6 @@ import private_servers  # type: ignore
 
 Entry = dict[str, Any]  # of an exporter in a scenario
 
-JPA_GENERATED = [r"\b(id|instance_id|version)=[0-9]+"]
-
 
 def private_sink(server: str, **keys: object) -> dict[str, object]:
     return {"database": private_servers.named(server), **keys}
@@ -27,7 +25,7 @@ def java(name: str, class_path: list[str], sink: dict[str, object], url: str) ->
 
 def jpa() -> Entry:
     class_path = [*designs.class_path("designs", "jpa/*.java"), str(HERE / "jpa/resources")]
-    sink = private_sink("postgresql", stateIgnore=JPA_GENERATED)
+    sink = private_sink("postgresql")
     return java("MyExporter", class_path, sink, "${sink.jdbcUrl}")
 
 

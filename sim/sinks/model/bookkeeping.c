@@ -50,9 +50,68 @@ static bool is_surrogate_key(const struct sim_table *table, const char *column) 
            (table->identity.column != NULL || tells_rows_apart(seen, column, false));
 }
 
-/* If each event is one write, no experiment tells a version from a count of events. The name
- * decides then. All definitions of the sample log have the version 1. */
-static bool is_version(const char *column, struct range range) {
+/* The same row after the next step, if that has changed it. */
+static const struct sim_seen_row *next_state(const struct sim_table *table,
+                                             const struct sim_seen_row *row) {
+    struct sim_table_run run = table->runs[0];
+    const char *key;
+    json_t *unused;
+    SIM_FOR_ROWS(next, run.table) {
+        bool is_same = (next->steps & row->steps) == 0 && (next->steps & row->steps << 1) != 0 &&
+                       sim_row_identity(run, row, table->identity) ==
+                           sim_row_identity(run, next, table->identity);
+        json_object_foreach(run.table->keys, key, unused) {
+            is_same = is_same && text_equal(sim_only_value(row->values, key),
+                                            sim_only_value(next->values, key));
+        }
+        if (is_same) {
+            return next;
+        }
+    }
+    return NULL;
+}
+
+static bool changes_other_data(const struct sim_table *table, const struct sim_seen_row *row,
+                               const struct sim_seen_row *next, const char *except) {
+    const char *position = table->kind != SIM_TABLE_POSITIONS ? table->position.column : NULL;
+    const char *column;
+    json_t *values;
+    bool changes = false;
+    json_object_foreach(next->values, column, values) {
+        changes |= strcmp(column, except) != 0 && !sim_set_has(table->generated, column) &&
+                   (position == NULL || strcmp(column, position) != 0) &&
+                   !json_equal(values, json_object_get(row->values, column));
+    }
+    return changes;
+}
+
+/* It rises with most changes of its row, never falls, and is not all that changes. Without any
+ * change, 1 may be the version of a definition. */
+static bool behaves_like_version(const struct sim_table *table, const char *column,
+                                 struct range range) {
+    size_t changes = 0, rises = 0;
+    bool has_other_data = false;
+    SIM_FOR_ROWS(row, table->runs[0].table) {
+        const struct sim_seen_row *next = next_state(table, row);
+        if (next == NULL) {
+            continue;
+        }
+        int64_t growth = scan_int_or(sim_only_value(next->values, column), 0) -
+                         scan_int_or(sim_only_value(row->values, column), 0);
+        if (growth < 0) {
+            return false;
+        }
+        changes++;
+        rises += growth > 0;
+        has_other_data |= changes_other_data(table, row, next, column);
+    }
+    return changes > 0 ? has_other_data && 3 * rises > 2 * changes
+                       : table->kind == SIM_TABLE_ENTITIES && range.low <= 1 &&
+                             (range.high == 0 || range.high == range.low + 1);
+}
+
+/* If each event is one write, no experiment tells a version from a count of events. */
+static bool is_named_version(const char *column) {
     static const char *const names[] = {"version",    "versionid", "lockversion", "rowversion",
                                         "optlock",    "rev",       "revision",    "entityversion",
                                         "recversion", "dbversion"};
@@ -63,7 +122,7 @@ static bool is_version(const char *column, struct range range) {
         is_named |= text_is(text_all(&name), names[i]);
     }
     text_free(&name);
-    return is_named && (range.low != 1 || range.high != 1);
+    return is_named;
 }
 
 /* A gauge, or a total for each definition, must not depend on batches. */
@@ -82,7 +141,8 @@ static void classify(struct sim_table *table, const char *column) {
     if (range.low < 0 || sim_set_has(table->bookkeeping, column)) {
         return;
     }
-    if (is_key ? is_surrogate_key(table, column) : is_version(column, range)) {
+    if (is_key ? is_surrogate_key(table, column)
+               : is_named_version(column) && behaves_like_version(table, column, range)) {
         json_object_set_new(table->bookkeeping, column,
                             json_string(is_key ? SIM_AN_ID : SIM_A_VERSION));
         json_object_del(table->counters, column);

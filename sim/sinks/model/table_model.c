@@ -40,6 +40,8 @@ json_t *sim_table_pack(const struct sim_table *table, bool is_checked) {
     set_if(entry, "capped",
            table->is_queue && (table->removes_rows || is_trimmed) &&
                (seen->flags & SIM_CELL_TRIMMED) == 0);
+    set_if(entry, "changes",
+           !table->removes_rows && sim_seen_count(seen, SIM_LAST_STEP) < seen->count);
     set_if(entry, "parts", table->has_parts);
     set_if(entry, "batches", table->has_batches);
     set_if(entry, "records", table->lists_records);
@@ -102,12 +104,15 @@ bool sim_column_has_role(const json_t *model, const char *table, const char *col
                          const char *role) {
     json_t *tables = json_object_get(model, "tables"), *entry;
     const char *name;
+    const json_t *own = json_object_get(tables, table);
+    bool may_inherit = strcmp(role, SIM_AN_ID) == 0 || !sim_set_has(own, "changes");
     bool has_role = false;
     json_object_foreach(tables, name, entry) {
         const json_t *roles = json_object_get(entry, "bookkeeping");
-        has_role |= text_is(sim_view(json_object_get(roles, column)), role);
+        has_role |= (entry == own || may_inherit) &&
+                    text_is(sim_view(json_object_get(roles, column)), role);
     }
-    return has_role && !is_explained(json_object_get(tables, table), column);
+    return has_role && !is_explained(own, column);
 }
 
 bool sim_model_doubts_ending(const json_t *model) {

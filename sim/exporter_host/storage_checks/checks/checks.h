@@ -53,6 +53,7 @@ void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code
 /* As sim_mask_compare, but IDs, foreign keys and versions join the mask if the states differ. */
 struct sim_difference sim_compare_data(struct sim_study *study, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match);
+void sim_warn_of_masked_counts(const struct sim_study *study);
 bool sim_counts_writes(const struct sim_subject *subject, const char *table, const char *column);
 
 /* --- variants.c --- */

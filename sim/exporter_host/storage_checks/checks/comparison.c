@@ -93,6 +93,7 @@ static enum sim_outcome report_match(const struct sim_study *study) {
     sim_report_names(study->subject, SIM_UNCHECKED_CELLS,
                      "these columns are generated or differ between fault-free runs, and were left "
                      "out: ", sim_mask_names(mask));
+    sim_warn_of_masked_counts(study);
     return SIM_HELD;
 }
 

@@ -90,16 +90,6 @@ bool sim_counts_writes(const struct sim_subject *subject, const char *table, con
     return counts;
 }
 
-/* A count that loses increments within a batch behaves exactly like a version. */
-static void mask_version(struct sim_study *study, const char *table, const char *column) {
-    sim_set_add(sim_member(study->mask.columns, table), column);
-    if (!sim_column_has_role(study->subject->model, table, column, SIM_A_VERSION)) {
-        sim_note(study->subject, SIM_FOUND_UNCONFIRMED_MISS,
-                 "%s: `%s` rises with smaller batches, so it was not compared; this is a bug if it "
-                 "should count events", table, column);
-    }
-}
-
 static void mask_versions(struct sim_study *study, const struct sim_difference *found) {
     json_t *tried = sim_must(json_object());
     for (size_t i = 0; i < found->before.count; i++) {
@@ -108,7 +98,7 @@ static void mask_versions(struct sim_study *study, const struct sim_difference *
         json_object_foreach(changes, column, values) {
             if (!sim_set_has(sim_member(tried, table), column) && count_at(values, 0) >= 0 &&
                 count_at(values, 1) >= 0 && sim_counts_writes(study->subject, table, column)) {
-                mask_version(study, table, column);
+                sim_set_add(sim_member(study->mask.columns, table), column);
             }
             sim_set_add(sim_member(tried, table), column);
         }
@@ -132,5 +122,25 @@ struct sim_difference sim_compare_data(struct sim_study *study, const struct sim
             return found;
         }
         sim_difference_done(&found);
+    }
+}
+
+/* A count that loses increments within a batch behaves like a version or a counter of flushes. */
+void sim_warn_of_masked_counts(const struct sim_study *study) {
+    const json_t *model = study->subject->model;
+    const char *table, *column;
+    json_t *columns, *unused;
+    json_object_foreach(study->mask.columns, table, columns) {
+        const json_t *entry = json_object_get(json_object_get(model, "tables"), table);
+        json_object_foreach(columns, column, unused) {
+            if ((sim_set_has(json_object_get(entry, "counters"), column) ||
+                 highest_in_sample(model, table, column) != NULL) &&
+                !sim_set_has(entry, "progress") &&
+                !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
+                sim_note(study->subject, SIM_FOUND_UNCONFIRMED_MISS,
+                         "%s: `%s` differs between fault-free runs, so it was not compared; this "
+                         "is a bug if it should count events", table, column);
+            }
+        }
     }
 }

@@ -328,8 +328,7 @@ bool wg_advice_stands_alone(const struct wg_result_violation *violation) {
 
 bool wg_advice_is_guess(const struct wg_result_violation *violation) {
     const struct row *row = row_of(violation);
-    return row == find("liveness", NULL, NULL) ||
-           row == find("liveness", WG_REASON_NEVER_ACKNOWLEDGES, NULL);
+    return row == find("liveness", NULL, NULL) || row == find("sink-state", NULL, NULL);
 }
 
 const char *wg_advice_for_invariant(const char *invariant) {

@@ -6,9 +6,12 @@
 
 /* One or two sentences; never NULL. */
 const char *wg_advice(const struct wg_result_violation *violation);
+/* The same with the run's evidence (finding_advice.c). Empty if it would only be a guess. */
+const char *wg_finding_advice(const struct wg_run_result *run,
+                              const struct wg_result_violation *violation);
 /* Whether the defect is unrelated to the faults of the run that found it. */
 bool wg_advice_stands_alone(const struct wg_result_violation *violation);
-/* Whether it only lists the usual reasons why an exporter stands still without an error. */
+/* Whether it only lists the usual reasons for such a violation. */
 bool wg_advice_is_guess(const struct wg_result_violation *violation);
 /* The advice for an invariant when the reason and the blame are not known. */
 const char *wg_advice_for_invariant(const char *invariant);

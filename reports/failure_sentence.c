@@ -1,6 +1,7 @@
 /* Describes a violation without the names of invariants (failure_sentence.h). */
 #include "reports/failure_sentence.h"
 
+#include "reports/evidence.h"
 #include "reports/figures.h"
 #include "reports/state_difference.h"
 #include "reports/wording.h"
@@ -96,10 +97,14 @@ struct wg_phrase wg_violation_phrase(const struct wg_result_violation *violation
                      wg_bound_amount(bound, bound->limit).text);
 }
 
-static struct wg_phrase blame_exporter(const struct wg_result_violation *violation) {
+static struct wg_phrase blame_exporter(const struct wg_result_violation *violation,
+                                       const struct wg_evidence *evidence) {
     struct wg_phrase who = violation->exporter == NULL
                                ? wg_phrase("An exporter")
                                : wg_phrase("Exporter %s", violation->exporter);
+    if (evidence->stall != WG_STALL_NONE) {
+        return wg_phrase("%s is stuck: %s", who.text, wg_stall_phrase(evidence).text);
+    }
     struct wg_state_difference difference;
     if (wg_state_difference_of(violation, &difference)) {
         return wg_phrase(difference.is_missing ? "%s lost %s" : "%s stored %s too many", who.text,
@@ -142,7 +147,9 @@ static struct wg_phrase blame_other(const struct wg_result_violation *violation)
 struct wg_phrase wg_failure_sentence(const struct wg_run_result *run,
                                      const struct wg_result_violation *violation) {
     bool is_exporter = is(violation->blame, "plugin") && !is(violation->invariant, "expectation");
-    struct wg_phrase sentence = is_exporter ? blame_exporter(violation) : blame_other(violation);
+    struct wg_phrase sentence = is_exporter
+                                    ? blame_exporter(violation, wg_evidence_of(run, violation))
+                                    : blame_other(violation);
     struct wg_figure lost = violation->exporter == NULL
                                 ? (struct wg_figure){0}
                                 : wg_run_figures(run, violation->exporter).of[WG_FIGURE_LOST];

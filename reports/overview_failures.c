@@ -3,6 +3,7 @@
 
 #include "reports/advice.h"
 #include "reports/availability.h"
+#include "reports/evidence.h"
 #include "reports/failure.h"
 #include "reports/failure_sentence.h"
 #include "reports/figures.h"
@@ -90,14 +91,17 @@ static void add_steps(struct wg_overview *overview, const struct wg_run_result *
         add_faults(&story, run->availability, cause->at_ns);
     }
     add_hit(&story, run, cause->at_ns);
-    add_log(&story, run, cause->exporter, cause->at_ns);
+    const struct wg_evidence *evidence = wg_evidence_of(run, cause);
+    if (evidence->error == NULL) {
+        add_log(&story, run, cause->exporter, cause->at_ns);
+    }
     add_step(&story, (struct step){.at_ns = cause->at_ns, .is_essential = true});
     for (const struct step *step = story.steps; step < story.steps + story.count; step++) {
         if (step->is_essential) {
             wg_overview_add_step(overview, step->at_ns, "%s (%s, blame: %s)",
                                  cause->message == NULL ? "violation" : cause->message,
                                  cause->invariant, cause->blame)
-                ->priority = ESSENTIAL;
+                ->priority = evidence->stall == WG_STALL_NONE ? ESSENTIAL : 0;
         } else {
             wg_overview_add_step(overview, step->at_ns, "%s", step->text.text);
         }
@@ -230,10 +234,14 @@ void wg_add_story(struct wg_overview *overview, const struct wg_report *part,
         wg_overview_add(overview, WG_ROW_STEP, "error", "%s", run->error)->priority = ESSENTIAL;
     }
     if (cause != NULL) {
+        wg_add_evidence(overview, wg_evidence_of(run, cause), WG_ROW_PRIORITY(WG_ROW_LIMIT_BROKEN));
         add_steps(overview, run, cause);
+        wg_add_operations(overview, wg_evidence_of(run, cause), ESSENTIAL - 1);
         add_damage(overview, run, cause->exporter);
         add_others(overview, part, group, cause);
-        wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", wg_advice(cause));
+        if (wg_finding_advice(run, cause)[0] != '\0') {
+            wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", wg_finding_advice(run, cause));
+        }
     }
     wg_add_repeat(overview, part, run);
 }

@@ -89,6 +89,12 @@ static void print_violation(const char *label, const struct wg_result_violation 
     fputc('\n', out);
 }
 
+static void print_advice(const char *advice, FILE *out) {
+    if (advice[0] != '\0') {
+        fprintf(out, "  next step: %s\n", advice);
+    }
+}
+
 static void print_sentence(const struct wg_run_result *run,
                            const struct wg_result_violation *violation, FILE *out) {
     fputs("  ", out);
@@ -107,7 +113,7 @@ static void print_group_violations(const struct wg_failure_group *group, FILE *o
                                      : wg_phrase("also, with seed %" PRIu64 ": ", shown->run->seed);
         print_violation(label.text, shown->violation, out);
         if (i == 0) {
-            fprintf(out, "  next step: %s\n", wg_advice(shown->violation));
+            print_advice(wg_finding_advice(shown->run, shown->violation), out);
         }
     }
     if (group->not_shown > 0) {
@@ -396,7 +402,7 @@ static void print_run_details(const struct wg_report *report, const struct wg_ru
         print_violation("", &run->violations[i], out);
     }
     if (wg_failure_cause(run) != NULL) {
-        fprintf(out, "  next step: %s\n", wg_advice(wg_failure_cause(run)));
+        print_advice(wg_finding_advice(run, wg_failure_cause(run)), out);
     }
     if (run->stopped != NULL) {
         fputs("  stopped ", out);

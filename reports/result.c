@@ -3,6 +3,7 @@
 
 #include "reports/accounting.h"
 #include "reports/availability.h"
+#include "reports/evidence.h"
 #include "reports/limits.h"
 #include "reports/step_times.h"
 #include "reports/steps.h"
@@ -105,6 +106,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     }
     free(result->logs);
     free_hits(result);
+    wg_evidence_free(result->evidence);
     free(result->stopped);
     free(result->metrics);
     free(result->exports);

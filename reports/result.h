@@ -177,6 +177,7 @@ struct wg_warnings { /* warnings.h */
 struct wg_accounting;   /* accounting.h */
 struct wg_availability; /* availability.h */
 struct wg_change_cost;  /* cluster_changes.h */
+struct wg_evidence;     /* evidence.h */
 struct wg_limit;        /* limits.h */
 struct wg_step_issue;   /* steps.h */
 struct wg_step_time;    /* step_times.h */
@@ -240,6 +241,7 @@ struct wg_run_result {
     uint64_t logs_dropped;
     struct wg_result_hit *hits; /* the first few; the counters fault.effect.* count all */
     uint32_t hit_count;
+    struct wg_evidence *evidence; /* about a user's exporter that has failed the run, or NULL */
     char *stopped;       /* where `replay --until` has stopped the run, or NULL */
     uint32_t more_skipped; /* further skipped runs of its scenario, which are not listed */
     uint32_t retries, retries_alike; /* of a red run, and how many of them failed in its way */

@@ -3,6 +3,7 @@
 #include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
+#include "reports/evidence.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
@@ -464,6 +465,9 @@ json_t *wg_run_result_to_json(const struct wg_run_result *result) {
     set_checks(object, result);
     if (result->hit_count > 0) {
         set(object, "fault_hits", wg_hits_to_json(result));
+    }
+    if (result->evidence != NULL) {
+        set(object, "evidence", wg_evidence_to_json(result->evidence));
     }
     set_measurements(object, result);
     set(object, "counters", counters(result->counters, result->counter_count));

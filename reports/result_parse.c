@@ -2,6 +2,7 @@
 #include "reports/accounting.h"
 #include "reports/availability.h"
 #include "reports/cluster_changes.h"
+#include "reports/evidence.h"
 #include "reports/result_json.h"
 #include "reports/figures.h"
 #include "reports/limits.h"
@@ -383,6 +384,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
     parse_scope(object, ret_result);
     parse_hits(json_object_get(object, "fault_hits"), ret_result);
+    ret_result->evidence = wg_evidence_from_json(json_object_get(object, "evidence"));
     parse_logs(json_object_get(object, "logs"), ret_result);
     ret_result->situations =
         parse_numbers(json_object_get(object, "situations"), &ret_result->situation_count);

@@ -1,4 +1,4 @@
-"""Lets the clocks of a Python exporter follow virtual time, and measures its heap.
+"""Lets the clocks of a Python exporter follow virtual time, and reports its heap and exceptions.
 
 Python imports this file as `sitecustomize`, from the side channel that Waggle puts on PYTHONPATH
 (sim/exporter_host/isolation/side_channel.h). The exporter's own modules get a twin of the module
@@ -12,7 +12,9 @@ import time
 
 CHANNEL = os.path.dirname(__file__)
 MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK, FIRST_PROCESS, LAST_PROCESS = range(5)
-MEASURES, ASKED, HEAP = range(5, 8)
+MEASURES, ASKED, HEAP, NOTES, WORDS = range(5, 10)
+NOTE_SLOTS, NOTE_BYTES = 8, 1024
+NO_ERRORS = ("Empty", "QueueEmpty", "StopIteration", "StopAsyncIteration", "SystemExit")
 SIGPWR = 30  # importing `signal` would take long
 NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
 LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
@@ -27,7 +29,8 @@ if TYPE_CHECKING:
     from typing import Any
 
 with open(CHANNEL, "r+b") as channel:
-    words = memoryview(mmap.mmap(channel.fileno(), 8 * (HEAP + 1))).cast("q")
+    shared = mmap.mmap(channel.fileno(), 8 * WORDS + NOTE_SLOTS * NOTE_BYTES)
+words = memoryview(shared).cast("q")
 plain_import = builtins.__import__
 own_packages = {"__main__"} if NAMED is None else set(NAMED.replace(",", " ").split())
 own_folders: "dict[str, bool]" = {}
@@ -102,6 +105,50 @@ def replace_dates() -> None:
     (getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache)()
 
 
+def place_of(error: BaseException) -> str:
+    place, entry = "", error.__traceback__
+    while entry is not None:
+        code = entry.tb_frame.f_code
+        if is_own(entry.tb_frame.f_globals):
+            function = "" if code.co_name == "<module>" else f", in {code.co_name}"
+            place = f" ({os.path.basename(code.co_filename)}:{entry.tb_lineno}{function})"
+        entry = entry.tb_next
+    return place
+
+
+def note_exception(error: "BaseException | None", mark: str = "waggle-caught: ") -> None:
+    """Passes on the root cause and its place (sim/exporter_host/evidence/observer.c)."""
+    if error is None or (type(error).__name__ in NO_ERRORS and "caught" in mark):
+        return
+    root, place = error, place_of(error)
+    for _ in range(20):  # causes can form a cycle
+        if root.__cause__ is None:
+            break
+        root = root.__cause__
+        place = place_of(root) or place
+    try:
+        message = f"{mark}{type(root).__name__}: {root}".removesuffix(": ")
+    except Exception:  # the exporter's own __str__ has failed
+        return
+    head = message.replace("\0", " ").encode(errors="replace")[: NOTE_BYTES - 200]
+    text = head + place.encode(errors="replace")[:199] + b"\0"
+    start = 8 * WORDS + words[NOTES] % NOTE_SLOTS * NOTE_BYTES
+    shared[start : start + len(text)] = text
+    words[NOTES] += 1
+
+
+def watch_threads(threading: "Any") -> None:
+    plain = getattr(threading, "excepthook", None)
+
+    def hook(ending: "Any") -> None:
+        name = getattr(ending.thread, "name", "unnamed")
+        note_exception(ending.exc_value, f'waggle-died: the thread "{name}"\t')
+        plain(ending)  # type: ignore[misc]
+
+    if getattr(plain, "__module__", None) == "_thread":
+        threading.excepthook = hook
+
+
 def import_module(
     name: str,
     globals: "dict[str, Any] | None" = None,
@@ -113,6 +160,8 @@ def import_module(
     if IS_LAUNCHER and globals and globals.get("__name__") == "__main__" and fromlist:
         own_packages.add(name.partition(".")[0])
     module = plain_import(name, globals, locals, fromlist, level)
+    if name == "threading":
+        watch_threads(module)
     if is_plain or name not in ("time", "datetime") or not is_own(globals or {}):
         return module
     if name == "datetime":
@@ -161,6 +210,7 @@ if NAMED is None and sys.argv[0] == "-m" and hasattr(sys, "orig_argv"):
     own_packages.add(sys.orig_argv[-len(sys.argv)].removeprefix("-m").partition(".")[0])
 make_twin()
 builtins.__import__ = import_module  # type: ignore[assignment]
+vars(builtins)["__waggle_caught__"] = note_exception  # for the probes of code coverage
 if words[MEASURES]:
     start_measuring()
 if "WAGGLE_STACK_FILE" in os.environ:

@@ -58,3 +58,11 @@ void wg_html_overview_rows(const struct wg_overview *overview, FILE *out) {
         wg_html(out, "<p><small>And %s.</small></p>\n", wg_counted(left_out, "more line").text);
     }
 }
+
+void wg_html_stacks(const struct wg_evidence *evidence, FILE *out) {
+    if (evidence != NULL && evidence->stacks != NULL) {
+        wg_html_fold(out, "Stack traces");
+        wg_html_copy(out, evidence->stacks);
+        wg_html_fold_end(out);
+    }
+}

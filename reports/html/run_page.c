@@ -109,6 +109,7 @@ static void put_story(const struct wg_run_view *view) {
     if (has_relevant_moments(view->run)) {
         wg_run_moments(view);
     }
+    wg_html_stacks(view->run->evidence, view->out);
     if (view->files.shrunk != NULL) {
         wg_html_fold(view->out, "A smaller scenario that fails in the same way");
         wg_html_copy(view->out, view->files.shrunk);

@@ -2,6 +2,7 @@
 #include "reports/html/sweep_page.h"
 
 #include "reports/advice.h"
+#include "reports/evidence.h"
 #include "reports/html/head.h"
 #include "reports/html/kinds.h"
 #include "reports/html/run_page.h"
@@ -88,7 +89,7 @@ static void put_kinds(const struct sweep *sweep) {
                 "failures, because one can cause another.</p>\n",
                 wg_kind_phrase(most).text);
     }
-    if (most->violation != NULL) {
+    if (most->violation != NULL && !wg_is_stall(most->violation)) { /* see its evidence */
         wg_html(sweep->out, "<p>Next step: %-s</p>\n", wg_advice(most->violation));
     }
     struct wg_html_table table = wg_html_table(

@@ -334,8 +334,8 @@ void wg_put_violations(const struct wg_run_result *run, FILE *out) {
         }
         struct text note = {0};
         text_format(&note, "%s: %s", v->invariant, v->message == NULL ? "" : v->message);
-        if (wg_violation_counts(v)) {
-            text_format(&note, ". Next step: %s", wg_advice(v));
+        if (wg_violation_counts(v) && wg_finding_advice(run, v)[0] != '\0') {
+            text_format(&note, ". Next step: %s", wg_finding_advice(run, v));
         }
         wg_html_row(&table, cells, text_terminate(&note));
         text_free(&note);

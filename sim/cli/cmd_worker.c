@@ -2,7 +2,7 @@
  * ("run SEED PATH", "validate PATH", "check PATH") and answers each with one line "STATUS WALL_NS RESULT" on
  * descriptor 3. Descriptor 4 is the black box. Anything may kill it at any time; the parent then
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
- * no files; "fresh" gives brokers new programs. */
+ * no files; "fresh" gives brokers new programs; "probe LAST_POSITION" runs a probe. */
 #include "reports/result_json.h"
 #include "sim/base/fatal.h"
 #include "sim/base/limit.h"
@@ -52,6 +52,7 @@
 
 struct worker {
     char *overrides; /* from a line "set OVERRIDES", for the next job only */
+    int64_t last_position; /* see struct cli_job */
     bool writes_sequence, records;
     bool reuses; /* programs and databases */
     const char *run_dir, *choices_path, *answers_path, *until;
@@ -290,6 +291,32 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
     return status;
 }
 
+/* `scenario` is a copy. Returns its new list of skipped records, to be freed. */
+static wg_position *withhold_after(struct sim_scenario *scenario, wg_position last) {
+    enum { WITHHELD = 1 << 16 }; /* far more than a log that is shrunk has */
+    struct sim_cluster_options *cluster = &scenario->cluster;
+    uint32_t own = cluster->skip_record_count;
+    wg_position *all = sim_must_alloc((own + WITHHELD) * sizeof *all);
+    for (uint32_t i = 0; i < own + WITHHELD; i++) {
+        all[i] = i < own ? cluster->skip_records[i] : ++last;
+    }
+    cluster->skip_records = all;
+    cluster->skip_record_count += WITHHELD;
+    return all;
+}
+
+static int run_probe(const struct worker *worker, struct sim_run_options run,
+                     struct wg_run_result *result) {
+    struct sim_scenario scenario = *run.scenario;
+    wg_position last = worker->last_position;
+    wg_position *skipped = last > 0 ? withhold_after(&scenario, last) : NULL;
+    run.scenario = &scenario;
+    run.is_probe = true;
+    int status = sim_run(&run, result);
+    free(skipped);
+    return status;
+}
+
 static int run_once(const struct worker *worker, struct sim_run_options run,
                     struct wg_run_result *result) {
     char *path = worker->records ? cli_text("%s" CLI_WORKER_RECORDING, run.scenario->path) : NULL;
@@ -302,7 +329,7 @@ static int run_once(const struct worker *worker, struct sim_run_options run,
     return status;
 }
 
-enum verb { RUN, TWICE, FRESH, RETRY };
+enum verb { RUN, TWICE, FRESH, RETRY, PROBE };
 
 /* Isolated exporters may have threads and clocks of their own: they owe no second run alike. */
 static bool is_comparable(const struct worker *worker, const struct wg_run_result *result) {
@@ -377,7 +404,9 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     }
     open_sequence(worker, folder);
     int64_t began = monotonic_ns();
-    int status = worker->live ? run_live(worker, &run, &result) : run_once(worker, run, &result);
+    int status = worker->live    ? run_live(worker, &run, &result)
+                 : verb == PROBE ? run_probe(worker, run, &result)
+                                 : run_once(worker, run, &result);
     int64_t wall_ns = monotonic_ns() - began;
     sim_sequence_close();
     run.only_failed = false;
@@ -442,6 +471,10 @@ static void handle(struct worker *worker, char *line) {
         validate_job(worker, line + 9, false);
     } else if (strncmp(line, "check ", 6) == 0) {
         validate_job(worker, line + 6, true);
+    } else if (strncmp(line, "probe ", 6) == 0) {
+        worker->last_position = strtoll(line + 6, &rest, 10);
+        uint64_t seed = strtoull(rest, &rest, 10);
+        run_job(worker, PROBE, seed, rest + 1);
     }
     static const char *const verbs[] = {[RUN] = "run ", [TWICE] = "twice ", [FRESH] = "fresh ",
                                         [RETRY] = "retry "};

@@ -76,6 +76,7 @@ struct sim_black_box {
     int64_t assertion_at; /* virtual ns since the end of warm-up */
     uint32_t assertion_partition; /* 0 = outside of any job */
     char own_assertion[SIM_BLACK_BOX_ASSERTION]; /* the same for one of the simulator itself */
+    char evidence[12 << 10]; /* of the first exporter's stall, as JSON; empty = none */
     struct sim_exporter_log log;
     struct sim_boxed_moment moments[SIM_BLACK_BOX_MOMENTS]; /* a ring */
     uint32_t moment_count;

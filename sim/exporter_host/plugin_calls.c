@@ -250,6 +250,10 @@ static void leave_plugin(struct wg_exporter_ctx *ctx, bool has_returned,
     outcome->returned.action_count = ctx->action_count;
     outcome->waited = ctx->waited;
     outcome->spent = ctx->hangs ? WG_TIME_NEVER : ctx->spent;
+    struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
+    if (observer != NULL && !ctx->hangs) {
+        sim_observe_return(observer, ctx->call, &outcome->returned);
+    }
     ctx->call = NULL;
 }
 
@@ -299,6 +303,9 @@ void sim_plugin_port_call(struct sim_plugin_port *port, wg_node_id node,
         sim_work_add(call->kind == WG_PLUGIN_OPEN ? SIM_WORK_OPENS : SIM_WORK_RECORDS, 1);
     }
     port->jumps.opens += call->kind == WG_PLUGIN_OPEN;
+    if (sim_plugin_observer(port, call->exporter) != NULL) {
+        sim_observe_call(sim_plugin_observer(port, call->exporter), call);
+    }
     begin_call(ctx, call, now, wall_ms);
     leave_plugin(ctx, run_call(port, ctx, call), ret_outcome);
 }

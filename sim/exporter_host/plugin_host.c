@@ -180,6 +180,8 @@ static int32_t acknowledge(struct wg_exporter_ctx *ctx, int64_t position,
     struct sim_fact fact = fact_of(ctx, SIM_FACT_PLUGIN_ACK, (uint64_t)position, 0,
                                    action->metadata.ptr, action->metadata.len);
     fact.more = action->has_metadata;
+    sim_observe_acknowledgement(sim_plugin_observer(ctx->port, ctx->exporter), fact.partition,
+                                position);
     ctx->port->options.fact(ctx->port->options.ctx, &fact);
     if (ctx->process != NULL) {
         sim_crash_contents_note_ack(ctx->port->options.files, ctx);
@@ -343,6 +345,17 @@ static void spend(struct wg_exporter_ctx *ctx, int64_t ns) {
     }
 }
 
+static void observe_default_sink(const struct wg_exporter_ctx *ctx, const char *request,
+                                 bool has_succeeded) {
+    struct sim_observer *observer = sim_plugin_observer(ctx->port, ctx->exporter);
+    if (observer != NULL) {
+        sim_observe_request(observer, SIM_REQUEST_WRITE, request);
+    }
+    if (!has_succeeded) {
+        sim_observe_fault(observer, "sink.down");
+    }
+}
+
 static void log_text(struct wg_exporter_ctx *ctx, int32_t level, struct wg_exporter_str text) {
     const struct sim_plugin_port_options *options = &ctx->port->options;
     if (!allowed(ctx, SIM_IN_ANY, "log")) {
@@ -396,6 +409,7 @@ static int32_t put(struct wg_exporter_ctx *ctx, int64_t position,
     bool taken = allowed(ctx, SIM_IN_RUNNING, "sink_put") &&
                  sim_sink_put(&ctx->session, ctx->now, position, document.ptr,
                               (size_t)document.len);
+    observe_default_sink(ctx, "put", taken);
     const struct sim_plugin_port_options *options = &ctx->port->options;
     if (taken && options->document != NULL && options->exporters[ctx->exporter].path != NULL) {
         options->document(options->ctx, ctx->exporter, ctx->partition, position, document);
@@ -416,6 +430,7 @@ static int32_t flush(struct wg_exporter_ctx *ctx) {
     wg_time waited = 0;
     bool done = allowed(ctx, SIM_IN_RUNNING | SIM_IN_PURGE, "sink_flush") &&
                 sim_sink_flush(&ctx->session, ctx->now, &waited);
+    observe_default_sink(ctx, "flush", done);
     wait_for_sink(ctx, waited);
     return sink_result(done ? WG_EXPORTER_OK : WG_EXPORTER_RETRY);
 }

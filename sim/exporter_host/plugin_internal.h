@@ -7,6 +7,7 @@
 #include "sim/exporter_host/clock/jumps.h"
 #include "sim/exporter_host/close_limit.h"
 #include "sim/exporter_host/outage/outage.h"
+#include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/sink_access/plugin_door.h"
 #include "sim/exporter_host/instance_checks.h"
 #include "sim/exporter_host/sink_access/plugin_file.h"
@@ -141,6 +142,12 @@ struct wg_exporter_ctx {
     char operation[SIM_OPERATION_TEXT]; /* the last one on its storage */
     uint64_t last_file_kind;            /* of its latest file operation */
 };
+
+/* A reference run has no hooks, and is not observed. */
+static inline struct sim_observer *sim_plugin_observer(const struct sim_plugin_port *port,
+                                                       uint32_t exporter) {
+    return port->options.hooks != NULL ? port->options.exporters[exporter].observer : NULL;
+}
 
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its
  * exporters have stored, and tells it as facts. */

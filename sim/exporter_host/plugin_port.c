@@ -35,6 +35,15 @@ static void __attribute__((noreturn)) json_panic(struct wg_env *env, const char 
 static const struct wg_env_ops json_ops = {
     .alloc = json_alloc, .free = json_free, .panic = json_panic};
 
+char *sim_plugin_record_json(const struct wg_record *record, wg_partition_id partition) {
+    struct wg_env env = {.ops = &json_ops};
+    struct wg_text json = {.env = &env};
+    bool is_valid = wg_record_json(record, partition, &json) == WG_OK;
+    char *copy = is_valid ? sim_must(strndup(json.ptr, json.len)) : NULL;
+    wg_text_free(&json);
+    return copy;
+}
+
 /* --- port ---------------------------------------------------------------------------------- */
 
 void sim_plugin_port_options_init(struct sim_plugin_port_options *options) {

@@ -34,6 +34,7 @@ struct sim_plugin_exporter {
     wg_time stall_limit, reconnect_limit;
     int64_t clock_lag_ms;          /* of its clock, behind the broker's */
     struct sim_database *database; /* NULL without `sink.database`, and in a replay */
+    struct sim_observer *observer; /* evidence/observer.h; may be NULL */
 };
 
 struct sim_plugin_outcome {
@@ -120,6 +121,9 @@ struct sim_plugin_port_options {
 
 /* 20 us for each cost, everything else empty. */
 void sim_plugin_port_options_init(struct sim_plugin_port_options *options);
+
+/* A record as exporters get it. To be freed; NULL if its value is malformed. */
+char *sim_plugin_record_json(const struct wg_record *record, wg_partition_id partition);
 
 struct sim_plugin_port;
 

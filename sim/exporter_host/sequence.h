@@ -17,6 +17,7 @@ enum sim_sequence_kind {
     SIM_SEQUENCE_ACKNOWLEDGEMENT = 'a',
     SIM_SEQUENCE_REQUEST = 'q',
     SIM_SEQUENCE_HIT = 'x',
+    SIM_SEQUENCE_REJECTION = 'n',
     SIM_SEQUENCE_HANDLER = 'h',
     SIM_SEQUENCE_CLUSTER = 'e'
 };

@@ -127,7 +127,7 @@ bool kit_fails_as_steady(const struct kit_card *card, const struct cli_job *job)
     const struct kit_mark *first = card->marks;
     return card->count > 0 && first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
            job != &first->job && !kit_has_history(job->scenario) &&
-           wg_fail_alike(&first->job.result, &job->result);
+           wg_same_symptom(&first->job.result, &job->result);
 }
 
 static bool counts_sink_fault(const struct wg_run_result *run, const char *prefix) {
@@ -244,7 +244,9 @@ static void print_failure(const struct kit_mark *mark, FILE *out) {
     }
     wg_logs_print(&mark->job.result, KIT_LOGS_SHOWN, INDENT, out);
     if (mark->verdict == WG_FAILED) {
-        print_labelled("advice:", mark->remedy, out);
+        if (mark->remedy[0] != '\0') {
+            print_labelled("advice:", mark->remedy, out);
+        }
         print_labelled("failure:", mark->failure, out);
     }
     print_labelled("repeat:", mark->repeat, out);
@@ -335,6 +337,7 @@ json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) 
                                               "logged", logged_json(run)));
         json_object_update_new(one, cause_json(&mark->cause));
         json_object_set_new(one, "failure", wg_json_text(mark->failure));
+        json_object_set_new(one, "evidence", wg_evidence_to_json(run->evidence));
         json_object_set_new(one, "unconfirmed", json_boolean(mark->is_unconfirmed));
         json_object_set_new(one, "flaky", kit_flaky_json(mark));
         char *headline = kit_story_headline(&card->naming, mark);

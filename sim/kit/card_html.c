@@ -109,6 +109,8 @@ static void put_finding(const struct kit_card *card, const struct kit_mark *mark
     }
     put_link(card, mark, out);
     fputs("</dl>\n", out);
+    wg_html_stacks(kit_mark_evidence(mark), out);
+    kit_all_steps_html(&mark->cause.steps, &card->naming, out);
     free(headline);
 }
 

@@ -3,6 +3,7 @@
 #include "reports/xml.h"
 #include "sim/base/text.h"
 #include "sim/kit/summary/card_summary.h"
+#include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
 
 #include <inttypes.h>
@@ -51,7 +52,10 @@ static void put_summary(struct wg_overview summary, FILE *out) {
 static void put_problem(const struct kit_card *card, const struct kit_mark *mark, FILE *out) {
     const struct wg_result_violation *violation = kit_mark_violation(mark);
     const char *element = mark->verdict == WG_FAILED ? "failure" : "error";
-    char *message = kit_with_name(&card->naming, violation ? violation->message : mark->happened);
+    char *message = kit_mark_evidence(mark)->stall != WG_STALL_NONE
+                        ? kit_story_headline(&card->naming, mark)
+                        : kit_with_name(&card->naming,
+                                        violation != NULL ? violation->message : mark->happened);
     fprintf(out, "      <%s", element);
     put_attribute("type", violation != NULL ? violation->invariant : element, out);
     struct wg_phrase rate = kit_mark_flakiness(mark);

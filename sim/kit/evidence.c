@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/exporter_host/contract.h"
+#include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/kit/advice.h"
 #include "sim/os/files.h"
@@ -11,23 +12,14 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-enum { TAIL_BYTES = 64 << 10, LINE_BYTES = 400 };
+#define ADVICE_ON_RACES                                                                            \
+    "This fails only if the instances of several partitions run at once, as they do in a broker. " \
+    "Look at what they share: static fields, and what they create in open. A race does not "       \
+    "replay from its seed."
+
+enum { LINE_BYTES = 400 };
 
 /* --- what was printed ------------------------------------------------------------------------- */
-
-/* To be freed; empty if there is no such file. */
-static char *read_tail(const char *path) {
-    char *tail = sim_must_zeros(TAIL_BYTES + 1);
-    FILE *in = fopen(path, "re");
-    if (in != NULL) {
-        if (fseek(in, -TAIL_BYTES, SEEK_END) != 0) {
-            fseek(in, 0, SEEK_SET);
-        }
-        tail[fread(tail, 1, TAIL_BYTES, in)] = '\0';
-        fclose(in);
-    }
-    return tail;
-}
 
 static text_view last_line_of(const char *text) {
     text_view last = {"", 0};
@@ -39,7 +31,7 @@ static text_view last_line_of(const char *text) {
 }
 
 static char *find_line(const char *path, text_view (*find)(const char *text)) {
-    char *tail = read_tail(path);
+    char *tail = sim_read_tail(path);
     text_view line = find(tail);
     size_t len = line.len < LINE_BYTES ? line.len : LINE_BYTES;
     char *copy = len == 0 ? NULL : sim_must(strndup(line.ptr, len));
@@ -53,12 +45,6 @@ static bool is_newer(const char *path, const char *other) {
     return stat(path, &a) == 0 && stat(other, &b) == 0 &&
            (a.st_mtim.tv_sec != b.st_mtim.tv_sec ? a.st_mtim.tv_sec > b.st_mtim.tv_sec
                                                  : a.st_mtim.tv_nsec >= b.st_mtim.tv_nsec);
-}
-
-/* Java and Python print this for an exception that nobody has caught. */
-static text_view ended_thread_in(const char *output) {
-    const char *found = strstr(output, "Exception in thread ");
-    return found != NULL ? text_of(found) : TEXT_NONE;
 }
 
 /* In what the exporter printed in a run whose files were kept. To be freed; may be NULL. */
@@ -87,46 +73,13 @@ static char *last_words_of(const struct cli_job *job, const struct cli_bench *be
 
 /* --- advice ----------------------------------------------------------------------------------- */
 
-/* A case's own advice assumes that its situation has caused the violation. */
-static bool is_caused_by_case(const struct kit_mark *mark, const struct kit_card *card) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    const struct wg_run_result *run = &mark->job.result;
-    bool precedes_faults = run->hit_count > 0 && violation->at_ns < run->hits[0].at_ns;
-    bool occurs_anyway = mark->name != kit_case_at(0)->name &&
-                         strcmp(violation->invariant, card->steady_invariant) == 0;
-    return !wg_advice_stands_alone(violation) && !precedes_faults && !occurs_anyway &&
-           !mark->cause.is_unrelated;
-}
-
-/* Without another explanation, the general advice on a standstill is only a guess. */
-static const char *general_advice(const struct kit_mark *mark, const struct cli_bench *bench) {
-    const struct wg_result_violation *violation = kit_mark_violation(mark);
-    if (mark->printed == NULL || !wg_advice_is_guess(violation)) {
-        return wg_advice(violation);
-    }
-    char *thread = find_printed(&mark->job, bench, ended_thread_in);
-    bool has_ended = thread != NULL;
-    free(thread);
-    return has_ended ? "Start with the exception that the exporter printed: it has ended a thread, "
-                       "and nothing does that thread's work any more."
-                     : "Start with the exception that the exporter printed.";
-}
-
-static char *advice_for(const struct kit_mark *mark, const struct kit_card *card,
-                        const struct cli_bench *bench) {
+static char *advice_for(const struct kit_mark *mark, const struct kit_card *card) {
     /* A failure that needs no threads has been replaced by its run without them. */
     if (mark->job.scenario->contract_check == SIM_CHECK_CONCURRENCY &&
         !kit_fails_as_steady(card, &mark->job)) {
-        return sim_must_copy(mark->advice);
+        return sim_must_copy(ADVICE_ON_RACES);
     }
-    const char *general = general_advice(mark, bench);
-    if (mark->advice == NULL || !is_caused_by_case(mark, card)) {
-        return sim_must_copy(general);
-    }
-    const char *only_c = strstr(mark->advice, KIT_IN_C);
-    bool is_c = bench->target.exporter->program_json == NULL;
-    size_t len = only_c == NULL || is_c ? strlen(mark->advice) : (size_t)(only_c - mark->advice);
-    return cli_text("%s %.*s", general, (int)len, mark->advice);
+    return sim_must_copy(wg_finding_advice(&mark->job.result, kit_mark_violation(mark)));
 }
 
 static void reword(char **text, const struct kit_card *card) {
@@ -139,7 +92,7 @@ void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
                       const struct cli_bench *bench) {
     if (mark->verdict == WG_FAILED) {
         mark->printed = find_printed(&mark->job, bench, sim_exception_in);
-        mark->remedy = advice_for(mark, card, bench);
+        mark->remedy = advice_for(mark, card);
     } else if (mark->verdict == WG_ERROR) {
         mark->printed = last_words_of(&mark->job, bench);
     } else if (mark->option != NULL) {

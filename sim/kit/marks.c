@@ -14,6 +14,10 @@ const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark
     return mark->verdict == WG_FAILED ? kit_main_violation(&mark->job.result) : NULL;
 }
 
+const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark) {
+    return wg_evidence_of(&mark->job.result, kit_mark_violation(mark));
+}
+
 bool kit_has_history(const struct sim_scenario *scenario) {
     return scenario->exporters->approved != NULL || scenario->exporters->history != NULL;
 }

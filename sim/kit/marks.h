@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_MARKS_H
 #define SIM_KIT_MARKS_H
 
+#include "reports/evidence.h"
 #include "reports/failure.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/findings/steps.h"
@@ -66,6 +67,8 @@ struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark);
 
 /* The violation that fails the exporter's test case, or NULL. */
 const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
+/* About that violation; never NULL. */
+const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark);
 /* Whether it exports a stored history, which the run itself shrinks. */
 bool kit_has_history(const struct sim_scenario *scenario);
 /* These set the verdict. `reason` is copied. */

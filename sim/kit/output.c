@@ -56,10 +56,44 @@ void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
     put_part(bench, "case", fields, text.ptr);
 }
 
+static bool is_limit_of_card(const struct wg_overview_row *row) {
+    return row->kind == WG_ROW_NOT_CHECKED && strcmp(row->label, "cannot pass") != 0 &&
+           strcmp(row->label, "known") != 0;
+}
+
+/* Beside a finding, the notes on what was left out share one line. */
+static void print_summary(const struct wg_overview *summary, FILE *out) {
+    struct wg_overview brief = *summary;
+    struct wg_phrase labels = {""}, text;
+    char label[] = "not checked";
+    uint32_t notes = 0;
+    bool has_finding = false;
+    brief.rows = sim_must_alloc((summary->row_count + 1) * sizeof *brief.rows);
+    brief.row_count = 0;
+    for (uint32_t i = 0; i < summary->row_count; i++) {
+        struct wg_overview_row row = summary->rows[i];
+        bool is_note = is_limit_of_card(&row);
+        has_finding |= row.kind == WG_ROW_STEP && summary->verdict == WG_OVERVIEW_FAILED;
+        if (is_note && strstr(labels.text, row.label) == NULL && strcmp(row.label, label) != 0) {
+            wg_phrase_add(&labels, "%s%s", labels.text[0] != '\0' ? ", " : ": ", row.label);
+        }
+        row.label = is_note ? label : row.label;
+        row.text = is_note ? text.text : row.text;
+        if (!is_note || notes++ == 0) {
+            brief.rows[brief.row_count++] = row;
+        }
+    }
+    text = wg_phrase("%u notes%s; %s", notes, labels.text,
+                     summary->verbose_hint != NULL ? summary->verbose_hint : "add --verbose");
+    bool collapses = has_finding && notes > 1 && !sim_is_verbose();
+    wg_overview_print(collapses ? &brief : summary, kit_summary_lines(summary), out);
+    free(brief.rows);
+}
+
 static void print_end(const struct wg_overview *summary, const char *details,
                       const char *closing_line, FILE *out) {
     fputs(sim_is_verbose() ? details : "", out);
-    wg_overview_print(summary, kit_summary_lines(summary), out);
+    print_summary(summary, out);
     fprintf(out, "%s\n", closing_line);
 }
 

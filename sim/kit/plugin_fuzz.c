@@ -259,6 +259,7 @@ static json_t *describe_finding(const struct fuzz *fuzz) {
         "scenario", wg_json_text(mark->job.scenario->path), "seed", (json_int_t)mark->job.seed,
         "repeat", wg_json_text(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
         wg_json_text(mark->failure), "flaky", kit_flaky_json(mark));
+    json_object_set_new(finding, "evidence", wg_evidence_to_json(mark->job.result.evidence));
     if (v != NULL && fuzz->bench->save != NULL) {
         char *path = kit_save_finding(fuzz->bench, &mark->job, v->invariant);
         json_object_set_new(finding, "saved", path != NULL ? wg_json_text(path) : json_null());
@@ -303,7 +304,10 @@ static void print_finding(const struct fuzz *fuzz, const json_t *finding, FILE *
     if (mark->failure != NULL) {
         fprintf(out, "  failure: %s\n", mark->failure);
     }
-    fprintf(out, "  advice: %s\n  repeat: %s\n", mark->remedy, mark->repeat);
+    if (mark->remedy[0] != '\0') {
+        fprintf(out, "  advice: %s\n", mark->remedy);
+    }
+    fprintf(out, "  repeat: %s\n", mark->repeat);
     if (json_is_string(json_object_get(finding, "saved"))) {
         fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
     }

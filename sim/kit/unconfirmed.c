@@ -45,7 +45,9 @@ void kit_announce_failure(struct kit_test *test, const struct cli_job *job) {
         (strcmp(job->scenario->name, first) == 0 && !kit_test_wants(test, first))) {
         return;
     }
-    char *kind = cli_text(" %s/%s ", violation->invariant, violation->reason);
+    const char *signature = wg_evidence_of(&job->result, violation)->signature;
+    char *kind = cli_text(" %s/%s ", violation->invariant,
+                          signature != NULL ? signature : violation->reason);
     if (strstr(text_terminate(&test->announced), kind) == NULL) {
         text_add(&test->announced, kind);
         test->announcements++;
@@ -77,7 +79,7 @@ static bool is_like_confirmed(const struct kit_card *card, const struct cli_job 
     bool is_alike = false;
     for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
         is_alike |= mark->verdict == WG_FAILED && !wg_is_flaky(&mark->job.result) &&
-                    wg_fail_alike(&mark->job.result, &job->result);
+                    wg_same_symptom(&mark->job.result, &job->result);
     }
     return is_alike;
 }

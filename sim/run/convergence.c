@@ -9,6 +9,7 @@
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
+#include "sim/run/evidence.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/sinks/services/services.h"
@@ -44,6 +45,9 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
     if (why->exporter >= 0 && why->partition != 0 && strcmp(why->id, SIM_REASON_DISKS_FULL) != 0) {
         reason = sim_refusals_reason(c->plugins.refusals, (uint32_t)why->exporter, why->partition,
                                      why->id);
+    }
+    if (why->exporter >= 0) {
+        sim_evidence_note_threads(c, (uint32_t)why->exporter);
     }
     sim_judges_report(c->judges, reason, &violation);
 }

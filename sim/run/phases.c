@@ -13,6 +13,7 @@
  * warm-up. */
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/run/cluster/contract_checks.h"
+#include "sim/run/evidence.h"
 #include "sim/run/phases.h"
 
 #include "sim/exporter_host/close_limit.h"
@@ -60,7 +61,7 @@ void sim_phases_run(struct sim_cluster *c) {
         verify(c);
     }
     c->run->black_box->is_ending = 1;
-    if (sim_until_is_reached(c)) {
+    if (sim_until_is_reached(c) || c->run->is_probe) {
         return;
     }
     if (sim_operator_has_lost_log(c)) {
@@ -90,11 +91,12 @@ void sim_phases_run(struct sim_cluster *c) {
 }
 
 /* For the limit on a run's real time, which is watched from outside. */
-static void publish_stall(const struct sim_cluster *c) {
+static void publish_stall(struct sim_cluster *c) {
     const struct sim_scenario *s = c->scenario;
     bool is_calm = c->phase == SIM_PHASE_VERIFY || sim_run_is_undisturbed(c);
     if (is_calm && s->exporter_count > 0 && s->exporters[0].path != NULL) {
         c->run->black_box->stall_mark = sim_judges_stalled_since(c->judges, 0) + 1;
+        sim_evidence_publish(c);
     }
     c->run->black_box->acknowledgements = sim_plugin_port_counters(c->port).acknowledgements;
 }
@@ -287,13 +289,22 @@ static bool wait_a_second(struct sim_cluster *c) {
     return true;
 }
 
+static bool ends_probe(struct sim_cluster *c, const struct sim_wait_reason *why) {
+    return why->blame == SIM_BLAME_PLUGIN && why->exporter == 0 && sim_probe_is_stuck(c);
+}
+
 /* Waits as `converge` does, but does not give up: the load that follows may still help. */
 static bool finish_scenario(struct sim_cluster *c) {
     struct sim_wait_reason why;
     struct sim_patience *patience = sim_patience_new(c);
     bool continues = true;
     while (continues && !ends_scenario(c)) {
-        if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
+        bool has_work = sim_has_work_left(c, &why);
+        if (has_work && ends_probe(c, &why)) {
+            sim_end_scenario(c);
+            sim_give_up(c, &why, patience);
+            continues = false;
+        } else if (has_work && sim_patience_is_worn_out(c, patience)) {
             sim_end_scenario(c);
             sim_delays_await_rest(c->delays);
             sim_proxies_note_progress(c->port); /* the second wait gets its own real time */
@@ -314,8 +325,9 @@ static void converge(struct sim_cluster *c) {
         bool has_ended = ends_scenario(c);
         if (!sim_has_not_converged(c, &why)) {
             continues = !has_ended && wait_a_second(c);
-        } else if (sim_patience_is_worn_out(c, patience) &&
-                   strcmp(why.id, "service-unsettled") != 0) { /* which limits itself */
+        } else if (ends_probe(c, &why) ||
+                   (sim_patience_is_worn_out(c, patience) &&
+                    strcmp(why.id, "service-unsettled") != 0)) { /* which limits itself */
             sim_end_scenario(c);
             sim_give_up(c, &why, patience);
             continues = false;

@@ -9,6 +9,7 @@
 #include "sim/run/assembly.h"
 #include "sim/run/cluster/plugins.h"
 #include "sim/run/cluster/run_folder.h"
+#include "sim/run/evidence.h"
 #include "sim/run/phases.h"
 #include "sim/run/result.h"
 #include "sim/run/story/story.h"
@@ -98,6 +99,7 @@ static int run_in_folder(const struct sim_run_options *options, struct wg_run_re
         sim_stop_if_disk_full(options->folder->storage);
     }
     mask_messages(options->scenario->secrets, ret_result);
+    sim_evidence_fill(c, ret_result);
     if (sim_choices_missing(c->choices) > 0) {
         fprintf(stderr,
                 "waggle: warning: the choices in %s ran out; %" PRIu64 " more were needed and took "

@@ -4,6 +4,8 @@
  * a virtual clock that stands still for run_timeout_ns means that it hangs. A death or a hang while
  * exporter code was running is the plugin's failure (the black box says whose and where); any
  * other is an error of ours. */
+#include "reports/evidence.h"
+#include "sim/exporter_host/evidence/printed.h"
 #include "sim/sweep/idle_processors.h"
 #include "sim/sweep/sweep.h"
 #include "reports/failure.h"
@@ -30,6 +32,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -386,9 +389,18 @@ static void finish_from_box(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
     sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
+    if (wg_is_stall(wg_failure_cause(&job->result))) {
+        size_t len = strnlen(box->evidence, sizeof box->evidence);
+        json_t *evidence = json_loadb(box->evidence, len, 0, NULL);
+        job->result.evidence = wg_evidence_from_json(evidence);
+        json_decref(evidence);
+    }
     const char *run_dir = state->sweep->worker.run_dir;
     if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
         complete_result(state->sweep, job);
+        char *folder = cli_run_dir_of_run(run_dir, &job->result);
+        sim_evidence_add_printed(&job->result, folder);
+        free(folder);
         cli_run_files_from_box(run_dir, &job->result, box);
     }
     finish(state, slot);
@@ -507,7 +519,9 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
         snprintf(line, room, "%s %s\n", job->only_built_in ? "check" : "validate",
                  job->scenario->path);
     } else {
+        struct wg_phrase probe = wg_phrase("probe %" PRId64, job->last_position);
         const char *verb = slot->retried != NULL ? "retry"
+                           : job->is_probe       ? probe.text
                            : job->twice          ? "twice"
                            : job->is_fresh       ? "fresh"
                                                  : "run";

@@ -19,6 +19,8 @@ struct cli_job {
     struct sim_scenario *drawn;
     uint64_t seed;
     bool foreign;     /* needs a process of its own */
+    bool is_probe;    /* see struct sim_run_options */
+    int64_t last_position; /* of a probe: later records are withheld from exporters; 0 = none */
     bool is_fresh;    /* its programs are really started and killed, even if others are reused */
     bool validate;    /* only look at the exporters */
     bool only_built_in; /* ... and of these at no foreign ones */

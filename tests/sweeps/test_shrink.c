@@ -88,7 +88,7 @@ static struct shrink_output shrink_drawn(uint64_t seed, uint32_t runs) {
     drawn[DRAWN - 1 - sim_scenario_seed("kill", seed) % (DRAWN / 2)].kind = kind_of("broker.kill");
     struct wg_run_result failed = failed_by("liveness", "no-leader");
     struct shrink_input input = {scenario, &failed, drawn, DRAWN, SHRINK_THOROUGH};
-    struct shrink_runner runner = {&runs, "x.yaml", run_made_up};
+    struct shrink_runner runner = {&runs, "x.yaml", run_made_up, NULL};
     struct shrink_output output;
     assert_true(shrink_scenario(&input, &runner, &output));
     wg_run_result_done(&failed);

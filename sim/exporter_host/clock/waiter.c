@@ -1,5 +1,5 @@
 /* See waiter.h. The runtime appends the stack to a file: a heading, and an indented line for each
- * frame. The Java host does so when it finds one byte in the file, and Python on a signal. */
+ * frame. The Java host does so when it finds a request in the file, and Python on a signal. */
 #include "sim/exporter_host/clock/waiter.h"
 
 #include "sim/exporter_host/clock/sleepers.h"
@@ -21,6 +21,8 @@
 
 enum { STACK_BYTES = 16 << 10, CHECK_EVERY_MS = 10 };
 enum { RECURSIVE_FRAMES = 16 }; /* Python shows only the innermost 100 frames */
+enum { MOST_THREADS = 16, THREADS_SHOWN = 3 };
+enum request { ONE_THREAD = 1, OWN_THREADS }; /* its length in bytes; the second is for Java */
 
 struct sim_waiter sim_waiter_of_call(const struct wg_exporter_ctx *ctx) {
     struct sim_program_clock *clock = ctx->port->jumps.clocks;
@@ -58,10 +60,10 @@ static bool catches(pid_t pid, int signal) {
     return (caught >> (signal - 1) & 1) != 0;
 }
 
-static bool ask(struct sim_waiter waiter) {
+static bool ask(struct sim_waiter waiter, enum request request) {
     const struct sim_program_clock *clock = waiter.clock;
     if (clock == NULL || ftruncate(clock->stack_file, 0) != 0 ||
-        pwrite(clock->stack_file, "\n", 1, 0) != 1) {
+        pwrite(clock->stack_file, "\n\n", request, 0) != (ssize_t)request) {
         return false;
     }
     pid_t thread = waiter.thread != 0 ? waiter.thread : clock->pid;
@@ -72,13 +74,13 @@ static bool ask(struct sim_waiter waiter) {
 /* Python writes in small pieces, so the stack is complete only when the process sleeps again. It
  * may look asleep in its signal handler too, but not after a whole line has stayed the last. */
 static void receive(struct sim_plugin_port *port, const struct sim_program_clock *clock,
-                    char stack[static STACK_BYTES]) {
+                    enum request request, char stack[static STACK_BYTES]) {
     int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT;
     for (bool is_complete = false; !is_complete && cli_monotonic_ns() < deadline;) {
         sim_traced_files_wait(port->options.files, CHECK_EVERY_MS);
         size_t before = strlen(stack);
         is_complete = before > 0 && (clock->is_java || sim_sleepers_time_left(clock) > 0);
-        ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, 1);
+        ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, request);
         stack[len > 0 ? len : 0] = '\0';
         is_complete = is_complete && (clock->is_java || before == STACK_BYTES - 1 ||
                                       (len == (ssize_t)before && stack[before - 1] == '\n'));
@@ -142,8 +144,8 @@ static struct sim_stack_summary summarise(char *stack) {
 
 static bool read_stack(struct sim_plugin_port *port, struct sim_waiter waiter,
                        char stack[static STACK_BYTES]) {
-    if (ask(waiter)) {
-        receive(port, waiter.clock, stack);
+    if (ask(waiter, ONE_THREAD)) {
+        receive(port, waiter.clock, ONE_THREAD, stack);
     }
     for (char *at = stack; *at != '\0'; at++) {
         *at = (char)(*at == '\n' || (*at >= ' ' && *at <= '~') ? *at : '?');
@@ -197,4 +199,91 @@ struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
         sim_plugin_tape_put(tape, SIM_TAPE_STACK, summary.text, strlen(summary.text));
     }
     return summary;
+}
+
+/* --- all threads ------------------------------------------------------------------------------ */
+
+struct threads {
+    struct text lines, stacks;
+    uint32_t count;
+};
+
+static void add_thread(struct threads *threads, text_view stack) {
+    char *copy = sim_must(strndup(stack.ptr, stack.len));
+    bool has_own_code = false;
+    for (text_view rest = stack; rest.len > 0 && !has_own_code;) {
+        text_view line = text_cut(&rest, '\n');
+        char *frame = sim_must(strndup(line.ptr, line.len));
+        has_own_code = frame[0] == ' ' && !is_of_library(frame);
+        free(frame);
+    }
+    struct sim_stack_summary summary = summarise(copy);
+    if (has_own_code && (threads->count == 0 || strstr(threads->lines.ptr, summary.text) == NULL)) {
+        text_format(&threads->stacks, "%.*s\n", TEXT_ARG(stack));
+        if (threads->count++ < THREADS_SHOWN) {
+            text_format(&threads->lines, "%s%s", threads->count > 1 ? "\n" : "", summary.text);
+            text_terminate(&threads->lines);
+        }
+    }
+    free(copy);
+}
+
+static void add_response(struct sim_plugin_port *port, struct sim_waiter waiter,
+                         struct threads *threads) {
+    enum request request = waiter.clock->is_java ? OWN_THREADS : ONE_THREAD;
+    char stacks[STACK_BYTES] = "";
+    if (ask(waiter, request)) {
+        receive(port, waiter.clock, request, stacks);
+    }
+    for (const char *at = stacks; *at != '\0';) {
+        const char *next = strstr(at, "\nThread \"");
+        const char *end = next != NULL ? next + 1 : at + strlen(at);
+        add_thread(threads, text_between(at, end));
+        at = end;
+    }
+}
+
+/* Between calls, Python's main thread only waits for the next one. */
+static void add_python_threads(struct sim_plugin_port *port, struct sim_waiter waiter,
+                               bool is_in_call, struct threads *threads) {
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%ld/task", (long)waiter.clock->pid);
+    struct sim_listing all = sim_list_folder(path, SIM_BY_VERSION);
+    int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT; /* native threads do not respond */
+    for (size_t i = 0; i < all.count && i < MOST_THREADS && cli_monotonic_ns() < deadline; i++) {
+        waiter.thread = (pid_t)strtol(all.names[i], NULL, 10);
+        if (is_in_call || waiter.thread != waiter.clock->pid) {
+            add_response(port, waiter, threads);
+        }
+    }
+    free(all.names);
+}
+
+static const struct wg_exporter_ctx *instance_in(const struct sim_plugin_port *port,
+                                                 uint32_t exporter, pid_t pid) {
+    for (uint32_t b = 0; b < port->broker_count; b++) {
+        for (uint32_t i = 0; i < port->brokers[b].instance_capacity; i++) {
+            const struct wg_exporter_ctx *ctx = port->brokers[b].instances[i];
+            if (ctx != NULL && ctx->exporter == exporter && ctx->pid == pid && ctx->was_opened) {
+                return ctx;
+            }
+        }
+    }
+    return NULL;
+}
+
+char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char **ret_stacks) {
+    struct threads threads = {0};
+    for (struct sim_program_clock *each = port->jumps.clocks; each != NULL; each = each->next) {
+        const struct wg_exporter_ctx *ctx =
+            each->shared != NULL ? instance_in(port, exporter, each->pid) : NULL;
+        struct sim_waiter waiter = {.clock = each};
+        if (ctx != NULL && each->is_java) {
+            add_response(port, waiter, &threads);
+        } else if (ctx != NULL) {
+            add_python_threads(port, waiter, ctx->call != NULL, &threads);
+        }
+    }
+    *ret_stacks = threads.count > 0 ? text_terminate(&threads.stacks) : NULL;
+    return threads.lines.ptr;
 }

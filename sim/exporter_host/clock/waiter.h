@@ -30,4 +30,8 @@ struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
 struct sim_stack_summary sim_waiter_recursion(struct sim_plugin_port *port,
                                               struct sim_waiter waiter);
 
+/* A line for each thread that is in the exporter's own code, and their whole stacks. Both are to be
+ * freed, and NULL if there is no such thread, or the runtime cannot tell. */
+char *sim_waiting_threads(struct sim_plugin_port *port, uint32_t exporter, char **ret_stacks);
+
 #endif

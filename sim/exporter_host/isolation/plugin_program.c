@@ -16,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define IDLE_TIMER UINT32_MAX /* not the program's own if it has asked for `idle` */
 #define IDLE_EVERY WG_SECOND
 
 struct process {
@@ -151,6 +150,14 @@ static void take_features(struct instance *instance, uint32_t features) {
         ((features & STDIO_FEATURE_ACCEPT_RECORD) != 0 ? WG_EXPORTER_CAN_ACCEPT_RECORD : 0);
 }
 
+static void take_exceptions(const struct instance *instance) {
+    const struct wg_exporter_ctx *ctx = instance->ctx;
+    char note[SIM_SIDE_NOTE_BYTES];
+    while (sim_side_channel_take_note(instance->process->talk.pipe.side, note)) {
+        sim_observe_log(sim_plugin_observer(ctx->port, ctx->exporter), INT32_MAX, text_of(note));
+    }
+}
+
 static int32_t converse(struct instance *instance, struct stdio_call call) {
     struct stdio_answer answer;
     bool answered = ask(instance, call, &answer);
@@ -169,6 +176,7 @@ static int32_t converse(struct instance *instance, struct stdio_call call) {
         take_features(instance, answer.features);
     }
     instance->process->heap_bytes = answer.heap_bytes;
+    take_exceptions(instance);
     int32_t result = conclude(instance, &answer);
     stdio_answer_done(&answer);
     return result;
@@ -224,7 +232,7 @@ static void schedule_idle(struct instance *instance) {
     if (instance->wants_idle && !instance->idle_is_scheduled &&
         instance->accepted > instance->acknowledged) {
         instance->idle_is_scheduled = true;
-        sim_plugin_host()->schedule(instance->ctx, IDLE_TIMER, IDLE_EVERY);
+        sim_plugin_host()->schedule(instance->ctx, SIM_IDLE_TIMER, IDLE_EVERY);
     }
 }
 
@@ -348,7 +356,7 @@ static int32_t purge(void *self) {
 
 static int32_t on_timer(void *self, uint32_t timer) {
     struct instance *instance = self;
-    if (timer != IDLE_TIMER || !instance->wants_idle) {
+    if (timer != SIM_IDLE_TIMER || !instance->wants_idle) {
         return work(instance, (struct stdio_call){.kind = STDIO_TIMER, .timer = timer});
     }
     int32_t result = WG_EXPORTER_OK;

@@ -7,6 +7,8 @@
 
 #include <sys/types.h>
 
+#define SIM_IDLE_TIMER UINT32_MAX /* not the program's own if it has asked for `idle` */
+
 struct sim_programs;
 
 struct sim_programs *sim_programs_new(const struct sim_plugin_port_options *port);

@@ -56,7 +56,8 @@ enum sim_tape_kind {
     SIM_TAPE_DATE,              /* only as the first entry; see sim_plugin_tape_date */
     SIM_TAPE_FLUSH_WAIT,        /* the run waits for a rare flush */
     SIM_TAPE_OUTAGE,            /* struct sim_outage_note */
-    SIM_TAPE_OUTAGE_TIMED       /* an outage has lasted as long by the clocks of libraries */
+    SIM_TAPE_OUTAGE_TIMED,      /* an outage has lasted as long by the clocks of libraries */
+    SIM_TAPE_EVIDENCE           /* of a failed run, as JSON */
 };
 
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,

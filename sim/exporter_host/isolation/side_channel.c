@@ -24,12 +24,15 @@ enum word {
     MEASURES, /* the heap will be asked for */
     ASKED,    /* the process that must set HEAP, and then clear this word */
     HEAP,
+    NOTES, /* how many the runtime has written to the ring that follows the words */
     WORDS
 };
+enum { NOTE_SLOTS = 8, SHARED_BYTES = WORDS * 8 + NOTE_SLOTS * SIM_SIDE_NOTE_BYTES };
 
 struct sim_side_channel {
     int fd;
     int64_t *words;
+    uint64_t notes_taken;
     bool has_time;
 };
 
@@ -88,14 +91,14 @@ static void put_archive(struct text *out, const struct sim_hook_file *file) {
 
 static void *fill_and_map(int fd) {
     struct text contents = {0};
-    put_number(&contents, 0, WORDS * sizeof(int64_t));
+    put_number(&contents, 0, SHARED_BYTES);
     put_archive(&contents, &sim_hook_files[0]);
     bool is_written = write(fd, contents.ptr, contents.len) == (ssize_t)contents.len;
     text_free(&contents);
     if (!is_written) {
         return MAP_FAILED;
     }
-    return mmap(NULL, WORDS * sizeof(int64_t), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+    return mmap(NULL, SHARED_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 }
 
 struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch, bool measures_heap) {
@@ -119,7 +122,7 @@ struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch, bool mea
 
 void sim_side_channel_free(struct sim_side_channel *channel) {
     if (channel != NULL) {
-        munmap(channel->words, WORDS * sizeof(int64_t));
+        munmap(channel->words, SHARED_BYTES);
         close(channel->fd);
         free(channel);
     }
@@ -174,4 +177,20 @@ bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t 
     bool has_responded = get(channel, ASKED) == 0;
     *ret_bytes = has_responded ? get(channel, HEAP) : -1;
     return has_responded;
+}
+
+bool sim_side_channel_take_note(struct sim_side_channel *channel,
+                                char note[static SIM_SIDE_NOTE_BYTES]) {
+    uint64_t written = channel != NULL ? (uint64_t)get(channel, NOTES) : 0;
+    if (channel == NULL || written <= channel->notes_taken) {
+        return false;
+    }
+    if (written - channel->notes_taken > NOTE_SLOTS) {
+        channel->notes_taken = written - NOTE_SLOTS;
+    }
+    const char *ring = (const char *)(channel->words + WORDS);
+    memcpy(note, ring + channel->notes_taken++ % NOTE_SLOTS * SIM_SIDE_NOTE_BYTES,
+           SIM_SIDE_NOTE_BYTES);
+    note[SIM_SIDE_NOTE_BYTES - 1] = '\0';
+    return true;
 }

@@ -27,6 +27,11 @@ bool sim_side_channel_ask_for_heap(struct sim_side_channel *channel);
 /* false: no response yet. *ret_bytes: its live objects, or -1 if they are unknown. */
 bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t *ret_bytes);
 
+/* The next note about an exception (sim_observe_log). Only the latest few are kept. */
+#define SIM_SIDE_NOTE_BYTES 1024
+bool sim_side_channel_take_note(struct sim_side_channel *channel,
+                                char note[static SIM_SIDE_NOTE_BYTES]);
+
 /* The embedded hook. */
 struct sim_hook_file {
     const char *language, *name, *text;

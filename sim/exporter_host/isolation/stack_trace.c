@@ -2,6 +2,9 @@
  * begins with "panic:". Frames are indented. */
 #include "sim/exporter_host/isolation/stack_trace.h"
 
+#include "sim/os/files.h"
+
+#include <stdlib.h>
 #include <string.h>
 
 static bool begins(const char *text, const char *prefix) {
@@ -34,4 +37,71 @@ text_view sim_exception_in(const char *output) {
         }
     }
     return found;
+}
+
+/* --- places ----------------------------------------------------------------------------------- */
+
+static bool is_of_library(const char *frame) {
+    static const char *const signs[] = {"/lib/python", "/lib64/python", "-packages/", "\"<",
+                                        "node_modules", "node:", "/pkg/mod/", "/src/runtime/"};
+    bool is_found = false;
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+        is_found |= strstr(frame, signs[i]) != NULL;
+    }
+    return is_found;
+}
+
+static char *place_of_frame(text_view line) {
+    char frame[600], path[400], number[12], function[80] = "<";
+    snprintf(frame, sizeof frame, "%.*s", TEXT_ARG(line));
+    const char *file = strrchr(frame, '/');
+    if ((frame[0] != ' ' && frame[0] != '\t') || is_of_library(frame)) {
+        return NULL;
+    }
+    if (sscanf(frame, " File \"%399[^\"]\", line %11[0-9], in %79s", path, number, function) < 2 &&
+        (file == NULL || sscanf(file, "/%399[^:( ]:%11[0-9]", path, number) < 2)) {
+        return NULL;
+    }
+    bool is_named = function[0] != '<';
+    return cli_text("%s:%s%s%s", basename(path), number, is_named ? ", in " : "",
+                    is_named ? function : "");
+}
+
+char *sim_place_in(const char *output) {
+    text_view exception = sim_exception_in(output);
+    const char *traceback = NULL;
+    char *place = NULL;
+    if (exception.len == 0) {
+        return NULL;
+    }
+    for (const char *at = output; (at = strstr(at, "Traceback (")) != NULL && at < exception.ptr;) {
+        traceback = at++;
+    }
+    bool is_python = traceback != NULL;
+    text_view rest = is_python ? text_between(traceback, exception.ptr) : text_of(exception.ptr);
+    while (rest.len > 0 && (is_python || place == NULL)) {
+        char *found = place_of_frame(text_cut(&rest, '\n'));
+        if (found != NULL) {
+            free(place);
+            place = found;
+        }
+    }
+    return place;
+}
+
+text_view sim_split_error(const char *error, char **ret_place) {
+    *ret_place = sim_place_in(error);
+    if (*ret_place != NULL) {
+        return sim_exception_in(error);
+    }
+    for (const char *at = error; (at = strstr(at, " (")) != NULL; at++) {
+        int len = 0;
+        char digit[2];
+        if (sscanf(at, " (%*[^ .:()].%*[a-z]:%1[0-9]%n", digit, &len) == 1 &&
+            strchr(at + len, ')') != NULL) {
+            *ret_place = sim_must(strndup(at + 2, strcspn(at + 2, ")")));
+            return text_between(error, at);
+        }
+    }
+    return text_of(error);
 }

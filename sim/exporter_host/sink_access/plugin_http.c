@@ -22,6 +22,7 @@ struct errand {
     struct sim_exchange *exchange; /* NULL = it has ended */
     struct sim_http_response response;
     uint32_t timer;
+    char request[48]; /* as the observer knows it */
     struct errand *next;
 };
 
@@ -135,6 +136,8 @@ static void has_ended(void *argument, struct sim_http_response response) {
     sim_http_response_done(&errand->response);
     errand->response = response;
     errand->exchange = NULL;
+    sim_observe_http_response(sim_plugin_observer(ctx->port, ctx->exporter), errand->request,
+                              response.status, (text_view){response.body, response.body_bytes});
     if (errand == &ctx->http->blocking) {
         sim_wait_wake(ctx);
     } else {
@@ -148,6 +151,20 @@ static void strip_door(char *url, const char *door) {
     if (strncmp(url, door, len) == 0 && strchr("/?", url[len]) != NULL) {
         memmove(url, url + len, strlen(url + len) + 1);
     }
+}
+
+/* The URL may hold a secret, so only an endpoint such as `_bulk` is named. */
+static void observe_request(struct errand *errand, const struct sim_http_request *request) {
+    struct sim_observer *observer = sim_plugin_observer(errand->ctx->port, errand->ctx->exporter);
+    if (observer == NULL) {
+        return;
+    }
+    const char *endpoint = memmem(request->url, strcspn(request->url, "?"), "/_", 2);
+    int len = endpoint != NULL ? 1 + (int)strspn(endpoint + 1, "_abcdefghijklmnopqrstuvwxyz") : 0;
+    snprintf(errand->request, sizeof errand->request, "%s%s%.*s", request->method,
+             len > 0 ? " " : "", len, len > 0 ? endpoint : "");
+    sim_observe_request(observer, request->body_bytes > 0 ? SIM_REQUEST_WRITE : SIM_REQUEST_OTHER,
+                        errand->request);
 }
 
 static void send_off(struct errand *errand, struct sim_http_request request) {
@@ -166,6 +183,7 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     caller.is_refused = !sim_sink_admits(ctx->session.sink, &caller.delay);
     sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s of %zu bytes",
                       request.method, request.body_bytes); /* the URL may hold a secret */
+    observe_request(errand, &request);
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
 }
 

@@ -64,3 +64,25 @@ void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t fl
             "it; raise sink.reconnectLimit above twice its delivery.timeout.ms");
     }
 }
+
+static void observe_request(void *observer, enum sim_wire_request kind, const char *request) {
+    sim_observe_request(observer,
+                        kind == SIM_WIRE_WRITE    ? SIM_REQUEST_WRITE
+                        : kind == SIM_WIRE_COMMIT ? SIM_REQUEST_COMMIT
+                                                  : SIM_REQUEST_OTHER,
+                        request);
+}
+
+static void observe_error(void *observer, const char *protocol, const char *request,
+                          text_view error) {
+    sim_observe_rejection(observer, protocol, request, error);
+}
+
+void sim_proxy_observe(struct sim_plugin_proxy *proxy) {
+    proxy->listener.ctx = sim_plugin_observer(proxy->port, proxy->exporter);
+    proxy->listener.request = observe_request;
+    proxy->listener.error = observe_error;
+    if (proxy->listener.ctx != NULL) {
+        sim_tcp_proxy_set_listener(proxy->tcp, &proxy->listener);
+    }
+}

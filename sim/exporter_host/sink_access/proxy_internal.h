@@ -29,6 +29,7 @@ struct sim_plugin_proxy {
     struct sim_tcp_proxy *tcp; /* NULL: it has no proxy, or this is a replay */
     struct sim_watcher watcher;
     struct sim_wire_route route; /* `database` is NULL without one */
+    struct sim_wire_listener listener;
     uint16_t server_port;
     int port_lock;             /* held while a fixed port is in use, or -1 */
     uint32_t last_old, last_demoted; /* see sim_proxies_mark_connections */
@@ -84,6 +85,8 @@ void sim_proxy_note_offer(struct sim_plugin_proxy *proxy, const struct wg_plugin
 enum sim_wire_fault sim_proxy_database_fault(const struct sim_plugin_proxy *proxy,
                                              struct wg_exporter_ctx *ctx,
                                              const struct sim_tcp_operation *operation);
+/* Lets the exporter's observer see its statements and the server's errors. */
+void sim_proxy_observe(struct sim_plugin_proxy *proxy);
 /* At the end of a run: what to record about protocols, and how to report it. */
 uint64_t sim_proxy_database_flags(const struct sim_plugin_proxy *proxy);
 void sim_proxy_report_database(const struct sim_plugin_proxy *proxy, uint64_t flags);

@@ -11,6 +11,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 struct candidates {
     struct kit_shrinking *shrinking;
@@ -18,33 +19,70 @@ struct candidates {
     int64_t deadline;
 };
 
+static bool is_timed(const struct kit_shrinking *shrinking) {
+    return shrinking->runs >= shrinking->least_runs;
+}
+
+static bool has_budget(const struct candidates *all) {
+    const struct kit_shrinking *shrinking = all->shrinking;
+    return shrinking->runs < shrinking->most_runs && shrinking->bench->stopped == 0 &&
+           (!is_timed(shrinking) || cli_monotonic_ns() < all->deadline);
+}
+
+static void run_job(const struct candidates *all, struct cli_job *job) {
+    struct kit_shrinking *shrinking = all->shrinking;
+    int64_t left = MAX(all->deadline - cli_monotonic_ns(), 1);
+    struct cli_sweep sweep = {.jobs = job,
+                              .job_count = 1,
+                              .time_budget_ns = is_timed(shrinking) ? left : 0,
+                              .activity = "shrinking the failure, with",
+                              .worker.reuses_programs = shrinking->bench->reuses_programs};
+    job->foreign = all->failed->foreign;
+    job->baseline = all->failed->baseline;
+    job->is_probe = shrinking->uses_probes;
+    shrinking->runs++;
+    cli_bench_run(shrinking->bench, &sweep);
+}
+
 static bool run_candidate(void *ctx, const char *text, const struct sim_scenario *scenario,
                           uint64_t seed, struct wg_run_result *ret_result) {
-    const struct candidates *all = ctx;
-    struct kit_shrinking *shrinking = all->shrinking;
-    struct cli_bench *bench = shrinking->bench;
-    bool is_timed = shrinking->runs >= shrinking->least_runs;
-    struct cli_job job = {.scenario = scenario,
-                          .seed = seed,
-                          .foreign = all->failed->foreign,
-                          .baseline = all->failed->baseline};
-    struct cli_sweep sweep = {.jobs = &job,
-                              .job_count = 1,
-                              .time_budget_ns = is_timed ? all->deadline - cli_monotonic_ns() : 0,
-                              .activity = "shrinking the failure, with",
-                              .worker.reuses_programs = bench->reuses_programs};
-    if (shrinking->runs == shrinking->most_runs || (is_timed && sweep.time_budget_ns <= 0) ||
-        bench->stopped != 0 || !cli_replace_unless_input(scenario->path, text, strlen(text))) {
+    struct cli_job job = {.scenario = scenario, .seed = seed};
+    if (!has_budget(ctx) || !cli_replace_unless_input(scenario->path, text, strlen(text))) {
         return false;
     }
-    shrinking->runs++;
-    cli_bench_run(bench, &sweep);
+    run_job(ctx, &job);
     if (kit_outcome_of(&job) == KIT_FAILED) {
         *ret_result = job.result;
     } else {
         cli_jobs_done(&job, 1);
     }
     return job.done;
+}
+
+static struct wg_run_result run_experiment(void *ctx, const struct sim_scenario *scenario,
+                                           int64_t last_position) {
+    const struct candidates *all = ctx;
+    struct wg_run_result result = {.verdict = WG_ERROR};
+    struct cli_job job = {0};
+    if (has_budget(all) && (last_position == 0 || all->shrinking->uses_probes) &&
+        cli_bench_job_of_copy(all->shrinking->bench, *scenario, "experiment", false, &job)) {
+        job.seed = all->failed->seed;
+        job.last_position = last_position;
+        run_job(all, &job);
+    }
+    if (job.done) {
+        result = job.result;
+        job.result = (struct wg_run_result){0};
+    }
+    cli_bench_job_done(&job, false);
+    return result;
+}
+
+static void explain(void *ctx, const struct sim_scenario *scenario,
+                    const struct wg_run_result *failed) {
+    const struct candidates *all = ctx;
+    all->shrinking->culprit =
+        kit_find_culprit((struct kit_experimenter){ctx, run_experiment}, scenario, failed);
 }
 
 static bool write_result(const struct candidates *all, const char *path, struct cli_job *ret_job) {
@@ -69,7 +107,7 @@ bool kit_shrink(struct kit_shrinking *shrinking, const struct cli_job *failed,
     char *path = cli_text("%s/%s.yaml", shrinking->bench->folder, renamed.name);
     struct candidates all = {shrinking, failed, cli_monotonic_ns() + shrinking->bench->shrink_ns};
     struct shrink_input input = {&renamed, &failed->result, NULL, 0, shrinking->passes};
-    struct shrink_runner runner = {&all, path, run_candidate};
+    struct shrink_runner runner = {&all, path, run_candidate, explain};
     bool can_run = sim_input_allows_writing(path) && cli_shrink_write_bpmn(&renamed, NULL, path);
     bool is_smaller = can_run && shrink_scenario(&input, &runner, &shrinking->output) &&
                       shrinking->output.is_smaller && write_result(&all, path, ret_job);

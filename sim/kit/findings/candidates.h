@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_FINDINGS_CANDIDATES_H
 #define SIM_KIT_FINDINGS_CANDIDATES_H
 
+#include "sim/kit/findings/culprit.h"
 #include "sim/kit/plugin.h"
 #include "sim/sweep/shrink/shrink.h"
 
@@ -10,8 +11,10 @@ struct kit_shrinking {
     enum shrink_passes passes;
     uint32_t least_runs; /* these are made even if --shrink leaves no time for them */
     uint32_t most_runs;
+    bool uses_probes; /* for a stall; see struct sim_run_options */
     /* results */
     uint32_t runs;
+    struct kit_culprit culprit;
     struct shrink_output output; /* without its text */
 };
 

@@ -1,6 +1,7 @@
 /* See cause.h, and "Findings" in docs/reference/plugin.md. */
 #include "sim/kit/findings/cause.h"
 
+#include "reports/evidence.h"
 #include "reports/state_difference.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sequence.h"
@@ -20,7 +21,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-enum { RUNS_FOR_CASE = 32, RUNS_FOR_CARD = 160, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
+enum { RUNS_FOR_CASE = 48, RUNS_FOR_CARD = 240, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
 
 /* --- grouping --------------------------------------------------------------------------------- */
 
@@ -85,10 +86,48 @@ static bool damage_other_tables(const struct kit_mark *one, const struct kit_mar
            b.table.len > 0 && !text_equal(a.table, b.table);
 }
 
+static bool agree(const char *one, const char *other) {
+    return one == NULL || other == NULL || strcmp(one, other) == 0;
+}
+
+/* A place is known with its function only in a new process. */
+static bool have_same_place(const char *one, const char *other) {
+    return one == NULL || other == NULL || strncmp(one, other, strcspn(one, ",")) == 0;
+}
+
+/* These kinds describe the bug, whichever input has provoked it. */
+static bool stall_names_cause(const struct wg_evidence *evidence) {
+    return evidence->signature != NULL || evidence->stall == WG_STALL_NO_TASK ||
+           evidence->stall == WG_STALL_IGNORES_RECORDS;
+}
+
+static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidence *other) {
+    return one->stall == other->stall && is_equal(one->signature, other->signature) &&
+           (one->stall == WG_STALL_REQUEST_REJECTED
+                ? agree(one->request, other->request)
+                : one->signature == NULL || have_same_place(one->place, other->place));
+}
+
+/* A reference run has no evidence, but its failure quotes the error, without the server's code. */
+static bool quotes_stall(const struct kit_mark *reference, const struct kit_mark *stall) {
+    const struct wg_result_violation *violation = kit_mark_violation(reference);
+    const char *signature = kit_mark_evidence(stall)->signature;
+    const char *words = signature != NULL ? strchr(signature, ' ') : NULL;
+    return words != NULL && is_equal(violation->reason, "fails-without-faults") &&
+           strstr(wg_error_signature(violation->message).text, words) != NULL;
+}
+
 static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
-    if (!wg_fail_alike(&mark->job.result, &earlier->job.result) || inputs.has_history) {
+    const struct wg_evidence *seen = kit_mark_evidence(mark), *before = kit_mark_evidence(earlier);
+    if (stall_names_cause(seen) && stall_names_cause(before)) {
+        return is_same_stall(seen, before);
+    }
+    if (quotes_stall(mark, earlier) || quotes_stall(earlier, mark)) {
+        return true;
+    }
+    if (!wg_same_symptom(&mark->job.result, &earlier->job.result) || inputs.has_history) {
         return false;
     }
     if (earlier->name == kit_case_at(0)->name || names_its_cause(kit_mark_violation(mark)) ||
@@ -152,10 +191,15 @@ static bool lacks_situation(const struct kit_mark *mark, const struct kit_target
             kit_first_unmet(first, target, &small->result) != NULL);
 }
 
+static bool is_explained_stall(const struct cli_job *job) {
+    return wg_evidence_of(&job->result, kit_main_violation(&job->result))->stall != WG_STALL_NONE;
+}
+
 /* A saved finding could never pass with a needless fault that waits for an event in vain. */
 static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
     const struct cli_bench *bench = test->bench;
-    bool is_quick = job->time_verdict == CLI_IN_TIME && job->result.wall_ns < bench->run_timeout_ns;
+    bool is_quick = is_explained_stall(job) || (job->time_verdict == CLI_IN_TIME &&
+                                                job->result.wall_ns < bench->run_timeout_ns);
     bool suits_card = kit_target_can_repeat(&bench->target) && test->shrink_runs < RUNS_FOR_CARD &&
                       job->result.exported < LONGEST_LOG && !kit_has_history(job->scenario) &&
                       job->scenario->contract_check != SIM_CHECK_CONCURRENCY;
@@ -218,6 +262,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         .passes = test->is_search ? SHRINK_INPUTS_THEN_THOROUGH : SHRINK_INPUTS,
         .least_runs =
             test->bench->save != NULL ? 1 + RUNS_FOR_FAULT * mark->job.scenario->fault_count : 0,
+        .uses_probes = is_explained_stall(&mark->job),
         .most_runs = test->is_search ? UINT32_MAX : RUNS_FOR_CASE};
     struct cli_job small = {0};
     enum sim_purpose phase = sim_work_set_phase(SIM_FOR_SHRINKING);
@@ -229,7 +274,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         small = kit_repeat_job(test->bench, &small);
     }
     sim_work_set_phase(phase);
-    bool is_confirmed = wg_fail_alike(&mark->job.result, &small.result);
+    bool is_confirmed = wg_same_symptom(&mark->job.result, &small.result);
     mark->cause.is_unrelated =
         !test->is_search && (is_confirmed || mark->cause.first != NULL) &&
         (shrinking.output.ignores_values || lacks_situation(mark, &test->bench->target, &small));
@@ -237,6 +282,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         mark->cause.is_minimal = shrinking.output.is_minimal;
         adopt(test->bench, mark, &small);
     }
+    kit_culprit_move(&shrinking.culprit, &mark->job.result);
     cli_bench_job_done(&small, false);
 }
 

@@ -73,6 +73,24 @@ static void put_scripted_processes(const struct sim_scenario *scenario, struct t
     }
 }
 
+/* The widest one. */
+static void put_gap(const struct sim_cluster_options *cluster, bool with_details,
+                    struct text *out) {
+    const wg_position *skipped = cluster->skip_records;
+    uint32_t widest = 0, last = 0;
+    for (uint32_t i = 0, width = 0; i < cluster->skip_record_count; i++) {
+        width = i > 0 && skipped[i] == skipped[i - 1] + 1 ? width + 1 : 1;
+        last = width > widest ? i : last;
+        widest = width > widest ? width : widest;
+    }
+    if (widest > 0) {
+        put(out, with_details ? wg_phrase("a gap of %s before position %s",
+                                          wg_counted(widest, "position").text,
+                                          wg_number(skipped[last] + 1).text)
+                              : wg_phrase("skipped records"));
+    }
+}
+
 static void put_count(uint32_t count, const char *things, bool with_details, struct text *out) {
     if (count > 1) {
         put(out, with_details ? wg_phrase("%u %s", count, things) : wg_phrase("%s", things));
@@ -103,7 +121,7 @@ char *kit_needs_of(const struct sim_scenario *scenario, bool with_details) {
         put(&out, with_details ? wg_phrase("the case's `contract` check")
                                : wg_phrase("contract %u", scenario->contract_check));
     }
-    put_count(scenario->cluster.skip_record_count, "skipped records", with_details, &out);
+    put_gap(&scenario->cluster, with_details, &out);
     put_count(scenario->cluster.partitions, "partitions", with_details, &out);
     put_count(scenario->cluster.brokers, "brokers", with_details, &out);
     put_count(scenario->exporter_count, "exporters", with_details, &out);

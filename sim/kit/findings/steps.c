@@ -99,6 +99,7 @@ static void choose(struct kit_steps *steps, int64_t position) {
     size_t acknowledgement = find(steps, start, SIM_SEQUENCE_ACKNOWLEDGEMENT, position);
     choose_handlers(steps, start, acknowledgement);
     show(steps, hit, BEFORE, AFTER);
+    show(steps, find(steps, 0, SIM_SEQUENCE_REJECTION, 0), BEFORE, 1);
     show(steps, record, 0, 2);
     show(steps, acknowledgement < steps->count ? acknowledgement : steps->count - 1, BEFORE, 0);
     show(steps, find(steps, 0, SIM_SEQUENCE_FAILED_CALL, 0), BEFORE, 0);

@@ -36,5 +36,7 @@ void kit_steps_choose_story(struct kit_steps *steps, const struct wg_result_viol
 /* steps_html.c: a sequence diagram that ends with `outcome`. */
 void kit_steps_html(const struct kit_steps *steps, const struct kit_naming *naming,
                     const char *outcome, FILE *out);
+/* The same without gaps, in a fold. */
+void kit_all_steps_html(const struct kit_steps *steps, const struct kit_naming *naming, FILE *out);
 
 #endif

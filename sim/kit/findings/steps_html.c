@@ -19,6 +19,7 @@ static const char *classes_of(char kind) {
         return "of-broker leftwards bad";
     case SIM_SEQUENCE_REQUEST:
         return "of-sink rightwards";
+    case SIM_SEQUENCE_REJECTION:
     case SIM_SEQUENCE_HIT:
         return "of-sink leftwards bad";
     case SIM_SEQUENCE_HANDLER:
@@ -80,4 +81,29 @@ void kit_steps_html(const struct kit_steps *steps, const struct kit_naming *nami
     }
     put_row("", "event bad", outcome, out);
     fputs("</ol>\n", out);
+}
+
+/* A stall can repeat its steps thousands of times. */
+void kit_all_steps_html(const struct kit_steps *steps, const struct kit_naming *naming, FILE *out) {
+    enum { MOST_STEPS = 1500 };
+    bool has_gaps = false, names_partition = false;
+    for (size_t i = 0; i < steps->count; i++) {
+        has_gaps |= !steps->items[i].is_shown;
+        names_partition |= steps->items[i].partition > 1;
+    }
+    if (!has_gaps) {
+        return;
+    }
+    wg_html_fold(out, "The full sequence");
+    fputs("<ol class=\"sequence\">\n", out);
+    for (size_t i = 0; i < steps->count && i < MOST_STEPS; i++) {
+        put_step(&steps->items[i], naming, names_partition, out);
+    }
+    if (steps->count > MOST_STEPS) {
+        struct wg_phrase rest =
+            wg_phrase("%zu more steps in the run's " SIM_SEQUENCE_FILE, steps->count - MOST_STEPS);
+        put_row("", "gap", rest.text, out);
+    }
+    fputs("</ol>\n", out);
+    wg_html_fold_end(out);
 }

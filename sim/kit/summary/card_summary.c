@@ -10,11 +10,12 @@
 #include "sim/sweep/outcome.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum {
-    FINDINGS_PREFERRED = 4, /* to the limits of the card */
     MOST_LINES_YIELDED = 5,
-    FURTHER_FINDING = WG_ROW_PRIORITY(WG_ROW_PAGE) - 50,
+    LINES_OF_FIRST_STORY = 10,
+    LINES_OF_HEADLINE = 2,
     ALWAYS = WG_ROW_PRIORITY(WG_ROW_FINDING)
 };
 
@@ -24,7 +25,11 @@ uint32_t kit_summary_lines(const struct wg_overview *summary) {
     /* The announced commands share the screen. The limits of a pass do not make room for them. */
     uint32_t announced = cli_announced_lines();
     announced = announced < MOST_LINES_YIELDED ? announced : MOST_LINES_YIELDED;
-    return has_failed ? WG_LINES_STORY - announced : WG_LINES_CARD_PASS;
+    uint32_t needed = LINES_OF_FIRST_STORY; /* so that every finding has its headline */
+    for (uint32_t i = 0; i < summary->row_count; i++) {
+        needed += summary->rows[i].kind == WG_ROW_FINDING ? LINES_OF_HEADLINE : 0;
+    }
+    return has_failed ? MAX(WG_LINES_STORY - announced, needed) : WG_LINES_CARD_PASS;
 }
 
 char *kit_case_repeat(const struct kit_mark *mark) {
@@ -51,7 +56,7 @@ static void add_story(struct wg_overview *summary, const struct kit_card *card,
                       const struct kit_mark *mark, bool is_first) {
     char *repeat = kit_case_repeat(mark);
     kit_story_add(summary, &card->naming, mark, repeat, is_first);
-    add_cases(summary, card, mark, is_first ? ALWAYS : WG_ROW_PRIORITY(WG_ROW_ADVICE));
+    add_cases(summary, card, mark, WG_ROW_PRIORITY(is_first ? WG_ROW_NOT_CHECKED : WG_ROW_ADVICE));
     free(repeat);
 }
 
@@ -75,8 +80,7 @@ static void add_finding(struct wg_overview *summary, const struct kit_card *card
                         const struct kit_mark *mark, uint32_t number) {
     char *headline = kit_story_headline(&card->naming, mark);
     wg_overview_add(summary, WG_ROW_FINDING, wg_phrase("finding %u", number).text, "%s: %s",
-                    mark->name, headline)
-        ->priority = number <= FINDINGS_PREFERRED ? ALWAYS : FURTHER_FINDING;
+                    mark->name, headline);
     add_story(summary, card, mark, number == 1);
     free(headline);
 }

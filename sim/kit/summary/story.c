@@ -18,8 +18,10 @@
 enum { MESSAGE_WIDTH = 480, QUOTE_WIDTH = 240, LOG_WIDTH = 160 };
 /* The first story precedes even the limits of the card, except for its supporting rows. */
 enum {
+    FIRST_EVIDENCE = WG_ROW_PRIORITY(WG_ROW_LIMIT_BROKEN),
     FIRST_ESSENTIAL = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED) + 80,
     FIRST_SUPPORTING = WG_ROW_PRIORITY(WG_ROW_PAGE),
+    LATER_EVIDENCE = FIRST_ESSENTIAL - 1,
     LATER_ESSENTIAL = WG_ROW_PRIORITY(WG_ROW_STEP),
     LATER_SUPPORTING = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD)
 };
@@ -29,6 +31,7 @@ struct story {
     const struct kit_naming *naming;
     const struct kit_mark *mark;
     const struct wg_result_violation *violation; /* NULL after an error */
+    const struct wg_evidence *evidence;
     int essential, supporting;                   /* priorities */
     int sequence;                                /* that of the steps and the advice */
 };
@@ -142,6 +145,13 @@ static const struct kit_step *early_acknowledgement(const struct story *story) {
     return NULL;
 }
 
+/* Such as the record that met the full buffer. */
+static bool is_symptom_of_stall(const struct story *story, const struct kit_step *step) {
+    return story->evidence->stall != WG_STALL_NONE &&
+           (step->kind == SIM_SEQUENCE_FAILED_CALL ||
+            (step->kind == SIM_SEQUENCE_RECORD && !step->is_delivered_again));
+}
+
 /* Returns whether a step shows a fault. A run without a sequence has only its last hits. */
 static bool add_steps(const struct story *story) {
     const struct kit_steps *steps = &story->mark->cause.steps;
@@ -150,7 +160,7 @@ static bool add_steps(const struct story *story) {
     bool has_fault = false;
     for (size_t i = 0; i < steps->count; i++) {
         const struct kit_step *step = &steps->items[i];
-        if (step->is_in_story) {
+        if (step->is_in_story && !is_symptom_of_stall(story, step)) {
             struct wg_phrase text = describe_step(story->naming->name, step);
             if (step == early) {
                 wg_phrase_add(&text, ", but record %" PRId64 " is not durable in its sink",
@@ -211,13 +221,16 @@ static void add_damage(const struct story *story) {
 static void add_output(const struct story *story) {
     const struct wg_run_result *run = &story->mark->job.result;
     if (story->mark->printed != NULL) {
-        add_quote(story, "printed", story->mark->printed, LOG_WIDTH, story->supporting);
+        if (!wg_evidence_covers(story->evidence, story->mark->printed)) {
+            add_quote(story, "printed", story->mark->printed, LOG_WIDTH, story->supporting);
+        }
         return;
     }
     for (uint32_t i = 0; i < run->log_count; i++) {
         const struct wg_result_log *line = &run->logs[i];
         bool is_problem = strcmp(line->level, "error") == 0 || strcmp(line->level, "warn") == 0;
         if (is_problem && wg_log_is_shown(run, i, 1) &&
+            !wg_evidence_covers(story->evidence, line->text) &&
             strstr(story->mark->happened, line->text) == NULL) {
             add_quote(story, "logged", line->text, LOG_WIDTH, story->supporting);
         }
@@ -239,10 +252,24 @@ static const char *label_of_inputs(const struct kit_cause *cause) {
     return cause->is_minimal ? "needs" : "inputs";
 }
 
+/* The evidence describes a single record better than its JSON does. To be freed. */
+static char *inputs_of(const struct story *story) {
+    const char *needs = story->mark->cause.needs;
+    const struct sim_scenario *scenario = story->mark->job.scenario;
+    if (story->evidence->field == NULL || scenario == NULL || scenario->stand_in_count != 1) {
+        return sim_must_copy(needs);
+    }
+    struct sim_scenario without = *scenario;
+    without.stand_in_count = 0;
+    return kit_needs_of(&without, true);
+}
+
 /* Otherwise the reader would look for the case's faults in the steps. */
 static void add_unrelated(const struct story *story) {
     const struct kit_mark *mark = story->mark;
-    char *text = cli_text("%s (found by shrinking %s)", mark->cause.needs, mark->name);
+    char *inputs = inputs_of(story);
+    char *text = cli_text("%s (found by shrinking %s)", inputs, mark->name);
+    free(inputs);
     add_quote(story, label_of_inputs(&mark->cause), text, MESSAGE_WIDTH, story->sequence);
     free(text);
 }
@@ -257,7 +284,9 @@ static void add_inputs(const struct story *story, bool steps_show_fault) {
     }
     if (cause->needs != NULL && !cause->is_unrelated &&
         (!steps_show_fault || strchr(cause->needs, ';') != NULL)) {
-        add_quote(story, label_of_inputs(cause), cause->needs, QUOTE_WIDTH, story->supporting);
+        char *inputs = inputs_of(story);
+        add_quote(story, label_of_inputs(cause), inputs, QUOTE_WIDTH, story->supporting);
+        free(inputs);
     }
 }
 
@@ -267,18 +296,23 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
                           .naming = naming,
                           .mark = mark,
                           .violation = kit_mark_violation(mark),
+                          .evidence = kit_mark_evidence(mark),
                           .essential = is_first ? FIRST_ESSENTIAL : LATER_ESSENTIAL,
                           .supporting = is_first ? FIRST_SUPPORTING : LATER_SUPPORTING,
-                          .sequence = is_first ? FIRST_ESSENTIAL - 1 : LATER_SUPPORTING};
+                          .sequence = is_first ? FIRST_ESSENTIAL - 2 : LATER_SUPPORTING};
+    wg_add_evidence(overview, story.evidence, is_first ? FIRST_EVIDENCE : LATER_EVIDENCE);
     if (mark->cause.is_unrelated) {
         add_unrelated(&story);
     }
     bool shows_fault = add_steps(&story);
-    add_damage(&story);
+    wg_add_operations(overview, story.evidence, story.essential);
+    if (story.evidence->stall == WG_STALL_NONE) {
+        add_damage(&story);
+    }
     add_output(&story);
     add_inputs(&story, shows_fault);
     add_checker(&story);
-    if (mark->remedy != NULL) {
+    if (mark->remedy != NULL && mark->remedy[0] != '\0') {
         wg_overview_add(overview, WG_ROW_ADVICE, "advice", "%s", mark->remedy)->priority =
             story.sequence;
     }

@@ -3,6 +3,7 @@
 #include "sim/run/cluster/plugins.h"
 
 #include "sim/base/references.h"
+#include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
@@ -182,6 +183,9 @@ static void take_log(void *ctx, wg_node_id node, wg_partition_id partition, uint
                                 .partition = partition,
                                 .level = level < 0 ? 0 : level};
     len = text == NULL ? 0 : len;
+    if (sim_observe_log(c->plugins.exporters[exporter].observer, level, (text_view){text, len})) {
+        return;
+    }
     sim_log_line_set_text(&line, text, len);
     size_t mark = strlen(SIM_SEQUENCE_HANDLER_MARK);
     if (strncmp(line.text, SIM_SEQUENCE_HANDLER_MARK, mark) == 0) {
@@ -325,11 +329,25 @@ void sim_plugins_done(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
         free((char *)(uintptr_t)c->plugins.exporters[i].args_json);
         free((char *)(uintptr_t)c->plugins.exporters[i].program_json);
+        sim_observer_free(c->plugins.exporters[i].observer);
     }
     free(c->plugins.exporters);
     free(c->plugins.callees);
     free(c->plugins.refusals);
     sim_stand_ins_free(c->plugins.stand_ins);
+}
+
+static struct sim_observer *new_observer(const struct sim_cluster *c,
+                                         const struct sim_exporter_options *exporter) {
+    struct sim_observer_options options = {.exporter = exporter->id,
+                                           .index = (uint32_t)(exporter - c->scenario->exporters),
+                                           .database = exporter->database,
+                                           .partitions = c->partition_count,
+                                           .now = &c->now,
+                                           .t0 = &c->t0,
+                                           .secrets = c->scenario->secrets,
+                                           .is_probe = c->run->is_probe};
+    return exporter->path != NULL ? sim_observer_new(options) : NULL;
 }
 
 static enum sim_sink_kind sink_of(const struct sim_exporter_options *exporter) {
@@ -403,6 +421,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
                                          .reconnect_limit = e->reconnect_limit,
                                          .clock_lag_ms = clock_lag_of(c, e),
                                          .lists_records = e->sink.lists_records,
+                                         .observer = new_observer(c, e),
                                          .contents = e->contents, .place = e->place};
         set_text(c->plugins.callees[i].name, sizeof c->plugins.callees[i].name, e->id);
         c->plugins.callees[i].is_watched = is_watched(c, i);

@@ -15,6 +15,11 @@ struct sim_plugins {
     struct sim_callee *callees; /* by exporter too */
     struct sim_plugin_guard guard;
     struct sim_refusals *refusals;
+    struct sim_stall_watch {      /* of sim/run/evidence.c */
+        int64_t mark;             /* the black box's `stall_mark` */
+        int64_t began, published; /* real time */
+        uint32_t grants;
+    } stall;
     struct sim_stand_ins *stand_ins; /* NULL = the scenario has no `records` */
     struct sim_storage_checks *storage_checks;
     uint32_t upgrades; /* after which `exporters` have their present builds */

@@ -52,6 +52,9 @@ struct sim_run_options {
     const char *until;        /* where it stops (until.h), NULL = at its end */
     bool until_traps;         /* ... for a debugger, and may go on */
     bool is_validated;        /* the exporters are known to load and to accept their args */
+    /* It only asks whether the first exporter gets stuck, and gives up early. A full run must
+     * confirm the answer. */
+    bool is_probe;
     bool brief;               /* no trickle of load after healing: for searching, not for proof */
 };
 

@@ -37,6 +37,7 @@ struct sim_tcp_habits {
     bool has_background; /* see sim_wire_is_background */
     bool declines_tls, requires_tls;
     struct sim_wire_route *route;
+    struct sim_wire_listener *listener;
     int64_t repeat_limit;
     struct sim_tcp_sightings sightings;
 };

@@ -316,6 +316,10 @@ void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns) 
     proxy->habits.repeat_limit = limit_ns;
 }
 
+void sim_tcp_proxy_set_listener(struct sim_tcp_proxy *proxy, struct sim_wire_listener *listener) {
+    proxy->habits.listener = listener;
+}
+
 void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route *route) {
     proxy->habits.route = route;
 }

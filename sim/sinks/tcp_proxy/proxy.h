@@ -105,6 +105,7 @@ void sim_tcp_proxy_decline_tls(struct sim_tcp_proxy *proxy, bool declines);
 void sim_tcp_proxy_repeat_errors(struct sim_tcp_proxy *proxy, int64_t limit_ns);
 /* For all connections; the proxy borrows it. TLS is then always declined. */
 void sim_tcp_proxy_set_route(struct sim_tcp_proxy *proxy, struct sim_wire_route *route);
+void sim_tcp_proxy_set_listener(struct sim_tcp_proxy *proxy, struct sim_wire_listener *listener);
 /* Sends the delayed requests to the server, and waits briefly for its responses. This also happens
  * when the server leaves another request unanswered for long, as it may wait for them. */
 void sim_tcp_proxy_deliver_delayed(struct sim_tcp_proxy *proxy);

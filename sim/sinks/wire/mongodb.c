@@ -437,6 +437,15 @@ static bool add_concern_error(struct text *out, struct sim_bson_field field, con
     return false;
 }
 
+static void report_error(struct sim_wire_session *session, text_view body) {
+    text_view failed = sim_bson_document(sim_bson_find(body, "writeErrors"));
+    text_view error = failed.len > 0 ? sim_bson_document(sim_bson_first(failed)) : body;
+    text_view message = sim_bson_string(sim_bson_find(error, "errmsg"));
+    if (message.len > 0) {
+        sim_wire_report_error(session, sim_bson_string(sim_bson_find(error, "codeName")), message);
+    }
+}
+
 static void respond(struct sim_wire_session *session, text_view message) {
     struct state *state = session->state;
     struct sim_mongodb_message response = sim_mongodb_parse(message);
@@ -453,6 +462,7 @@ static void respond(struct sim_wire_session *session, text_view message) {
     } else if (state->awaits_hello && session->proxy_port != 0) {
         put_hello(session, &response);
     } else {
+        report_error(session, response.body);
         text_put(out, message);
     }
 }

@@ -111,8 +111,9 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
         state->statement_at = session->cursor;
         const struct sim_sql_verb *verb = sim_sql_next_mysql_statement(
             state->dialect, text_all(&session->scratch), &session->cursor);
-        uint64_t shape = sim_sql_shape(text_between(session->scratch.ptr + state->statement_at,
-                                                    session->scratch.ptr + session->cursor));
+        const char *sql = session->scratch.ptr;
+        uint64_t shape = sim_wire_shape_of(
+            session, text_between(sql + state->statement_at, sql + session->cursor));
         if (take_statement(state, verb, shape, ret_operation)) {
             return true;
         }
@@ -123,8 +124,9 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
 /* --- requests that pass ----------------------------------------------------------------------- */
 
 /* Returns false if the command has no response. */
-static bool note_command(struct sim_mysql_state *state, text_view payload,
+static bool note_command(struct sim_wire_session *session, text_view payload,
                          struct sim_mysql_expected *expected) {
+    struct sim_mysql_state *state = session->state;
     size_t sql_at = 1;
     switch (command_of(payload)) {
     case SIM_MYSQL_CLOSE:
@@ -136,7 +138,8 @@ static bool note_command(struct sim_mysql_state *state, text_view payload,
     case SIM_MYSQL_PREPARE:
         expected->response = SIM_MYSQL_PREPARED;
         expected->verb = sim_sql_next_mysql_statement(state->dialect, payload, &sql_at);
-        expected->shape = sim_sql_shape(text_between(payload.ptr + 1, payload.ptr + sql_at));
+        expected->shape =
+            sim_wire_shape_of(session, text_between(payload.ptr + 1, payload.ptr + sql_at));
         state->latest = (struct sim_mysql_statement){
             .serial = state->latest.serial + 1, .verb = expected->verb, .shape = expected->shape};
         return true;
@@ -170,7 +173,7 @@ static void send_request(struct sim_wire_session *session, text_view message,
         .fault = fault,
         .shift = (uint8_t)(packets - sim_mysql_packet_count(payload.len))};
     sim_mysql_put_packets(&session->to_server, payload, sim_mysql_sequence(message));
-    if (!state->has_sent_login || note_command(state, payload, &expected)) {
+    if (!state->has_sent_login || note_command(session, payload, &expected)) {
         sim_mysql_expect(session, expected);
     }
     state->has_sent_login = true;

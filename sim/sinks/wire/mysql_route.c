@@ -128,6 +128,9 @@ void sim_mysql_route_greeting(struct sim_wire_session *session, text_view greeti
 void sim_mysql_route_error(struct sim_wire_session *session, text_view error) {
     uint64_t code = sim_mysql_take_number(&error, 3) >> 8;
     sim_mysql_take(&error, strlen("#42000"));
+    char digits[12];
+    snprintf(digits, sizeof digits, "%u", (unsigned)code);
+    sim_wire_report_error(session, text_of(digits), error);
     sim_wire_note_error(session, error);
     if (code == NO_SUCH_TABLE || code == NO_SUCH_ROUTINE) {
         sim_wire_check_missing(session, error);

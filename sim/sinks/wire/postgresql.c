@@ -164,21 +164,24 @@ static struct statement recall(const struct named *slots, size_t count, text_vie
     return slot->hash == hash_of(name) ? slot->statement : (struct statement){0};
 }
 
-static struct statement next_statement(text_view sql, size_t *at) {
+static struct statement next_statement(struct sim_wire_session *session, text_view sql,
+                                       size_t *at) {
     if (sql.len == 0) { /* a truncated message has no text to point into */
         return (struct statement){0};
     }
     const char *start = sql.ptr + *at;
     const struct sim_sql_verb *verb = sim_sql_next_statement(sql, at);
-    return (struct statement){verb, sim_sql_shape(text_between(start, sql.ptr + *at))};
+    return (struct statement){verb, sim_wire_shape_of(session, text_between(start, sql.ptr + *at))};
 }
 
-static void note_names(struct state *state, text_view message) {
+static void note_names(struct sim_wire_session *session, text_view message) {
+    struct state *state = session->state;
     text_view rest = body_of(message);
     text_view name = text_cut(&rest, '\0');
     size_t at = 0;
     if (message.ptr[0] == 'P') {
-        remember(state->statements, STATEMENTS, name, next_statement(text_cut(&rest, '\0'), &at));
+        remember(state->statements, STATEMENTS, name,
+                 next_statement(session, text_cut(&rest, '\0'), &at));
     } else if (message.ptr[0] == 'B') {
         remember(state->portals, PORTALS, name,
                  recall(state->statements, STATEMENTS, text_cut(&rest, '\0')));
@@ -230,7 +233,8 @@ static bool next_operation(struct sim_wire_session *session, text_view message,
     }
     while (message.ptr[0] == 'Q' && session->cursor < body.len) {
         state->statement_at = session->cursor;
-        if (take_statement(session, next_statement(body, &session->cursor), ret_operation)) {
+        struct statement statement = next_statement(session, body, &session->cursor);
+        if (take_statement(session, statement, ret_operation)) {
             return true;
         }
     }
@@ -261,7 +265,7 @@ static void forward(struct sim_wire_session *session, text_view message) {
     }
     if (state->phase == STARTED) {
         text_put(&session->to_server, message);
-        note_names(state, message);
+        note_names(session, message);
         note_sent(session, message.ptr[0]);
     } else if (asks_for_tls(message) && session->declines_tls) {
         text_add(&session->to_client, "N");
@@ -353,7 +357,7 @@ static void respond(struct sim_wire_session *session, text_view message) {
                contains(message, SIM_WIRE_MARKER, strlen(SIM_WIRE_MARKER))) {
         put_injected_error(state, &session->to_client);
         return;
-    } else if (type == 'E' && session->route != NULL) {
+    } else if (type == 'E') {
         sim_pg_route_check_error(session, body_of(message));
     }
     if (!state->hides_rollback || (type != 'Z' && type != 'C' && type != 'N')) {

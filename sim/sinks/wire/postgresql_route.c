@@ -93,6 +93,13 @@ static text_view field_of(text_view error, char letter) {
 void sim_pg_route_check_error(struct sim_wire_session *session, text_view body) {
     static const char undefined_object[] = "C42P01 C42883 C42704 C3F000";
     text_view code = field_of(body, 'C'), message = field_of(body, 'M');
+    if (code.len > 0 && message.len > 0) {
+        sim_wire_report_error(session, (text_view){code.ptr + 1, code.len - 1},
+                              (text_view){message.ptr + 1, message.len - 1});
+    }
+    if (session->route == NULL) {
+        return;
+    }
     if (message.len > 0) {
         sim_wire_note_error(session, (text_view){message.ptr + 1, message.len - 1});
     }

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#define MARKER "waggle-selects-database"
+#define MARKER SIM_WIRE_ROUTE_MARKER
 #define CHANNEL_PREFIX "waggle:"
 
 text_view sim_redis_next_word(text_view *rest) {
@@ -167,6 +167,7 @@ static void note_error(struct sim_wire_session *session, text_view reply) {
     static const char *const causes[] = {"NOAUTH", "WRONGPASS", "NOPERM", "WRONGTYPE",
                                          "ERR Protocol error"};
     text_view line = text_cut(&reply, '\r');
+    sim_wire_report_error(session, TEXT_NONE, line);
     for (size_t i = 0; i < sizeof causes / sizeof *causes; i++) {
         if (line.len >= strlen(causes[i]) && memcmp(line.ptr, causes[i], strlen(causes[i])) == 0) {
             sim_wire_note_error(session, line);

@@ -74,6 +74,7 @@ static void advance(struct sim_wire_session *session) {
             operation->is_doomed |= session->is_read_only &&
                                     (operation->faults & SIM_WIRE_BIT(SIM_WIRE_READ_ONLY)) != 0;
             session->has_operation = true;
+            sim_wire_report_operation(session);
             return;
         }
         protocol_of(session)->forward(session, message);
@@ -162,6 +163,7 @@ void sim_wire_from_server(struct sim_wire_session *session, text_view bytes) {
         }
     }
     remove_front(received, used);
+    session->has_responded |= used > 0 && !sim_wire_owes_response(session);
     if (session->view != SIM_WIRE_FOLLOWED) {
         pass_rest_of_server(session);
         sim_wire_from_client(session, TEXT_NONE);

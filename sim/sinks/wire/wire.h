@@ -125,6 +125,22 @@ struct sim_wire_route {
     char last_error[240]; /* of those */
 };
 
+#define SIM_WIRE_TABLES 64
+#define SIM_WIRE_TABLE_BYTES 56
+
+/* Is told what the sessions of one exporter carry. A request is named by its verb and its table. */
+struct sim_wire_listener {
+    void *ctx;
+    void (*request)(void *ctx, enum sim_wire_request kind, const char *request);
+    /* One of the server's own. `request` may be NULL. */
+    void (*error)(void *ctx, const char *protocol, const char *request, text_view error);
+    struct {
+        uint64_t shape;
+        char name[SIM_WIRE_TABLE_BYTES];
+    } tables[SIM_WIRE_TABLES]; /* a ring, because a prepared statement is known only by its shape */
+    size_t table_count;
+};
+
 /* All-zero is a new connection. */
 struct sim_wire_session {
     struct text to_server, to_client; /* the user sends and removes these bytes */
@@ -132,6 +148,7 @@ struct sim_wire_session {
      * replaces the one that the server advertises. 0 = nothing is replaced. */
     uint16_t proxy_port;
     struct sim_wire_route *route; /* set by the user; NULL = the client chooses its database */
+    struct sim_wire_listener *listener; /* set by the user; may be NULL */
     bool declines_tls;                /* set by the user: TLS and compression are declined */
     bool awaits_login_without_tls;    /* TLS was declined, and the login is not complete */
     bool awaits_credentials;          /* the client's next message may hold them */
@@ -161,10 +178,13 @@ struct sim_wire_session {
     uint64_t unanswered; /* messages of the client, less those that it has received */
     size_t consumed; /* of `from_client` */
     bool is_read_only;
+    char requests[160]; /* the different ones of the latest pipeline, for the listener */
+    bool has_responded; /* to that pipeline */
 };
 
 /* An error that a protocol provokes in the server quotes this, and is then replaced. */
 #define SIM_WIRE_MARKER "waggle-injected-error"
+#define SIM_WIRE_ROUTE_MARKER "waggle-selects-database"
 
 void sim_wire_from_client(struct sim_wire_session *session, text_view bytes);
 void sim_wire_from_server(struct sim_wire_session *session, text_view bytes);
@@ -199,6 +219,10 @@ void sim_wire_note_error(struct sim_wire_session *session, text_view error);
 /* Takes the text of a server's error about an object that does not exist, and refuses the client if
  * Waggle has left that object out. There need not be a route. */
 void sim_wire_check_missing(struct sim_wire_session *session, text_view error);
+/* listener.c. The first returns sim_sql_shape, and remembers the statement's table. */
+uint64_t sim_wire_shape_of(struct sim_wire_session *session, text_view statement);
+void sim_wire_report_operation(struct sim_wire_session *session);
+void sim_wire_report_error(struct sim_wire_session *session, text_view code, text_view message);
 void sim_wire_free(struct sim_wire_session *session);
 
 #endif

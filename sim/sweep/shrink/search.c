@@ -2,6 +2,7 @@
  * the best, or was run before, costs no run. */
 #include "sim/sweep/shrink/search.h"
 
+#include "reports/evidence.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/scenario_load.h"
 #include "reports/failure.h"
@@ -66,14 +67,17 @@ static bool fails_with(struct shrink_search *search, const char *text,
                        const struct sim_scenario *scenario, uint64_t seed) {
     struct wg_run_result run = {0};
     search->stopped = !search->runner->run(search->runner->ctx, text, scenario, seed, &run);
-    bool fails = !search->stopped && wg_fail_alike(search->failed, &run) &&
+    bool fails = !search->stopped && wg_same_symptom(search->failed, &run) &&
                  (!misses_a_target(&run) || misses_a_target(search->failed));
     if (fails) {
         search->seed = seed;
         search->failed_at = wg_failure_cause(&run)->at_ns;
         search->gains++;
+        wg_run_result_done(&search->run);
+        search->run = run;
+    } else {
+        wg_run_result_done(&run);
     }
-    wg_run_result_done(&run);
     return fails;
 }
 
@@ -153,6 +157,7 @@ bool shrink_begin(struct shrink_search *search, const struct sim_scenario *scena
 void shrink_search_done(struct shrink_search *search) {
     shrink_document_done(&search->root);
     sim_scenario_free(search->scenario);
+    wg_run_result_done(&search->run);
     json_decref(search->in_vain);
     free(search->meaning);
     free(search->edits);

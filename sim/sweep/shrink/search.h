@@ -22,6 +22,7 @@ struct shrink_search {
     char *meaning; /* its dump */
     uint64_t seed;
     wg_time failed_at;
+    struct wg_run_result run;
     uint32_t gains; /* how often it has changed */
 
     uint32_t other_seeds; /* that a candidate gets if it does not fail with `seed` */

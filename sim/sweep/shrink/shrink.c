@@ -188,6 +188,9 @@ static void remove_inputs(struct shrink_search *search, struct shrink_output *ou
     shrink_partitions(search);
     shrink_brokers(search);
     output->is_minimal = !search->stopped && !has_upgrade;
+    if (!search->stopped && search->runner->explain != NULL) {
+        search->runner->explain(search->runner->ctx, search->scenario, &search->run);
+    }
     if (search->scenario->workload_count > 1) {
         shrink_entries(search, shrink_part(search, "workload"));
         shrink_entries(search, shrink_part(search, "processes"));

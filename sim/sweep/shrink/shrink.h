@@ -12,6 +12,10 @@ struct shrink_runner {
     /* Runs `scenario`, which was read from `text`. False, without a result: no more runs. */
     bool (*run)(void *ctx, const char *text, const struct sim_scenario *scenario, uint64_t seed,
                 struct wg_run_result *ret_result);
+    /* Is called once the faults and records are minimal, before the less important load is reduced.
+     * `failed` is a run of `scenario`. May be NULL. */
+    void (*explain)(void *ctx, const struct sim_scenario *scenario,
+                    const struct wg_run_result *failed);
 };
 
 enum shrink_passes {

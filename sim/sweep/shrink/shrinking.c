@@ -2,6 +2,7 @@
  * is a failure like any other. Nothing is written unless two more runs of the result agree. */
 #include "sim/sweep/shrink/shrinking.h"
 
+#include "reports/evidence.h"
 #include "reports/failure.h"
 #include "reports/text.h"
 #include "sim/base/exit_codes.h"
@@ -176,8 +177,8 @@ static int check_and_write(struct bench *bench, const struct shrink_output *outp
     int status;
     if (!ran) {
         status = give_up(bench->shrink, CLI_NOTHING, "the result could not be verified");
-    } else if (runs[0].hash != runs[1].hash || !wg_fail_alike(&bench->failed, &runs[0]) ||
-               !wg_fail_alike(&bench->failed, &runs[1])) {
+    } else if (runs[0].hash != runs[1].hash || !wg_same_symptom(&bench->failed, &runs[0]) ||
+               !wg_same_symptom(&bench->failed, &runs[1])) {
         status =
             give_up(bench->shrink, CLI_INTERNAL,
                     "not deterministic: two replays of the result did not fail in the same way");
@@ -198,7 +199,7 @@ static int search(struct bench *bench) {
     struct sim_fault_options *drawn = cli_file_bytes(bench->drawn, &len);
     struct shrink_input input = {&bench->renamed, &bench->failed, drawn,
                                  (uint32_t)(len / sizeof *drawn), SHRINK_THOROUGH};
-    struct shrink_runner runner = {bench, bench->candidate, run_candidate};
+    struct shrink_runner runner = {bench, bench->candidate, run_candidate, NULL};
     struct shrink_output output;
     bool found = shrink_scenario(&input, &runner, &output);
     free(drawn);

@@ -48,6 +48,7 @@ public final class Host {
     System.setOut(System.err);
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
       Linkage.note(failure);
+      Logs.noteDeath("the thread \"" + thread.getName() + "\"", failure);
       System.err.print("Exception in thread \"" + thread.getName() + "\" ");
       failure.printStackTrace();
     });

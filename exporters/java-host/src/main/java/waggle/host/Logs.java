@@ -2,7 +2,9 @@ package waggle.host;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Locale;
 import java.util.Set;
 import org.slf4j.ILoggerFactory;
@@ -73,6 +75,23 @@ public final class Logs implements SLF4JServiceProvider {
     }
   }
 
+  /** These two are evidence for a finding (sim/exporter_host/evidence/observer.c). */
+  static void noteCaught(Throwable failure) {
+    addIfQuiet("debug", "waggle-caught: " + evidenceOf(failure));
+  }
+
+  static void noteDeath(String victim, Throwable failure) {
+    add("debug", "waggle-died: " + victim + "\t" + evidenceOf(failure), null);
+  }
+
+  private static String evidenceOf(Throwable failure) {
+    Throwable root = rootOf(failure);
+    String cause = causeOf(root);
+    return cause.substring(0, Math.min(cause.length(), TEXT_MAX / 2))
+        + ownFrameOf(root).or(() -> ownFrameOf(failure)).map(frame -> " (" + frame.getFileName()
+            + ":" + frame.getLineNumber() + ", in " + frame.getMethodName() + ")").orElse("");
+  }
+
   static void drainTo(ArrayNode actions) {
     synchronized (LINES) {
       actions.addAll(LINES);
@@ -108,20 +127,24 @@ public final class Logs implements SLF4JServiceProvider {
   /** The root cause and the exporter's line. */
   private static String summaryOf(Throwable failure) {
     Throwable root = rootOf(failure);
-    String kind = root.getClass().getSimpleName();
-    String cause = root.getMessage() == null ? kind : kind + ": " + root.getMessage();
     String outer = failure.getMessage();
     boolean addsNothing = outer == null || outer.contains(String.valueOf(root.getMessage()));
-    return cut(cause) + originOf(failure) + (addsNothing ? "" : "; " + cut(outer));
+    return cut(causeOf(root)) + originOf(failure) + (addsNothing ? "" : "; " + cut(outer));
+  }
+
+  private static String causeOf(Throwable root) {
+    String kind = root.getClass().getSimpleName();
+    return root.getMessage() == null ? kind : kind + ": " + root.getMessage();
+  }
+
+  private static Optional<StackTraceElement> ownFrameOf(Throwable failure) {
+    return Arrays.stream(failure.getStackTrace())
+        .filter(frame -> OwnPackages.have(frame.getClassName())).findFirst();
   }
 
   static String placeOf(Throwable failure) {
-    for (StackTraceElement frame : failure.getStackTrace()) {
-      if (OwnPackages.have(frame.getClassName())) {
-        return " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")";
-      }
-    }
-    return "";
+    return ownFrameOf(failure)
+        .map(frame -> " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")").orElse("");
   }
 
   private static String cut(String text) {

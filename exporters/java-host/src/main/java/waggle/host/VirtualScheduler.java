@@ -157,6 +157,9 @@ public final class VirtualScheduler extends ScheduledThreadPoolExecutor {
     protected void setException(Throwable failure) {
       if (period != 0) { // the JDK ends it in silence, and nobody would know why nothing is flushed
         Logs.add("warning", "a periodic task has ended for good", failure);
+        Logs.noteDeath("a periodic task", failure);
+      } else {
+        Logs.noteCaught(failure); // by its future, which may never be asked
       }
       Linkage.note(failure);
       super.setException(failure);

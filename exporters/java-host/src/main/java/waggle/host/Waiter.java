@@ -8,33 +8,50 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Gives Waggle the stack of a thread that waits too long (sim/exporter_host/clock/waiter.c). */
 final class Waiter {
   private static final String PATH = System.getenv("WAGGLE_STACK_FILE");
+  // The length of that file is the request.
+  private static final long ONE_THREAD = 1;
+  private static final long OWN_THREADS = 2;
 
   private Waiter() {}
 
   /** The caller is the thread of the current call, or null. */
   static void respondIfAsked(Thread caller) {
-    if (PATH == null || new File(PATH).length() != 1) {
+    long request = PATH == null ? 0 : new File(PATH).length();
+    if (request != ONE_THREAD && request != OWN_THREADS) {
       return;
     }
     var stacks = new HashMap<>(Thread.getAllStackTraces());
     VirtualThreads.all().forEach(thread -> stacks.put(thread, thread.getStackTrace()));
-    var waiter = Collections.max(stacks.entrySet(),
-        Comparator.comparingInt(each -> rank(each.getKey() == caller, each.getValue())));
+    String text;
+    if (request == ONE_THREAD) {
+      text = describe(Collections.max(stacks.entrySet(),
+          Comparator.comparingInt(each -> rank(each.getKey() == caller, each.getValue()))));
+    } else {
+      text = stacks.entrySet().stream()
+          .filter(each -> Arrays.stream(each.getValue()).anyMatch(Waiter::isOwn))
+          .map(Waiter::describe).sorted().collect(Collectors.joining("", "", "\n"));
+    }
+    try (var out = new FileOutputStream(PATH, true)) {
+      out.write(text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException failure) {
+      failure.printStackTrace();
+    }
+  }
+
+  private static String describe(Map.Entry<Thread, StackTraceElement[]> waiter) {
     String name = waiter.getKey().getName(); // a virtual thread usually has none
     var text = new StringBuilder("Thread \"" + (name.isEmpty() ? "unnamed" : name) + "\":\n");
     for (StackTraceElement frame : waiter.getValue()) {
       text.append(String.format("%s%s.%s(%s)%n", isOwn(frame) ? "  " : "    ", frame.getClassName(),
           frame.getMethodName(), placeOf(frame)));
     }
-    try (var out = new FileOutputStream(PATH, true)) {
-      out.write(text.toString().getBytes(StandardCharsets.UTF_8));
-    } catch (IOException failure) {
-      failure.printStackTrace();
-    }
+    return text.toString();
   }
 
   /** Prefers the exporter's code, then a thread that uses a socket, then the caller. */

@@ -1,0 +1,177 @@
+/* Stores and compares evidence (evidence.h). */
+#include "reports/evidence.h"
+
+#include "reports/failure.h"
+#include "reports/result_json.h"
+#include "sim/base/text.h"
+
+#include <ctype.h>
+#include <jansson.h>
+#include <stdlib.h>
+
+enum type { STRING, NUMBER, FLAG };
+
+#define FIELD(name, type) {#name, offsetof(struct wg_evidence, name), type}
+static const struct field {
+    const char *key;
+    size_t offset;
+    enum type type;
+} fields[] = {
+    FIELD(exporter, STRING),
+    FIELD(attempts, NUMBER),
+    FIELD(signature, STRING),
+    FIELD(error, STRING),
+    FIELD(place, STRING),
+    FIELD(call, STRING),
+    FIELD(first_error, STRING),
+    FIELD(server, STRING),
+    FIELD(request, STRING),
+    FIELD(response, STRING),
+    FIELD(thread, STRING),
+    FIELD(tasks, STRING),
+    FIELD(unacknowledged, STRING),
+    FIELD(operations, STRING),
+    FIELD(stacks, STRING),
+    FIELD(record, STRING),
+    FIELD(field, STRING),
+    FIELD(value, STRING),
+    FIELD(passes_without_value, FLAG),
+    FIELD(acknowledged_after_failure, FLAG),
+    FIELD(repeated_committed_write, FLAG),
+    FIELD(first_suspect, NUMBER),
+    FIELD(last_suspect, NUMBER),
+    FIELD(likely_suspect, NUMBER),
+    FIELD(last_record, STRING),
+};
+#define FIELDS_END (fields + sizeof fields / sizeof *fields)
+
+static const char *const stall_names[WG_STALL_KINDS] = {
+    NULL,      "request-rejected", "keeps-failing", "thread-died", "thread-waits",
+    "no-task", "ignores-records",  "keeps-sending", "idle"};
+
+void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
+                      const void *ctx) {
+    for (const struct field *each = fields; evidence != NULL && each < FIELDS_END; each++) {
+        void *member = (char *)evidence + each->offset;
+        if (each->type == STRING && *(char **)member != NULL) {
+            edit(ctx, *(char **)member);
+        }
+    }
+}
+
+static void free_string(const void *ctx, char *text) {
+    (void)ctx;
+    free(text);
+}
+
+void wg_evidence_free(struct wg_evidence *evidence) {
+    wg_evidence_edit(evidence, free_string, NULL);
+    free(evidence);
+}
+
+json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {
+    if (evidence == NULL) {
+        return NULL;
+    }
+    json_t *object = sim_must(json_pack("{ss*}", "stall", stall_names[evidence->stall]));
+    for (const struct field *each = fields; each < FIELDS_END; each++) {
+        const void *member = (const char *)evidence + each->offset;
+        if (each->type == STRING && *(char *const *)member != NULL) {
+            json_object_set_new(object, each->key, wg_json_text(*(char *const *)member));
+        } else if (each->type == NUMBER && *(const int64_t *)member != 0) {
+            json_object_set_new(object, each->key, json_integer(*(const int64_t *)member));
+        } else if (each->type == FLAG && *(const bool *)member) {
+            json_object_set_new(object, each->key, json_true());
+        }
+    }
+    return object;
+}
+
+static bool is_same(const char *a, const char *b) {
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+struct wg_evidence *wg_evidence_from_json(const json_t *object) {
+    if (!json_is_string(json_object_get(object, "exporter"))) {
+        return NULL;
+    }
+    struct wg_evidence *evidence = sim_must_zeros(sizeof *evidence);
+    for (enum wg_stall stall = WG_STALL_NONE; stall < WG_STALL_KINDS; stall++) {
+        if (is_same(stall_names[stall], json_string_value(json_object_get(object, "stall")))) {
+            evidence->stall = stall;
+        }
+    }
+    for (const struct field *each = fields; each < FIELDS_END; each++) {
+        void *member = (char *)evidence + each->offset;
+        const json_t *value = json_object_get(object, each->key);
+        if (each->type == STRING && json_is_string(value)) {
+            *(char **)member = sim_must_copy(json_string_value(value));
+        } else if (each->type == NUMBER) {
+            *(int64_t *)member = json_integer_value(value);
+        } else if (each->type == FLAG) {
+            *(bool *)member = json_is_true(value);
+        }
+    }
+    return evidence;
+}
+
+/* --- comparing -------------------------------------------------------------------------------- */
+
+bool wg_is_stall(const struct wg_result_violation *violation) {
+    return violation != NULL && is_same(violation->invariant, "liveness") &&
+           is_same(violation->blame, "plugin") && violation->exporter != NULL &&
+           !is_same(violation->reason, WG_REASON_NO_TIMEOUT) &&
+           !is_same(violation->reason, WG_REASON_RECORD_PENDING);
+}
+
+const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
+                                         const struct wg_result_violation *violation) {
+    static const struct wg_evidence none;
+    const struct wg_evidence *evidence = run->evidence;
+    if (evidence == NULL || violation == NULL || !is_same(violation->blame, "plugin") ||
+        !is_same(violation->exporter, evidence->exporter)) {
+        return &none;
+    }
+    bool fits = evidence->stall == WG_STALL_NONE || wg_is_stall(violation) ||
+                is_same(violation->reason, "fails-without-faults");
+    return fits ? evidence : &none;
+}
+
+/* A value may contain quotes itself. Double quotes enclose a name unless they follow a colon. */
+static const char *end_of_value(const char *start, const char *at) {
+    bool begins_word = at == start || !isalnum((unsigned char)at[-1]);
+    bool follows_colon = at - start >= 2 && at[-2] == ':';
+    if (!(*at == '\'' && begins_word) && !(*at == '"' && follows_colon)) {
+        return at;
+    }
+    const char *last = strrchr(at, *at);
+    return last > at ? last + 1 : at + strlen(at);
+}
+
+struct wg_phrase wg_error_signature(const char *error) {
+    struct wg_phrase words = {""};
+    for (const char *at = error; *at != '\0';) {
+        const char *end = at;
+        bool has_digit = false;
+        for (; isalnum((unsigned char)*end) || *end == '_'; end++) {
+            has_digit |= isdigit((unsigned char)*end) != 0;
+        }
+        bool is_code = at == error; /* such as an HTTP status */
+        if (end > at && (!has_digit || is_code)) {
+            wg_phrase_add(&words, "%s%.*s", words.text[0] == '\0' ? "" : " ", (int)(end - at), at);
+        }
+        end = end > at ? end : end_of_value(error, at);
+        at = end > at ? end : at + 1;
+    }
+    return words;
+}
+
+bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *b) {
+    const struct wg_evidence *one = wg_evidence_of(a, wg_failure_cause(a));
+    const struct wg_evidence *other = wg_evidence_of(b, wg_failure_cause(b));
+    if (one->stall == WG_STALL_NONE || other->stall == WG_STALL_NONE) {
+        return wg_fail_alike(a, b);
+    }
+    return is_same(one->exporter, other->exporter) && is_same(one->signature, other->signature) &&
+           (one->stall == WG_STALL_NO_TASK) == (other->stall == WG_STALL_NO_TASK);
+}

@@ -1,0 +1,83 @@
+/* What was observed about the exporter that failed a run. Every report renders it, and advice and
+ * the grouping of findings follow from it. It never decides a verdict. */
+#ifndef WG_REPORTS_EVIDENCE_H
+#define WG_REPORTS_EVIDENCE_H
+
+#include "reports/phrase.h"
+#include "reports/result.h"
+
+struct json_t;
+struct wg_overview;
+
+/* What a stuck exporter is doing. */
+enum wg_stall {
+    WG_STALL_NONE,
+    WG_STALL_REQUEST_REJECTED,
+    WG_STALL_KEEPS_FAILING,
+    WG_STALL_THREAD_DIED,
+    WG_STALL_THREAD_WAITS,
+    WG_STALL_NO_TASK,
+    WG_STALL_IGNORES_RECORDS,
+    WG_STALL_KEEPS_SENDING,
+    WG_STALL_IDLE,
+    WG_STALL_KINDS
+};
+
+/* NULL or 0 = not observed. Secrets are masked. */
+struct wg_evidence {
+    char *exporter;
+    enum wg_stall stall;
+    int64_t attempts;  /* with the same error or request */
+    char *signature;   /* of the error that causes the stall; see wg_error_signature */
+    char *error;       /* the root cause of an exception, or else a line of the exporter's log */
+    char *place;       /* its first frame in the exporter's own code */
+    char *call;        /* of the broker, if that keeps failing */
+    char *first_error; /* with which the stall began, if that was another one */
+    char *server, *request, *response; /* the last rejection */
+    char *thread;                      /* that has died, or those that wait, and where */
+    char *tasks;                       /* the state of its timers */
+    char *unacknowledged;              /* the records that it has accepted */
+    char *operations;                  /* a line for each fault, with the operations around it */
+    char *stacks;
+    char *record, *field, *value; /* that cause the failure; the value is JSON */
+    bool passes_without_value;    /* shown by a run; otherwise the error only quotes the value */
+    /* What the operations around the fault show. */
+    bool acknowledged_after_failure; /* without sending anything again */
+    bool repeated_committed_write;
+    /* For the search for that record. */
+    int64_t first_suspect, last_suspect, likely_suspect; /* positions */
+    char *last_record;                                   /* as JSON; only in a probe */
+};
+
+/* These three accept and may return NULL. */
+void wg_evidence_free(struct wg_evidence *evidence);
+struct json_t *wg_evidence_to_json(const struct wg_evidence *evidence);
+struct wg_evidence *wg_evidence_from_json(const struct json_t *object);
+/* Lets `edit` change each string in place. */
+void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
+                      const void *ctx);
+
+/* Whether the violation says that an exporter has stopped making progress. Accepts NULL. */
+bool wg_is_stall(const struct wg_result_violation *violation);
+/* The run's evidence if it is about that violation, or else an empty one. Never NULL. */
+const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
+                                         const struct wg_result_violation *violation);
+/* An error without the numbers and quoted values that differ from record to record. */
+struct wg_phrase wg_error_signature(const char *error);
+/* Like wg_fail_alike, but stalls are compared by their evidence. Their reasons depend on the load,
+ * for example on whether it fills the exporter's buffer. */
+bool wg_same_symptom(const struct wg_run_result *a, const struct wg_run_result *b);
+
+/* evidence_rows.c */
+
+/* What follows "is stuck: " in a headline. */
+struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence);
+/* The error, its place, the record, and the state of a stuck exporter. */
+void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evidence,
+                     int priority);
+void wg_add_operations(struct wg_overview *overview, const struct wg_evidence *evidence,
+                       int priority);
+/* Whether those rows make this line of the exporter's output redundant. */
+bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line);
+
+#endif

@@ -1,0 +1,129 @@
+/* The list of an observer's events (observations.h). */
+#include "sim/exporter_host/evidence/observations.h"
+
+#include "sim/exporter_host/exporter_log.h"
+#include "sim/os/secrets/secrets.h"
+#include "waggle/base/hash.h"
+
+#include <stdlib.h>
+
+enum { MOST_EVENTS = 16384, RECENT_EVENTS = 32 };
+
+void sim_events_remove(struct sim_observer *observer, size_t from, size_t end) {
+    struct sim_observed_event *events = observer->events;
+    for (size_t i = from; i < end; i++) {
+        free(events[i].text);
+        free(events[i].place);
+        free(events[i].subject);
+    }
+    if (end > from) {
+        memmove(events + from, events + end, (observer->event_count - end) * sizeof *events);
+    }
+    observer->event_count -= end - from;
+    observer->kept = observer->kept < from ? observer->kept : from;
+}
+
+static void make_space(struct sim_observer *observer) {
+    if (!observer->has_trouble && observer->event_count > observer->kept + 2 * RECENT_EVENTS) {
+        sim_events_remove(observer, observer->kept, observer->event_count - RECENT_EVENTS);
+    } else if (observer->event_count == MOST_EVENTS) {
+        sim_events_remove(observer, MOST_EVENTS / 2, MOST_EVENTS / 4 * 3);
+    }
+    observer->events = sim_must_grow(observer->events, &observer->event_capacity,
+                                     observer->event_count + 1, sizeof *observer->events);
+}
+
+/* Secrets are masked before the text is truncated. */
+static char *printable_copy(const struct sim_observer *observer, text_view text) {
+    struct text masked = {0};
+    struct sim_log_line line;
+    text_put(&masked, text);
+    sim_secrets_mask(observer->options.secrets, text_terminate(&masked), text.len);
+    sim_log_line_set_text(&line, masked.ptr, text.len);
+    text_free(&masked);
+    return sim_must_copy(line.text);
+}
+
+static bool repeats(const struct sim_observer *observer, const struct sim_observed_event *last,
+                    enum sim_event_kind kind, text_view text) {
+    return last->kind == kind && (kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_FAULT)) != 0 &&
+           last->partition == observer->current->partition && text_is(text, last->text);
+}
+
+struct sim_observed_event *sim_events_add(struct sim_observer *observer, enum sim_event_kind kind,
+                                          text_view text) {
+    make_space(observer);
+    struct sim_observed_event *event = &observer->events[observer->event_count];
+    if (observer->event_count > 0 && repeats(observer, event - 1, kind, text)) {
+        event[-1].times++;
+        return event - 1;
+    }
+    observer->event_count++;
+    *event = (struct sim_observed_event){.kind = kind,
+                                         .times = 1,
+                                         .at = *observer->options.now,
+                                         .call = observer->calls,
+                                         .call_kind = observer->call_kind,
+                                         .partition = observer->current->partition,
+                                         .position = observer->current->offered,
+                                         .text = printable_copy(observer, text)};
+    if ((kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_ACKNOWLEDGEMENT)) == 0) {
+        struct wg_phrase signature = wg_error_signature(event->text);
+        event->signature = wg_hash_bytes(signature.text, strlen(signature.text), 0);
+        observer->has_trouble = true;
+    } else if (kind == SIM_SAW_ACKNOWLEDGEMENT && observer->has_trouble) {
+        observer->has_trouble = false;
+        observer->kept = observer->event_count + RECENT_EVENTS; /* for the other partitions */
+    }
+    return event;
+}
+
+const struct sim_observed_event *sim_events_first(const struct sim_observer *observer,
+                                                  uint32_t kinds, wg_time since) {
+    for (size_t i = 0; i < observer->event_count; i++) {
+        if ((observer->events[i].kind & kinds) != 0 && observer->events[i].at >= since) {
+            return &observer->events[i];
+        }
+    }
+    return NULL;
+}
+
+const struct sim_observed_event *sim_events_last(const struct sim_observer *observer,
+                                                 uint32_t kinds, wg_time since) {
+    for (size_t i = observer->event_count; i-- > 0 && observer->events[i].at >= since;) {
+        if ((observer->events[i].kind & kinds) != 0) {
+            return &observer->events[i];
+        }
+    }
+    return NULL;
+}
+
+static char *copy_or_null(const char *text) { return text != NULL ? sim_must_copy(text) : NULL; }
+
+/* The exception behind a reported error has its root cause and its function. The Java host notes
+ * only the first exceptions of a run, so the search starts with the first equal error. */
+static const struct sim_observed_event *exception_behind(const struct sim_observer *observer,
+                                                         const struct sim_observed_event *error) {
+    const struct sim_observed_event *caught = NULL, *found = error;
+    for (const struct sim_observed_event *each = observer->events; each <= error; each++) {
+        caught = each->kind == SIM_SAW_CAUGHT && each->place != NULL ? each : caught;
+        if (caught != NULL && caught->call == each->call && each->signature == error->signature &&
+            (error->place == NULL || strstr(caught->place, error->place) != NULL)) {
+            found = caught;
+        }
+    }
+    return found;
+}
+
+void sim_events_quote(const struct sim_observer *observer, const struct sim_observed_event *event,
+                      struct wg_evidence *evidence) {
+    if (event != NULL && event->kind == SIM_SAW_REJECTION) {
+        evidence->server = copy_or_null(observer->server);
+        evidence->request = copy_or_null(event->subject);
+        evidence->response = sim_must_copy(event->text);
+    } else if (event != NULL) {
+        event = exception_behind(observer, event);
+        evidence->error = sim_must_copy(event->text);
+        evidence->place = copy_or_null(event->place);
+    }
+}

@@ -1,0 +1,70 @@
+/* Follows what a user's exporter does in a run, to explain a failure (reports/evidence.h).
+ * The functions that report something to it accept NULL, which stands for a built-in exporter or
+ * a reference run. */
+#ifndef SIM_EXPORTER_HOST_OBSERVER_H
+#define SIM_EXPORTER_HOST_OBSERVER_H
+
+#include "sim/base/text.h"
+#include "waggle/node.h"
+
+struct sim_observer;
+struct sim_secrets;
+struct wg_evidence;
+struct wg_result_violation;
+
+/* Everything is borrowed. */
+struct sim_observer_options {
+    const char *exporter;
+    uint32_t index;       /* among the scenario's exporters */
+    const char *database; /* its `sink.database`, or NULL */
+    uint32_t partitions;
+    const wg_time *now, *t0;
+    const struct sim_secrets *secrets;
+    bool is_probe; /* see struct sim_run_options */
+};
+
+struct sim_observer *sim_observer_new(struct sim_observer_options options);
+void sim_observer_free(struct sim_observer *observer);
+
+void sim_observe_call(struct sim_observer *observer, const struct wg_plugin_call *call);
+void sim_observe_return(struct sim_observer *observer, const struct wg_plugin_call *call,
+                        const struct wg_plugin_return *returned);
+void sim_observe_acknowledgement(struct sim_observer *observer, wg_partition_id partition,
+                                 wg_position position);
+/* Returns whether the line is only a note of the Java host or of the Python hook. */
+bool sim_observe_log(struct sim_observer *observer, int32_t level, text_view line);
+
+enum sim_request_kind {
+    SIM_REQUEST_OTHER, /* such as a login or a query */
+    SIM_REQUEST_WRITE,
+    SIM_REQUEST_COMMIT,
+    SIM_REQUEST_BYTES /* on a TCP connection; ignored once its protocol is known */
+};
+void sim_observe_request(struct sim_observer *observer, enum sim_request_kind kind,
+                         const char *request);
+/* `protocol`: the name of a wire protocol, or NULL. `request` is NULL if it is unknown. */
+void sim_observe_rejection(struct sim_observer *observer, const char *protocol, const char *request,
+                           text_view response);
+/* A failure of the latest request is a rejection, also that of one item in a bulk response. */
+void sim_observe_http_response(struct sim_observer *observer, const char *request, uint32_t status,
+                               text_view body);
+void sim_observe_fault(struct sim_observer *observer, const char *fault);
+/* Takes over both, which may be NULL: a line for each waiting thread, and the whole stacks. */
+void sim_observe_threads(struct sim_observer *observer, char *waiting, char *stacks);
+
+/* --- conclusions ------------------------------------------------------------------------------ */
+
+/* The state of the partition in which it has owed an acknowledgement for the longest time. */
+struct sim_standstill {
+    wg_time duration;      /* since the last acknowledgement or fault; 0 = it owes none */
+    wg_time longest_delay; /* of its timers */
+    uint32_t errors;       /* in that time, with the same signature */
+    uint32_t rejections;   /* likewise */
+    bool had_fault;        /* at any time of the run */
+};
+struct sim_standstill sim_observer_standstill(const struct sim_observer *observer);
+/* `violation`: NULL for a stall that is still going on. */
+struct wg_evidence *sim_observer_evidence(const struct sim_observer *observer,
+                                          const struct wg_result_violation *violation);
+
+#endif

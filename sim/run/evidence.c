@@ -1,0 +1,117 @@
+/* See evidence.h. */
+#include "sim/run/evidence.h"
+
+#include "reports/evidence.h"
+#include "reports/failure.h"
+#include "sim/exporter_host/clock/waiter.h"
+#include "sim/exporter_host/evidence/observer.h"
+#include "sim/exporter_host/evidence/printed.h"
+#include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/os/real_time.h"
+#include "sim/run/cluster/run_folder.h"
+#include "sim/run/convergence.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+/* Real time. */
+#define PUBLISH_EVERY (250 * WG_MS)
+#define THREADS_AFTER (10 * WG_SECOND)
+/* Virtual time for which a probe waits. The broker retries a record at least every 10 s. */
+#define PROBE_WITH_ERRORS (3 * WG_SECOND)
+#define PROBE_PATIENCE (30 * WG_SECOND)
+
+enum { PROBE_GRANTS = 7 }; /* of real time, which add up to about half a second */
+
+void sim_evidence_note_threads(const struct sim_cluster *c, uint32_t exporter) {
+    struct sim_observer *observer = c->plugins.exporters[exporter].observer;
+    struct sim_standstill standstill = sim_observer_standstill(observer);
+    if (standstill.duration > 0 && standstill.errors + standstill.rejections == 0) {
+        char *stacks, *waiting = sim_waiting_threads(c->port, exporter, &stacks);
+        sim_observe_threads(observer, waiting, stacks);
+    }
+}
+
+/* To be freed. */
+static char *serialised(const struct wg_evidence *evidence) {
+    json_t *object = wg_evidence_to_json(evidence);
+    char *json = sim_must(json_dumps(object, JSON_COMPACT));
+    json_decref(object);
+    return json;
+}
+
+void sim_evidence_publish(struct sim_cluster *c) {
+    struct sim_black_box *box = c->run->black_box;
+    struct sim_stall_watch *watch = &c->plugins.stall;
+    int64_t now = cli_monotonic_ns();
+    if (watch->mark != box->stall_mark) {
+        *watch = (struct sim_stall_watch){.mark = box->stall_mark, .began = now, .published = now};
+        box->evidence[0] = '\0';
+    }
+    if (watch->mark == 0 || now - watch->published < PUBLISH_EVERY) {
+        return;
+    }
+    if (now - watch->began >= THREADS_AFTER && watch->published - watch->began < THREADS_AFTER) {
+        sim_evidence_note_threads(c, 0);
+    }
+    watch->published = now;
+    struct wg_evidence *evidence = sim_observer_evidence(c->plugins.exporters->observer, NULL);
+    if (evidence->stacks != NULL && strlen(evidence->stacks) > sizeof box->evidence / 2) {
+        evidence->stacks[sizeof box->evidence / 2] = '\0';
+    }
+    char *json = serialised(evidence);
+    snprintf(box->evidence, sizeof box->evidence, "%s", json);
+    free(json);
+    wg_evidence_free(evidence);
+}
+
+bool sim_probe_is_stuck(struct sim_cluster *c) {
+    if (!c->run->is_probe) {
+        return false;
+    }
+    struct sim_standstill standstill = sim_observer_standstill(c->plugins.exporters->observer);
+    if (standstill.errors + standstill.rejections > 0 && !standstill.had_fault) {
+        return standstill.duration >= PROBE_WITH_ERRORS;
+    }
+    return standstill.duration >= PROBE_PATIENCE + 2 * standstill.longest_delay &&
+           (c->plugins.stall.grants++ >= PROBE_GRANTS || !sim_proxies_grant_time(c->port));
+}
+
+/* A replay has neither a server nor threads to observe. */
+static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape) || !sim_plugin_tape_next_is(tape, SIM_TAPE_EVIDENCE) ||
+        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+        return NULL;
+    }
+    json_t *object = json_loadb((const char *)bytes, len, 0, NULL);
+    struct wg_evidence *evidence = wg_evidence_from_json(object);
+    json_decref(object);
+    return evidence;
+}
+
+void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result) {
+    const struct wg_result_violation *cause = wg_failure_cause(result);
+    const struct sim_run_folder *folder = c->run->folder;
+    const struct sim_observer *observer = NULL;
+    for (uint32_t i = 0; cause != NULL && i < c->scenario->exporter_count; i++) {
+        if (cause->exporter != NULL && strcmp(cause->exporter, c->plugins.exporters[i].id) == 0) {
+            observer = c->plugins.exporters[i].observer;
+        }
+    }
+    if (observer == NULL || (result->evidence = take_recorded(folder->tape)) != NULL) {
+        return;
+    }
+    result->evidence = sim_observer_evidence(observer, cause);
+    if (folder->printed >= 0) {
+        sim_masked_pipe_flush(folder->masked);
+        sim_evidence_add_printed(result, c->run->output_dir);
+    }
+    if (!folder->replays) {
+        char *json = serialised(result->evidence);
+        sim_plugin_tape_put(folder->tape, SIM_TAPE_EVIDENCE, json, strlen(json));
+        free(json);
+    }
+}

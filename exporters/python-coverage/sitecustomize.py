@@ -51,9 +51,7 @@ class Lines(dict):  # type: ignore[type-arg]
         log("line", line, self.path)
 
     def caught(self, line: int) -> None:
-        kind, error, _ = sys.exc_info()
-        if note := vars(builtins).get("__waggle_caught__"):  # of waggle_hook.py
-            note(error)
+        kind = sys.exc_info()[0]
         if kind is not None and (line, kind) not in self.arrivals:
             self.arrivals.add((line, kind))
             name = f"{kind.__module__}.{kind.__qualname__}".removeprefix("builtins.")

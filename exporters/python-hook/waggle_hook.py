@@ -12,9 +12,9 @@ import time
 
 CHANNEL = os.path.dirname(__file__)
 MONOTONIC_AHEAD, WALL_AHEAD, HAS_CLOCK, FIRST_PROCESS, LAST_PROCESS = range(5)
-MEASURES, ASKED, HEAP, NOTES, WORDS = range(5, 10)
+MEASURES, ASKED, HEAP, TRACES, NOTES, WORDS = range(5, 11)
 NOTE_SLOTS, NOTE_BYTES = 8, 1024
-NO_ERRORS = ("Empty", "QueueEmpty", "StopIteration", "StopAsyncIteration", "SystemExit")
+NO_ERRORS = ("Empty", "QueueEmpty", "StopIteration", "StopAsyncIteration", "GeneratorExit")
 SIGPWR = 30  # importing `signal` would take long
 NAMED = os.environ.get("WAGGLE_OWN_PACKAGES")
 LIBRARIES = ("/site-packages/", "/dist-packages/", os.path.dirname(os.__file__) + "/")
@@ -26,6 +26,7 @@ IS_LAUNCHER = NAMED is None and HOME.endswith("/bin/") and "." not in os.path.ba
 TYPE_CHECKING = False  # importing `typing` would take longer than all the rest
 if TYPE_CHECKING:
     from collections.abc import Callable
+    from types import FrameType, TracebackType
     from typing import Any
 
 with open(CHANNEL, "r+b") as channel:
@@ -34,6 +35,7 @@ words = memoryview(shared).cast("q")
 plain_import = builtins.__import__
 own_packages = {"__main__"} if NAMED is None else set(NAMED.replace(",", " ").split())
 own_folders: "dict[str, bool]" = {}
+traced_files: "dict[str, bool]" = {}
 twin = type(time)("time")
 replaced: "dict[tuple[type, str], object]" = {}
 
@@ -105,8 +107,8 @@ def replace_dates() -> None:
     (getattr(sys, "_clear_internal_caches", None) or sys._clear_type_cache)()
 
 
-def place_of(error: BaseException) -> str:
-    place, entry = "", error.__traceback__
+def place_of(entry: "TracebackType | None") -> str:
+    place = ""
     while entry is not None:
         code = entry.tb_frame.f_code
         if is_own(entry.tb_frame.f_globals):
@@ -116,16 +118,13 @@ def place_of(error: BaseException) -> str:
     return place
 
 
-def note_exception(error: "BaseException | None", mark: str = "waggle-caught: ") -> None:
+def note_exception(mark: str, root: BaseException, place: str) -> None:
     """Passes on the root cause and its place (sim/exporter_host/evidence/observer.c)."""
-    if error is None or (type(error).__name__ in NO_ERRORS and "caught" in mark):
-        return
-    root, place = error, place_of(error)
     for _ in range(20):  # causes can form a cycle
         if root.__cause__ is None:
             break
         root = root.__cause__
-        place = place_of(root) or place
+        place = place_of(root.__traceback__) or place
     try:
         message = f"{mark}{type(root).__name__}: {root}".removesuffix(": ")
     except Exception:  # the exporter's own __str__ has failed
@@ -137,16 +136,37 @@ def note_exception(error: "BaseException | None", mark: str = "waggle-caught: ")
     words[NOTES] += 1
 
 
+def trace_frame(_frame: "FrameType", event: str, details: "Any") -> "Any":
+    if event == "exception":
+        kind, error, entry = details
+        if kind.__name__ not in NO_ERRORS and entry is not None and not place_of(entry.tb_next):
+            note_exception("waggle-caught: ", error, place_of(entry))
+    return trace_frame
+
+
+def trace_call(frame: "FrameType", _event: str, _details: object) -> "Any":
+    name = frame.f_code.co_filename
+    if name not in traced_files:
+        traced_files[name] = not name.startswith("<") and is_own(frame.f_globals)
+    if not traced_files[name]:
+        return None
+    frame.f_trace_lines = False
+    return trace_frame
+
+
 def watch_threads(threading: "Any") -> None:
     plain = getattr(threading, "excepthook", None)
 
     def hook(ending: "Any") -> None:
         name = getattr(ending.thread, "name", "unnamed")
-        note_exception(ending.exc_value, f'waggle-died: the thread "{name}"\t')
+        mark = f'waggle-died: the thread "{name}"\t'
+        note_exception(mark, ending.exc_value, place_of(ending.exc_traceback))
         plain(ending)  # type: ignore[misc]
 
     if getattr(plain, "__module__", None) == "_thread":
         threading.excepthook = hook
+        if sys.gettrace() is trace_call:
+            threading.settrace(trace_call)
 
 
 def import_module(
@@ -210,7 +230,8 @@ if NAMED is None and sys.argv[0] == "-m" and hasattr(sys, "orig_argv"):
     own_packages.add(sys.orig_argv[-len(sys.argv)].removeprefix("-m").partition(".")[0])
 make_twin()
 builtins.__import__ = import_module  # type: ignore[assignment]
-vars(builtins)["__waggle_caught__"] = note_exception  # for the probes of code coverage
+if words[TRACES] and sys.gettrace() is None:
+    sys.settrace(trace_call)
 if words[MEASURES]:
     start_measuring()
 if "WAGGLE_STACK_FILE" in os.environ:

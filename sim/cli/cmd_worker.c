@@ -10,6 +10,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/live/live_session.h"
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/isolation/side_channel.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/run.h"
@@ -79,6 +80,7 @@ static const struct cli_option options[] = {
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL}, {"sequence", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
     {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL}, {"record", 0, NULL, NULL},
+    {"exceptions", 0, NULL, NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -111,6 +113,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->records = true;
     } else if (strcmp(option->name, "sequence") == 0) {
         worker->writes_sequence = true;
+    } else if (strcmp(option->name, "exceptions") == 0) {
+        sim_side_channel_trace_exceptions();
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
@@ -311,8 +315,11 @@ static int run_probe(const struct worker *worker, struct sim_run_options run,
     wg_position last = worker->last_position;
     wg_position *skipped = last > 0 ? withhold_after(&scenario, last) : NULL;
     run.scenario = &scenario;
-    run.is_probe = true;
+    run.is_probe = run.brief = true;
     int status = sim_run(&run, result);
+    if (run.output_dir != NULL) { /* a replay would not end where the probe has */
+        cli_remove_files(run.output_dir, SIM_ANSWERS_FILE);
+    }
     free(skipped);
     return status;
 }
@@ -412,7 +419,7 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     run.only_failed = false;
     bool again = worker->twice || (folder[0] != '\0' && needs_recording(worker, &run, &result));
     again = again || (verb == TWICE && is_comparable(worker, &result));
-    if (status == SIM_RUN_OK && again && verb != RETRY) {
+    if (status == SIM_RUN_OK && again && verb < RETRY) {
         repeat(worker, &run, &result, folder);
     }
     if (files && result.verdict == WG_PASSED && !worker->keep_storage) {

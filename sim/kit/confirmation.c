@@ -68,6 +68,7 @@ static struct cli_job copy_of(const struct cli_job *job) {
     return (struct cli_job){.scenario = job->scenario,
                             .seed = job->seed,
                             .is_fresh = job->is_fresh,
+                            .is_probe = job->is_probe,
                             .baseline = job->baseline};
 }
 
@@ -192,9 +193,38 @@ static bool is_caused_by_waggle(const struct kit_confirmation *confirmation,
            (confirmation->has_reused && reuse_explains(confirmation, job));
 }
 
+bool kit_probe_can_confirm(const struct cli_job *job) {
+    const struct wg_run_result *run = &job->result;
+    const struct wg_evidence *evidence = wg_evidence_of(run, kit_main_violation(run));
+    bool had_no_fault = evidence->last_suspect > 0;
+    return evidence->stall == WG_STALL_REQUEST_REJECTED && had_no_fault &&
+           job->scenario->exporters->proxy != NULL;
+}
+
+/* The job keeps its violations. It gets the probe's evidence, because a new process tells more. */
+static bool confirm_by_probe(struct cli_bench *bench, struct cli_job *job) {
+    struct cli_job probe = copy_of(job);
+    probe.is_probe = true;
+    probe = kit_repeat_job(bench, &probe);
+    bool is_confirmed = wg_same_symptom(&job->result, &probe.result) && probe.result.evidence;
+    if (is_confirmed) {
+        struct wg_evidence *earlier = job->result.evidence;
+        job->result.evidence = probe.result.evidence;
+        job->result.evidence->attempts = earlier->attempts;
+        probe.result.evidence = earlier;
+        job->has_sequence = true;
+    }
+    cli_jobs_done(&probe, 1);
+    return is_confirmed;
+}
+
 bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job) {
     struct cli_bench *bench = confirmation->bench;
     enum sim_purpose phase = sim_work_set_phase(SIM_FOR_CONFIRMATION);
+    if (kit_probe_can_confirm(job) && confirm_by_probe(bench, job)) {
+        sim_work_set_phase(phase);
+        return true;
+    }
     keep_recording(bench, job);
     struct cli_job again = repeat(confirmation, job, REPETITIONS);
     bool is_ours = !again.done && bench->stopped == 0 && is_caused_by_waggle(confirmation, job);

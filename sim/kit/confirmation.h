@@ -19,5 +19,8 @@ bool kit_confirm(struct kit_confirmation *confirmation, struct cli_job *job);
 struct cli_job kit_repeat_job(struct cli_bench *bench, const struct cli_job *job);
 /* The command that replays a flaky job from its recording, or NULL. To be freed. */
 char *kit_replay_line(const struct cli_bench *bench, const struct cli_job *job);
+/* Whether this full run has shown a server rejecting a request for good, without a fault. Another
+ * run then only has to show the same rejection, without hundreds of retries. */
+bool kit_probe_can_confirm(const struct cli_job *job);
 
 #endif

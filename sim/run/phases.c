@@ -299,12 +299,7 @@ static bool finish_scenario(struct sim_cluster *c) {
     struct sim_patience *patience = sim_patience_new(c);
     bool continues = true;
     while (continues && !ends_scenario(c)) {
-        bool has_work = sim_has_work_left(c, &why);
-        if (has_work && ends_probe(c, &why)) {
-            sim_end_scenario(c);
-            sim_give_up(c, &why, patience);
-            continues = false;
-        } else if (has_work && sim_patience_is_worn_out(c, patience)) {
+        if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
             sim_end_scenario(c);
             sim_delays_await_rest(c->delays);
             sim_proxies_note_progress(c->port); /* the second wait gets its own real time */

@@ -843,6 +843,8 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     sweep->workers = sweep->workers > WORKERS_MAX ? WORKERS_MAX : sweep->workers;
     state->slot_count = sweep->workers + sweep->spare_workers;
     state->slot_count = state->slot_count > WORKERS_MAX ? WORKERS_MAX : state->slot_count;
+    sweep->worker.traces_exceptions =
+        sweep->worker.run_dir != NULL && (sweep->next_job ? sweep->pending : sweep->job_count) == 1;
     catch_signals(&before);
     begin_workers(state);
     state->count = sweep->next_job != NULL ? sweep->pending : sweep->job_count;

@@ -115,6 +115,7 @@ static void list_arguments(const struct cli_worker_options *options, char **argu
         {options->keep_storage, "--keep-storage"},
         {options->assertions_report, "--report-assertions"},
         {options->records, "--record"},
+        {options->traces_exceptions, "--exceptions"},
         {options->writes_sequence, "--sequence"},
         {options->timelines, "--timelines"},
         {options->histories, "--history"},

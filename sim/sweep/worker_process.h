@@ -25,6 +25,7 @@ struct cli_worker_options {
     bool silent;              /* what it and its plugins print is dropped */
     bool is_validated;        /* runs skip the trial start of their exporters */
     bool reuses_programs;     /* program_pool.h */
+    bool traces_exceptions;   /* side_channel.h */
     bool writes_sequence;     /* sequence.h; needs `run_dir` */
     bool records;             /* without `run_dir`: see CLI_WORKER_RECORDING */
     bool keep_storage;        /* of exporters, also of runs that passed */

@@ -107,7 +107,9 @@ static const struct sim_observed_event *exception_behind(const struct sim_observ
     const struct sim_observed_event *caught = NULL, *found = error;
     for (const struct sim_observed_event *each = observer->events; each <= error; each++) {
         caught = each->kind == SIM_SAW_CAUGHT && each->place != NULL ? each : caught;
-        if (caught != NULL && caught->call == each->call && each->signature == error->signature &&
+        bool is_near = caught != NULL && each->at <= caught->at + WG_SECOND &&
+                       (caught->call == each->call || caught + 1 == each);
+        if (is_near && each->signature == error->signature &&
             (error->place == NULL || strstr(caught->place, error->place) != NULL)) {
             found = caught;
         }

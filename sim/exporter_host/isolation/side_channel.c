@@ -24,6 +24,7 @@ enum word {
     MEASURES, /* the heap will be asked for */
     ASKED,    /* the process that must set HEAP, and then clear this word */
     HEAP,
+    TRACES,
     NOTES, /* how many the runtime has written to the ring that follows the words */
     WORDS
 };
@@ -35,6 +36,10 @@ struct sim_side_channel {
     uint64_t notes_taken;
     bool has_time;
 };
+
+static bool traces_exceptions;
+
+void sim_side_channel_trace_exceptions(void) { traces_exceptions = true; }
 
 static int64_t get(const struct sim_side_channel *channel, enum word word) {
     return __atomic_load_n(&channel->words[word], __ATOMIC_ACQUIRE);
@@ -115,6 +120,7 @@ struct sim_side_channel *sim_side_channel_new(struct wg_launch *launch, bool mea
     struct sim_side_channel *channel = sim_must_alloc(sizeof *channel);
     *channel = (struct sim_side_channel){.fd = fd, .words = words};
     set(channel, MEASURES, measures_heap);
+    set(channel, TRACES, traces_exceptions && !measures_heap);
     snprintf(path, sizeof path, "/proc/%ld/fd/%d", (long)getpid(), fd);
     wg_launch_prepend(launch, "PYTHONPATH", path);
     return channel;

@@ -238,10 +238,20 @@ static wg_time granted_clock(const struct sim_plugin_port *port, bool had_fault)
     return cli_monotonic_ns() + port->jumps.skipped / (had_fault ? SKIPPED_PER_GRANTED : 1);
 }
 
+/* With one instance and no fault, there is nothing in the server that could expire. */
+static bool is_rejected_for_good(const struct sim_plugin_proxy *proxy) {
+    enum { ATTEMPTS = 30 };
+    const struct sim_observer *observer = sim_plugin_observer(proxy->port, proxy->exporter);
+    struct sim_standstill standstill = sim_observer_standstill(observer);
+    return proxy->port->jumps.opens == 1 && !standstill.had_fault &&
+           standstill.rejections >= ATTEMPTS;
+}
+
 /* A client that gets responses may be waiting for a lease, which expires by the server's clock. */
 static wg_time time_to_grant(struct sim_plugin_proxy *proxy) {
     const struct sim_jumps *jumps = &proxy->port->jumps;
-    if (sim_jumps_unexplained_polling(jumps) > options_of(proxy)->reconnect_limit) {
+    if (is_rejected_for_good(proxy) ||
+        sim_jumps_unexplained_polling(jumps) > options_of(proxy)->reconnect_limit) {
         return 0;
     }
     if (proxy->granted == 0) {

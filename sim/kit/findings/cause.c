@@ -271,6 +271,7 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
     mark->cause.is_minimal = shrinking.output.is_minimal && !is_smaller;
     if (is_smaller && !kit_join_group(&test->card, mark, inputs_of(test->bench, small.scenario)) &&
         test->bench->stopped == 0) {
+        small.is_probe = kit_probe_can_confirm(&mark->job);
         small = kit_repeat_job(test->bench, &small);
     }
     sim_work_set_phase(phase);

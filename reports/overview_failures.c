@@ -97,11 +97,14 @@ static void add_steps(struct wg_overview *overview, const struct wg_run_result *
     }
     add_step(&story, (struct step){.at_ns = cause->at_ns, .is_essential = true});
     for (const struct step *step = story.steps; step < story.steps + story.count; step++) {
-        if (step->is_essential) {
+        if (step->is_essential && evidence->stall != WG_STALL_NONE) {
+            wg_overview_add(overview, WG_ROW_STEP, "checker", "%s/%s (blame: %s)", cause->invariant,
+                            cause->reason, cause->blame);
+        } else if (step->is_essential) {
             wg_overview_add_step(overview, step->at_ns, "%s (%s, blame: %s)",
                                  cause->message == NULL ? "violation" : cause->message,
                                  cause->invariant, cause->blame)
-                ->priority = evidence->stall == WG_STALL_NONE ? ESSENTIAL : 0;
+                ->priority = ESSENTIAL;
         } else {
             wg_overview_add_step(overview, step->at_ns, "%s", step->text.text);
         }

@@ -15,6 +15,7 @@
 struct kit_inputs {
     uint64_t hash; /* of their kinds, and of the exporter's args */
     bool has_faults, hits_broker, has_history;
+    bool needs_partitions; /* several remain after shrinking */
 };
 
 /* What is known about a failure (findings/cause.h). */

@@ -544,7 +544,9 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
 void sim_give_up(struct sim_cluster *c, struct sim_wait_reason *why,
                  const struct sim_patience *patience) {
     sim_judges_report_failed_upgrades(c->judges);
-    find_excuse(c, why, patience);
+    if (!c->run->is_probe) { /* which is too short to weigh excuses */
+        find_excuse(c, why, patience);
+    }
     char what[80];
     snprintf(what, sizeof what, "the cluster did not converge during %lld min without faults",
              (long long)((c->now - patience->began) / WG_MINUTE));

@@ -44,21 +44,27 @@ static char *printable_copy(const struct sim_observer *observer, text_view text)
     return sim_must_copy(line.text);
 }
 
-static bool repeats(const struct sim_observer *observer, const struct sim_observed_event *last,
-                    enum sim_event_kind kind, text_view text) {
-    return last->kind == kind && (kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_FAULT)) != 0 &&
-           last->partition == observer->current->partition && text_is(text, last->text);
+/* The event that this one repeats, or NULL. */
+static struct sim_observed_event *repeated_event(const struct sim_observer *observer,
+                                                 enum sim_event_kind kind, text_view text) {
+    if ((kind & (SIM_SAW_ANY_REQUEST | SIM_SAW_FAULT)) == 0 || observer->event_count == 0) {
+        return NULL;
+    }
+    struct sim_observed_event *last = &observer->events[observer->event_count - 1];
+    bool is_same = last->kind == kind && last->partition == observer->current->partition &&
+                   text_is(text, last->text);
+    return is_same ? last : NULL;
 }
 
 struct sim_observed_event *sim_events_add(struct sim_observer *observer, enum sim_event_kind kind,
                                           text_view text) {
-    make_space(observer);
-    struct sim_observed_event *event = &observer->events[observer->event_count];
-    if (observer->event_count > 0 && repeats(observer, event - 1, kind, text)) {
-        event[-1].times++;
-        return event - 1;
+    struct sim_observed_event *event = repeated_event(observer, kind, text);
+    if (event != NULL) {
+        event->times++;
+        return event;
     }
-    observer->event_count++;
+    make_space(observer);
+    event = &observer->events[observer->event_count++];
     *event = (struct sim_observed_event){.kind = kind,
                                          .times = 1,
                                          .at = *observer->options.now,

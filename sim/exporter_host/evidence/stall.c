@@ -89,10 +89,18 @@ struct sim_standstill sim_observer_standstill(const struct sim_observer *observe
 
 /* --- stalls with an error --------------------------------------------------------------------- */
 
+/* The first error of these kinds after the fault with which the stall began, or NULL. */
+static const struct sim_observed_event *reaction_to_fault(const struct stall *stall,
+                                                          uint32_t kinds) {
+    const struct sim_observed_event *fault =
+        sim_events_first(stall->observer, SIM_SAW_FAULT | SIM_SAW_REJECTION, stall->stream->since);
+    return fault != NULL ? sim_events_first(stall->observer, kinds, fault->at) : NULL;
+}
+
 static void add_first_error(const struct stall *stall, const struct sim_observed_event *cause,
                             struct wg_evidence *evidence) {
-    const struct sim_observed_event *first = sim_events_first(
-        stall->observer, SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR, stall->stream->since);
+    const struct sim_observed_event *first =
+        reaction_to_fault(stall, SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR);
     struct wg_evidence *earlier = sim_must_zeros(sizeof *earlier);
     sim_events_quote(stall->observer, first != NULL && first < cause ? first : NULL, earlier);
     if (earlier->error != NULL &&
@@ -221,7 +229,12 @@ static void add_last_error(const struct stall *stall, struct wg_evidence *eviden
     const struct sim_observed_event *error = follows_task
                                                  ? sim_events_first(observer, SIM_SAW_ERROR, since)
                                                  : sim_events_last(observer, SIM_SAW_ERROR, since);
-    error = error != NULL ? error : sim_events_first(observer, SIM_SAW_ANY_ERROR, since);
+    error = error != NULL ? error : reaction_to_fault(stall, SIM_SAW_ANY_ERROR);
+    for (size_t i = 0; error == NULL && i < observer->event_count; i++) { /* a swallowed one */
+        const struct sim_observed_event *each = &observer->events[i];
+        bool fails_export = i + 1 < observer->event_count && each[1].kind == SIM_SAW_EXPORT_ERROR;
+        error = each->kind == SIM_SAW_CAUGHT && each->at >= since && !fails_export ? each : NULL;
+    }
     sim_events_quote(observer, error, evidence);
     sim_events_quote(observer, sim_events_last(observer, SIM_SAW_REJECTION, since), evidence);
 }

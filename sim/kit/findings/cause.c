@@ -2,7 +2,6 @@
 #include "sim/kit/findings/cause.h"
 
 #include "reports/evidence.h"
-#include "reports/state_difference.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/advice.h"
@@ -48,7 +47,7 @@ static struct kit_inputs inputs_of(const struct cli_bench *bench,
                                 cli_fingerprint_text(scenario->secrets, is_usual ? "" : args));
     free(needs);
     return (struct kit_inputs){hash, scenario->fault_count > 0, hits_broker(scenario),
-                               kit_has_history(scenario)};
+                               kit_has_history(scenario), false};
 }
 
 /* A hash of the last error that the exporter has logged, without its numbers; 0 = none. */
@@ -76,14 +75,6 @@ static bool fails_on_redelivery(const struct kit_mark *mark) {
 static bool names_its_cause(const struct wg_result_violation *violation) {
     return is_equal(violation->reason, "partitions-collide") ||
            is_equal(violation->reason, "database-forgotten");
-}
-
-/* One bug may damage several tables, but nothing shows that it is only one. */
-static bool damage_other_tables(const struct kit_mark *one, const struct kit_mark *other) {
-    struct wg_state_difference a, b;
-    return wg_state_difference_of(kit_mark_violation(one), &a) &&
-           wg_state_difference_of(kit_mark_violation(other), &b) && a.table.len > 0 &&
-           b.table.len > 0 && !text_equal(a.table, b.table);
 }
 
 static bool agree(const char *one, const char *other) {
@@ -117,6 +108,29 @@ static bool quotes_stall(const struct kit_mark *reference, const struct kit_mark
            strstr(wg_error_signature(violation->message).text, words) != NULL;
 }
 
+static bool lacks_rows(const struct wg_result_violation *violation) {
+    return is_equal(violation->reason, "acked-entity-lost") ||
+           is_equal(violation->reason, "lines-missing") ||
+           is_equal(violation->invariant, "ack-soundness");
+}
+
+/* Whether a defect that needs no fault accounts for this damage too. */
+static bool explains_damage(const struct kit_mark *earlier, const struct kit_mark *mark,
+                            struct kit_inputs inputs) {
+    const struct wg_result_violation *known = kit_mark_violation(earlier);
+    const struct wg_result_violation *damage = kit_mark_violation(mark);
+    if (is_equal(known->reason, "partitions-collide")) {
+        return inputs.needs_partitions && agree(known->table, damage->table) &&
+               (lacks_rows(damage) || is_equal(damage->reason, "partition-order"));
+    }
+    if (earlier->cause.inputs.has_faults || known->table == NULL ||
+        !is_equal(known->table, damage->table)) {
+        return false;
+    }
+    return (known->column != NULL && is_equal(known->column, damage->column)) ||
+           (is_equal(known->reason, "incomplete") && is_equal(damage->reason, "acked-entity-lost"));
+}
+
 static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs,
                            const struct kit_mark *earlier) {
     const struct kit_steps *own = &mark->cause.steps, *other = &earlier->cause.steps;
@@ -124,7 +138,8 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     if (stall_names_cause(seen) && stall_names_cause(before)) {
         return is_same_stall(seen, before);
     }
-    if (quotes_stall(mark, earlier) || quotes_stall(earlier, mark)) {
+    if (quotes_stall(mark, earlier) || quotes_stall(earlier, mark) ||
+        explains_damage(earlier, mark, inputs)) {
         return true;
     }
     if (!wg_same_symptom(&mark->job.result, &earlier->job.result) || inputs.has_history) {
@@ -135,7 +150,7 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
         return true;
     }
     if (fails_on_redelivery(mark) && fails_on_redelivery(earlier)) {
-        return !damage_other_tables(mark, earlier);
+        return true;
     }
     struct kit_inputs known = earlier->cause.inputs;
     uint64_t error = error_of(&mark->job.result), known_error = error_of(&earlier->job.result);
@@ -292,6 +307,10 @@ void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
     if (!kit_join_group(&test->card, mark, mark->cause.inputs) && !mark->is_unconfirmed &&
         can_shrink(test, &mark->job)) {
         shrink(test, mark);
+    }
+    mark->cause.inputs.needs_partitions = mark->job.scenario->cluster.partitions > 1;
+    if (mark->cause.first == NULL) { /* the smaller run may have shown more */
+        kit_join_group(&test->card, mark, mark->cause.inputs);
     }
     if (mark->cause.first == NULL && mark->job.has_sequence) {
         mark->cause.page = cli_page_of_run(test->bench->folder, &mark->job.result);

@@ -45,6 +45,7 @@ static const struct field {
     {"has_faults", AT(cause.inputs.has_faults), FLAG},
     {"hits_broker", AT(cause.inputs.hits_broker), FLAG},
     {"has_history", AT(cause.inputs.has_history), FLAG},
+    {"needs_partitions", AT(cause.inputs.needs_partitions), FLAG},
 };
 
 static json_t *store_field(const void *member, enum type type) {

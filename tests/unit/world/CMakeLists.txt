@@ -14,3 +14,4 @@ wg_test(world_store SOURCES test_store.c ${PROJECT_SOURCE_DIR}/tests/lib/test_en
 wg_test(world_fault_plan SOURCES test_fault_plan.c DEPS sim_run)
 wg_test(world_http_server SOURCES test_http_server.c DEPS sim_os)
 wg_test(world_stack_trace SOURCES test_stack_trace.c DEPS sim_run)
+wg_test(world_evidence SOURCES test_evidence.c DEPS sim_run)

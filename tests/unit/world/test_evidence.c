@@ -1,0 +1,237 @@
+/* What an observer concludes from literal histories of calls, requests and errors. */
+#include "reports/evidence.h"
+#include "sim/exporter_host/evidence/observer.h"
+#include "sim/exporter_host/isolation/stack_trace.h"
+#include "sim/os/secrets/secrets.h"
+
+#include <jansson.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <setjmp.h>
+#include <cmocka.h>
+
+enum { ERROR, WARNING, DEBUG = 3 };
+#define NO_VALUE "\x80"
+#define BAD_DATE "\x81\xa7" "dueDate" "\xa8" "tomorrow"
+
+static wg_time now, start = WG_SECOND;
+static struct sim_secrets *secrets;
+static struct sim_observer *observer;
+static struct wg_evidence *seen;
+static struct wg_plugin_call call;
+
+static void begin(uint8_t kind, const struct wg_record *record) {
+    now += WG_SECOND;
+    call = (struct wg_plugin_call){.kind = kind, .partition = 1, .record = record};
+    sim_observe_call(observer, &call);
+}
+
+static void end(uint8_t result, bool schedules) {
+    struct wg_plugin_action action = {.kind = WG_PLUGIN_SCHEDULE, .delay = WG_SECOND};
+    struct wg_plugin_return returned = {
+        .result = result, .actions = &action, .action_count = schedules};
+    sim_observe_return(observer, &call, &returned);
+}
+
+/* `error`: NULL if the exporter accepts it. */
+static void offer(wg_position position, uint8_t value_type, const char *value, const char *error) {
+    static struct wg_record record;
+    wg_record_init(&record);
+    record.position = position;
+    record.record_type = 0;
+    record.value_type = value_type;
+    record.intent = 0;
+    record.value = wg_bytes_str(value);
+    begin(WG_PLUGIN_EXPORT, &record);
+    sim_observe_log(observer, ERROR, text_of(error != NULL ? error : ""));
+    end(error != NULL ? WG_PLUGIN_FAILED : WG_PLUGIN_OK, false);
+}
+
+static void send_write(const char *request) {
+    sim_observe_request(observer, SIM_REQUEST_WRITE, request);
+}
+
+static void idle(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+        begin(WG_PLUGIN_TIMER, NULL);
+        end(WG_PLUGIN_OK, true);
+    }
+}
+
+static void fill_buffer(void) {
+    for (int i = 0; i < 10; i++) {
+        offer(9, WG_VT_JOB, NO_VALUE, "IllegalStateException: the buffer is full (Mine.java:3)");
+    }
+}
+
+static void conclude(const struct wg_result_violation *violation) {
+    struct wg_evidence *evidence = sim_observer_evidence(observer, violation);
+    json_t *stored = wg_evidence_to_json(evidence);
+    wg_evidence_free(seen);
+    seen = wg_evidence_from_json(stored);
+    json_decref(stored);
+    wg_evidence_free(evidence);
+}
+
+/* The exporter has a timer, and has stored and acknowledged a job. */
+static int set_up(void **state) {
+    (void)state;
+    now = start;
+    secrets = sim_secrets_new();
+    sim_secrets_add(secrets, "password", "hunter22", 8, true);
+    observer = sim_observer_new((struct sim_observer_options){.exporter = "mine",
+                                                              .database = "mariadb",
+                                                              .partitions = 1,
+                                                              .now = &now,
+                                                              .t0 = &start,
+                                                              .secrets = secrets});
+    begin(WG_PLUGIN_OPEN, NULL);
+    end(WG_PLUGIN_OK, true);
+    offer(1, WG_VT_JOB, NO_VALUE, NULL);
+    idle(1);
+    send_write("INSERT");
+    sim_observe_acknowledgement(observer, 1, 1);
+    return 0;
+}
+
+static int tear_down(void **state) {
+    (void)state;
+    sim_observer_free(observer);
+    sim_secrets_free(secrets);
+    wg_evidence_free(seen);
+    seen = NULL;
+    return 0;
+}
+
+static void an_exporter_that_owes_nothing_is_not_stuck(void **state) {
+    (void)state;
+    idle(100);
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_NONE);
+    assert_int_equal(sim_observer_standstill(observer).duration, 0);
+}
+
+static void a_rejection_names_the_record_that_it_quotes(void **state) {
+    (void)state;
+    offer(2, WG_VT_USER_TASK, BAD_DATE, NULL);
+    offer(3, WG_VT_JOB, NO_VALUE, NULL);
+    for (int i = 0; i < 20; i++) {
+        idle(1);
+        sim_observe_rejection(observer, "mysql", "INSERT", text_of("1292 'tomorrow' by hunter22"));
+        sim_observe_log(observer, DEBUG, text_of("waggle-caught: Error: no (a.py:7, in flush)"));
+    }
+    fill_buffer();
+    conclude(NULL);
+    assert_string_equal(wg_stall_phrase(seen).text,
+                        "MariaDB rejects INSERT on every retry (20 attempts)");
+    assert_string_equal(seen->response, "1292 'tomorrow' by ********");
+    assert_string_equal(seen->place, "a.py:7, in flush");
+    assert_string_equal(seen->field, "dueDate");
+    assert_int_equal(seen->likely_suspect, 2);
+}
+
+static void rejections_during_a_fault_do_not_explain_a_stall(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    for (int i = 0; i < 5; i++) {
+        idle(1);
+        sim_observe_fault(observer, "service.error");
+        sim_observe_http_response(observer, "POST", 503, text_of("busy"));
+    }
+    idle(100);
+    fill_buffer();
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_IDLE);
+    assert_string_equal(seen->response, "503 busy");
+    assert_null(seen->record);
+}
+
+static void a_full_buffer_does_not_hide_a_missing_task(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    begin(WG_PLUGIN_TIMER, NULL);
+    sim_observe_log(observer, WARNING, text_of("IOException: reset (Mine.java:9); flush failed"));
+    end(WG_PLUGIN_OK, false);
+    fill_buffer();
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_NO_TASK);
+    assert_non_null(strstr(seen->tasks, "since the one that failed"));
+    assert_string_equal(seen->error, "IOException: reset");
+    assert_string_equal(seen->place, "Mine.java:9");
+}
+
+static void only_kinds_that_it_never_acknowledged_count_as_ignored(void **state) {
+    (void)state;
+    offer(2, WG_VT_USER_TASK, NO_VALUE, NULL);
+    idle(100);
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_IGNORES_RECORDS);
+    assert_non_null(strstr(seen->unacknowledged, "USER_TASK"));
+    offer(3, WG_VT_JOB, NO_VALUE, NULL);
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_IDLE);
+}
+
+static void a_commit_inside_a_batch_shows_after_many_other_operations(void **state) {
+    (void)state;
+    char invariant[] = "sink-state";
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    for (wg_position position = 1; position < 10000; position++) {
+        send_write("INSERT");
+        sim_observe_request(observer, SIM_REQUEST_COMMIT, "COMMIT");
+        send_write("UPDATE");
+        if (position == 500) {
+            sim_observe_fault(observer, "db.error");
+            sim_observe_log(observer, WARNING, text_of("deadlock"));
+        } else {
+            sim_observe_acknowledgement(observer, 1, position);
+        }
+    }
+    conclude(&(struct wg_result_violation){.invariant = invariant, .at_ns = now});
+    assert_string_equal(seen->operations, "acknowledges 499 > INSERT > COMMIT > UPDATE > [db.error]"
+                                          " > INSERT > COMMIT > UPDATE > acknowledges 501");
+    assert_true(seen->repeated_committed_write);
+    assert_false(seen->acknowledged_after_failure);
+}
+
+static void signatures_leave_out_values_but_keep_names(void **state) {
+    (void)state;
+    assert_string_equal(wg_error_signature("1292 Bad: 'it's' for `db_3f`.`due` at row 2").text,
+                        "1292 Bad for due at row");
+    assert_string_equal(wg_error_signature("column \"due\" can't take: \"a b\"").text,
+                        "column due can t take");
+}
+
+static void expect_place(const char *output, const char *expected) {
+    char *place = sim_place_in(output);
+    assert_string_equal(place != NULL ? place : "", expected);
+    free(place);
+}
+
+static void the_place_is_the_innermost_frame_outside_libraries(void **state) {
+    (void)state;
+    expect_place("Traceback (most recent call last):\n  File \"/a.py\", line 9, in <module>\n"
+                 "  File \"/a.py\", line 2, in flush\n    post(\"http://host:80\")\n"
+                 "  File \"/site-packages/b.py\", line 1, in post\nOSError: no\n",
+                 "a.py:2, in flush");
+    expect_place("TypeError: no\n    at g (/node_modules/b.js:5:1)\n    at f (/x/a.js:3:1)\n",
+                 "a.js:3");
+    expect_place("panic: no\n\ngoroutine 1 [running]:\nmain.main()\n\t/x/a.go:4 +0x1\n", "a.go:4");
+    expect_place("IOException: no\n\tat java.base/java.io.File.read(File.java:1)\n", "");
+}
+
+#define OBSERVED(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        OBSERVED(an_exporter_that_owes_nothing_is_not_stuck),
+        OBSERVED(a_rejection_names_the_record_that_it_quotes),
+        OBSERVED(rejections_during_a_fault_do_not_explain_a_stall),
+        OBSERVED(a_full_buffer_does_not_hide_a_missing_task),
+        OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
+        OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
+        cmocka_unit_test(signatures_leave_out_values_but_keep_names),
+        cmocka_unit_test(the_place_is_the_innermost_frame_outside_libraries)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

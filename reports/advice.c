@@ -215,6 +215,12 @@ static const struct row {
      false},
     {"sink-state", "partitions-collide", ANY,
      "Identify a record by its partition and its position.", true},
+    {"sink-state", "partition-order", ANY,
+     "Several partitions write this row, each at its own pace. If the column only names the last "
+     "writer, exclude it with `sink.stateIgnore` (--state-ignore).",
+     true},
+    {"sink-state", "timestamp-order", ANY,
+     "Timestamps do not rise with positions: order and deduplicate records by position.", true},
     {"sink-state", "incomplete", ANY,
      "Look for a condition that depends on a key, a position, a count or a value. If the exporter "
      "filters on purpose, name the field in `sink.selectsBy` (--selects-by).",
@@ -226,8 +232,8 @@ static const struct row {
     {"sink-state", "changed-by-command", ANY,
      "Change entities only for records of the type EVENT: a command may be rejected.", true},
     {"sink-state", "wrong-copy", ANY,
-     "Use UTF-8, 64-bit integers, and `yyyy` and `HH` in dates. If the exporter changes the field "
-     "on purpose, name it in `sink.contentIgnore` (--content-ignore).",
+     "If the exporter changes the field on purpose, name it in `sink.contentIgnore` "
+     "(--content-ignore).",
      true},
     {"sink-state", "left-open", ANY,
      "Handle every intent that ends an entity, such as CANCELED and ELEMENT_TERMINATED.", true},

@@ -2,13 +2,20 @@
 #ifndef WG_REPORTS_ADVICE_H
 #define WG_REPORTS_ADVICE_H
 
+#include "reports/phrase.h"
 #include "reports/result.h"
 
 /* One or two sentences; never NULL. */
 const char *wg_advice(const struct wg_result_violation *violation);
-/* The same with the run's evidence (finding_advice.c). Empty if it would only be a guess. */
+/* The same with the run's evidence (finding_advice.c). Empty if it would only be a guess, or if
+ * wg_declaration takes its place. */
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation);
+/* How a user sets an option of the sink. */
+enum wg_option_style { WG_AS_KEY, WG_AS_OPTION, WG_AS_JUNIT_CALL };
+/* A sentence with the exact setting that declares the finding as intended; empty if none does. */
+struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
+                                enum wg_option_style style);
 /* Whether the defect is unrelated to the faults of the run that found it. */
 bool wg_advice_stands_alone(const struct wg_result_violation *violation);
 /* Whether it only lists the usual reasons for such a violation. */

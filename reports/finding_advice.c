@@ -54,6 +54,23 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
     }
 }
 
+struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
+                                enum wg_option_style style) {
+    static const char *const forms[][2] = {
+        [WG_AS_KEY] = {"set `sink.contentIgnore: ['", "']`"},
+        [WG_AS_OPTION] = {"pass `--content-ignore '", "'`"},
+        [WG_AS_JUNIT_CALL] = {"call `options(\"--content-ignore\", \"", "\")`"}};
+    struct wg_phrase pattern = {""};
+    if (violation->field == NULL || strcmp(violation->reason, "wrong-copy") != 0) {
+        return pattern;
+    }
+    for (const char *at = violation->field; *at != '\0'; at++) { /* a dot needs no escaping */
+        wg_phrase_add(&pattern, "%c", strchr("[](){}*+?|^$\\'\"`", *at) != NULL ? '.' : *at);
+    }
+    return wg_phrase("If the exporter changes this field on purpose, %s^%s$%s.", forms[style][0],
+                     pattern.text, forms[style][1]);
+}
+
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation) {
     const struct wg_evidence *evidence = wg_evidence_of(run, violation);
@@ -61,6 +78,9 @@ const char *wg_finding_advice(const struct wg_run_result *run,
                    strcmp(violation->invariant, "export-at-least-once") == 0;
     if (evidence->stall != WG_STALL_NONE) {
         return advice_on_stall(evidence);
+    }
+    if (wg_declaration(violation, WG_AS_KEY).text[0] != '\0') {
+        return "";
     }
     if (evidence->repeated_committed_write && !is_loss && !wg_advice_stands_alone(violation)) {
         return "A part of the batch was committed before the fault, and the retry wrote it again. "

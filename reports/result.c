@@ -57,6 +57,7 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].table);
         free(result->violations[i].key);
         free(result->violations[i].column);
+        free(result->violations[i].field);
         free(result->violations[i].row);
         free(result->violations[i].bound.subject);
         free(result->violations[i].bound.unit);

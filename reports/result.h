@@ -49,6 +49,7 @@ struct wg_result_violation {
     uint64_t count;          /* of the unlisted violations that this one summarises */
     struct wg_result_bound bound;
     char *table, *key, *column; /* where the sink is wrong */
+    char *field;                /* of the record, which that column should copy */
     uint64_t rows;              /* if they are all missing or all extra */
     char *row;                  /* the first of them */
 };

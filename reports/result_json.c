@@ -78,7 +78,7 @@ static void set_reason(json_t *object, const struct wg_result_violation *violati
         {"cause", violation->cause},       {"defect_of", violation->defect_of},
         {"location", violation->location}, {"table", violation->table},
         {"key", violation->key},           {"column", violation->column},
-        {"row", violation->row}};
+        {"row", violation->row},           {"field", violation->field}};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (texts[i][1] != NULL) {
             set(object, texts[i][0], wg_json_text(texts[i][1]));

@@ -55,6 +55,7 @@ static void parse_reason(const json_t *object, struct wg_result_violation *viola
     violation->table = text_of(object, "table");
     violation->key = text_of(object, "key");
     violation->column = text_of(object, "column");
+    violation->field = text_of(object, "field");
     violation->row = text_of(object, "row");
     violation->rows = number_of(object, "rows");
     violation->count = number_of(object, "count");

@@ -13,6 +13,7 @@
 struct sim_place {
     char table[SIM_PLACE_BYTES], key[SIM_PLACE_BYTES], column[SIM_PLACE_BYTES];
     char example[SIM_PLACE_BYTES]; /* the first of the `rows` */
+    char field[SIM_PLACE_BYTES];   /* of the record, which the column should copy */
     uint32_t rows;                 /* if they are all missing or all extra */
 };
 

@@ -1,6 +1,7 @@
 /* Collects what a failed run has printed, and gives only the advice that the run supports. */
 #include "sim/kit/evidence.h"
 
+#include "sim/base/junit_caller.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/contract.h"
 #include "sim/exporter_host/evidence/printed.h"
@@ -13,9 +14,9 @@
 #include <sys/stat.h>
 
 #define ADVICE_ON_RACES                                                                            \
-    "This fails only if the instances of several partitions run at once, as they do in a broker. " \
-    "Look at what they share: static fields, and what they create in open. A race does not "       \
-    "replay from its seed."
+    "This fails only if the instances of several partitions run at once, as in a broker. Keep "    \
+    "buffers and formatters such as SimpleDateFormat out of static fields, and create the schema " \
+    "atomically or under a lock. The repeat command may need several attempts to fail."
 
 enum { LINE_BYTES = 400 };
 
@@ -79,7 +80,12 @@ static char *advice_for(const struct kit_mark *mark, const struct kit_card *card
         !kit_fails_as_steady(card, &mark->job)) {
         return sim_must_copy(ADVICE_ON_RACES);
     }
-    return sim_must_copy(wg_finding_advice(&mark->job.result, kit_mark_violation(mark)));
+    const struct wg_result_violation *violation = kit_mark_violation(mark);
+    enum wg_option_style style = card->is_scenario       ? WG_AS_KEY
+                                 : sim_caller_is_junit() ? WG_AS_JUNIT_CALL
+                                                         : WG_AS_OPTION;
+    return cli_text("%s%s", wg_finding_advice(&mark->job.result, violation),
+                    wg_declaration(violation, style).text);
 }
 
 static void reword(char **text, const struct kit_card *card) {

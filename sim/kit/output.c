@@ -56,6 +56,13 @@ void kit_output_case(const struct cli_bench *bench, const struct kit_card *card,
     put_part(bench, "case", fields, text.ptr);
 }
 
+void kit_output_early_finding(const struct kit_card *card, const struct kit_mark *mark) {
+    struct wg_overview finding = kit_case_summary(card, mark);
+    cli_progress_clear();
+    wg_overview_print(&finding, WG_LINES_PASS, stderr);
+    wg_overview_done(&finding);
+}
+
 static bool is_limit_of_card(const struct wg_overview_row *row) {
     return row->kind == WG_ROW_NOT_CHECKED && strcmp(row->label, "cannot pass") != 0 &&
            strcmp(row->label, "known") != 0;

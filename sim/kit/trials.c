@@ -12,6 +12,7 @@
 #include "sim/kit/output.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/kit/unconfirmed.h"
+#include "sim/os/real_time.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -19,6 +20,7 @@
 #define HANGS_MAX 3u /* each costs the whole time limit, and one more would show nothing new */
 #define BAD_INPUTS_MAX 3u
 #define NOT_RUN "not run"
+#define LONG_CARD (30 * WG_SECOND) /* a shorter one prints its findings only in the summary */
 
 static bool has_failed_fast(const struct kit_test *test) {
     return test->bench->fails_fast && test->has_failure;
@@ -98,6 +100,14 @@ void kit_test_explain(struct kit_test *test, struct kit_mark *mark) {
     kit_mark_explain(mark, &test->card, test->bench);
 }
 
+static bool is_worth_printing_early(const struct kit_test *test, const struct kit_mark *mark) {
+    const struct cli_bench *bench = test->bench;
+    bool has_more = test->printed < test->card.count || bench->only == NULL;
+    return mark->verdict == WG_FAILED && kit_mark_is_finding(&test->card, mark) && has_more &&
+           !kit_test_is_over(test) && !sim_is_verbose() && !bench->ndjson &&
+           cli_monotonic_ns() - test->progress.started_ns >= LONG_CARD;
+}
+
 static void show(struct kit_test *test, struct kit_mark *mark) {
     struct cli_job early;
     if (strcmp(mark->happened, NOT_RUN) == 0 && kit_take_early_run(test, mark->name, &early)) {
@@ -116,6 +126,9 @@ static void show(struct kit_test *test, struct kit_mark *mark) {
     kit_output_case(test->bench, &test->card, mark,
                     mark->verdict != WG_SKIPPED || !kit_test_is_cut_short(test));
     test->has_failure |= mark->verdict == WG_FAILED || mark->verdict == WG_ERROR;
+    if (is_worth_printing_early(test, mark)) {
+        kit_output_early_finding(&test->card, mark);
+    }
 }
 
 void kit_test_show(struct kit_test *test, struct kit_mark *mark) {

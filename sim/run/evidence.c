@@ -20,6 +20,7 @@
 /* Virtual time for which a probe waits. The broker retries a record at least every 10 s. */
 #define PROBE_WITH_ERRORS (3 * WG_SECOND)
 #define PROBE_PATIENCE (30 * WG_SECOND)
+#define PROBE_WITH_WRITES (3 * WG_MINUTE) /* a slow thread may be about to succeed or fail */
 
 enum { PROBE_GRANTS = 7 }; /* of real time, which add up to about half a second */
 
@@ -70,10 +71,12 @@ bool sim_probe_is_stuck(struct sim_cluster *c) {
         return false;
     }
     struct sim_standstill standstill = sim_observer_standstill(c->plugins.exporters->observer);
-    if (standstill.errors + standstill.rejections > 0 && !standstill.had_fault) {
+    bool has_errors = standstill.errors + standstill.rejections > 0;
+    if (has_errors && !standstill.had_fault) {
         return standstill.duration >= PROBE_WITH_ERRORS;
     }
-    return standstill.duration >= PROBE_PATIENCE + 2 * standstill.longest_delay &&
+    wg_time patience = standstill.is_sending && !has_errors ? PROBE_WITH_WRITES : PROBE_PATIENCE;
+    return standstill.duration >= patience + 2 * standstill.longest_delay &&
            (c->plugins.stall.grants++ >= PROBE_GRANTS || !sim_proxies_grant_time(c->port));
 }
 

@@ -63,6 +63,7 @@ static void fill_place(const struct sim_place *place, struct wg_result_violation
     v->key = place->key[0] == '\0' ? NULL : copy_text(place->key);
     v->column = place->column[0] == '\0' ? NULL : copy_text(place->column);
     v->row = place->example[0] == '\0' ? NULL : copy_text(place->example);
+    v->field = place->field[0] == '\0' ? NULL : copy_text(place->field);
     v->rows = place->rows;
 }
 

@@ -14,6 +14,7 @@ foreach(suite concurrency conditions contract evidence fuzz gateway histories or
   wg_suite(kit_${suite} ${suite}_suite.py PART card ${card})
 endforeach()
 wg_suite(kit_fitting fitting_suite.py PART card ${card})
+wg_suite(kit_stalls stalls_suite.py PART card ${card})
 wg_suite(kit_pace pace_suite.py PART card ONLY full ${card})
 wg_suite(kit_summary card_summary_suite.py PART card ${card})
 wg_suite(kit_protocol record_kinds_suite.py PART card ${card})

@@ -60,6 +60,7 @@ struct sim_standstill {
     wg_time longest_delay; /* of its timers */
     uint32_t errors;       /* in that time, with the same signature */
     uint32_t rejections;   /* likewise */
+    bool is_sending;       /* it has written during the last three quarters of that time */
     bool had_fault;        /* at any time of the run */
 };
 struct sim_standstill sim_observer_standstill(const struct sim_observer *observer);

@@ -84,6 +84,7 @@ struct sim_standstill sim_observer_standstill(const struct sim_observer *observe
                                    .longest_delay = observer->longest_delay,
                                    .errors = own_error_of(&stall).count,
                                    .rejections = repetition_of(&stall, SIM_SAW_REJECTION).count,
+                                   .is_sending = observer->last_write_at > recently(&stall),
                                    .had_fault = observer->last_fault_at != 0};
 }
 

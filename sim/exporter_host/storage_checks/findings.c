@@ -45,8 +45,8 @@ enum sim_outcome sim_violated(const struct sim_subject *subject, enum sim_mismat
                               const struct sim_place *place, const char *format, ...) {
     char lines[sizeof *place];
     if (place != NULL) {
-        snprintf(lines, sizeof lines, "%s\n%s\n%s\n%s", place->table, place->key, place->column,
-                 place->example);
+        snprintf(lines, sizeof lines, "%s\n%s\n%s\n%s%s%s", place->table, place->key,
+                 place->column, place->example, place->field[0] != '\0' ? "\n" : "", place->field);
         sim_subject_find(subject, SIM_FOUND_PLACE, place->rows, lines);
     }
     FIND_FORMATTED(subject, SIM_FOUND_MISMATCH, how, format);
@@ -76,7 +76,7 @@ struct sim_place sim_place_of(const struct sim_subject *subject, const char *tab
 
 struct sim_place sim_finding_place(const struct sim_finding *finding, const char *text) {
     struct sim_place place = {.rows = (uint32_t)finding->number};
-    char *const parts[] = {place.table, place.key, place.column, place.example};
+    char *const parts[] = {place.table, place.key, place.column, place.example, place.field};
     text_view rest = text_of(text);
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         text_view line = text_cut(&rest, '\n');

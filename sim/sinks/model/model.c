@@ -125,6 +125,7 @@ static bool apply(struct learner *learner, const struct relation *relation,
             !(is_field && input->may_change(input->ctx, name))) {
             json_object_set_new(evidence, "kind", json_integer(relation->kind));
             json_object_set_new(evidence, "table", json_string(table_name));
+            json_object_set_new(evidence, "field", is_field ? json_string(name) : NULL);
             json_array_append(learner->violations, evidence);
             break;
         }

@@ -168,6 +168,7 @@ static void fail(struct check *check, const struct sim_miss *miss, struct text *
     text_add(text, miss->kind == SIM_MISS_ROW ? ". Declare a filter in selectsBy" : "");
     wg_key key = check->prediction.log->records[miss->event].record->key;
     struct sim_place place = sim_place_of(check->subject, check->table, key, miss->column);
+    sim_place_set(place.field, miss->field, check->subject->scenario->secrets);
     check->outcome = sim_violated(check->subject, how, &place, "%s", text_terminate(text));
 }
 

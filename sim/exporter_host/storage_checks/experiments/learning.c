@@ -301,6 +301,8 @@ static void add_violations(const struct sim_subject *subject) {
             sim_place_of(subject, json_string_value(json_object_get(each, "table")),
                          json_integer_value(json_object_get(each, "key")),
                          json_string_value(json_object_get(each, "column")));
+        sim_place_set(place.field, json_string_value(json_object_get(each, "field")),
+                      subject->scenario->secrets);
         sim_violated(subject, contradictions[json_integer_value(json_object_get(each, "kind"))],
                      &place, "%s: %s", place.table,
                      json_string_value(json_object_get(each, "evidence")));

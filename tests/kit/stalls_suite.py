@@ -1,0 +1,112 @@
+"""A finding begins with what was observed: the error, its line, the record, or the thread."""
+
+import html
+import json
+import re
+from xml.etree import ElementTree
+
+import python_targets
+
+from bench import Bench, buggy, cases, full_tier
+
+PROGRAM = python_targets.HERE / "stalling_program.py"
+PASSWORD = "hunter22"
+OUTAGE = [{"at": "1500ms", "fault": "service.error", "for": "1s"}]
+
+
+def place_of(code):
+    (number,) = [n for n, line in enumerate(PROGRAM.read_text().splitlines(), 1) if code in line]
+    return f"{PROGRAM.name}:{number}"
+
+
+class Stalls(Bench):
+    def target(self, defect, **keys):
+        self.environment["WAGGLE_VERBOSE"] = "0"
+        args = {"defect": defect, "url": "${sink.url}", "password": PASSWORD}
+        keys |= {
+            "services": [{"id": "events", "type": "topic"}],
+            "cluster": {"brokers": 1, "replicationFactor": 1},
+            "workload": [{"process": "one-task", "rate": "1/s", "until": "5s"}],
+            "verify": "brief",
+        }
+        return python_targets.write(self.folder, PROGRAM.name, args, {"service": "events"}, **keys)
+
+
+class Scenarios(Stalls):
+    def run_of(self, code, defect, **keys):
+        target = self.target(defect, **keys)
+        (run,) = self.json(code, "run", target, "--seed", "1", "--shrink", "off")["runs"]
+        return run
+
+    def test_a_correct_exporter_has_no_evidence(self):
+        self.assertNotIn("evidence", self.run_of(0, "none", faults=OUTAGE))
+
+    def test_a_task_that_is_not_scheduled_again(self):
+        seen = self.run_of(1, "no-task", faults=OUTAGE)["evidence"]
+        self.assertEqual(seen["stall"], "no-task")
+        self.assertIn("since the one that failed", seen["tasks"])
+        self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
+
+    def test_a_thread_that_has_died(self):
+        seen = self.run_of(1, "thread-dies")["evidence"]
+        self.assertEqual((seen["stall"], seen["thread"]), ("thread-died", 'the thread "confirmer"'))
+        self.assertEqual(seen["place"], place_of("raise KeyError") + ", in confirm")
+        self.assertIn("Traceback", seen["stacks"])
+
+    def test_a_thread_that_waits_is_shown_by_the_replay_too(self):
+        run = self.run_of(1, "thread-waits")
+        where = f"at confirm({place_of('lock.acquire')})"
+        self.assertEqual(run["evidence"]["thread"], where)
+        self.assertIn(where, self.shell(1, run["replay"]).stdout.splitlines()[1])
+
+    def test_records_that_are_ignored(self):
+        seen = self.run_of(1, "ignores")["evidence"]
+        self.assertEqual(seen["stall"], "ignores-records")
+        self.assertIn("JOB_BATCH ACTIVATED", seen["unacknowledged"])
+
+    def test_a_loss_shows_the_operations_around_its_fault(self):
+        seen = self.run_of(1, "drops", faults=OUTAGE)["evidence"]
+        self.assertRegex(seen["operations"], r"POST > \[service.error\] > response 5\d\d > ackn")
+        self.assertTrue(seen["acknowledged_after_failure"])
+
+
+class Cards(Stalls):
+    def failures(self, names, *target):
+        options = ["--only", names, "--shrink", "10m", "--out", "out", "--junit", "j.xml"]
+        card = self.json(1, "test", *target, *options)
+        return [one for one in card["situations"] if one["verdict"] == "failed"]
+
+    def test_a_failure_in_c_names_the_field(self):
+        (case,) = self.failures("odd-texts", *buggy("nul"))
+        self.assertIn("\\u0000", case["evidence"]["value"])
+        self.assertTrue(case["evidence"]["passes_without_value"])
+
+    @full_tier
+    def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
+        (case,) = self.failures("odd-texts", self.target("nul"))
+        summary = (self.folder / "out/card-summary.txt").read_text()
+        self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:3], ["error", "at", "record"])
+        page = html.unescape(re.sub("<.*?>", "", (self.folder / "out/card.html").read_text()))
+        junit = ElementTree.parse(self.folder / "j.xml").find(".//failure").text
+        for output in summary, page, junit, json.dumps(case["evidence"]):
+            for fact in "cannot store it with ********", place_of("cannot store"), "errorMessage":
+                self.assertIn(fact, output)
+            self.assertNotIn(PASSWORD, output)
+
+    @full_tier
+    def test_the_record_is_found_in_an_ordinary_log_and_its_cases_are_one_finding(self):
+        first, second = self.failures("every-element,rejections", self.target("due-date"))
+        self.assertEqual(first["evidence"]["record"], "USER_TASK CREATING")
+        self.assertEqual(first["evidence"]["field"], "dueDate")
+        self.assertEqual(second["same_cause_as"], first["name"])
+
+    @full_tier
+    def test_the_record_that_fills_a_batch_is_not_blamed(self):
+        (case,) = self.failures("steady", self.target("large-batch"))
+        self.assertEqual(case["evidence"]["error"], "ValueError: too many parameters")
+        self.assertNotIn("record", case["evidence"])
+        self.assertEqual(case["advice"], "")
+
+
+if __name__ == "__main__":
+    cases.main()

@@ -78,7 +78,7 @@ bool cli_explain_figure(const char *word, FILE *out) {
 /* --- test cases ------------------------------------------------------------------------------- */
 
 struct description {
-    const char *name, *expected, *advice, *limits;
+    const char *name, *expected, *limits;
     struct wg_phrase quick;
 };
 
@@ -86,17 +86,17 @@ struct description {
 static struct description case_at(uint32_t index) {
     if (index < kit_case_count()) {
         const struct kit_case *row = kit_case_at(index);
-        return (struct description){row->name, row->expected, row->advice, row->limits,
+        return (struct description){row->name, row->expected, row->limits,
                                     kit_quick_text(row, row->rank)};
     }
     index -= kit_case_count();
     if (index < kit_family_count) {
         const struct kit_family *row = &kit_families[index];
-        return (struct description){row->name, row->expected, row->advice, row->limits,
+        return (struct description){row->name, row->expected, row->limits,
                                     kit_quick_text(NULL, row->rank)};
     }
     return (struct description){index == kit_family_count ? KIT_LOGS_CASE : NULL,
-                                KIT_LOGS_EXPECTED, NULL, NULL, wg_phrase("Yes")};
+                                KIT_LOGS_EXPECTED, NULL, wg_phrase("Yes")};
 }
 
 bool cli_explain_case(const char *word, FILE *out) {
@@ -109,9 +109,6 @@ bool cli_explain_case(const char *word, FILE *out) {
     }
     fprintf(out, "%s (test case of the report card)\n\nIt checks that the exporter %s.\n\n", word,
             one.expected);
-    if (one.advice != NULL) {
-        fprintf(out, "- If it fails: %s\n", one.advice);
-    }
     if (one.limits != NULL) {
         fprintf(out, "- Details: %s\n", one.limits);
     }

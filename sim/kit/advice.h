@@ -22,8 +22,6 @@ const char *kit_excuse(const struct wg_run_result *run, enum sim_unchecked code)
 /* The same for any code that belongs to the same check as `code`. */
 const char *kit_excuse_like(const struct wg_run_result *run, enum sim_unchecked code);
 
-/* Begins the last part of a case's advice, which only authors of shared objects are shown. */
-#define KIT_IN_C " In C, "
 /* A copy of `text`, to be freed. If the target is a scenario, the options that cannot be combined
  * with one are replaced by their keys. Under JUnit, the others become the library's methods. */
 char *kit_word_options(const char *text, bool is_scenario);

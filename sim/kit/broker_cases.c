@@ -85,8 +85,6 @@ static void try_without_threads(struct kit_test *test, const struct kit_case *fa
     struct kit_variant sequential = {.yaml = OTHER_DATES, .suffix = "without-threads"};
     if (kit_try_variant(test, failed, sequential, mark)) {
         mark->expected = "stores the same with four partitions and a clock that jumps by a day";
-        mark->advice = "This also fails if the instances are called one after another, so it is "
-                       "not a race, and it replays from its seed.";
     }
 }
 
@@ -116,21 +114,18 @@ static void decide_leaks(struct kit_mark *mark, const struct kit_case *test,
 static const struct kit_case rows[] = {
     {.name = "steady",
      .expected = "stores and acknowledges every record when nothing goes wrong",
-     .advice = "Fix this case first: all others build on it.",
      .workers = KIT_PATIENT_WORKERS,
      .keys = steady_keys,
      .conditions = {GOT_RECORDS}},
     {.name = "content",
      .rank = 70,
      .expected = "stores values unchanged, including non-ASCII text and keys above 2^53",
-     .advice = "Use UTF-8 everywhere, and never pass a 64-bit key through a double.",
      .records = kit_records_with_delicate_values,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CONTENT},
     {.name = "quiet-log",
      .rank = 80,
      .expected = "acknowledges a batch that never fills up",
-     .advice = "Flush from a timer too, and schedule it again each time.",
      /* Without workers, whose polls are records too. The partitions get unequal shares. */
      .cluster = KIT_ONE_BROKER ", partitions: 3",
      .workload = "burst: { size: 4, every: 20s }, until: 65s",
@@ -141,7 +136,6 @@ static const struct kit_case rows[] = {
     {.name = "burst",
      .rank = 260,
      .expected = "stores thousands of records that arrive at once",
-     .advice = "Flush by count and by bytes, not by time alone.",
      .workload = "burst: { size: 100, every: 5s }, until: 9s",
      .conditions = {KIT_AT_LEAST(100, "exposed.recordsInOneSecond",
                                  "the exporter's filter accepts too few records")}},
@@ -149,8 +143,6 @@ static const struct kit_case rows[] = {
      .needs_full_load = true, /* more than a cache of recent records holds */
      .rank = 30,
      .expected = "writes the same when acknowledged records are delivered again",
-     .advice = "After a restart, a broker resumes from the position in its snapshot. Upsert by "
-               "partition and position, and do not increment counters or store the current time.",
      .yaml = KILL_AT("19s", "1s"),
      .conditions = {KIT_EXPOSED("acknowledgedRecordsAgain",
                                 "the exporter acknowledged nothing before the restart")},
@@ -158,7 +150,6 @@ static const struct kit_case rows[] = {
     {.name = "restart",
      .rank = 60,
      .expected = "is closed, and continues after a restart",
-     .advice = "In close, acknowledge only what a last flush has made durable.",
      BUSY,
      .yaml = "faults:\n"
              "  - { at: 10300ms, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
@@ -168,13 +159,11 @@ static const struct kit_case rows[] = {
      .needs_new_processes = true,
      .rank = 20,
      .expected = "loses nothing when its broker is killed",
-     .advice = "A killed broker does not call close: never acknowledge what is only in memory.",
      BUSY,
      .yaml = "steps: [{ at: 10s, do: takeSnapshot }]\n" KILL_AT("10300ms", "2s"),
      .conditions = {KILLED, KIT_CONTINUED}},
     {.name = "kill-at-acknowledge",
      .expected = "has stored every record at the moment it acknowledges it",
-     .advice = "Commit first, then acknowledge.",
      .yaml = "faults:\n"
              "  - { after: { event: exporter.ack, nth: 2 }, fault: broker.kill, for: 2s }\n"
              "  - { after: { event: exporter.ack, nth: 5 }, fault: broker.kill, for: 2s }\n"
@@ -185,8 +174,6 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_ACKNOWLEDGED},
     {.name = "crash-loop",
      .expected = "makes progress although its broker is killed repeatedly",
-     .advice = "Open must cope with what a killed instance left: locks, half-written files, tables "
-               "that exist.",
      .yaml = "faults:\n"
              "  - { at: 3s, fault: broker.kill, target: all, for: 1s }\n"
              "  - { at: 9s, fault: broker.kill, target: all, for: 1s }\n"
@@ -197,23 +184,18 @@ static const struct kit_case rows[] = {
     {.name = "power-loss",
      .rank = 330,
      .expected = "loses nothing when its broker's power fails",
-     .advice = "Sync files before you acknowledge.",
      .yaml = "steps: [{ at: 9s, do: takeSnapshot }]\n"
              "faults: [{ at: 10s, fault: cluster.powerLoss, for: 2s }]\n",
      .conditions = {KILLED, KIT_CONTINUED},
      .claim = KIT_CLAIM_SYNCED},
     {.name = "failover",
      .expected = "continues on another broker",
-     .advice = "The next leader has the acknowledged position and metadata, and nothing else of "
-               "this instance.",
      .cluster = THREE,
      BUSY,
      .yaml = KILL_AT("10300ms", "8s"),
      .conditions = {KILLED, TAKEN_OVER}},
     {.name = "leader-cut-off",
      .expected = "is closed on an isolated leader while another instance is opened",
-     .advice =
-         "For a moment two instances may write for one partition: hold no lock between calls.",
      .cluster = THREE,
      /* A slow change of role keeps the old instance open until its successor has records. */
      .workload = "rate: 2/s, until: 26s",
@@ -225,8 +207,6 @@ static const struct kit_case rows[] = {
     {.name = "frozen-leader",
      .rank = 370,
      .expected = "does no harm when it wakes up after another broker has taken over",
-     .advice =
-         "A late flush of the old leader must not undo or collide with what the new one wrote.",
      .cluster = THREE,
      /* Instances are under way at the pause, and the successor has time to finish them. */
      .workload = "burst: { size: 15, every: 2s }, until: 5s",
@@ -239,8 +219,6 @@ static const struct kit_case rows[] = {
      .limits = "The leader is frozen just after a quiet log has received its first records. The "
                "case is not tested if the exporter flushes the first of these at once, because "
                "the successor then begins its batch earlier than the frozen leader.",
-     .advice = "Two leaders can begin a batch with the same record. Name a file or an object after "
-               "its first and last position, and never truncate what another instance wrote.",
      .cluster = THREE,
      /* The log is quiet until one instance begins a batch, so the successor resumes exactly there.
       * Further instances make its batch longer. */
@@ -260,8 +238,6 @@ static const struct kit_case rows[] = {
                "called and a cancelled instance. With external storage, it [compares two reference "
                "runs](sinks.md#the-reference-run). So it does for "
                "the documents of a simulated search engine that are not records.",
-     .advice = "One batch can create, change and delete the same entity: apply its records in "
-               "their order.",
      HISTORY("1", "contract: batchEnds\n"),
      .conditions = {GOT_RECORDS}},
     {.name = "partition-order",
@@ -270,9 +246,6 @@ static const struct kit_case rows[] = {
      .limits = "The load and the limits are those of `batch-ends`. Each of two partitions is "
                "paused in turn. The exporter may wait for the other partition's data, but must "
                "catch up.",
-     .advice = "Every partition exports a deployment and its deletion, each at its own pace. Take "
-               "definitions from one partition only, or keep a mark for deleted ones. If a column "
-               "only names the last writer, exclude it with --state-ignore REGEX.",
      HISTORY("2", "contract: partitionOrder\n"
                   "steps:\n"
                   "  - { at: 500ms, do: pauseExporting, partition: 2 }\n"
@@ -283,16 +256,12 @@ static const struct kit_case rows[] = {
     {.name = "two-partitions",
      .rank = 90,
      .expected = "keeps two partitions of one broker apart",
-     .advice = "Instances share globals, and positions repeat across partitions: keep state in the "
-               "instance, and identify a record by partition and position.",
      .cluster = KIT_ONE_BROKER ", partitions: 2",
      .yaml = KILL_AT("10s", "2s"),
      .conditions = {PARTITIONS(2), KILLED}},
     {.name = "many-partitions",
      .rank = 410,
      .expected = "keeps twelve partitions apart",
-     .advice = "Put a separator between partition and position in an ID. From partition 4 on, keys "
-               "exceed 2^53.",
      .cluster = KIT_ONE_BROKER ", partitions: 12",
      .workload = "burst: { size: 24, every: 1s }, until: 1500ms",
      .conditions = {PARTITIONS(12)}},
@@ -302,9 +271,6 @@ static const struct kit_case rows[] = {
                  "replay from a seed",
      .limits = "See [Concurrency](java.md#concurrency). After a failure, a second run without "
                "threads shows whether it is a race.",
-     .advice = "A broker calls the instances of its partitions at the same time. Keep buffers and "
-               "formatters such as SimpleDateFormat out of static fields, and create the schema "
-               "atomically or under a lock. The repeat command may need several attempts to fail.",
      .cluster = KIT_ONE_BROKER ", partitions: 4",
      .workload = "rate: 8/s, until: 3s",
      .yaml = "contract: concurrency\n" OTHER_DATES,
@@ -323,29 +289,23 @@ static const struct kit_case rows[] = {
      .needs_full_load = true, /* a light one cannot show that it does not apply */
      .rank = 350,
      .expected = "reads the metadata that it stored with a position",
-     .advice = "Metadata is as old as the stored position." KIT_IN_C "it has no closing NUL, and "
-               "is valid only during the call.",
      .yaml = "steps: [{ at: 12s, do: takeSnapshot }]\n" KILL_AT("15s", "2s"),
      .conditions = {KIT_ONLY_IF("exporter.openedWithMetadata", "the exporter stores no metadata")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "neighbour-open-fails",
      .rank = 360,
      .expected = "is opened and closed without a record, because another exporter fails to open",
-     .advice = "With no record yet there is nothing to flush, and no position to acknowledge.",
      .neighbour = "mode: open-fails, mendAfter: 12s",
      .conditions = {KIT_EXPOSED("closesWithoutRecord", "it was never closed before a record")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "neighbour-refuses",
      .expected = "waits while another exporter rejects records",
-     .advice = "Timers keep firing while no record comes, and the last record may come again.",
      .neighbour = "mode: fails, from: 8s, mendAfter: 20s",
      .conditions = {KIT_NEEDS("reached.exporter.error", "no record was rejected")},
      .claim = KIT_CLAIM_CALLS},
     {.name = "close-without-open",
      .rank = 160,
      .expected = "closes without an error although it was never opened",
-     .advice = "Brokers close the instance that only validates the configuration: close must not "
-               "need what open creates.",
      .cluster = KIT_ONE_BROKER ", quirks: [unopened-exporters-are-closed]",
      .workload = "rate: 2/s, until: 2s",
      .yaml = "close: check\n",
@@ -354,7 +314,6 @@ static const struct kit_case rows[] = {
     {.name = "pause",
      .rank = 280,
      .expected = "continues after exporting was paused",
-     .advice = "No record comes during a pause, and many come after it.",
      .yaml = "faults: [{ at: 5s, fault: exporting.pause, for: 10s }]\n",
      .conditions = {KIT_NEEDS("reached.exporting.paused", "exporting was not paused"),
                     KIT_CONTINUED},
@@ -362,7 +321,6 @@ static const struct kit_case rows[] = {
     {.name = "soft-pause",
      .rank = 290,
      .expected = "exports while its acknowledgements are held back",
-     .advice = "In a soft pause the stored position stands still: do not wait for it to move.",
      .yaml = "faults: [{ at: 5s, fault: exporting.softPause, for: 10s }]\n",
      .conditions = {KIT_NEEDS("reached.exporting.paused", "exporting was not paused"),
                     KIT_EXPOSED("recordsDuringFault", "no record came during the pause")},
@@ -370,8 +328,6 @@ static const struct kit_case rows[] = {
     {.name = "disable-and-enable",
      .rank = 340,
      .expected = "starts again in the middle of the log",
-     .advice = "Enabled again, an exporter has no position and no metadata, and sees the end of "
-               "process instances whose start it missed.",
      .workers = "timeout: 6s, slow: 50%, slowBy: 4s", /* so that instances span the start */
      .yaml = "faults: [{ at: 5s, fault: exporter.disable, exporter: tested, for: 6s }]\n",
      .neighbour = "mode: none", /* alone it would begin with the oldest record */
@@ -382,8 +338,6 @@ static const struct kit_case rows[] = {
      .expected = "accepts positions with gaps between them",
      .limits = "A few records are skipped. One backlog also has more than 100 records of idle "
                "workers between two process instances.",
-     .advice = "Skipped, filtered and ignored records leave gaps, here of more than 100 positions. "
-               "Never wait for position + 1, or stop at an empty range of positions.",
      .workload = "burst: { size: 5, every: 12s }, until: 37s",
      .workers = "timeout: 1s, count: 24",
      .keeps_its_times = true, /* or the polls would flood the log */
@@ -397,9 +351,6 @@ static const struct kit_case rows[] = {
      .expected = "continues when the clock jumps back an hour and ahead a day",
      .limits = "The exporter must also [not rely on rising "
                "timestamps](sinks.md#the-reference-run).",
-     .advice = "Timestamps do not rise with positions: order and deduplicate records by position, "
-               "and do not expire rows by the highest timestamp so far. Wait with timers, not by "
-               "comparing clocks.",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: clock.jump, by: -1h, target: all, for: 5s }\n"
              "  - { at: 12s, fault: clock.jump, by: 25h, target: all, for: 9s }\n",
@@ -409,39 +360,30 @@ static const struct kit_case rows[] = {
     {.name = "every-type",
      .rank = 190,
      .expected = "accepts each value type and intent, with optional values left empty",
-     .advice = "Filter out what you do not store in configure, or pass it to skip.",
      .records = kit_records_of_all_types,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "unknown-type",
      .rank = 240,
      .expected = "accepts value types, intents and properties of a later version",
-     .advice = "Store or skip what you do not know, and index no table by its number.",
      .records = kit_records_unknown,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "huge-record",
      .rank = 250,
      .expected = "accepts a record of 3 MiB",
-     .advice = "Truncate or skip a record that the sink can never take: if you reject it, the "
-               "partition stops for ever." KIT_IN_C "size buffers by the record.",
      .records = kit_records_huge,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-texts",
      .rank = 200,
      .expected = "accepts quotes, line breaks, NUL, % and emoji wherever a broker does",
-     .advice = "Bind or escape every string, and never use one as a format. Some databases reject "
-               "NUL." KIT_IN_C "strings have a length and no closing NUL.",
      .records = kit_records_with_odd_texts,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "long-texts",
      .rank = 230,
      .expected = "accepts 5,000 characters in names and IDs, and 70,000 in variables and errors",
-     .advice =
-         "Users choose names, IDs and messages freely. Use columns without a length limit, or "
-         "truncate on purpose.",
      .records = kit_records_with_long_texts,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
@@ -450,15 +392,12 @@ static const struct kit_case rows[] = {
      .expected = "accepts any names of variables and headers, and variables that change their type",
      .limits = "The names include `a` together with `a.b`, `A` and `$id`. The values include "
                "`null`, empty lists and objects, and 48 levels of nesting.",
-     .advice = "Users choose these names and types. Store variables and headers as one text or "
-               "unindexed object, and do not derive columns or fields from them.",
      .records = kit_records_with_odd_keys,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",
      .rank = 220,
      .expected = "accepts 0, -1 and the limits of each number's range, also in variables",
-     .advice = "Keys need 64 bits, which a double does not have; -1 means none.",
      .records = kit_records_with_odd_numbers,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
@@ -470,8 +409,6 @@ static const struct kit_case rows[] = {
                "Threads and file descriptors leak if their number grows five times and never "
                "falls, so a pool that is created once passes. Memory is checked only in shared "
                "objects that are not isolated, with LeakSanitizer (`liblsan0`).",
-     .advice = "Check the paths of failed calls too." KIT_IN_C "free memory in destroy: close may "
-               "not be called.",
      .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"

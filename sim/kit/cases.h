@@ -43,7 +43,7 @@ struct kit_trials;
 /* A plain case needs only the first three members, `yaml` and a condition. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): members are grouped by meaning */
 struct kit_case {
-    const char *name, *expected, *advice;
+    const char *name, *expected;
     const char *limits; /* Markdown for the manual, or NULL */
     uint32_t rank;
     bool is_in_first_pass;    /* its rank then applies only if it fails */

@@ -153,7 +153,6 @@ static const struct kit_case rows[] = {
      .rank = KIT_RANK_LAST,
      .expected = "loses nothing with other values of its arguments",
      .limits = "See [Arguments](generator.md#arguments).",
-     .advice = "If the exporter cannot work with these arguments, reject them in configure.",
      .needs = "`--vary` or `--vary-settings`",
      .applies = if_args_vary,
      .plan_runs = plan_arguments,
@@ -163,7 +162,6 @@ static const struct kit_case rows[] = {
      .expected = "loses nothing with drawn histories, values and faults",
      .limits = "It runs the first 100 plans of [the generator](generator.md), or 16 with "
                "`--quick`. It is not tested if the sink can be checked in only a tenth of them.",
-     .advice = "Names, values and faults of this run were drawn; its scenario has them in full.",
      .plan_runs = plan_chaos,
      .conditions = {KIT_NEEDS("reached.exporter.export", KIT_NO_RECORDS)}},
 };

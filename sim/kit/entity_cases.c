@@ -35,7 +35,6 @@ static const struct kit_case rows[] = {
      .expected = "stores the same for equal instances, and copies unusual values unchanged",
      .limits = "The case applies all [relations](sinks.md#the-model) to the sample log, and names "
                "the columns that the model cannot predict.",
-     .advice = "This needs no fault.",
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: sampleLog\n",
      NEEDS_STATE,
@@ -47,7 +46,6 @@ static const struct kit_case rows[] = {
      .rank = 145,
      .expected = "loses nothing of the instances that are still open at the end",
      .limits = "Workers stop before an outage and a kill, so no later record repairs a row.",
-     .advice = "The completion of an instance can hide that an earlier record was lost.",
      .workload = "rate: 2/s, burst: { size: 2, every: 10250ms }, until: 12s",
      .workers = "timeout: 1s, until: 3s",
      .yaml = "steps: [{ at: 10s, do: takeSnapshot }]\n"
@@ -61,8 +59,6 @@ static const struct kit_case rows[] = {
      .expected = "acknowledges records that it ignores, and opens again afterwards",
      .limits = "The case has its own load, also with `--workload own`: instances without jobs or "
                "variables, of which one partition gets none before the restart.",
-     .advice = "Start the timer in open, and acknowledge ignored records too. In open, the broker "
-               "may have a position although the sink has none.",
      .cluster = KIT_HISTORY_CLUSTER("2"),
      .yaml = "processes: [{ id: waits, steps: [{ timer: wait, after: 1s }] }]\n"
              "workload: [{ process: waits, burst: { size: 1, every: 1s }, until: 1500ms,\n"

@@ -371,7 +371,7 @@ static void prepare_families(struct kit_enumeration *all, const struct wg_run_re
         if (kit_test_wants(test, family->name) &&
             (count > 0 || is_blocked || is_uncounted || test->bench->only != NULL) &&
             !kit_test_leaves_out(test, family->name, family->rank)) {
-            *mark = kit_new_mark(family->name, family->expected, family->advice);
+            *mark = kit_new_mark(family->name, family->expected);
             mark->points = count;
             if (is_blocked) {
                 kit_mark_not_tested(mark, obstacle, NULL);
@@ -424,7 +424,7 @@ static void list_families(struct kit_enumeration *all, const struct kit_mark *lo
         if (kit_test_wants(test, family->name) &&
             (test->bench->only != NULL || kit_family_may_apply(family, &test->bench->target)) &&
             !kit_test_leaves_out(test, family->name, family->rank)) {
-            *mark = kit_new_mark(family->name, family->expected, family->advice);
+            *mark = kit_new_mark(family->name, family->expected);
             if (!kit_test_is_over(test)) {
                 kit_mark_not_tested(mark, "not run, because `" KIT_LOGS_CASE "` did not pass",
                                     logs->option);
@@ -453,8 +453,7 @@ static bool can_enumerate(const struct kit_test *test, struct kit_mark *mark,
 
 struct kit_enumeration *kit_enumeration_new(struct kit_test *test,
                                             const struct wg_run_result *steady) {
-    struct kit_mark *mark = kit_test_add(test, KIT_LOGS_CASE, KIT_LOGS_EXPECTED,
-                                         "Fix this case first: the each-... cases build on it.");
+    struct kit_mark *mark = kit_test_add(test, KIT_LOGS_CASE, KIT_LOGS_EXPECTED);
     struct kit_enumeration *all =
         sim_must_zeros(sizeof *all + kit_family_count * sizeof all->families[0]);
     all->test = test;

@@ -45,16 +45,10 @@
         {AT(when, what, RESTARTED), .last_commit_in = "close"},                                    \
         {AT(when, what, RESTARTED), .last_commit_in = "open"}
 
-#define KEEP_BATCH                                                                                 \
-    "Keep a batch until the sink has confirmed it, and acknowledge only then. After a failure, "   \
-    "write it again in a way that is idempotent."
-
 const struct kit_family kit_families[] = {
     {.name = "each-restart",
      .rank = 690,
      .expected = "loses nothing in a restart at any record, from any stored position",
-     .advice = "After a restart, records come again from an earlier acknowledged position. Make "
-               "writes idempotent, and keep nothing in memory that you need afterwards.",
      .injections = {{AT("exporter.export", KILL, SHORT)},
                     {AT("exporter.export", KILL, SHORT | FULL), RESUMED},
                     {AT("exporter.export", KILL, SHORT), .replay = KIT_REPLAY_EACH},
@@ -62,13 +56,10 @@ const struct kit_family kit_families[] = {
     {.name = "each-acknowledgement",
      .rank = 680,
      .expected = "has made every record durable at the moment it acknowledges it",
-     .advice = "Commit and sync first, then acknowledge.",
      .claim = KIT_CLAIM_ACKNOWLEDGED,
      .injections = {{AT("exporter.ack", POWER_LOSS, ALL)}}},
     {.name = "each-late-flush",
      .expected = "does no harm when a deposed leader flushes after its successor has moved on",
-     .advice = "An old instance may still write its buffer. Do not let an older record overwrite "
-               "what a newer one stored: compare positions in the sink.",
      .claim = KIT_CLAIM_STATE,
      .conditions = {KIT_OVERLAPPED},
      .injections = {{AT("exporter.export", "broker.pause, for: 25s", 1u << KIT_LOG_REPLICATED)}}},
@@ -76,7 +67,6 @@ const struct kit_family kit_families[] = {
      .rank = 700,
      .expected = "loses nothing when its sink goes down at any record",
      .limits = "Only for the default sink; the others have their own cases.",
-     .advice = KEEP_BATCH,
      .conditions = {KIT_HIT("sink.down")},
      .injections = {{AT("exporter.export", "sink.down, for: 3s", SHORT | FULL)},
                     {AT("exporter.export", "sink.down, for: 1500ms", SHORT), IN_PAIRS}}},
@@ -86,7 +76,6 @@ const struct kit_family kit_families[] = {
      .expected = "loses nothing when any file operation fails",
      .limits = "It injects `EIO`, `ENOSPC` or a failed sync, also followed by a kill or a power "
                "loss.",
-     .advice = "Check the result of every write, sync, rename and close. " KEEP_BATCH,
      .injections = {{AT("file.operation", "file.error, errno: EIO" ONCE, ALL)},
                     {AT("file.newKind", "file.error, errno: EIO" ONCE, FULL | RESTARTED)},
                     {AT("file.operation", "file.error, errno: ENOSPC, for: 3s", SHORT | FULL)},
@@ -99,27 +88,20 @@ const struct kit_family kit_families[] = {
     {.name = "each-short-write",
      .rank = 710,
      .expected = "loses nothing when a write stores only part of its bytes",
-     .advice = "write() may return less than it was given: continue with the rest. If that fails, "
-               "remove the partial data before you write again.",
      .injections = {{AT("file.write", "file.shortWrite" ONCE, SHORT | FULL)}}},
     {.name = "each-file-kill",
      .expected = "recovers from a kill at any file operation",
-     .advice = "Make each update atomic: use a transaction, or write a temporary file and rename "
-               "it. In open, repair or remove what a killed instance left.",
      .injections = {{AT("file.operation", KILL, ALL), RESUMED},
                     {AT("file.operation", KILL, SHORT)}}},
     {.name = "each-power-loss",
      .rank = 720,
      .expected = "recovers from a power loss at any file operation",
-     .advice = "Sync a file before you rename it and before you acknowledge, and sync the folder "
-               "after a rename. In open, remove a torn last line.",
      .injections = {{AT("file.operation", POWER_LOSS, ALL), RESUMED},
                     {AT("file.newKind", POWER_LOSS, FULL), RESUMED}}},
 
     {.name = "each-reset",
      .rank = 670,
      .expected = "loses nothing when its connection is reset at any request",
-     .advice = "Discard a broken connection and open a new one. " KEEP_BATCH,
      .injections = {{AT("tcp.request", "tcp.reset" ONCE, ALL)},
                     {AT("tcp.request", "tcp.reset, point: inside" ONCE, SHORT)},
                     {AT("tcp.request", "tcp.refuse, for: 3s", ALL)},
@@ -131,7 +113,6 @@ const struct kit_family kit_families[] = {
     {.name = "each-lost-response",
      .rank = 660,
      .expected = "loses nothing when any response is lost",
-     .advice = "A request without a response may have taken effect, even a commit. " KEEP_BATCH,
      .injections = {{AT("tcp.response", "tcp.responseLoss" ONCE, ALL)},
                     {AT("tcp.response", "tcp.responseLoss" ONCE, SHORT), THEN_KILL},
                     {AT("db.newKind", "tcp.responseLoss" ONCE, RESTARTED)},
@@ -140,7 +121,6 @@ const struct kit_family kit_families[] = {
                     AT_LAST_COMMITS("tcp.response", "tcp.responseLoss" ONCE)}},
     {.name = "each-request-kill",
      .expected = "recovers from a kill at any request or response",
-     .advice = "Write what belongs together in one transaction, and acknowledge after its commit.",
      .injections = {{AT("tcp.request", KILL, SHORT | FULL), RESUMED},
                     {AT("tcp.response", KILL, SHORT)},
                     {AT("http.served", KILL, SHORT | FULL), RESUMED},
@@ -151,30 +131,23 @@ const struct kit_family kit_families[] = {
      .limits = "Six points are tried. Two of them stall the first request after a backlog of "
                "about 2,500 records. Whether a [missing timeout](clock-jumps.md#missing-timeouts) "
                "fails the case depends on clock jumps and TCP keep-alive.",
-     .advice = "Set a timeout on every request. After a timeout, keep the batch and all records "
-               "that were queued behind it.",
      .slow_points = 4,
      .injections = {{AT("tcp.response", "tcp.stall, times: 1, for: 30s", FULL), AFTER_BACKLOG},
                     {AT("tcp.response", "tcp.stall" ONCE, FULL)}}},
     {.name = "each-late-request",
      .expected = "stores the same when a request arrives after its own retry",
-     .advice = "A request that failed may still be carried out later. Do not let it overwrite "
-               "newer data: compare positions in the sink.",
      .claim = KIT_CLAIM_STATE,
      .injections = {{AT("tcp.request", "tcp.lateRequest" ONCE, SHORT | FULL)}}},
     {.name = "each-half-open",
      .rank = 770,
      .expected = "gives up a request on a silent connection, and sends it again",
      .limits = "It waits like `each-stall`, and tries one point.",
-     .advice = "Set a timeout on every request, and open a new connection after it.",
      .slow_points = 1,
      .injections = {{AT("tcp.request", "tcp.halfOpen" ONCE, SHORT)}}},
 
     {.name = "each-db-error",
      .rank = 100,
      .expected = "loses nothing, and continues, when its database rejects any statement or commit",
-     .advice = "A deadlock, a conflict, a timeout or a full server says nothing about the data. "
-               "Check every response, roll back, and try the whole transaction again. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.error")},
      .injections = {IN_DATABASE(WRITE, DEADLOCK, DB_ERROR("deadlock"), SHORT | FULL),
                     IN_DATABASE(WRITE, CONFLICT, DB_ERROR("conflict"), SHORT),
@@ -198,16 +171,12 @@ const struct kit_family kit_families[] = {
     {.name = "db-failover",
      .rank = 110,
      .expected = "reconnects, and loses nothing, when its primary becomes read-only at any write",
-     .advice = "After a failover, open connections still lead to the old primary. On a read-only "
-               "error, close the connection, or evict it from the pool. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.readOnly")},
      .injections = {IN_DATABASE(WRITE, READ_ONLY, "db.readOnly, for: 3s", SHORT | FULL),
                     IN_DATABASE(COMMIT, READ_ONLY, "db.readOnly, for: 3s", SHORT)}},
     {.name = "each-db-shutdown",
      .rank = 740,
      .expected = "loses nothing when its database shuts down at any operation",
-     .advice = "A server that shuts down rolls back, and closes its connections. Open a new one, "
-               "also if the first attempts are rejected. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.shutdown")},
      .injections = {IN_DATABASE(WRITE, SHUTDOWN, "db.shutdown, for: 3s", SHORT),
                     IN_DATABASE(COMMIT, SHUTDOWN, "db.shutdown, for: 3s", SHORT),
@@ -216,7 +185,6 @@ const struct kit_family kit_families[] = {
     {.name = "each-db-overload",
      .rank = 750,
      .expected = "loses nothing when its database has too many connections at any login",
-     .advice = "A rejected login may succeed later, so try it again. " KEEP_BATCH,
      .conditions = {KIT_HIT("db.overloaded")},
      .injections = {IN_DATABASE(CONNECT, OVERLOADED, "db.overloaded, for: 3s", RESTARTED)}},
 
@@ -225,7 +193,6 @@ const struct kit_family kit_families[] = {
      .expected = "loses nothing when any HTTP request fails",
      .limits = "It injects an HTTP error, a redirect, a lost, truncated or malformed response, or "
                "failed bulk items.",
-     .advice = "Check the status and the body of every response. " KEEP_BATCH,
      .injections = {{AT("http.sent", "service.error" ONCE, ALL)},
                     {AT("http.sent", "service.busy" CERTAIN ONCE, SHORT | FULL)},
                     {AT("http.sent", "service.reset" CERTAIN ONCE, SHORT | FULL)},
@@ -249,7 +216,6 @@ const struct kit_family kit_families[] = {
     {.name = "each-request-pair",
      .rank = 730,
      .expected = "loses nothing when two HTTP requests fail",
-     .advice = "A retry, and each part of a split batch, can fail too. " KEEP_BATCH,
      .injections = {{AT("http.sent", "service.error" ONCE, SHORT), IN_PAIRS},
                     {AT("http.sent", "service.answerLoss" CERTAIN ONCE, SHORT), IN_PAIRS},
                     {AT("http.sent", "service.error, times: 5, for: 1m", SHORT | FULL)},

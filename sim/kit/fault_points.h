@@ -49,7 +49,7 @@ struct kit_injection {
 #define KIT_INJECTIONS_MAX 32
 
 struct kit_family {
-    const char *name, *expected, *advice;
+    const char *name, *expected;
     const char *limits; /* these two as in struct kit_case */
     uint32_t rank;
     enum kit_claim claim;

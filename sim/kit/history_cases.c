@@ -38,8 +38,6 @@ static const struct kit_case rows[] = {
      .rank = 175,
      .expected = "accepts each kind of element, event and listener, tenants, tags and migrations",
      .limits = "The case runs [built-in histories](histories.md), also with `--workload own`.",
-     .advice = "Not every element has a job, and not every instance is created by a client or "
-               "belongs to the default tenant.",
      HISTORY_CASE,
      .histories = KIT_ELEMENT_HISTORIES,
      .decide = kit_decide_by_conditions,
@@ -48,8 +46,6 @@ static const struct kit_case rows[] = {
      .rank = 180,
      .expected = "accepts rejected commands, incidents and cancellations",
      .limits = "The case runs [built-in histories](histories.md), also with `--workload own`.",
-     .advice = "A rejection has the intent of its command, and often no key: check the record "
-               "type. Any element can have an incident, with or without a job.",
      HISTORY_CASE,
      .histories = SIM_HISTORY(CANCELLATION) | KIT_FAILURE_HISTORIES,
      .conditions = {KIT_ONLY_IF("exposed.unusualRecords",
@@ -59,9 +55,6 @@ static const struct kit_case rows[] = {
      .expected = "continues at the turn of a year",
      .limits = "The brokers' clocks jump to the next 31 December, and messages expire. With a "
                "[real server](sinks.md#dates), only the times in the records move.",
-     .advice = "One instance can have records in two years, and so in two tables or indices that "
-               "are named after a date. If your tables have partitions only for the present, add a "
-               "default partition, or use --skip new-year,odd-numbers.",
      HISTORY_CASE,
      .histories = SIM_HISTORY(NEW_YEAR),
      .keys = new_year_keys,

@@ -30,7 +30,7 @@ struct kit_cause {
 };
 
 struct kit_mark {
-    const char *name, *expected, *advice;
+    const char *name, *expected;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
     /* The case's own run if a smaller one has replaced it, or a passing one if it is flaky. */
     struct wg_run_result repetition;

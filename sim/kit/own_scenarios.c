@@ -18,7 +18,6 @@
 #include <stdlib.h>
 
 #define EXPECTED "passes this scenario"
-#define ADVICE "The scenario in `repeat` has the inputs in full."
 
 struct kit_own_scenario {
     char *name; /* of its case */
@@ -174,7 +173,7 @@ void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios
         runs += seeds;
         if (kit_shard_has(test->bench, i)) {
             list[count] =
-                (struct kit_trials){.mark = kit_test_add(test, own->name, EXPECTED, ADVICE),
+                (struct kit_trials){.mark = kit_test_add(test, own->name, EXPECTED),
                                     .count = seeds,
                                     .make = make_run,
                                     .take = take_run,

@@ -259,10 +259,10 @@ static void end_steady(struct kit_test *test, const struct kit_trials *trials) {
 /* `steady` runs even if it is not selected, and is then shown only if it ends the card. */
 static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own) {
     const struct kit_case *first = kit_case_at(0);
-    struct kit_mark hidden = kit_new_mark(first->name, first->expected, first->advice);
+    struct kit_mark hidden = kit_new_mark(first->name, first->expected);
     bool is_shown = kit_test_wants(test, first->name);
     struct kit_mark *steady =
-        is_shown ? kit_test_add(test, first->name, first->expected, first->advice) : &hidden;
+        is_shown ? kit_test_add(test, first->name, first->expected) : &hidden;
     struct kit_trials trials[2] = {kit_single_trials(first, steady)};
     trials[0].end = end_steady;
     bool has_second = own->count == 0 && kit_single_beside_first(test, &trials[1]);

@@ -222,7 +222,7 @@ bool kit_single_add(struct kit_test *test, const struct kit_case *single,
         return false;
     }
     struct kit_fit fit = kit_case_fit(single, &test->bench->target);
-    struct kit_mark *mark = kit_test_add(test, single->name, single->expected, single->advice);
+    struct kit_mark *mark = kit_test_add(test, single->name, single->expected);
     if (fit.kind == KIT_UNTESTABLE) {
         kit_mark_not_tested(mark, fit.reason, fit.option);
     } else if (fit.kind == KIT_NOT_APPLICABLE && single->capability != 0 &&

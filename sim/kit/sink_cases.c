@@ -37,10 +37,6 @@
     "  - { at: " at ", fault: service.malformed, damage: " damage                                  \
     ", probability: 100%, times: 3, for: 10s }\n"
 
-#define CHECK_STATUS "Acknowledge only after a 2xx response. Keep the batch and retry otherwise."
-#define CHECK_ITEMS                                                                                \
-    "A bulk response has status 200 although items failed: check `errors`, and send the failed "   \
-    "items again before you acknowledge."
 #define NO_UPDATES "the exporter sends no updates"
 #define NO_SCHEMA "the exporter does not change templates or mappings"
 #define WHILE_OPENING(fault)                                                                       \
@@ -279,16 +275,11 @@ static const struct kit_case rows[] = {
      .needs_full_load = true, /* so that batches fill up during the outage */
      .rank = 10,
      .expected = "loses nothing while its sink is down, and catches up",
-     .advice = "Check the result of each write and flush. If one fails, keep the batch, report "
-               "the failure, and reconnect at the next attempt.",
      .yaml = "faults: [{ at: 5s, fault: sink.down, for: 12s }]\n",
      .conditions = {KIT_HIT("sink.down"), KIT_CONTINUED}},
     {.name = "sink-down-for-long",
      .rank = 320,
      .expected = "keeps retrying for ten minutes, and then catches up",
-     .advice =
-         "Do not limit the number of retries or the age of a batch, and cap the back-off at a "
-         "minute or less.",
      .workload = "rate: 1/s, until: 10s",
      .limits = "The outage also lasts [ten minutes for client libraries](outages.md#clocks), "
                "and retries must not be recursive.",
@@ -301,7 +292,6 @@ static const struct kit_case rows[] = {
                                 "the outage lasted only seconds")}},
     {.name = "sink-flaps",
      .expected = "loses nothing when its sink fails between write and flush",
-     .advice = "A failed flush leaves the batch pending: retry it, from the timer too.",
      .yaml = "faults:\n"
              "  - { after: { event: exporter.export, nth: 3 }, fault: sink.down, for: 3s }\n"
              "  - { after: { event: exporter.export, nth: 17 }, fault: sink.down, for: 3s }\n"
@@ -311,8 +301,6 @@ static const struct kit_case rows[] = {
     {.name = "open-fails",
      .rank = 310,
      .expected = "recovers when it is opened while its sink is down",
-     .advice = "Let open fail, and release what it has created: the same instance may be opened "
-               "again.",
      .cluster = KIT_ONE_BROKER ", quirks: [failed-open-is-tried-again]",
      .yaml = "faults:\n"
              "  - { at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }\n"
@@ -325,7 +313,6 @@ static const struct kit_case rows[] = {
      .limits = "If an exporter [blocks](programs.md#retrying-within-a-call) during the outage, "
                "the broker cannot close it. A second run then begins the outage together with the "
                "broker's stop.",
-     .advice = "If the last flush fails, acknowledge nothing: the records are delivered again.",
      /* Both faults last until the heal phase, which waits for close. */
      .workload = "rate: 2/s, until: 12s",
      .yaml = "close: check\n"
@@ -339,14 +326,12 @@ static const struct kit_case rows[] = {
                     KIT_EXPOSED("closesDuringOutage", "the outage did not last through close")}},
     {.name = "slow-sink",
      .expected = "catches up after its sink was slow",
-     .advice = "Write in batches: each flush holds up all exporters of the partition.",
      .yaml = "faults: [{ at: 4s, fault: sink.slow, for: 12s }]\n",
      .conditions = {KIT_HIT("sink.slow")},
      .needs = "a sink other than files",
      .applies = unless_in_files},
     {.name = "kill-in-mid-flush",
      .expected = "is killed while it waits for a flush, and stores that batch again",
-     .advice = "A batch may be in the sink although no response arrived: make writes idempotent.",
      .yaml = "faults:\n"
              "  - { at: 0s, fault: sink.slow, latency: 200ms, for: 10s }\n"
              "  - { after: { event: exporter.flush, nth: 2, delay: 100ms }, fault: broker.kill, "
@@ -359,8 +344,6 @@ static const struct kit_case rows[] = {
      .expected = "stops accepting records when its sink is down for long",
      .limits = "The exporter is offered more records than `--max-backlog` (20,000 by default); "
                "raise that if it deliberately buffers more. See [Buffers](outages.md#buffers).",
-     .advice = "Never drop a record because the buffer is full: the broker keeps rejected records "
-               "on disk and delivers them again.",
      .cluster = KIT_ONE_BROKER ", disk: { size: 1GiB }", /* a full disk would end the load */
      .neighbour = "mode: none",
      .conditions = {KIT_HIT("sink.down")},
@@ -375,14 +358,12 @@ static const struct kit_case rows[] = {
     {.name = "answer-lost",
      .rank = 440,
      .expected = "sends a request again when its response is lost",
-     .advice = "No response does not mean no effect: make requests idempotent.",
      REQUESTS("service.answerLoss", ", probability: 70%")},
     {.name = "service-errors",
      .rank = 40,
      .expected = "retries after a 5xx response",
      .limits = "The service returns 503, 500, 502 and 504 for 10 s each. The case is not tested "
                "if the exporter misses one.",
-     .advice = CHECK_STATUS,
      .workload = "rate: 1/s, until: 48s",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.error, status: unavailable, for: 10s }\n"
@@ -392,7 +373,6 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_HIT("service.error"), MET_EACH_STATUS(4)}},
     {.name = "service-redirects",
      .expected = "does not take a redirect for a success",
-     .advice = "A 3xx response means that nothing was stored. " CHECK_STATUS,
      .workload = "rate: 2/s, until: 24s",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.redirect, status: found, for: 10s }\n"
@@ -401,8 +381,6 @@ static const struct kit_case rows[] = {
     {.name = "redirect-to-login",
      .rank = 640,
      .expected = "does not take the page that a redirect leads to for a success",
-     .advice = "Many HTTP clients follow a 302 with GET and without the body, and a login page "
-               "responds with 200. Switch redirects off, or check the body of the response.",
      .yaml = "faults: [{ at: 4s, fault: service.redirect, to: login, for: 12s }]\n",
      .conditions = {KIT_HIT("service.redirect")}},
     {.name = "gateway-errors",
@@ -410,8 +388,6 @@ static const struct kit_case rows[] = {
      .expected = "retries after an error page from a gateway",
      .limits = "The [HTML pages](services.md#gateways-and-invalid-responses) have six statuses, "
                "some with `Retry-After`.",
-     .advice = "Expect any status, a body that is not JSON, and a date in Retry-After. After 502 "
-               "or 504, the request may have taken effect. " CHECK_STATUS,
      .workload = "rate: 2/s, until: 68s",
      .yaml = "faults:\n" ERROR_PAGE("2s", "unavailable") ERROR_PAGE("13s", "tooManyRequests")
          ERROR_PAGE("24s", "requestTimeout") ERROR_PAGE("35s", "originDown, interim: continue")
@@ -419,31 +395,25 @@ static const struct kit_case rows[] = {
      .conditions = {KIT_HIT("service.gatewayError"), MET_EACH_STATUS(6)}},
     {.name = "service-silent",
      .expected = "gives up a request that gets no response, and sends it again",
-     .advice = "Otherwise one silent request stops the partition.",
      REQUESTS("service.blackHole", "")},
     {.name = "service-resets",
      .expected = "retries when the connection is reset",
-     .advice = "Keep the batch until a response confirms it, and open a new connection.",
      REQUESTS("service.reset", ", probability: 70%")},
     {.name = "service-busy",
      .rank = 50,
      .expected = "retries after 429",
-     .advice = "429 is a client error, but it asks for a retry. " CHECK_STATUS,
      REQUESTS("service.busy", ", probability: 70%")},
     {.name = "service-too-large",
      .expected = "splits or retries a request after 413",
-     .advice = "Split the batch, or retry it. Never drop it.",
      REQUESTS("service.tooLarge", ", limit: 256B")},
     {.name = "service-splits",
      .rank = 450,
      .expected = "loses nothing when only its larger requests get 413",
-     .advice = "When you split a batch, send every part, and acknowledge after the last one.",
      SOME_REQUESTS("service.tooLarge", "at: 4s, for: 12s, limit: 4KiB", "its requests are small")},
     {.name = "service-size-limit",
      .expected = "sends smaller requests when a size limit lasts",
      .limits = "Retrying the same request counts as not tested, because batches may be configured "
                "to fit the real limit.",
-     .advice = "Split a batch that gets 413, or limit batches by bytes.",
      /* The record of a larger job batch would exceed the limit by itself. */
      .workload = "burst: { size: 3, every: 2s }, until: 7s",
      /* Long enough for an exporter that sends one small request every few seconds. */
@@ -459,7 +429,6 @@ static const struct kit_case rows[] = {
      .decide = decide_size_limit},
     {.name = "service-denies",
      .expected = "retries after 401 or 403",
-     .advice = "Credentials expire and are renewed. " CHECK_STATUS,
      .workload = "rate: 1/s, until: 26s",
      .yaml = "faults:\n"
              "  - { at: 2s, fault: service.denied, status: unauthorized, for: 10s }\n"
@@ -468,17 +437,13 @@ static const struct kit_case rows[] = {
     {.name = "service-read-only",
      .rank = 460,
      .expected = "retries while the service rejects writes",
-     .advice = "A full disk at the service is temporary: keep the batch and retry.",
      REQUESTS("service.readOnly", "")},
     {.name = "response-truncated",
      .rank = 480,
      .expected = "loses nothing when the body of a response is cut short",
-     .advice = "Treat a response that you cannot read as a failure.",
      REQUESTS("service.truncated", ", probability: 70%")},
     {.name = "response-malformed",
      .expected = "retries after a response that violates HTTP",
-     .advice = "HTTP clients report this with other exceptions than a broken connection: catch "
-               "them too, open a new connection, and retry.",
      .workload = "rate: 2/s, until: 35s",
      .yaml = "faults:\n" MALFORMED("2s", "garbage") MALFORMED("13s", "lastChunk")
          MALFORMED("24s", "chunkSize"),
@@ -488,18 +453,14 @@ static const struct kit_case rows[] = {
                                  "10 s")}},
     {.name = "document-rejected",
      .expected = "does not lose a document that is rejected with 400 for a while",
-     .advice = "Retry it. If the exporter drops such documents by design, pass the one record to "
-               "skip.",
      OF_SERVICE("service.mappingError", "at: 4s, for: 8s"),
      .conditions = {KIT_HIT("service.mappingError")}},
     {.name = "service-restarts",
      .rank = 470,
      .expected = "continues after the service has restarted",
-     .advice = "Open a new connection, and retry.",
      DESTROYS("service.restart", "at: 8s, for: 4s", LOSSES, KIT_CONTINUED)},
     {.name = "service-restored",
      .expected = "continues after the service was restored from an older copy",
-     .advice = "Do not rely on finding earlier documents in the service.",
      DESTROYS("service.restore", "at: 8s, for: 6s", LOSSES, KIT_CONTINUED)},
     /* The first failover meets stopped brokers, and shows whether the exporter requests replays. */
     {.name = "db-rewind",
@@ -508,8 +469,6 @@ static const struct kit_case rows[] = {
      .expected = "continues after a failover to a lagging replica, and repairs the gap if it uses "
                  "requestReplay",
      .limits = "See [A lagging replica](database-faults.md#a-lagging-replica).",
-     .advice = "Compare the database's position with your own before each write. If it is behind, "
-               "ask to be reopened, and request a replay.",
      .needs = "`--database` without `--disposable`",
      .applies = if_run_has_own_database,
      .yaml = "steps: [{ at: 5s, do: takeSnapshot }]\nfaults:\n"
@@ -522,17 +481,14 @@ static const struct kit_case rows[] = {
                     KIT_CONTINUED}},
     {.name = "items-busy",
      .expected = "retries the items of a bulk that got 429",
-     .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.itemBusy", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
     {.name = "items-fail",
      .rank = 490,
      .expected = "retries the items of a bulk that got 503",
-     .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.itemError", "at: 4s, for: 12s, probability: 20%", "it sends no bulks")},
     {.name = "items-unreadable",
      .rank = 500,
      .expected = "retries a bulk whose response is cut short",
-     .advice = "If you cannot read a bulk response, you do not know which items failed: retry.",
      .yaml = "faults:\n"
              "  - { at: 4s, fault: service.itemBusy, probability: 20%, for: 12s }\n"
              "  - { at: 4s, fault: service.truncated, probability: 70%, for: 12s }\n",
@@ -541,54 +497,43 @@ static const struct kit_case rows[] = {
     {.name = "index-missing",
      .rank = 510,
      .expected = "retries when its index does not exist",
-     .advice = "Create the index, or retry after 404.",
      SOME_REQUESTS("service.noAutoCreate", "at: 0s, for: 8s", "it creates its indices itself")},
     {.name = "document-missing",
      .expected = "retries an update that got 404",
-     .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.documentMissing", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
     {.name = "version-conflict",
      .rank = 520,
      .expected = "retries an update that got 409",
-     .advice = CHECK_ITEMS,
      SOME_REQUESTS("service.versionConflict", "at: 4s, for: 12s, probability: 30%", NO_UPDATES)},
     {.name = "template-rejected",
      .rank = 530,
      .expected = "loses nothing when its templates are rejected for a while",
-     .advice = "Fail the call, and put the template again at the next attempt.",
      WHILE_OPENING("service.templateRefused")},
     {.name = "schema-unacknowledged",
      .expected = "loses nothing when a change of the schema is not acknowledged",
-     .advice = "`acknowledged: false` means that the change may still take effect.",
      WHILE_OPENING("service.notAcknowledged")},
     {.name = "late-refresh",
      .rank = 560,
      .expected = "does not rely on searches seeing its writes at once",
-     .advice = "Searches see a write only after the next refresh: read by ID instead.",
      WHILE_SEARCHING("service.lateRefresh")},
     {.name = "uneven-refresh",
      .expected = "does not rely on searches seeing its writes in order",
-     .advice = "Each shard refreshes separately: refresh before a search, or read by ID.",
      WHILE_SEARCHING("service.unevenRefresh")},
     {.name = "shards-fail",
      .expected = "notices failed items and shards in a 200 response",
-     .advice = "Check `errors`, `failures` and `_shards.failed` in every response, and retry.",
      SOME_REQUESTS("service.partialFailure", "at: 4s, for: 12s, probability: 20%",
                    "it sends no requests for several documents")},
     {.name = "templates-lost",
      .rank = 540,
      .expected = "continues after the search engine has lost its templates",
-     .advice = "Existing indices keep working: continue to write.",
      OF_SERVICE("service.templateLoss", "at: 8s"),
      .conditions = {ONLY_IF("service.templateLoss", NO_SCHEMA), WROTE_AFTERWARDS}},
     {.name = "index-deleted",
      .rank = 550,
      .expected = "continues after one of its indices was deleted",
-     .advice = "Retention policies delete indices: create them again.",
      DESTROYS("service.expire", "at: 8s", LOSSES, WROTE_AFTERWARDS)},
     {.name = "index-rollover",
      .expected = "continues when its writes go to new indices",
-     .advice = "After a rollover, earlier documents are in another index.",
      DESTROYS("service.rollover", "at: 8s", DUPLICATES, WROTE_AFTERWARDS)},
 };
 const struct kit_case_table kit_sink_cases = {"Failing sinks", rows, KIT_COUNT(rows)};

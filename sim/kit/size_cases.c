@@ -196,7 +196,6 @@ static const struct kit_case rows[] = {
                "simulated service's `maxRequestSize`, or the default of MySQL (64 MiB), MariaDB or "
                "MongoDB (16 MiB), or Kafka (1 MiB). A real server enforces its own setting. The "
                "limits of Redis and PostgreSQL are too high to reach.",
-     .advice = "Limit batches by bytes as well as by count, or split one that is too large.",
      .cluster = KIT_HISTORY_CLUSTER("1") ", logSegmentSize: 16MiB, disk: { size: 2GiB }",
      .yaml = "processes: [{ id: waits, steps: [{ timer: wait, after: 30s }] }]\n"
              "workload: [{ process: waits, workers: { timeout: 1s }, trickle: 4s }]\n",
@@ -213,7 +212,6 @@ static const struct kit_case rows[] = {
      .expected = "does not let its batch grow with each retry",
      .limits = "A burst of about 1,200 records meets an outage of 90 s. See "
                "[Growing retries](outages.md#growing-retries).",
-     .advice = "A retried record may already be in the batch.",
      .workers = "timeout: 1s, until: 10s",
      .yaml = "outage: copies",
      .keeps_its_times = true,

@@ -114,8 +114,6 @@ static const struct kit_case rows[] = {
                "[Java](java.md#virtual-time) and [Python](programs.md#clocks-in-python). Other "
                "programs must name the [feature `clock`](programs.md#optional-features), and "
                "shared objects must take the time from `now_ms`.",
-     .advice = "Reset the retry budget, counters and the back-off after each success, and never "
-               "drop a batch when a budget is used up.",
      .workload = "burst: { size: 6, every: 3h }, until: 21620s",
      .keeps_its_times = true,
      .keys = late_keys,
@@ -140,7 +138,6 @@ static const struct kit_case rows[] = {
                "more fails if it is steady, and is otherwise not tested. For other programs, it "
                "measures resident memory, with child processes. Growth of 128 bytes per record or "
                "more is then not tested, because it may be garbage.",
-     .advice = "Look for collections and caches that get an entry for each record or key.",
      .needs = "a program or a JAR, and `--leaks check`",
      .applies = if_memory_is_measured,
      .keys = growth_keys,

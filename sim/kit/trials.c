@@ -64,16 +64,15 @@ bool kit_test_leaves_out(struct kit_test *test, const char *name, uint32_t rank)
     return true;
 }
 
-struct kit_mark kit_new_mark(const char *name, const char *expected, const char *advice) {
-    struct kit_mark mark = {.name = name, .expected = expected, .advice = advice};
+struct kit_mark kit_new_mark(const char *name, const char *expected) {
+    struct kit_mark mark = {.name = name, .expected = expected};
     kit_mark_not_tested(&mark, NOT_RUN, NULL);
     return mark;
 }
 
-struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected,
-                              const char *advice) {
+struct kit_mark *kit_test_add(struct kit_test *test, const char *name, const char *expected) {
     struct kit_mark *mark = &test->card.marks[test->card.count++];
-    *mark = kit_new_mark(name, expected, advice);
+    *mark = kit_new_mark(name, expected);
     return mark;
 }
 

@@ -172,7 +172,7 @@ class Usage(Bench):
         words = ["--only", "gaps", "--out", "it's out", "--junit", "j.xml"]
         card = self.waggle(1, "plugin", "test", *buggy("gap"), *words).stdout
         self.assertRegex(
-            card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*advice: "
+            card, r"(?s)expected: it accepts.*happened: liveness.*log of mine.*a gap of 4"
         )
         line = card.split("repeat:")[1].splitlines()[0]
         self.assertIn("rejecting record 24 ", self.shell(1, line).stdout)

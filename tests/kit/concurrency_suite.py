@@ -49,7 +49,6 @@ class Concurrency(Bench):
     @full_tier
     def test_a_failure_that_needs_no_threads_gets_no_advice_on_races(self):
         mark = self.check(in_files("shared-position"), "failed", "(blame: plugin)")
-        self.assertIn("it is not a race", mark["advice"])
         self.assertNotIn("SimpleDateFormat", mark["advice"])
         self.assertRegex(mark["repeat"], r"concurrency-without-threads(-shrunk)?\.yaml")
 

@@ -5,7 +5,7 @@ import re
 
 import python_targets
 
-from bench import Bench, buggy, cases, full_tier
+from bench import Bench, cases, full_tier
 
 ROWS = 'cat "${run.folder}"/*.rows'
 LOG = 'cat "${run.folder}"/*.log'
@@ -37,11 +37,11 @@ class BrokenResponses(Card):
         case = self.case(1, "response-truncated", python_targets.http(self.folder, "worker-dies"))
         self.assertIn("body truncated", case["fault_hits"][-1]["operation"])
         self.assertRegex(case["printed"], r"^http\.client\.IncompleteRead: ")
-        self.assertRegex(case["advice"], "^Start with the exception.*it has ended a thread")
+        self.assertEqual(case["evidence"]["stall"], "thread-died")
         target = python_targets.http(self.folder, "never-reconnects")
-        advice = self.case(1, "response-truncated", target)["advice"]
-        self.assertRegex(advice, "^Start with the exception")
-        self.assertNotIn("ended a thread", advice)
+        evidence = self.case(1, "response-truncated", target)["evidence"]
+        self.assertNotEqual(evidence["stall"], "thread-died")
+        self.assertRegex(evidence["place"], "^to_http.py:")
         case = self.case(0, "response-truncated", python_targets.http(self.folder))
         self.assertEqual(case["verdict"], "passed")
 
@@ -149,16 +149,11 @@ class Advice(Card):
         self.assertIn("use sink.database, or sink.contents or sink.state", said)
         self.assertNotRegex(said, REJECTED_OPTIONS)
 
-    def test_only_c_gets_advice_about_c(self):
-        case = self.case(1, "odd-texts", self.rows("fragile"))
-        self.assertIn("a string contains NUL", case["happened"])
-        self.assertNotIn("closing NUL", case["advice"])
-        self.assertIn("closing NUL", self.case(1, "odd-texts", *buggy("nul"))["advice"])
-
     def test_a_failure_without_faults_gets_no_advice_about_them(self):
         case = self.case(1, "kill", self.rows("crashes"))
         self.assertIn("Stop: no more", case["happened"])
-        self.assertNotIn("killed broker", case["advice"])
+        self.assertRegex(case["evidence"]["place"], "^batched_store.py:")
+        self.assertNotIn("kill", case["advice"])
 
 
 if __name__ == "__main__":

@@ -25,7 +25,7 @@ class Findings(Bench):
         self.assertEqual(found["metadata-round-trip"]["same_cause_as"], "kill")
         self.assertIsNone(found["odd-texts"]["same_cause_as"])
         self.assertRegex(found["odd-texts"]["inputs"], "^no fault; the record ")
-        self.assertIn("Bind or escape", found["odd-texts"]["advice"])
+        self.assertEqual(found["odd-texts"]["evidence"]["field"], "errorMessage")
         page = (self.folder / "out/card.html").read_text()
         self.assertIn("2 findings in 3 of 3 cases", page)
         self.assertRegex(page, "(?s)Broker 0 was killed.*>open, on broker 0<.*>acknowledges ")
@@ -35,7 +35,8 @@ class Findings(Bench):
     def test_advice_on_values_is_left_out_if_they_do_not_matter(self):
         case = self.failures(["error"], "odd-texts")["odd-texts"]
         self.assertRegex(case["inputs"], '^no fault; the record [^;]*"ERROR"[^;]*$')
-        self.assertNotIn("Bind or escape", case["advice"])
+        self.assertNotIn("field", case["evidence"])
+        self.assertEqual(case["advice"], "")
 
     def test_without_shrinking_no_input_is_called_needed(self):
         case = self.failures(["error"], "odd-texts", "off")["odd-texts"]

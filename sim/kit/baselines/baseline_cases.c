@@ -21,7 +21,7 @@
 #define STORED_HISTORY                                                                             \
     .workload = "burst: { size: 1, every: 1s }, until: 1500ms",                                    \
     .yaml = TOLERATE_MODEL("steady reports it"), .decide = decide_history, .diagnose = name_file,  \
-    .may_store_nothing = true, .claim = KIT_CLAIM_CALLS, .advice = "This needs no fault."
+    .may_store_nothing = true, .claim = KIT_CLAIM_CALLS
 
 static const json_t *approved_of(const struct kit_target *target) { return target->with_approved; }
 static const json_t *history_of(const struct kit_target *target) { return target->with_history; }
@@ -109,7 +109,6 @@ static const struct kit_case rows[] = {
      .rank = 4,
      .expected = "continues with the sink and the metadata of its previous release",
      .limits = "See [Upgrades](plugin.md#upgrades).",
-     .advice = "The previous release exported the first half of this log.",
      .needs = "`--previous`",
      .applies = if_previous,
      .exporter = previous_of,

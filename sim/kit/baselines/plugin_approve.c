@@ -195,7 +195,7 @@ static int conclude(const struct approval *a, struct kit_mark *mark) {
 
 static int export_records(const struct approval *a, const char *folder) {
     struct cli_bench *bench = a->bench;
-    struct kit_mark mark = kit_new_mark("approve", "", "");
+    struct kit_mark mark = kit_new_mark("approve", "");
     struct kit_plan plan = kit_case_plan(kit_approved_case, &bench->target);
     json_t *setup = kit_setup_with_history(bench, folder, NULL);
     plan.exporter = setup;

@@ -3,6 +3,7 @@
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/os/secrets/secrets.h"
+#include "waggle/base/bytes.h"
 
 #include <jansson.h>
 #include <stdarg.h>

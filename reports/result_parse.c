@@ -294,6 +294,12 @@ static void parse_hits(const json_t *list, struct wg_run_result *result) {
     }
 }
 
+static void parse_observations(const json_t *object, struct wg_run_result *result) {
+    parse_hits(json_object_get(object, "fault_hits"), result);
+    parse_logs(json_object_get(object, "logs"), result);
+    result->evidence = wg_evidence_from_json(json_object_get(object, "evidence"));
+}
+
 /* Writers rely on these texts. */
 static bool has_names(const struct wg_run_result *result) {
     bool good = true;
@@ -384,9 +390,7 @@ bool wg_run_result_from_json(const json_t *object, struct wg_run_result *ret_res
     ret_result->warnings = wg_warnings_from_json(json_object_get(object, "warnings"));
     wg_step_times_from_json(json_object_get(object, "step_times"), ret_result);
     parse_scope(object, ret_result);
-    parse_hits(json_object_get(object, "fault_hits"), ret_result);
-    ret_result->evidence = wg_evidence_from_json(json_object_get(object, "evidence"));
-    parse_logs(json_object_get(object, "logs"), ret_result);
+    parse_observations(object, ret_result);
     ret_result->situations =
         parse_numbers(json_object_get(object, "situations"), &ret_result->situation_count);
     ret_result->judged =

@@ -23,7 +23,7 @@ struct call {
 struct stream {
     struct call exported, refused;
     uint64_t tries; /* of `refused`; 0 = nothing is refused */
-    wg_time since;
+    wg_time since, last_try;
     uint64_t accepted;
     bool pending, has_acknowledged;
     char said[LEVELS_QUOTED][SIM_LOG_TEXT]; /* last, by level */
@@ -65,6 +65,7 @@ static void take_return(struct stream *stream, const struct sim_fact *fact) {
     } else if (!stream->pending || result == WG_PLUGIN_PENDING) {
         stream->tries++; /* the answer to a pending call is no new try */
     }
+    stream->last_try = fact->at;
     stream->pending = result == WG_PLUGIN_PENDING;
 }
 
@@ -99,6 +100,13 @@ void sim_refusals_restored(struct sim_refusals *refusals) {
         *stream = (struct stream){.accepted = stream->accepted,
                                   .has_acknowledged = stream->has_acknowledged};
     }
+}
+
+bool sim_refusals_persist(const struct sim_refusals *refusals, uint32_t exporter,
+                          uint32_t partition, wg_time now) {
+    const struct stream *stream = &refusals->streams[index_of(refusals, exporter, partition)];
+    return stream->tries > 2 && stream->refused.kind == WG_PLUGIN_EXPORT &&
+           stream->last_try >= now - 2 * WG_MINUTE;
 }
 
 static bool never_acknowledges(const struct stream *stream) {

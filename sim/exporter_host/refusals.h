@@ -15,6 +15,9 @@ void sim_refusals_fact(struct sim_refusals *refusals, const struct sim_fact *fac
 void sim_refusals_log(struct sim_refusals *refusals, const struct sim_log_line *line);
 /* Forgets failed calls and log lines: after a restore or a purge, positions mean other records. */
 void sim_refusals_restored(struct sim_refusals *refusals);
+/* Whether the broker is still offering a record that the exporter keeps rejecting. */
+bool sim_refusals_persist(const struct sim_refusals *refusals, uint32_t exporter,
+                          uint32_t partition, wg_time now);
 /* Why the exporter makes no progress in the partition; `otherwise` if its calls do not show it. */
 struct sim_reason sim_refusals_reason(const struct sim_refusals *refusals, uint32_t exporter,
                                       uint32_t partition, const char *otherwise);

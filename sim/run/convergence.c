@@ -141,10 +141,22 @@ static wg_position last_owed(const struct sim_cluster *c, wg_partition_id p, uin
     return highest < last ? highest : last;
 }
 
+/* The slow calls of a user's exporter can delay the retries by more than the checkers expect. */
+static int32_t refuser_of(const struct sim_cluster *c, wg_partition_id p) {
+    int32_t refuser = sim_judges_refuser(c->judges, p);
+    for (uint32_t e = 0; refuser < 0 && e < c->scenario->exporter_count; e++) {
+        if (c->scenario->exporters[e].path != NULL &&
+            sim_refusals_persist(c->plugins.refusals, e, p, c->now)) {
+            refuser = (int32_t)e;
+        }
+    }
+    return refuser;
+}
+
 /* Exporters get a record one after the other, so one that does not take it stops all. */
 static void blame_refuser(const struct sim_cluster *c, wg_partition_id p,
                           struct sim_wait_reason *why) {
-    int32_t refuser = sim_judges_refuser(c->judges, p);
+    int32_t refuser = refuser_of(c, p);
     if (refuser < 0) {
         return;
     }
@@ -495,7 +507,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
     excuse.full = full && !excuse.held;
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
-    excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
+    excuse.stalled = !excuse.held && !excuse.unfit && refuser_of(c, p) < 0 &&
                      !is_rejected_by_service(c, p) &&
                      is_stalled(c, p, story, sizeof excuse.story);
     return excuse;

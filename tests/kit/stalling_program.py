@@ -24,8 +24,9 @@ class Stalling:
         record = call.given["record"]
         if len(self.batch) >= 100:
             raise OverflowError("the buffer is full")
+        if self.defect == "slow-rejection" and record["position"] == 30:
+            raise ValueError("too large")
         if self.defect == "ignores" and record["valueType"] == "JOB_BATCH":
-            call.do("skip", position=record["position"])
             return
         self.batch[record["position"]] = record
         self.seen = record["position"]
@@ -55,6 +56,8 @@ class Stalling:
             self.stored = position
 
     def timer(self, call):
+        if self.defect == "slow-rejection":
+            call.do("spend", ns=50 * SECOND)
         try:
             self.flush()
         except (OSError, ValueError) as error:

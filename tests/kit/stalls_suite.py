@@ -3,6 +3,7 @@
 import html
 import json
 import re
+import shlex
 from xml.etree import ElementTree
 
 import python_targets
@@ -57,12 +58,18 @@ class Scenarios(Stalls):
         run = self.run_of(1, "thread-waits")
         where = f"at confirm({place_of('lock.acquire')})"
         self.assertEqual(run["evidence"]["thread"], where)
-        self.assertIn(where, self.shell(1, run["replay"]).stdout.splitlines()[1])
+        replay = self.waggle(1, *shlex.split(run["replay"])[1:])
+        self.assertRegex(replay.stdout, f"waiting +{re.escape(where)}")
 
     def test_records_that_are_ignored(self):
         seen = self.run_of(1, "ignores")["evidence"]
         self.assertEqual(seen["stall"], "ignores-records")
         self.assertIn("JOB_BATCH ACTIVATED", seen["unacknowledged"])
+
+    def test_slow_calls_between_the_retries_do_not_shift_the_blame(self):
+        run = self.run_of(1, "slow-rejection")
+        self.assertEqual(run["violations"][0]["blame"], "plugin")
+        self.assertEqual(run["evidence"]["error"], "ValueError: too large")
 
     def test_a_loss_shows_the_operations_around_its_fault(self):
         seen = self.run_of(1, "drops", faults=OUTAGE)["evidence"]

@@ -51,10 +51,10 @@ static bool is_of_library(const char *frame) {
     return is_found;
 }
 
-static char *place_of_frame(text_view line) {
+static char *place_of_frame(text_view line, bool is_python) {
     char frame[600], path[400], number[12], function[80] = "<";
     snprintf(frame, sizeof frame, "%.*s", TEXT_ARG(line));
-    const char *file = strrchr(frame, '/');
+    const char *file = is_python ? NULL : strrchr(frame, '/');
     if ((frame[0] != ' ' && frame[0] != '\t') || is_of_library(frame)) {
         return NULL;
     }
@@ -80,7 +80,7 @@ char *sim_place_in(const char *output) {
     bool is_python = traceback != NULL;
     text_view rest = is_python ? text_between(traceback, exception.ptr) : text_of(exception.ptr);
     while (rest.len > 0 && (is_python || place == NULL)) {
-        char *found = place_of_frame(text_cut(&rest, '\n'));
+        char *found = place_of_frame(text_cut(&rest, '\n'), is_python);
         if (found != NULL) {
             free(place);
             place = found;

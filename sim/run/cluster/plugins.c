@@ -337,6 +337,15 @@ void sim_plugins_done(struct sim_cluster *c) {
     sim_stand_ins_free(c->plugins.stand_ins);
 }
 
+static void set_costs(const struct sim_cluster *c, struct sim_plugin_port_options *options) {
+    if (c->zero_costs) {
+        options->export_cost = options->call_cost = 0;
+    }
+    if (c->scenario->cluster.export_per_hour > 0) {
+        options->export_cost = 0; /* the measured rate includes the exporters' work */
+    }
+}
+
 static struct sim_observer *new_observer(const struct sim_cluster *c,
                                          const struct sim_exporter_options *exporter) {
     struct sim_observer_options options = {.exporter = exporter->id,
@@ -456,12 +465,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.secrets = c->scenario->secrets;
     set_folder(c->run->folder, &options);
     init_storage_checks(c, &options);
-    if (c->zero_costs) {
-        options.export_cost = options.call_cost = 0;
-    }
-    if (c->scenario->cluster.export_per_hour > 0) {
-        options.export_cost = 0; /* the measured rate includes the exporters' work */
-    }
+    set_costs(c, &options);
     return sim_plugin_port_new(&options);
 }
 

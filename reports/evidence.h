@@ -1,5 +1,5 @@
 /* What was observed about the exporter that failed a run. Every report renders it, and advice and
- * the grouping of findings follow from it. It never decides a verdict. */
+ * the grouping of findings follow from it. It never makes a run pass or fail. */
 #ifndef WG_REPORTS_EVIDENCE_H
 #define WG_REPORTS_EVIDENCE_H
 

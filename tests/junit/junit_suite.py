@@ -59,7 +59,7 @@ def the_template_passes_the_quick_card():
 def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
     folder = without_sync()
     run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss")
-    assert run.code == 1 and re.search("(?s)advice:.*tested with Zeebe", run.printed), run.printed
+    assert run.code == 1 and re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
     assert "ReportCardTest.power-loss MyExporter " in run.printed, run.printed[-3000:]
     assert (run.tests["restart"], run.tests["power-loss"]) == ("passed", "failure"), run.tests
     run = Maven(folder, "test", "-Dwaggle.options=--only no-such-case")
@@ -74,7 +74,8 @@ def one_bug_is_printed_once_and_its_command_repeats_it():
     options = '-Dwaggle.options="--no-code-coverage --only steady,restart"'
     code, printed = shell(f"mvn -B -q test -Dtest=ReportCardTest {options}", folder)
     finding = only_match("FAILED  steady: (MyExporter .*)", printed)
-    assert code == 1 and f"AssertionError: {finding}" in printed and row(printed, "advice"), printed
+    assert code == 1 and f"AssertionError: {finding}" in printed, printed
+    assert row(printed, "checker"), printed
     assert "ReportCardTest.restart Same cause as steady.\n" in printed, printed
     assert not re.search(r"\bmine\b|expected:|WAGGLE_", printed), printed
     repeat = row(printed, "repeat")
@@ -95,7 +96,7 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     code, printed = shell(search, folder)
     finding = only_match("FAILED  (MyExporter .*)", printed)
     assert code == 1 and f"ReportCardTest.fuzz {finding}" in printed, printed
-    assert printed.count("did not converge") == 1 and "?at" not in printed, printed
+    assert printed.count("  checker  ") == 1 and "?at" not in printed, printed
     saved = folder / row(printed, "saved")
     code, printed = shell(row(printed, "repeat"), folder)
     assert code == 1 and saved.exists() and f"FAILED  steady: {finding}" in printed, printed

@@ -258,6 +258,8 @@ class Limits(Summary):
         self.assertNotIn("--", text)
         text = self.screen(1, "test", *EARLY, "--quick", "--fail-fast")
         self.assertEqual(self.row(text, "repeat"), "build -Pw='--only steady'")
+        self.assertRegex(self.row(text, "not checked"), r"^\d notes: not tested, left out.*`mvn ")
+        text = self.screen(0, "test", "recorder", "--quick")
         self.assertIn("run `mvn test -Dwaggle.whole=true`", self.row(text, "left out"))
 
 
@@ -309,7 +311,7 @@ class Gallery(Summary):
         for mode in MODES:
             with self.subTest(mode):
                 words = ["faulty", "--args", f"mode: {mode}", "--quick", "--run-timeout", "3s"]
-                self.assertIn("  left out  ", self.screen(None, "test", *words))
+                self.assertIn("left out", self.screen(None, "test", *words))
 
     def test_the_quick_card_of_each_correct_exporter_fits(self):
         search = "services: [{ id: search, type: search }]"

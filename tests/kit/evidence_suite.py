@@ -41,7 +41,7 @@ class BrokenResponses(Card):
         target = python_targets.http(self.folder, "never-reconnects")
         evidence = self.case(1, "response-truncated", target)["evidence"]
         self.assertNotEqual(evidence["stall"], "thread-died")
-        self.assertRegex(evidence["place"], "^to_http.py:")
+        self.assertRegex(evidence["first_error"], "^IncompleteRead.*to_http.py:")
         case = self.case(0, "response-truncated", python_targets.http(self.folder))
         self.assertEqual(case["verdict"], "passed")
 

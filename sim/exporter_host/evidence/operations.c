@@ -139,7 +139,7 @@ static bool may_start_damage(const struct sim_observer *observer,
                              const struct wg_result_violation *violation) {
     bool is_trouble = observer->last_fault_at != 0
                           ? event->kind == SIM_SAW_FAULT
-                          : (event->kind & (SIM_SAW_REJECTION | REPORTED)) != 0 &&
+                          : (event->kind & (SIM_SAW_REJECTION | SIM_SAW_ERROR)) != 0 &&
                                 event->call_kind > WG_PLUGIN_OPEN;
     return is_trouble && event->at <= *observer->options.t0 + violation->at_ns &&
            (violation->partition == 0 || violation->partition == event->partition);
@@ -184,12 +184,15 @@ void sim_explain_damage(const struct sim_observer *observer,
     }
     size_t left = violation->position > 0 || observer->last_fault_at == 0 ? 1 : MOST_EPISODES;
     struct text lines = {0};
+    const char *shown = ""; /* one fault may hit many times */
     for (size_t i = 0; i < observer->event_count && left > 0; i++) {
         if (!may_start_damage(observer, &observer->events[i], violation)) {
             continue;
         }
         struct episode episode = episode_at(observer, i);
-        if (!ends_before(episode, violation->position)) {
+        if (!ends_before(episode, violation->position) &&
+            strcmp(observer->events[i].text, shown) != 0) {
+            shown = observer->events[i].text;
             put_episode(episode, &lines);
             quote_errors(episode, evidence);
             evidence->acknowledged_after_failure |= acknowledges_after_failure(episode);

@@ -66,6 +66,12 @@ void sim_evidence_publish(struct sim_cluster *c) {
     wg_evidence_free(evidence);
 }
 
+bool sim_probe_keeps_failing(const struct sim_cluster *c) {
+    struct sim_standstill standstill = sim_observer_standstill(c->plugins.exporters->observer);
+    return standstill.errors + standstill.rejections > 0 && !standstill.had_fault &&
+           standstill.duration >= PROBE_WITH_ERRORS;
+}
+
 bool sim_probe_is_stuck(struct sim_cluster *c) {
     if (!c->run->is_probe) {
         return false;
@@ -73,7 +79,7 @@ bool sim_probe_is_stuck(struct sim_cluster *c) {
     struct sim_standstill standstill = sim_observer_standstill(c->plugins.exporters->observer);
     bool has_errors = standstill.errors + standstill.rejections > 0;
     if (has_errors && !standstill.had_fault) {
-        return standstill.duration >= PROBE_WITH_ERRORS;
+        return sim_probe_keeps_failing(c);
     }
     wg_time patience = standstill.is_sending && !has_errors ? PROBE_WITH_WRITES : PROBE_PATIENCE;
     return standstill.duration >= patience + 2 * standstill.longest_delay &&

@@ -12,6 +12,8 @@ void sim_evidence_note_threads(const struct sim_cluster *c, uint32_t exporter);
 void sim_evidence_publish(struct sim_cluster *c);
 /* Whether this run is a probe, and its exporter has stood still for long enough to end it. */
 bool sim_probe_is_stuck(struct sim_cluster *c);
+/* The quickest reason for that: an error repeats, although there was no fault. */
+bool sim_probe_keeps_failing(const struct sim_cluster *c);
 void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result);
 
 #endif

@@ -213,6 +213,20 @@ static bool may_still_trigger(const struct sim_cluster *c) {
             sim_flush_is_awaited(c->port, c->now, overdue));
 }
 
+/* Without faults to come, a probe need not wait for the end of its load. */
+static bool ends_probe_early(struct sim_cluster *c) {
+    if (!c->run->is_probe || !sim_run_is_undisturbed(c) || !sim_probe_keeps_failing(c)) {
+        return false;
+    }
+    struct sim_wait_reason why = {.id = WG_REASON_CALL_FAILS,
+                                  .blame = SIM_BLAME_PLUGIN,
+                                  .partition = c->partition_count == 1 ? 1 : 0,
+                                  .text = "it keeps failing without any fault"};
+    sim_end_scenario(c);
+    sim_report_wait(c, &why, "the exporter is stuck");
+    return true;
+}
+
 static bool chaos(struct sim_cluster *c) {
     c->t0 = c->now;
     c->run->black_box->log.t0 = c->t0;
@@ -224,7 +238,7 @@ static bool chaos(struct sim_cluster *c) {
     while (c->visited || c->now < chaos_end(c) ||
            (prolongs_chaos(c) && may_still_trigger(c)) ||
            sim_close_limit_is_pending(c->port, c->now)) {
-        if (!run_to_check(c, CHECK_EVERY)) {
+        if (!run_to_check(c, CHECK_EVERY) || ends_probe_early(c)) {
             return false;
         }
     }

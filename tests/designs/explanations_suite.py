@@ -58,6 +58,11 @@ def a_position_in_its_own_transaction():
 
 
 @case
+def a_gap_that_ends_the_paging():
+    expect(finding("tally", "gap-ends-paging", "gaps"), operations=r"a gap of at least \d{3}")
+
+
+@case
 def a_conflict_that_is_retried():
     expect(finding("creates", "conflict-retried", "short-logs"), response="^409 .*version_conflict")
 

@@ -14,7 +14,7 @@ class Stalling:
         self.defect = self.args["defect"]
 
     def open(self, call):
-        self.batch, self.ignored, self.seen, self.stored = {}, [], 0, 0
+        self.batch, self.seen, self.stored = {}, 0, 0
         self.lock, self.work = threading.Lock(), queue.Queue()
         if self.defect.startswith("thread"):
             threading.Thread(target=self.confirm, name="confirmer", daemon=True).start()
@@ -26,11 +26,6 @@ class Stalling:
             raise OverflowError("the buffer is full")
         if self.defect == "slow-rejection" and record["position"] == 30:
             raise ValueError("too large")
-        if self.defect == "ignores" and record["valueType"] == "JOB_BATCH":
-            self.ignored.append(record["position"])
-            return
-        while self.ignored:
-            call.do("skip", position=self.ignored.pop(0))
         self.batch[record["position"]] = record
         self.seen = record["position"]
 

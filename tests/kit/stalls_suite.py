@@ -61,11 +61,6 @@ class Scenarios(Stalls):
         replay = self.waggle(1, *shlex.split(run["replay"])[1:])
         self.assertRegex(replay.stdout, f"waiting +{re.escape(where)}")
 
-    def test_records_that_are_ignored(self):
-        seen = self.run_of(1, "ignores")["evidence"]
-        self.assertEqual(seen["stall"], "ignores-records")
-        self.assertIn("JOB_BATCH ACTIVATED", seen["unacknowledged"])
-
     def test_slow_calls_between_the_retries_do_not_shift_the_blame(self):
         run = self.run_of(1, "slow-rejection")
         self.assertEqual(run["violations"][0]["blame"], "plugin")

@@ -55,6 +55,9 @@ struct sim_observed_stream {
     bool is_in_call, rejects_record, fails_to_open, has_acknowledged;
     struct sim_pending_record *records; /* the first unacknowledged ones, and a rejected one */
     size_t record_count, record_capacity, record_bytes;
+    uint64_t writes;               /* of the exporter, at its last acknowledgement here */
+    wg_position written;           /* the last one that it acknowledged after a write */
+    wg_position gap_from, gap_end; /* the longest stretch between two writes that needed none */
     struct sim_pending_timer *timers;
     size_t timer_count, timer_capacity;
     wg_time last_timer_at; /* 0 = none has run since open */
@@ -67,6 +70,7 @@ struct sim_observer {
     size_t event_count, event_capacity;
     size_t kept;      /* the events before this index stay */
     bool has_trouble; /* since the last acknowledgement */
+    uint64_t writes;
     uint64_t calls;
     uint8_t call_kind;
     struct sim_observed_stream *current;

@@ -135,6 +135,20 @@ void sim_observe_return(struct sim_observer *observer, const struct wg_plugin_ca
     }
 }
 
+static void note_gap(const struct sim_observer *observer, struct sim_observed_stream *stream,
+                     wg_position position) {
+    if (stream->writes == observer->writes) {
+        return;
+    }
+    if (stream->written > 0 &&
+        stream->acknowledged - stream->written > stream->gap_end - stream->gap_from) {
+        stream->gap_from = stream->written;
+        stream->gap_end = stream->acknowledged;
+    }
+    stream->writes = observer->writes;
+    stream->written = position;
+}
+
 void sim_observe_acknowledgement(struct sim_observer *observer, wg_partition_id partition,
                                  wg_position position) {
     struct sim_observed_stream *stream = enter(observer, partition);
@@ -150,6 +164,7 @@ void sim_observe_acknowledgement(struct sim_observer *observer, wg_partition_id 
         observer->acknowledged_intents[last->value_type] |= sim_intent_bit(last);
     }
     sim_pending_remove(stream, 0, count);
+    note_gap(observer, stream, position);
     stream->acknowledged = position;
     stream->has_acknowledged = true;
     stream->since = *observer->options.now;
@@ -195,6 +210,21 @@ void sim_observe_threads(struct sim_observer *observer, char *waiting, char *sta
 
 /* --- the sink --------------------------------------------------------------------------------- */
 
+/* Client libraries try optional commands when they connect, and then continue. */
+static void forget_rejected_handshake(struct sim_observer *observer) {
+    size_t from = observer->event_count;
+    for (; from > 0; from--) {
+        const struct sim_observed_event *each = &observer->events[from - 1];
+        if (each->kind != SIM_SAW_REJECTION || each->subject == NULL ||
+            strcmp(each->subject, "login") != 0) {
+            break;
+        }
+    }
+    if (from < observer->event_count) {
+        sim_events_remove(observer, from, observer->event_count);
+    }
+}
+
 void sim_observe_request(struct sim_observer *observer, enum sim_request_kind kind,
                          const char *request) {
     if (observer == NULL || (kind == SIM_REQUEST_BYTES && (observer->knows_protocol ||
@@ -204,6 +234,8 @@ void sim_observe_request(struct sim_observer *observer, enum sim_request_kind ki
     observer->knows_protocol |= kind != SIM_REQUEST_BYTES;
     if (kind != SIM_REQUEST_OTHER) {
         observer->last_write_at = *observer->options.now;
+        observer->writes++;
+        forget_rejected_handshake(observer);
     }
     sim_events_add(observer,
                    kind == SIM_REQUEST_OTHER    ? SIM_SAW_REQUEST

@@ -1,6 +1,8 @@
 /* Describes the operations around a fault in one line (observations.h). */
 #include "sim/exporter_host/evidence/observations.h"
 
+#include "reports/advice.h"
+
 #include <inttypes.h>
 #include <sys/param.h>
 
@@ -176,11 +178,32 @@ static void explain_breach(const struct sim_observer *observer,
     sim_events_quote(observer, error, evidence);
 }
 
+/* Without a fault or an error, a long gap is the only unusual thing that the exporter has met. */
+static void put_gap(const struct sim_observer *observer, struct text *out) {
+    enum { LONG_GAP = 100 };
+    for (uint32_t i = 0; i < observer->options.partitions && out->len == 0; i++) {
+        const struct sim_observed_stream *stream = &observer->streams[i];
+        if (stream->gap_end - stream->gap_from > LONG_GAP) {
+            text_format(out,
+                        "writes > a gap of at least %" PRId64 " positions, after %" PRId64
+                        ", of which it stores nothing > writes",
+                        stream->gap_end - stream->gap_from, stream->gap_from);
+        }
+    }
+}
+
 void sim_explain_damage(const struct sim_observer *observer,
                         const struct wg_result_violation *violation, struct wg_evidence *evidence) {
     if (strncmp(violation->invariant, "plugin-", strlen("plugin-")) == 0) {
         explain_breach(observer, violation, evidence);
         return;
+    }
+    bool may_follow_fault = violation->reason != NULL &&
+                            (strcmp(violation->reason, "assertion") == 0 ||
+                             strcmp(violation->reason, "acked-entity-lost") == 0 ||
+                             strcmp(violation->invariant, "ack-soundness") == 0);
+    if (wg_advice_stands_alone(violation) && !may_follow_fault) {
+        return; /* it was found in other runs, or has nothing to do with faults */
     }
     size_t left = violation->position > 0 || observer->last_fault_at == 0 ? 1 : MOST_EPISODES;
     struct text lines = {0};
@@ -200,6 +223,9 @@ void sim_explain_damage(const struct sim_observer *observer,
             left--;
         }
         i = episode.end - 1;
+    }
+    if (observer->last_fault_at == 0 && strcmp(violation->invariant, "sink-state") == 0) {
+        put_gap(observer, &lines);
     }
     evidence->operations = lines.len > 0 ? text_terminate(&lines) : NULL;
 }

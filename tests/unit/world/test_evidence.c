@@ -148,6 +148,19 @@ static void rejections_during_a_fault_do_not_explain_a_stall(void **state) {
     assert_null(seen->record);
 }
 
+static void a_rejected_handshake_is_harmless_if_writes_follow(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    for (int i = 0; i < 20; i++) {
+        idle(1);
+        sim_observe_rejection(observer, "redis", "login", text_of("ERR unknown subcommand"));
+        send_write("HSET");
+    }
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_KEEPS_SENDING);
+    assert_null(seen->response);
+}
+
 static void a_full_buffer_does_not_hide_a_missing_task(void **state) {
     (void)state;
     offer(2, WG_VT_JOB, NO_VALUE, NULL);
@@ -229,6 +242,7 @@ int main(void) {
         OBSERVED(an_exporter_that_owes_nothing_is_not_stuck),
         OBSERVED(a_rejection_names_the_record_that_it_quotes),
         OBSERVED(rejections_during_a_fault_do_not_explain_a_stall),
+        OBSERVED(a_rejected_handshake_is_harmless_if_writes_follow),
         OBSERVED(a_full_buffer_does_not_hide_a_missing_task),
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),

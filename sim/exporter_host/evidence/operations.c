@@ -180,7 +180,7 @@ static void explain_breach(const struct sim_observer *observer,
 
 /* Without a fault or an error, a long gap is the only unusual thing that the exporter has met. */
 static void put_gap(const struct sim_observer *observer, struct text *out) {
-    enum { LONG_GAP = 100 };
+    enum { LONG_GAP = 64 }; /* the flushes at its two ends hide a part of it */
     for (uint32_t i = 0; i < observer->options.partitions && out->len == 0; i++) {
         const struct sim_observed_stream *stream = &observer->streams[i];
         if (stream->gap_end - stream->gap_from > LONG_GAP) {

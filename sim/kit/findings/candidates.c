@@ -62,20 +62,21 @@ static bool run_candidate(void *ctx, const char *text, const struct sim_scenario
 static struct wg_run_result run_experiment(void *ctx, const struct sim_scenario *scenario,
                                            int64_t last_position) {
     const struct candidates *all = ctx;
-    struct wg_run_result result = {.verdict = WG_ERROR};
-    struct cli_job job = {0};
+    struct sim_diagnostics diagnostics = {0};
+    struct sim_scenario *parsed = NULL;
+    struct cli_job job = {.seed = all->failed->seed, .last_position = last_position};
+    char *text = shrink_dump(scenario);
     if (has_budget(all) && (last_position == 0 || all->shrinking->uses_probes) &&
-        cli_bench_job_of_copy(all->shrinking->bench, *scenario, "experiment", false, &job)) {
-        job.seed = all->failed->seed;
-        job.last_position = last_position;
+        sim_scenario_parse(scenario->path, text, strlen(text), &parsed, &diagnostics) == 0 &&
+        cli_replace_unless_input(scenario->path, text, strlen(text))) {
+        job.scenario = parsed;
         run_job(all, &job);
     }
-    if (job.done) {
-        result = job.result;
-        job.result = (struct wg_run_result){0};
-    }
-    cli_bench_job_done(&job, false);
-    return result;
+    job.result.verdict = job.done ? job.result.verdict : WG_ERROR;
+    sim_scenario_free(parsed);
+    sim_diagnostics_done(&diagnostics);
+    free(text);
+    return job.result;
 }
 
 static void explain(void *ctx, const struct sim_scenario *scenario,

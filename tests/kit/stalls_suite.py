@@ -86,6 +86,7 @@ class Cards(Stalls):
     @full_tier
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul"))
+        self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
         summary = (self.folder / "out/card-summary.txt").read_text()
         self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:3], ["error", "at", "record"])
         page = html.unescape(re.sub("<.*?>", "", (self.folder / "out/card.html").read_text()))

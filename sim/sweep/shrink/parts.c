@@ -13,6 +13,10 @@ static void strike_defaults(struct shrink_search *search, struct shrink_node *no
         return;
     }
     SHRINK_EACH(child, node) {
+        /* Without it, the loader would look for secrets in the candidate, and protect that file. */
+        if (child == shrink_part(search, "origin")) {
+            continue;
+        }
         /* Leaves first: what is set again later must not lie below something that is gone. */
         strike_defaults(search, child);
         if (child->key != NULL) {

@@ -3,6 +3,7 @@
 
 #include "reports/accounting.h"
 #include "reports/availability.h"
+#include "reports/evidence.h"
 #include "reports/limits.h"
 #include "reports/step_times.h"
 #include "reports/steps.h"
@@ -56,6 +57,7 @@ static void free_violations(struct wg_run_result *result) {
         free(result->violations[i].table);
         free(result->violations[i].key);
         free(result->violations[i].column);
+        free(result->violations[i].field);
         free(result->violations[i].row);
         free(result->violations[i].bound.subject);
         free(result->violations[i].bound.unit);
@@ -105,6 +107,7 @@ void wg_run_result_done(struct wg_run_result *result) {
     }
     free(result->logs);
     free_hits(result);
+    wg_evidence_free(result->evidence);
     free(result->stopped);
     free(result->metrics);
     free(result->exports);

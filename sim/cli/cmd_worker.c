@@ -2,7 +2,7 @@
  * ("run SEED PATH", "validate PATH", "check PATH") and answers each with one line "STATUS WALL_NS RESULT" on
  * descriptor 3. Descriptor 4 is the black box. Anything may kill it at any time; the parent then
  * reads the black box. In place of "run", "twice" repeats also a run that passes, and "retry" keeps
- * no files; "fresh" gives brokers new programs. */
+ * no files; "fresh" gives brokers new programs; "probe LAST_POSITION" runs a probe. */
 #include "reports/result_json.h"
 #include "sim/base/fatal.h"
 #include "sim/base/limit.h"
@@ -10,6 +10,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/live/live_session.h"
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/isolation/side_channel.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/run.h"
@@ -52,6 +53,7 @@
 
 struct worker {
     char *overrides; /* from a line "set OVERRIDES", for the next job only */
+    int64_t last_position; /* see struct cli_job */
     bool writes_sequence, records;
     bool reuses; /* programs and databases */
     const char *run_dir, *choices_path, *answers_path, *until;
@@ -78,6 +80,7 @@ static const struct cli_option options[] = {
     {"validated", 0, NULL, NULL}, {"reuse-programs", 0, NULL, NULL}, {"sequence", 0, NULL, NULL},
     {"answers", 0, "FILE", NULL}, {"keep-storage", 0, NULL, NULL}, {"until", 0, "WHERE", NULL},
     {"drawn", 0, "FILE", NULL}, {"scratch-tag", 0, "TAG", NULL}, {"record", 0, NULL, NULL},
+    {"exceptions", 0, NULL, NULL},
 };
 
 static bool take(void *ctx, const struct cli_option *option, const char *value) {
@@ -110,6 +113,8 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         worker->records = true;
     } else if (strcmp(option->name, "sequence") == 0) {
         worker->writes_sequence = true;
+    } else if (strcmp(option->name, "exceptions") == 0) {
+        sim_side_channel_trace_exceptions();
     } else if (strcmp(option->name, "keep-storage") == 0) {
         worker->keep_storage = true;
     } else if (strcmp(option->name, "no-shortcuts") == 0) {
@@ -290,6 +295,35 @@ static int run_live(const struct worker *worker, struct sim_run_options *run,
     return status;
 }
 
+/* `scenario` is a copy. Returns its new list of skipped records, to be freed. */
+static wg_position *withhold_after(struct sim_scenario *scenario, wg_position last) {
+    enum { WITHHELD = 1 << 16 }; /* far more than a log that is shrunk has */
+    struct sim_cluster_options *cluster = &scenario->cluster;
+    uint32_t own = cluster->skip_record_count;
+    wg_position *all = sim_must_alloc((own + WITHHELD) * sizeof *all);
+    for (uint32_t i = 0; i < own + WITHHELD; i++) {
+        all[i] = i < own ? cluster->skip_records[i] : ++last;
+    }
+    cluster->skip_records = all;
+    cluster->skip_record_count += WITHHELD;
+    return all;
+}
+
+static int run_probe(const struct worker *worker, struct sim_run_options run,
+                     struct wg_run_result *result) {
+    struct sim_scenario scenario = *run.scenario;
+    wg_position last = worker->last_position;
+    wg_position *skipped = last > 0 ? withhold_after(&scenario, last) : NULL;
+    run.scenario = &scenario;
+    run.is_probe = run.brief = true;
+    int status = sim_run(&run, result);
+    if (run.output_dir != NULL) { /* a replay would not end where the probe has */
+        cli_remove_files(run.output_dir, SIM_ANSWERS_FILE);
+    }
+    free(skipped);
+    return status;
+}
+
 static int run_once(const struct worker *worker, struct sim_run_options run,
                     struct wg_run_result *result) {
     char *path = worker->records ? cli_text("%s" CLI_WORKER_RECORDING, run.scenario->path) : NULL;
@@ -302,7 +336,7 @@ static int run_once(const struct worker *worker, struct sim_run_options run,
     return status;
 }
 
-enum verb { RUN, TWICE, FRESH, RETRY };
+enum verb { RUN, TWICE, FRESH, RETRY, PROBE };
 
 /* Isolated exporters may have threads and clocks of their own: they owe no second run alike. */
 static bool is_comparable(const struct worker *worker, const struct wg_run_result *result) {
@@ -377,13 +411,15 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     }
     open_sequence(worker, folder);
     int64_t began = monotonic_ns();
-    int status = worker->live ? run_live(worker, &run, &result) : run_once(worker, run, &result);
+    int status = worker->live    ? run_live(worker, &run, &result)
+                 : verb == PROBE ? run_probe(worker, run, &result)
+                                 : run_once(worker, run, &result);
     int64_t wall_ns = monotonic_ns() - began;
     sim_sequence_close();
     run.only_failed = false;
     bool again = worker->twice || (folder[0] != '\0' && needs_recording(worker, &run, &result));
     again = again || (verb == TWICE && is_comparable(worker, &result));
-    if (status == SIM_RUN_OK && again && verb != RETRY) {
+    if (status == SIM_RUN_OK && again && verb < RETRY) {
         repeat(worker, &run, &result, folder);
     }
     if (files && result.verdict == WG_PASSED && !worker->keep_storage) {
@@ -442,6 +478,10 @@ static void handle(struct worker *worker, char *line) {
         validate_job(worker, line + 9, false);
     } else if (strncmp(line, "check ", 6) == 0) {
         validate_job(worker, line + 6, true);
+    } else if (strncmp(line, "probe ", 6) == 0) {
+        worker->last_position = strtoll(line + 6, &rest, 10);
+        uint64_t seed = strtoull(rest, &rest, 10);
+        run_job(worker, PROBE, seed, rest + 1);
     }
     static const char *const verbs[] = {[RUN] = "run ", [TWICE] = "twice ", [FRESH] = "fresh ",
                                         [RETRY] = "retry "};

@@ -2,6 +2,7 @@
 #ifndef SIM_KIT_MARKS_H
 #define SIM_KIT_MARKS_H
 
+#include "reports/evidence.h"
 #include "reports/failure.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/findings/steps.h"
@@ -14,6 +15,7 @@
 struct kit_inputs {
     uint64_t hash; /* of their kinds, and of the exporter's args */
     bool has_faults, hits_broker, has_history;
+    bool needs_partitions; /* several remain after shrinking */
 };
 
 /* What is known about a failure (findings/cause.h). */
@@ -28,7 +30,7 @@ struct kit_cause {
 };
 
 struct kit_mark {
-    const char *name, *expected, *advice;
+    const char *name, *expected;
     struct cli_job job;      /* the run that decided; owns its scenario and result */
     /* The case's own run if a smaller one has replaced it, or a passing one if it is flaky. */
     struct wg_run_result repetition;
@@ -66,6 +68,8 @@ struct wg_phrase kit_mark_flakiness(const struct kit_mark *mark);
 
 /* The violation that fails the exporter's test case, or NULL. */
 const struct wg_result_violation *kit_mark_violation(const struct kit_mark *mark);
+/* About that violation; never NULL. */
+const struct wg_evidence *kit_mark_evidence(const struct kit_mark *mark);
 /* Whether it exports a stored history, which the run itself shrinks. */
 bool kit_has_history(const struct sim_scenario *scenario);
 /* These set the verdict. `reason` is copied. */

@@ -9,6 +9,7 @@
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/judges/gauges.h"
+#include "sim/run/evidence.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/overload.h"
 #include "sim/sinks/services/services.h"
@@ -44,6 +45,9 @@ void sim_report_wait(struct sim_cluster *c, const struct sim_wait_reason *why, c
     if (why->exporter >= 0 && why->partition != 0 && strcmp(why->id, SIM_REASON_DISKS_FULL) != 0) {
         reason = sim_refusals_reason(c->plugins.refusals, (uint32_t)why->exporter, why->partition,
                                      why->id);
+    }
+    if (why->exporter >= 0) {
+        sim_evidence_note_threads(c, (uint32_t)why->exporter);
     }
     sim_judges_report(c->judges, reason, &violation);
 }
@@ -137,10 +141,22 @@ static wg_position last_owed(const struct sim_cluster *c, wg_partition_id p, uin
     return highest < last ? highest : last;
 }
 
+/* The slow calls of a user's exporter can delay the retries by more than the checkers expect. */
+static int32_t refuser_of(const struct sim_cluster *c, wg_partition_id p) {
+    int32_t refuser = sim_judges_refuser(c->judges, p);
+    for (uint32_t e = 0; refuser < 0 && e < c->scenario->exporter_count; e++) {
+        if (c->scenario->exporters[e].path != NULL &&
+            sim_refusals_persist(c->plugins.refusals, e, p, c->now)) {
+            refuser = (int32_t)e;
+        }
+    }
+    return refuser;
+}
+
 /* Exporters get a record one after the other, so one that does not take it stops all. */
 static void blame_refuser(const struct sim_cluster *c, wg_partition_id p,
                           struct sim_wait_reason *why) {
-    int32_t refuser = sim_judges_refuser(c->judges, p);
+    int32_t refuser = refuser_of(c, p);
     if (refuser < 0) {
         return;
     }
@@ -491,7 +507,7 @@ static struct excuse excuse_of(const struct sim_cluster *c, wg_partition_id p, b
     excuse.held = full && sim_overload_is_held(c, p, story, sizeof excuse.story, &excuse.holder);
     excuse.full = full && !excuse.held;
     excuse.unfit = !excuse.held && (full || sim_overload_is_slow(c, p, story, sizeof excuse.story));
-    excuse.stalled = !excuse.held && !excuse.unfit && sim_judges_refuser(c->judges, p) < 0 &&
+    excuse.stalled = !excuse.held && !excuse.unfit && refuser_of(c, p) < 0 &&
                      !is_rejected_by_service(c, p) &&
                      is_stalled(c, p, story, sizeof excuse.story);
     return excuse;
@@ -540,7 +556,9 @@ static void find_excuse(struct sim_cluster *c, struct sim_wait_reason *why,
 void sim_give_up(struct sim_cluster *c, struct sim_wait_reason *why,
                  const struct sim_patience *patience) {
     sim_judges_report_failed_upgrades(c->judges);
-    find_excuse(c, why, patience);
+    if (!c->run->is_probe) { /* which is too short to weigh excuses */
+        find_excuse(c, why, patience);
+    }
     char what[80];
     snprintf(what, sizeof what, "the cluster did not converge during %lld min without faults",
              (long long)((c->now - patience->began) / WG_MINUTE));

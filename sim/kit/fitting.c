@@ -30,6 +30,10 @@ static bool accepts_waits(const struct kit_target *target) {
            accepts(target, WG_VT_MESSAGE);
 }
 
+static bool needs_incidents(const struct kit_target *target) {
+    return accepts(target, WG_VT_INCIDENT) && !accepts_waits(target);
+}
+
 bool kit_needs_waiting_process(const struct kit_target *target) {
     return target->workload == NULL && accepts_waits(target) && !accepts(target, WG_VT_JOB) &&
            !accepts(target, WG_VT_PROCESS_INSTANCE) && !accepts(target, WG_VT_VARIABLE);
@@ -38,8 +42,9 @@ bool kit_needs_waiting_process(const struct kit_target *target) {
 /* An exporter of definitions alone gets few records from any load. */
 bool kit_needs_other_load(const struct kit_target *target, const struct wg_run_result *steady) {
     uint64_t records = kit_totals_of(steady, target).delivered;
-    bool may_get_more = accepts_waits(target);
-    bool has_few = records * INSTANCES_PER_RECORD < kit_counter(steady, KIT_INSTANCES);
+    bool may_get_more = accepts_waits(target) || needs_incidents(target);
+    bool has_few = records * (needs_incidents(target) ? 1 : INSTANCES_PER_RECORD) <
+                   kit_counter(steady, KIT_INSTANCES);
     return target->workload == NULL && target->load < KIT_COUNT(loads) && has_few &&
            (records == 0 || (may_get_more && target->load == 0 && kit_target_can_repeat(target)));
 }
@@ -47,6 +52,12 @@ bool kit_needs_other_load(const struct kit_target *target, const struct wg_run_r
 void kit_fit_load(json_t *scenario, const struct kit_target *target) {
     if (target->load == 0 || json_object_get(scenario, "processes") != NULL ||
         kit_entry(scenario, "workload", 0) == NULL) {
+        return;
+    }
+    if (target->load == 1 && needs_incidents(target)) {
+        for (size_t i = 0; kit_entry(scenario, "workload", i) != NULL; i++) {
+            KIT_SET(kit_entry(scenario, "workload", i), "failures: 100%%");
+        }
         return;
     }
     const struct load *load = &loads[target->load - 1];

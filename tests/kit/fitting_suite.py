@@ -119,6 +119,9 @@ class Filters(Card):
     def test_a_task_list_gets_user_tasks(self):
         self.passes("steady,sink-down", in_files(types=["USER_TASK"]))
 
+    def test_a_list_of_incidents_gets_some_after_each_fault(self):
+        self.passes("steady,kill,clock-jumps", in_files(types=["INCIDENT"]))
+
     def test_the_first_fuzzed_run_has_user_tasks(self):
         path = self.words("steady", in_files(types=["USER_TASK"]))[2]
         self.assertGreater(self.json(0, "plugin", "fuzz", path, "--runs", 1)["records"], 0)

@@ -253,7 +253,8 @@ JOBS = (
 
 @case
 def the_card_says_which_columns_are_checked():
-    done, _ = card(exporter(program="predicted.py", designs=["orders"]), "steady,sample-log", "--format", "json")
+    mine = exporter(program="predicted.py", designs=["orders"])
+    done, _ = card(mine, "steady,sample-log", "--format", "json")
     summary = json.loads(done.stdout)
     lines = "\n".join(summary["sink_model"])
     assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done

@@ -70,7 +70,7 @@ void wg_evidence_free(struct wg_evidence *evidence) {
 }
 
 json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {
-    if (evidence == NULL) {
+    if (evidence == NULL || evidence->exporter == NULL) {
         return NULL;
     }
     json_t *object = sim_must(json_pack("{ss*}", "stall", stall_names[evidence->stall]));
@@ -137,14 +137,19 @@ const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
     return fits ? evidence : &none;
 }
 
-/* A value may contain quotes itself. Double quotes enclose a name unless they follow a colon. */
+/* A value may contain quotes itself. Double quotes enclose a name unless they follow a colon.
+ * MySQL puts the names of columns in single quotes too. */
 static const char *end_of_value(const char *start, const char *at) {
+    static const char column[] = "column ";
+    size_t before = (size_t)(at - start), len = strlen(column);
     bool begins_word = at == start || !isalnum((unsigned char)at[-1]);
-    bool follows_colon = at - start >= 2 && at[-2] == ':';
-    if (!(*at == '\'' && begins_word) && !(*at == '"' && follows_colon)) {
+    bool follows_colon = before >= 2 && at[-2] == ':';
+    if ((!(*at == '\'' && begins_word) && !(*at == '"' && follows_colon)) ||
+        (before >= len && strncasecmp(at - len, column, len) == 0)) {
         return at;
     }
-    const char *last = strrchr(at, *at);
+    const char *last = strstr(at + 1, "' for column ");
+    last = last != NULL ? last : strrchr(at, *at);
     return last > at ? last + 1 : at + strlen(at);
 }
 

@@ -5,6 +5,10 @@
 
 #include <string.h>
 
+#define DUPLICATE_KEY                                                                              \
+    "The sink has this key already. Make the key unique for each record, and treat a record that " \
+    "is written again as stored."
+
 /* Responses that have one cause. */
 static const struct {
     const char *part, *advice;
@@ -14,21 +18,17 @@ static const struct {
      "Add a default partition. If the tables hold only the present by design, use --skip "
      "new-year,odd-numbers."},
     {"NOSCRIPT ", "Load the script again: the server forgets it when it restarts."},
+    {"23505 duplicate key", DUPLICATE_KEY},
+    {"1062 Duplicate entry", DUPLICATE_KEY},
+    {"E11000 duplicate key", DUPLICATE_KEY},
+    {"document already exists", DUPLICATE_KEY},
 };
-
-static const char *const duplicate_keys[] = {"23505 ", "1062 ", "E11000 ", "409"};
 
 static const char *advice_on_error(const struct wg_evidence *evidence) {
     const char *response = evidence->response != NULL ? evidence->response : "";
     for (size_t i = 0; i < sizeof responses / sizeof *responses; i++) {
         if (strstr(response, responses[i].part) != NULL) {
             return responses[i].advice;
-        }
-    }
-    for (size_t i = 0; i < sizeof duplicate_keys / sizeof *duplicate_keys; i++) {
-        if (strstr(response, duplicate_keys[i]) == response) {
-            return "The sink has this key already. Make the key unique for each record, and treat "
-                   "a record that is written again as stored.";
         }
     }
     return evidence->passes_without_value

@@ -337,7 +337,7 @@ json_t *kit_mark_json(const struct kit_card *card, const struct kit_mark *mark) 
                                               "logged", logged_json(run)));
         json_object_update_new(one, cause_json(&mark->cause));
         json_object_set_new(one, "failure", wg_json_text(mark->failure));
-        json_object_set_new(one, "evidence", wg_evidence_to_json(run->evidence));
+        json_object_set_new(one, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
         json_object_set_new(one, "unconfirmed", json_boolean(mark->is_unconfirmed));
         json_object_set_new(one, "flaky", kit_flaky_json(mark));
         char *headline = kit_story_headline(&card->naming, mark);

@@ -259,7 +259,7 @@ static json_t *describe_finding(const struct fuzz *fuzz) {
         "scenario", wg_json_text(mark->job.scenario->path), "seed", (json_int_t)mark->job.seed,
         "repeat", wg_json_text(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
         wg_json_text(mark->failure), "flaky", kit_flaky_json(mark));
-    json_object_set_new(finding, "evidence", wg_evidence_to_json(mark->job.result.evidence));
+    json_object_set_new(finding, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
     if (v != NULL && fuzz->bench->save != NULL) {
         char *path = kit_save_finding(fuzz->bench, &mark->job, v->invariant);
         json_object_set_new(finding, "saved", path != NULL ? wg_json_text(path) : json_null());

@@ -83,7 +83,8 @@ static bool agree(const char *one, const char *other) {
 
 /* A place is known with its function only in a new process. */
 static bool have_same_place(const char *one, const char *other) {
-    return one == NULL || other == NULL || strncmp(one, other, strcspn(one, ",")) == 0;
+    return one == NULL || other == NULL ||
+           text_equal((text_view){one, strcspn(one, ",")}, (text_view){other, strcspn(other, ",")});
 }
 
 /* These kinds describe the bug, whichever input has provoked it. */
@@ -298,7 +299,10 @@ static void shrink(struct kit_test *test, struct kit_mark *mark) {
         mark->cause.is_minimal = shrinking.output.is_minimal;
         adopt(test->bench, mark, &small);
     }
-    kit_culprit_move(&shrinking.culprit, &mark->job.result);
+    if (!is_smaller || is_confirmed) { /* otherwise the probes may have chased another failure */
+        kit_culprit_move(&shrinking.culprit, &mark->job.result);
+    }
+    kit_culprit_done(&shrinking.culprit);
     cli_bench_job_done(&small, false);
 }
 
@@ -308,7 +312,9 @@ void kit_find_cause(struct kit_test *test, struct kit_mark *mark) {
         can_shrink(test, &mark->job)) {
         shrink(test, mark);
     }
-    mark->cause.inputs.needs_partitions = mark->job.scenario->cluster.partitions > 1;
+    mark->cause.inputs.needs_partitions =
+        mark->job.scenario->cluster.partitions > 1 &&
+        (mark->cause.is_minimal || !mark->cause.inputs.has_faults);
     if (mark->cause.first == NULL) { /* the smaller run may have shown more */
         kit_join_group(&test->card, mark, mark->cause.inputs);
     }

@@ -220,6 +220,9 @@ void kit_culprit_move(struct kit_culprit *culprit, struct wg_run_result *run) {
             evidence->passes_without_value = evidence->field != NULL;
         }
     }
+}
+
+void kit_culprit_done(struct kit_culprit *culprit) {
     free(culprit->record);
     free(culprit->field);
     free(culprit->value);

@@ -22,7 +22,8 @@ struct kit_experimenter {
 struct kit_culprit kit_find_culprit(struct kit_experimenter experimenter,
                                     const struct sim_scenario *scenario,
                                     const struct wg_run_result *failed);
-/* Adds it to the run's evidence, and frees it. */
+/* Adds it to the run's evidence. */
 void kit_culprit_move(struct kit_culprit *culprit, struct wg_run_result *run);
+void kit_culprit_done(struct kit_culprit *culprit);
 
 #endif

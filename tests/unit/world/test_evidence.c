@@ -215,6 +215,8 @@ static void signatures_leave_out_values_but_keep_names(void **state) {
                         "1292 Bad for due at row");
     assert_string_equal(wg_error_signature("column \"due\" can't take: \"a b\"").text,
                         "column due can t take");
+    assert_string_equal(wg_error_signature("1366 Bad: 'it's' for column 'due' at row 2").text,
+                        "1366 Bad for column due at row");
 }
 
 static void expect_place(const char *output, const char *expected) {

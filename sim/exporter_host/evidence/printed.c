@@ -8,7 +8,7 @@
 
 #include <stdlib.h>
 
-enum { TAIL_BYTES = 64 << 10, STACK_BYTES = 8 << 10, ERROR_BYTES = 400 };
+enum { TAIL_BYTES = 64 << 10, STACK_BYTES = 8 << 10, ERROR_BYTES = 400, MOST_TRACES = 50 };
 
 char *sim_read_tail(const char *path) {
     char *tail = sim_must_zeros(TAIL_BYTES + 1);
@@ -31,18 +31,30 @@ static void add_stacks(struct wg_evidence *evidence, const char *output) {
     free(threads);
 }
 
-/* The time of a printed exception is unknown. The last one explains only how an exporter ended. */
-static void add_exception(struct wg_evidence *evidence, const char *output, bool has_ended) {
+static char *copy_of_error(text_view line) {
+    return sim_must(strndup(line.ptr, line.len < ERROR_BYTES ? line.len : ERROR_BYTES));
+}
+
+/* Either text may have a prefix, such as a time or "the flush failed". */
+static bool is_same_error(const struct wg_evidence *evidence, text_view line) {
+    struct wg_evidence reported = {.error = evidence->error, .response = evidence->response};
+    struct wg_evidence printed = {.error = copy_of_error(line)};
+    bool is_same = wg_evidence_covers(&reported, printed.error) ||
+                   wg_evidence_covers(&printed, reported.error);
+    free(printed.error);
+    return is_same;
+}
+
+void sim_evidence_add_exception(struct wg_evidence *evidence, char *output, bool has_ended) {
     text_view line = sim_exception_in(output);
-    char *error = sim_must(strndup(line.ptr, line.len < ERROR_BYTES ? line.len : ERROR_BYTES));
     if (evidence->error == NULL && line.len > 0 && has_ended) {
-        evidence->error = sim_must_copy(error);
+        evidence->error = copy_of_error(line);
     }
-    if (evidence->place == NULL &&
-        wg_evidence_covers(&(struct wg_evidence){.error = evidence->error}, error)) {
-        evidence->place = sim_place_in(output);
+    for (int i = 0; i < MOST_TRACES && line.len > 0 && evidence->place == NULL; i++) {
+        evidence->place = is_same_error(evidence, line) ? sim_place_in(output) : NULL;
+        output[line.ptr - output] = '\0';
+        line = sim_exception_in(output);
     }
-    free(error);
 }
 
 void sim_evidence_add_printed(struct wg_run_result *run, const char *folder) {
@@ -55,8 +67,8 @@ void sim_evidence_add_printed(struct wg_run_result *run, const char *folder) {
             run->evidence->exporter = sim_must_copy(cause->exporter);
         }
         add_stacks(run->evidence, output);
-        add_exception(run->evidence, output,
-                      wg_is_stall(cause) || strcmp(cause->invariant, "plugin-crash") == 0);
+        bool has_ended = wg_is_stall(cause) || strcmp(cause->invariant, "plugin-crash") == 0;
+        sim_evidence_add_exception(run->evidence, output, has_ended);
     }
     free(output);
     free(path);

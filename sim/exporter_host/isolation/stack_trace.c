@@ -1,5 +1,5 @@
-/* Python names an exception after its frames, Java and Node.js before them, and Go in a line that
- * begins with "panic:". Frames are indented. */
+/* Python names an exception after its frames, and Java, Node.js and Go before them. Frames are
+ * indented, except for the line with the function in Go. */
 #include "sim/exporter_host/isolation/stack_trace.h"
 
 #include "sim/os/files.h"
@@ -16,6 +16,16 @@ bool sim_names_exception(text_view line) {
            memmem(line.ptr, line.len, "Exception", strlen("Exception")) != NULL;
 }
 
+static bool is_go_frame(const char *line) {
+    return line[0] == '\t' && memmem(line, strcspn(line, "\n"), ".go:", strlen(".go:")) != NULL;
+}
+
+static bool is_inside_go_trace(text_view line) {
+    const char *end = line.ptr + line.len;
+    return begins(line.ptr, "goroutine ") || begins(line.ptr, "[signal ") ||
+           is_go_frame(end + strspn(end, "\r\n"));
+}
+
 text_view sim_exception_in(const char *output) {
     text_view found = {"", 0}, heading = found;
     bool is_in_traceback = false, is_in_message = false;
@@ -24,13 +34,15 @@ text_view sim_exception_in(const char *output) {
         size_t indent = strspn(at, " \t");
         at += line.len;
         if (indent > 0) {
-            bool is_frame = begins(line.ptr + indent, "at ");
+            bool is_frame = begins(line.ptr + indent, "at ") || is_go_frame(line.ptr);
             found = is_frame && heading.len > 0 ? heading : found;
             is_in_message = is_in_message && !is_frame;
         } else if (is_in_traceback || begins(line.ptr, "panic: ")) {
             found = line;
+            heading = is_in_traceback ? heading : line;
+            is_in_message = is_in_message || !is_in_traceback;
             is_in_traceback = false;
-        } else {
+        } else if (!is_inside_go_trace(line)) {
             is_in_traceback = begins(line.ptr, "Traceback (most recent call last)");
             heading = sim_names_exception(line) || !is_in_message ? line : heading;
             is_in_message = is_in_message || sim_names_exception(line);
@@ -43,7 +55,8 @@ text_view sim_exception_in(const char *output) {
 
 static bool is_of_library(const char *frame) {
     static const char *const signs[] = {"/lib/python", "/lib64/python", "-packages/", "\"<",
-                                        "node_modules", "node:", "/pkg/mod/", "/src/runtime/"};
+                                        "node_modules", "node:", "/pkg/mod/", "/src/runtime/",
+                                        "/local/go/src/", "/usr/lib/go", "\truntime/"};
     bool is_found = false;
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
         is_found |= strstr(frame, signs[i]) != NULL;
@@ -78,7 +91,9 @@ char *sim_place_in(const char *output) {
         traceback = at++;
     }
     bool is_python = traceback != NULL;
-    text_view rest = is_python ? text_between(traceback, exception.ptr) : text_of(exception.ptr);
+    const char *panic = strstr(exception.ptr, "\npanic("); /* the frames above it recover */
+    text_view rest = is_python ? text_between(traceback, exception.ptr)
+                               : text_of(panic != NULL ? panic : exception.ptr);
     while (rest.len > 0 && (is_python || place == NULL)) {
         char *found = place_of_frame(text_cut(&rest, '\n'), is_python);
         if (found != NULL) {

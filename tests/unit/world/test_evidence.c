@@ -1,6 +1,7 @@
 /* What an observer concludes from literal histories of calls, requests and errors. */
 #include "reports/evidence.h"
 #include "sim/exporter_host/evidence/observer.h"
+#include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/os/secrets/secrets.h"
 #include "waggle/base/bytes.h"
@@ -235,6 +236,22 @@ static void the_place_is_the_innermost_frame_outside_libraries(void **state) {
                  "a.js:3");
     expect_place("panic: no\n\ngoroutine 1 [running]:\nmain.main()\n\t/x/a.go:4 +0x1\n", "a.go:4");
     expect_place("IOException: no\n\tat java.base/java.io.File.read(File.java:1)\n", "");
+    expect_place("no space\nmain.write\n\t/x/a.go:4\nmain.main\n\t/x/a.go:9\n", "a.go:4");
+    expect_place("nil map\ngoroutine 1 [running]:\nmain.main.func1()\n\t/x/a.go:2 +0x1\n"
+                 "panic({0x1})\n\t/usr/local/go/src/runtime/panic.go:7 +0x1\n"
+                 "main.main()\n\t/x/a.go:4 +0x1\n",
+                 "a.go:4");
+}
+
+static void the_place_comes_from_the_trace_of_the_reported_error(void **state) {
+    (void)state;
+    char error[] = "the flush has failed: Invalid time value";
+    char output[] = "RangeError: Invalid time value\n    at f (/x/a.js:3:1)\n"
+                    "Error: the buffer is full\n    at g (/x/a.js:9:1)\n";
+    struct wg_evidence evidence = {.error = error};
+    sim_evidence_add_exception(&evidence, output, true);
+    assert_string_equal(evidence.place, "a.js:3");
+    free(evidence.place);
 }
 
 #define OBSERVED(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
@@ -249,6 +266,7 @@ int main(void) {
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
         cmocka_unit_test(signatures_leave_out_values_but_keep_names),
+        cmocka_unit_test(the_place_comes_from_the_trace_of_the_reported_error),
         cmocka_unit_test(the_place_is_the_innermost_frame_outside_libraries)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

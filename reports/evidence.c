@@ -115,6 +115,20 @@ struct wg_evidence *wg_evidence_from_json(const json_t *object) {
     return evidence;
 }
 
+char *wg_evidence_to_text(const struct wg_evidence *evidence) {
+    json_t *object = wg_evidence_to_json(evidence);
+    char *text = sim_must(json_dumps(object, JSON_COMPACT));
+    json_decref(object);
+    return text;
+}
+
+struct wg_evidence *wg_evidence_from_text(const char *text, size_t len) {
+    json_t *object = json_loadb(text, len, 0, NULL);
+    struct wg_evidence *evidence = wg_evidence_from_json(object);
+    json_decref(object);
+    return evidence;
+}
+
 /* --- comparing -------------------------------------------------------------------------------- */
 
 bool wg_is_stall(const struct wg_result_violation *violation) {

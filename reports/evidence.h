@@ -6,6 +6,8 @@
 #include "reports/phrase.h"
 #include "reports/result.h"
 
+#include <stddef.h>
+
 struct json_t;
 struct wg_overview;
 
@@ -53,6 +55,9 @@ struct wg_evidence {
 void wg_evidence_free(struct wg_evidence *evidence);
 struct json_t *wg_evidence_to_json(const struct wg_evidence *evidence);
 struct wg_evidence *wg_evidence_from_json(const struct json_t *object);
+/* The same as text, which is to be freed. Invalid text gives NULL. */
+char *wg_evidence_to_text(const struct wg_evidence *evidence);
+struct wg_evidence *wg_evidence_from_text(const char *text, size_t len);
 /* Lets `edit` change each string in place. */
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx);

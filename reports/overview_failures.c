@@ -97,7 +97,7 @@ static void add_steps(struct wg_overview *overview, const struct wg_run_result *
     }
     add_step(&story, (struct step){.at_ns = cause->at_ns, .is_essential = true});
     for (const struct step *step = story.steps; step < story.steps + story.count; step++) {
-        if (step->is_essential && evidence->stall != WG_STALL_NONE) {
+        if (step->is_essential && evidence->stall != WG_STALL_NONE && wg_is_stall(cause)) {
             wg_overview_add(overview, WG_ROW_STEP, "checker", "%s/%s (blame: %s)", cause->invariant,
                             cause->reason, cause->blame);
         } else if (step->is_essential) {

@@ -143,10 +143,11 @@ struct wg_exporter_ctx {
     uint64_t last_file_kind;            /* of its latest file operation */
 };
 
-/* A reference run has no hooks, and is not observed. */
+/* A reference run has no hooks, and its own observer. */
 static inline struct sim_observer *sim_plugin_observer(const struct sim_plugin_port *port,
                                                        uint32_t exporter) {
-    return port->options.hooks != NULL ? port->options.exporters[exporter].observer : NULL;
+    return port->options.hooks != NULL ? port->options.exporters[exporter].observer
+                                       : port->options.reference_observer;
 }
 
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its

@@ -7,11 +7,11 @@
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
+#include "sim/exporter_host/storage_checks/storage_checks.h"
 #include "sim/os/real_time.h"
 #include "sim/run/cluster/run_folder.h"
 #include "sim/run/convergence.h"
 
-#include <jansson.h>
 #include <stdlib.h>
 
 /* Real time. */
@@ -33,14 +33,6 @@ void sim_evidence_note_threads(const struct sim_cluster *c, uint32_t exporter) {
     }
 }
 
-/* To be freed. */
-static char *serialised(const struct wg_evidence *evidence) {
-    json_t *object = wg_evidence_to_json(evidence);
-    char *json = sim_must(json_dumps(object, JSON_COMPACT));
-    json_decref(object);
-    return json;
-}
-
 void sim_evidence_publish(struct sim_cluster *c) {
     struct sim_black_box *box = c->run->black_box;
     struct sim_stall_watch *watch = &c->plugins.stall;
@@ -60,7 +52,7 @@ void sim_evidence_publish(struct sim_cluster *c) {
     if (evidence->stacks != NULL && strlen(evidence->stacks) > sizeof box->evidence / 2) {
         evidence->stacks[sizeof box->evidence / 2] = '\0';
     }
-    char *json = serialised(evidence);
+    char *json = wg_evidence_to_text(evidence);
     snprintf(box->evidence, sizeof box->evidence, "%s", json);
     free(json);
     wg_evidence_free(evidence);
@@ -95,22 +87,25 @@ static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
         !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
         return NULL;
     }
-    json_t *object = json_loadb((const char *)bytes, len, 0, NULL);
-    struct wg_evidence *evidence = wg_evidence_from_json(object);
-    json_decref(object);
-    return evidence;
+    return wg_evidence_from_text((const char *)bytes, len);
 }
 
 void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result) {
     const struct wg_result_violation *cause = wg_failure_cause(result);
     const struct sim_run_folder *folder = c->run->folder;
     const struct sim_observer *observer = NULL;
+    const char *of_reference = "";
     for (uint32_t i = 0; cause != NULL && i < c->scenario->exporter_count; i++) {
         if (cause->exporter != NULL && strcmp(cause->exporter, c->plugins.exporters[i].id) == 0) {
             observer = c->plugins.exporters[i].observer;
+            of_reference = sim_storage_checks_evidence(c->plugins.storage_checks, i);
         }
     }
     if (observer == NULL || (result->evidence = take_recorded(folder->tape)) != NULL) {
+        return;
+    }
+    if (strcmp(cause->reason, "fails-without-faults") == 0) { /* recorded with the findings */
+        result->evidence = wg_evidence_from_text(of_reference, strlen(of_reference));
         return;
     }
     result->evidence = sim_observer_evidence(observer, cause);
@@ -119,7 +114,7 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
         sim_evidence_add_printed(result, c->run->output_dir);
     }
     if (!folder->replays) {
-        char *json = serialised(result->evidence);
+        char *json = wg_evidence_to_text(result->evidence);
         sim_plugin_tape_put(folder->tape, SIM_TAPE_EVIDENCE, json, strlen(json));
         free(json);
     }

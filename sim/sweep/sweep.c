@@ -32,7 +32,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <jansson.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -391,9 +390,7 @@ static void finish_from_box(struct state *state, struct slot *slot) {
     sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
     if (wg_is_stall(wg_failure_cause(&job->result))) {
         size_t len = strnlen(box->evidence, sizeof box->evidence);
-        json_t *evidence = json_loadb(box->evidence, len, 0, NULL);
-        job->result.evidence = wg_evidence_from_json(evidence);
-        json_decref(evidence);
+        job->result.evidence = wg_evidence_from_text(box->evidence, len);
     }
     const char *run_dir = state->sweep->worker.run_dir;
     if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {

@@ -176,6 +176,9 @@ class State(Case):
         args, sink = {"design": "counter", "mostPending": 200}, {"state": ROWS}
         message = self.fails(args, sink, "sink-state", "fails-without-faults", faults=[])
         self.assertIn("the batch is too large", message)
+        seen = json.loads((self.folder / "out/results.json").read_text())["runs"][0]["evidence"]
+        self.assertEqual(seen["error"], "ValueError: the batch is too large")
+        self.assertRegex(seen["place"], r"^planted_exporter.py:\d+, in flush")
 
     def test_rows_that_one_of_two_equal_deliveries_lacks_are_a_finding(self):
         args = {"design": "projection", "losesInRun": 2, "counter": str(self.folder / "runs")}

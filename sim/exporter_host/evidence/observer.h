@@ -1,6 +1,5 @@
 /* Follows what a user's exporter does in a run, to explain a failure (reports/evidence.h).
- * The functions that report something to it accept NULL, which stands for a built-in exporter or
- * a reference run. */
+ * The functions that report something to it accept NULL, which stands for a built-in exporter. */
 #ifndef SIM_EXPORTER_HOST_OBSERVER_H
 #define SIM_EXPORTER_HOST_OBSERVER_H
 
@@ -15,7 +14,7 @@ struct wg_result_violation;
 /* Everything is borrowed. */
 struct sim_observer_options {
     const char *exporter;
-    uint32_t index;       /* among the scenario's exporters */
+    uint32_t index;       /* among the scenario's exporters; UINT32_MAX in a reference run */
     const char *database; /* its `sink.database`, or NULL */
     uint32_t partitions;
     const wg_time *now, *t0;
@@ -67,5 +66,7 @@ struct sim_standstill sim_observer_standstill(const struct sim_observer *observe
 /* `violation`: NULL for a stall that is still going on. */
 struct wg_evidence *sim_observer_evidence(const struct sim_observer *observer,
                                           const struct wg_result_violation *violation);
+/* For a reference run, which gives up after a few attempts: only the error and its record. */
+struct wg_evidence *sim_observer_last_failure(const struct sim_observer *observer);
 
 #endif

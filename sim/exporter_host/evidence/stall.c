@@ -302,3 +302,34 @@ struct wg_evidence *sim_observer_evidence(const struct sim_observer *observer,
     evidence->exporter = sim_must_copy(observer->options.exporter);
     return evidence;
 }
+
+/* The run has given up before any error could repeat often enough. */
+static void explain_by_last_error(const struct stall *stall, struct wg_evidence *evidence) {
+    const struct sim_observer *observer = stall->observer;
+    wg_time since = stall->calm_since;
+    const struct sim_observed_event *cause = sim_events_last(observer, SIM_SAW_REJECTION, since);
+    if (cause != NULL) {
+        sim_events_quote(observer, error_after(observer, cause), evidence);
+    }
+    cause = cause != NULL ? cause : sim_events_last(observer, SIM_SAW_ERROR, since);
+    cause = cause != NULL ? cause : sim_events_last(observer, SIM_SAW_EXPORT_ERROR, since);
+    if (cause != NULL) {
+        blame_error(stall, WG_STALL_NONE, (struct repetition){cause, cause, 0}, evidence);
+    }
+}
+
+struct wg_evidence *sim_observer_last_failure(const struct sim_observer *observer) {
+    struct wg_evidence *evidence = sim_must_zeros(sizeof *evidence);
+    const struct sim_observed_event *last =
+        sim_events_last(observer, SIM_SAW_REJECTION | SIM_SAW_ERROR | SIM_SAW_EXPORT_ERROR, 0);
+    struct stall stall = stall_of(observer, last != NULL ? last->partition : 0);
+    stall = stall.stream != NULL ? stall : stall_of(observer, 0); /* a thread has reported it */
+    if (stall.stream != NULL && !explain_by_error(&stall, evidence)) {
+        explain_by_last_error(&stall, evidence);
+    }
+    /* No probe can look for these positions: they are not those of the scenario's log. */
+    evidence->first_suspect = evidence->last_suspect = evidence->likely_suspect = 0;
+    wg_evidence_edit(evidence, mask, observer->options.secrets);
+    evidence->exporter = sim_must_copy(observer->options.exporter);
+    return evidence;
+}

@@ -238,13 +238,14 @@ static wg_time granted_clock(const struct sim_plugin_port *port, bool had_fault)
     return cli_monotonic_ns() + port->jumps.skipped / (had_fault ? SKIPPED_PER_GRANTED : 1);
 }
 
-/* With one instance and no fault, there is nothing in the server that could expire. */
+/* With one instance and no fault, there is nothing in the server that could expire. A reference
+ * run may follow another one on the same sink. */
 static bool is_rejected_for_good(const struct sim_plugin_proxy *proxy) {
     enum { ATTEMPTS = 30 };
     const struct sim_observer *observer = sim_plugin_observer(proxy->port, proxy->exporter);
     struct sim_standstill standstill = sim_observer_standstill(observer);
-    return proxy->port->jumps.opens == 1 && !standstill.had_fault &&
-           standstill.rejections >= ATTEMPTS;
+    return proxy->port->options.hooks != NULL && proxy->port->jumps.opens == 1 &&
+           !standstill.had_fault && standstill.rejections >= ATTEMPTS;
 }
 
 /* A client that gets responses may be waiting for a lease, which expires by the server's clock. */

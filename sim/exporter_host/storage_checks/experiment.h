@@ -76,12 +76,15 @@ struct sim_trial {
     struct sim_feed_stream *stream;     /* if set, it replaces the feed (reference_feed.h) */
 };
 
+#define SIM_FEED_EVIDENCE_BYTES 4096
+
 struct sim_reference {
     uint32_t delivery;
     char problem[512];     /* why there is no result; "" = there is one */
     bool has_failed;       /* the problem is that the exporter or a listing failed in it */
     bool is_blamed;        /* the exporter has, although its records were valid */
     bool has_crashed;
+    char evidence[SIM_FEED_EVIDENCE_BYTES]; /* for that blame, as JSON; "" = none */
     bool is_misconfigured; /* the problem is an error in the scenario */
     bool is_over_budget;   /* it was not run, and the runner has reported that */
     struct sim_rowset state;

@@ -515,6 +515,8 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
     case SIM_FOUND_PLACE:
         checks->place = sim_finding_place(f, text);
         break;
+    case SIM_FOUND_EVIDENCE:
+        break;
     case SIM_FOUND_BUDGET_SPENT:
         sim_judges_not_checked(judges, "sink-experiments", (int32_t)f->exporter, text, 1);
         break;
@@ -546,6 +548,18 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
         count(checks, f);
         break;
     }
+}
+
+const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks,
+                                        uint32_t exporter) {
+    struct sim_finding f;
+    size_t offset = 0;
+    for (const char *text; (text = sim_findings_next(&checks->findings, &offset, &f)) != NULL;) {
+        if (f.kind == SIM_FOUND_EVIDENCE && f.exporter == exporter) {
+            return text;
+        }
+    }
+    return "";
 }
 
 /* Recordings of runs without findings, and older ones, have no such entry. */

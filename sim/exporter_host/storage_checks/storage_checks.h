@@ -70,5 +70,7 @@ struct sim_order_counters sim_storage_checks_order(const struct sim_storage_chec
 bool sim_storage_checks_compared_state(const struct sim_storage_checks *checks, uint32_t exporter);
 /* A line for each table of the sinks' models, or NULL. */
 const char *sim_storage_checks_model(struct sim_storage_checks *checks);
+/* Of the exporter's first failure in a reference run or the sample log, as JSON; "" = none. */
+const char *sim_storage_checks_evidence(const struct sim_storage_checks *checks, uint32_t exporter);
 
 #endif

@@ -93,20 +93,24 @@ static bool stall_names_cause(const struct wg_evidence *evidence) {
            evidence->stall == WG_STALL_IGNORES_RECORDS;
 }
 
-static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidence *other) {
-    return one->stall == other->stall && is_equal(one->signature, other->signature) &&
-           (one->stall == WG_STALL_REQUEST_REJECTED
-                ? agree(one->request, other->request)
-                : one->signature == NULL || have_same_place(one->place, other->place));
+/* A timer and `export` may report one exception in different words. */
+static bool is_same_exception(const struct wg_evidence *one, const struct wg_evidence *other) {
+    return one->place != NULL && other->place != NULL && one->error != NULL &&
+           other->error != NULL &&
+           is_equal(wg_error_signature(one->error).text, wg_error_signature(other->error).text);
 }
 
-/* A reference run has no evidence, but its failure quotes the error, without the server's code. */
-static bool quotes_stall(const struct kit_mark *reference, const struct kit_mark *stall) {
-    const struct wg_result_violation *violation = kit_mark_violation(reference);
-    const char *signature = kit_mark_evidence(stall)->signature;
-    const char *words = signature != NULL ? strchr(signature, ' ') : NULL;
-    return words != NULL && is_equal(violation->reason, "fails-without-faults") &&
-           strstr(wg_error_signature(violation->message).text, words) != NULL;
+/* A reference run may have an error without a kind of stall. */
+static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidence *other) {
+    if (one->signature == NULL || other->signature == NULL) {
+        return one->stall == other->stall;
+    }
+    bool is_same_error = is_equal(one->signature, other->signature);
+    if (one->response != NULL || other->response != NULL) {
+        return is_same_error && agree(one->request, other->request);
+    }
+    return (is_same_error || is_same_exception(one, other)) &&
+           have_same_place(one->place, other->place);
 }
 
 static bool lacks_rows(const struct wg_result_violation *violation) {
@@ -139,8 +143,7 @@ static bool has_same_cause(const struct kit_mark *mark, struct kit_inputs inputs
     if (stall_names_cause(seen) && stall_names_cause(before)) {
         return is_same_stall(seen, before);
     }
-    if (quotes_stall(mark, earlier) || quotes_stall(earlier, mark) ||
-        explains_damage(earlier, mark, inputs)) {
+    if (explains_damage(earlier, mark, inputs)) {
         return true;
     }
     if (!wg_same_symptom(&mark->job.result, &earlier->job.result) || inputs.has_history) {
@@ -207,8 +210,10 @@ static bool lacks_situation(const struct kit_mark *mark, const struct kit_target
             kit_first_unmet(first, target, &small->result) != NULL);
 }
 
+/* In the run itself: a probe makes no reference runs. */
 static bool is_explained_stall(const struct cli_job *job) {
-    return wg_evidence_of(&job->result, kit_main_violation(&job->result))->stall != WG_STALL_NONE;
+    return wg_is_stall(wg_failure_cause(&job->result)) &&
+           wg_evidence_of(&job->result, kit_main_violation(&job->result))->stall != WG_STALL_NONE;
 }
 
 /* A saved finding could never pass with a needless fault that waits for an event in vain. */

@@ -306,7 +306,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     }
     bool shows_fault = add_steps(&story);
     wg_add_operations(overview, story.evidence, story.essential);
-    if (story.evidence->stall == WG_STALL_NONE) {
+    if (story.evidence->stall == WG_STALL_NONE || !wg_is_stall(story.violation)) {
         add_damage(&story);
     }
     add_output(&story);

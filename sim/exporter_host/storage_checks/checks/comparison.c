@@ -15,6 +15,9 @@ enum sim_outcome sim_check_result(const struct sim_subject *subject,
     enum sim_unchecked code =
         run->has_failed ? SIM_UNCHECKED_STATE_WITHOUT_REFERENCE : SIM_UNCHECKED_STATE_NOT_COMPARED;
     if (run->is_blamed) {
+        if (run->evidence[0] != '\0') {
+            sim_subject_find(subject, SIM_FOUND_EVIDENCE, 0, run->evidence);
+        }
         return sim_violated(subject, SIM_MISMATCH_FAILS_IN_REFERENCE, NULL, "%s", run->problem);
     }
     return run->problem[0] == '\0' ? SIM_HELD

@@ -185,6 +185,9 @@ static json_t *conclude(const struct learning *l, const struct sim_sample_run *f
         const struct sim_reference *outcome = &failed->outcome;
         set_text(model, outcome->is_misconfigured ? "error" : "problem", text_of(outcome->problem));
         json_object_set_new(model, "failure", json_boolean(outcome->is_blamed));
+        if (outcome->evidence[0] != '\0') {
+            json_object_set_new(model, "evidence", json_string(outcome->evidence));
+        }
     }
     if (sim_set_has(model, "tables") && !sim_has_no_earlier_export(subject, model, &error)) {
         set_text(model, "error", text_all(&error));
@@ -369,6 +372,10 @@ static void add_findings(const struct sim_subject *subject) {
                          json_integer_value(json_object_get(model, "entities")), "");
     }
     if (json_is_true(json_object_get(model, "failure"))) {
+        const char *evidence = json_string_value(json_object_get(model, "evidence"));
+        if (evidence != NULL) {
+            sim_subject_find(subject, SIM_FOUND_EVIDENCE, 0, evidence);
+        }
         sim_subject_find(subject, SIM_FOUND_MISMATCH, SIM_MISMATCH_FAILS_IN_SAMPLE, problem);
         return;
     }

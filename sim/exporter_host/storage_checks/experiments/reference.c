@@ -95,6 +95,7 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
                                        .steps = request->steps,
                                        .stream = request->stream,
                                        .documents = request->documents,
+                                       .evidence = reference->evidence,
                                        .reuses_program = request->reuses_program};
     char error[SIM_FEED_ERROR_BYTES];
     sim_work_add(SIM_WORK_RUNS, 1);

@@ -11,6 +11,7 @@
 #include "sim/exporter_host/exporter_log.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
+#include "sim/exporter_host/storage_checks/experiments/reference_evidence.h"
 #include "sim/exporter_host/storage_checks/run_id.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
@@ -40,6 +41,7 @@ enum { LOG_WARNING = 1 }; /* as in exporter.h */
 /* With the parent process. */
 struct shared {
     struct sim_log_line error;
+    char evidence[SIM_FEED_EVIDENCE_BYTES];
     volatile bool is_waiting, is_settled;
     uint32_t list_limit;
     size_t steps_read;
@@ -51,6 +53,7 @@ struct shared {
 struct feeder {
     const struct sim_feed_options *options;
     struct shared *shared;
+    const struct sim_plugin_port_options *port;
     struct sim_director director;
     struct real_sink *real_sink;
     bool is_settling; /* only timers run, until the records so far are acknowledged */
@@ -356,19 +359,26 @@ static void count_error(struct feeder *feeder) {
 }
 
 /* Keeps the last of the most severe lines. */
-static void note_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
-                     int32_t level, const char *text, size_t len) {
-    struct sim_log_line *error = &((struct feeder *)ctx)->shared->error;
-    (void)node;
-    (void)partition;
-    (void)exporter;
-    if (level <= LOG_WARNING && ((struct feeder *)ctx)->is_settling) {
-        count_error(ctx);
+static void keep_error(struct feeder *feeder, int32_t level, const char *text, size_t len) {
+    struct sim_log_line *error = &feeder->shared->error;
+    if (level <= LOG_WARNING && feeder->is_settling) {
+        count_error(feeder);
     }
     if (text != NULL && level <= error->level) {
         error->level = level;
         sim_log_line_set_text(error, text, len);
     }
+}
+
+static void note_log(void *ctx, wg_node_id node, wg_partition_id partition, uint32_t exporter,
+                     int32_t level, const char *text, size_t len) {
+    struct feeder *feeder = ctx;
+    (void)node;
+    (void)partition;
+    (void)exporter;
+    sim_observe_log(feeder->port->reference_observer, level,
+                    (text_view){text, text != NULL ? len : 0});
+    keep_error(feeder, level, text, len);
 }
 
 /* An exporter may swallow the errors that it gets from its server. */
@@ -378,7 +388,7 @@ static void before_call(void *ctx) {
     if (route->errors > feeder->server_errors && feeder->is_settling) {
         char *text = cli_text("the server responded: %s", route->last_error);
         sim_secrets_mask_text(feeder->options->scenario->secrets, text);
-        note_log(ctx, 0, 0, 0, LOG_WARNING, text, strlen(text));
+        keep_error(ctx, LOG_WARNING, text, strlen(text));
         free(text);
     }
     feeder->server_errors = route->errors;
@@ -386,7 +396,7 @@ static void before_call(void *ctx) {
 }
 
 static void note_failure(void *ctx, const char *message) {
-    note_log(ctx, 0, 0, 0, 0, message, strlen(message));
+    keep_error(ctx, 0, message, strlen(message));
     ((struct feeder *)ctx)->director.has_failed = true;
 }
 
@@ -404,6 +414,9 @@ static void note_last_words(void *ctx, const char *words, bool is_breach) {
     if (!shared->is_stopped) {
         shared->error.level = words[0] != '\0' ? 0 : LOG_WARNING;
         sim_log_line_set_text(&shared->error, words, strlen(words));
+    }
+    if (words[0] != '\0') {
+        sim_reference_explain(((struct feeder *)ctx)->port, true, shared->evidence);
     }
 }
 
@@ -500,6 +513,18 @@ static int64_t wall_offset_of(const struct sim_feed_options *options) {
            ((options->delivery & SIM_OTHER_CLOCK) != 0 ? other_ms : 0);
 }
 
+static enum sim_feed_end feed_and_finish(struct feeder *feeder) {
+    enum sim_feed_end end = feeder->options->stream != NULL  ? feed_stream(feeder)
+                            : feeder->options->steps != NULL ? feed_steps(feeder)
+                                                             : feed_all(feeder);
+    if (end == SIM_FEED_REJECTED) {
+        sim_reference_explain(feeder->port, false, feeder->shared->evidence);
+    }
+    sim_plugin_port_finish(feeder->director.port);
+    save_documents(feeder);
+    return end;
+}
+
 static enum sim_feed_end direct(const struct sim_feed_options *options, struct shared *shared) {
     struct sim_scenario alone = *options->scenario;
     struct sim_exporter_options exporter = alone.exporters[options->exporter];
@@ -546,14 +571,12 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
     port.run_id = options->run_id;
     port.printed = memfd_create("printed", MFD_CLOEXEC); /* for the cause of a crash */
     port.secrets = alone.secrets;
+    port.reference_observer = sim_reference_observer(options, &feeder.director);
     sim_run_id_export(options->run_id);
+    feeder.port = &port;
     feeder.director.services = port.services;
     feeder.director.port = sim_plugin_port_new(&port);
-    enum sim_feed_end end = options->stream != NULL  ? feed_stream(&feeder)
-                            : options->steps != NULL ? feed_steps(&feeder)
-                                                     : feed_all(&feeder);
-    sim_plugin_port_finish(feeder.director.port);
-    save_documents(&feeder);
+    enum sim_feed_end end = feed_and_finish(&feeder);
     sim_plugin_port_cut_off(feeder.director.port, WG_NODE_NONE);
     sim_plugin_port_free(feeder.director.port);
     sim_director_done(&feeder.director);
@@ -563,6 +586,7 @@ static enum sim_feed_end direct(const struct sim_feed_options *options, struct s
         real_sink_free(feeder.real_sink);
     }
     sim_choices_free(port.choices);
+    sim_observer_free(port.reference_observer);
     close(port.printed);
     return end;
 }
@@ -618,6 +642,9 @@ enum sim_feed_end sim_reference_feed(const struct sim_feed_options *options,
     load_documents(options, shared);
     close(shared->documents);
     snprintf(ret_error, SIM_FEED_ERROR_BYTES, "%.*s", SIM_FEED_ERROR_BYTES - 1, shared->error.text);
+    if (end == SIM_FEED_REJECTED || end == SIM_FEED_CRASHED) {
+        memcpy(options->evidence, shared->evidence, SIM_FEED_EVIDENCE_BYTES - 1);
+    }
     if (options->steps != NULL) {
         options->steps->list_limit = shared->list_limit;
         options->steps->has_stalled = shared->has_stalled;

@@ -45,6 +45,7 @@ struct sim_feed_options {
     struct sim_feed_steps *steps;       /* may be NULL */
     struct sim_feed_stream *stream;     /* may be NULL */
     struct text *documents; /* gets those of a simulated service, also before each step is read */
+    char *evidence;         /* gets that of struct sim_reference */
     bool reuses_program; /* takes a process from the pool (program_pool.h) */
 };
 

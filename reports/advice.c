@@ -235,6 +235,12 @@ static const struct row {
      "If the exporter changes the field on purpose, name it in `sink.contentIgnore` "
      "(--content-ignore).",
      true},
+    {"sink-state", "shared-row", ANY, "Identify a row by its entity's key.", true},
+    {"sink-state", "erased-value", ANY, "Keep the stored value if an event has none.", true},
+    {"sink-state", "wrong-parent", ANY, "Look up the parent row by its entity's key.", true},
+    {"sink-state", "batch-ends", ANY,
+     "One batch can create, change and delete the same entity: apply its records in their order.",
+     true},
     {"sink-state", "left-open", ANY,
      "Handle every intent that ends an entity, such as CANCELED and ELEMENT_TERMINATED.", true},
     {"sink-state", "out-of-order", ANY,

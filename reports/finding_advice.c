@@ -3,6 +3,7 @@
 
 #include "reports/evidence.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #define DUPLICATE_KEY                                                                              \
@@ -54,22 +55,84 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
     }
 }
 
+/* --- declarations ----------------------------------------------------------------------------- */
+
+static struct wg_phrase field_name(const struct wg_result_violation *violation) {
+    return wg_phrase("%s", violation->field != NULL ? violation->field : "");
+}
+
+static struct wg_phrase field_pattern(const struct wg_result_violation *violation) {
+    struct wg_phrase name = field_name(violation);
+    for (char *at = name.text; (at = strpbrk(at, "[](){}*+?|^$\\'\"`")) != NULL;) {
+        *at = '.'; /* which needs no escaping */
+    }
+    return name.text[0] != '\0' ? wg_phrase("^%s$", name.text) : name;
+}
+
+/* A row reads "table: a=1 | b=2". A match that began at the table would hide other cells too. */
+static struct wg_phrase cell_pattern(const struct wg_result_violation *violation) {
+    const char *column = violation->column;
+    bool is_named = violation->table != NULL && column != NULL && !isdigit((unsigned char)*column);
+    for (const char *at = column; is_named && *at != '\0'; at++) {
+        is_named = isalnum((unsigned char)*at) || *at == '_';
+    }
+    return is_named ? wg_phrase("\\b%s=([^|]*[^ |])?", column) : (struct wg_phrase){""};
+}
+
+static const struct setting {
+    const char *key, *option;
+    struct wg_phrase (*value)(const struct wg_result_violation *violation); /* empty = unknown */
+} content_ignore = {"contentIgnore", "--content-ignore", field_pattern},
+  selects_by = {"selectsBy", "--selects-by", field_name},
+  state_ignore = {"stateIgnore", "--state-ignore", cell_pattern};
+
+static const struct design {
+    const char *reason, *condition;
+    const struct setting *setting;
+} designs[] = {
+    {"wrong-copy", "If the exporter changes this field on purpose", &content_ignore},
+    {"erased-value", "Keep the stored value if an event has none. If it is erased on purpose",
+     &content_ignore},
+    {"incomplete", "If the exporter filters by this field on purpose", &selects_by},
+    {"shared-row", "Identify a row by its entity's key. If the row is shared on purpose",
+     &selects_by},
+    {"partition-order",
+     "Several partitions write this row, each at its own pace. If the column only names the last "
+     "writer",
+     &state_ignore},
+    {"batch-ends", "Apply a batch's records in their order. If the column only describes the batch",
+     &state_ignore},
+};
+
+static struct wg_phrase declare(const struct design *design, const char *value,
+                                enum wg_option_style style) {
+    const struct setting *setting = design->setting;
+    if (style == WG_AS_KEY) {
+        return wg_phrase("%s, set `sink.%s: ['%s']`.", design->condition, setting->key, value);
+    }
+    if (style == WG_AS_OPTION) {
+        return wg_phrase("%s, pass `%s '%s'`.", design->condition, setting->option, value);
+    }
+    struct wg_phrase literal = {""};
+    for (const char *at = value; *at != '\0'; at++) {
+        wg_phrase_add(&literal, "%s%c", *at == '\\' ? "\\" : "", *at);
+    }
+    return wg_phrase("%s, call `options(\"%s\", \"%s\")`.", design->condition, setting->option,
+                     literal.text);
+}
+
 struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
                                 enum wg_option_style style) {
-    static const char *const forms[][2] = {
-        [WG_AS_KEY] = {"set `sink.contentIgnore: ['", "']`"},
-        [WG_AS_OPTION] = {"pass `--content-ignore '", "'`"},
-        [WG_AS_JUNIT_CALL] = {"call `options(\"--content-ignore\", \"", "\")`"}};
-    struct wg_phrase pattern = {""};
-    if (violation->field == NULL || strcmp(violation->reason, "wrong-copy") != 0) {
-        return pattern;
+    for (size_t i = 0; violation->reason != NULL && i < sizeof designs / sizeof *designs; i++) {
+        if (strcmp(violation->reason, designs[i].reason) == 0) {
+            struct wg_phrase value = designs[i].setting->value(violation);
+            return value.text[0] != '\0' ? declare(&designs[i], value.text, style) : value;
+        }
     }
-    for (const char *at = violation->field; *at != '\0'; at++) { /* a dot needs no escaping */
-        wg_phrase_add(&pattern, "%c", strchr("[](){}*+?|^$\\'\"`", *at) != NULL ? '.' : *at);
-    }
-    return wg_phrase("If the exporter changes this field on purpose, %s^%s$%s.", forms[style][0],
-                     pattern.text, forms[style][1]);
+    return (struct wg_phrase){""};
 }
+
+/* --- the whole -------------------------------------------------------------------------------- */
 
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation) {

@@ -148,7 +148,7 @@ def variables(key, update="value = excluded.value", where="true", on=None, **sin
 @case
 def two_variables_may_not_share_a_row():
     done = Run(variables("instance, name"), **history("calls"))
-    violates(done, "shared-row", "VARIABLE.key", table="variables", column="value")
+    violates(done, "shared-row", "one row", table="variables", column="value", field="VARIABLE.key")
     Run(variables("instance, name", selectsBy=["VARIABLE.key"]), **history("calls")).passes()
     is_quiet(Run(variables("scope, name"), **history("calls")))
 
@@ -169,6 +169,8 @@ def a_filter_by_scope_is_no_shared_row():
 def a_migration_may_not_erase_a_value():
     done = Run(variables("scope, name"), **history("migration"))
     violates(done, "erased-value", "MIGRATED", table="variables", column="value")
+    assert done.result["violations"][0]["field"] == "value.value"
+    Run(variables("scope, name", contentIgnore=["^value.value$"]), **history("migration")).passes()
     is_quiet(Run(variables("scope, name", on={"VARIABLE.MIGRATED": ""}), **history("migration")))
 
 

@@ -1,8 +1,10 @@
 /* What an observer concludes from literal histories of calls, requests and errors. */
+#include "reports/advice.h"
 #include "reports/evidence.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
+#include "sim/exporter_host/storage_checks/patterns.h"
 #include "sim/os/secrets/secrets.h"
 #include "waggle/base/bytes.h"
 
@@ -254,6 +256,34 @@ static void the_place_comes_from_the_trace_of_the_reported_error(void **state) {
     free(evidence.place);
 }
 
+static void a_filter_is_declared_only_if_its_field_is_known(void **state) {
+    (void)state;
+    char reason[] = "incomplete", field[] = "JOB.type";
+    struct wg_result_violation violation = {.reason = reason};
+    assert_string_equal(wg_declaration(&violation, WG_AS_OPTION).text, "");
+    violation.field = field;
+    assert_non_null(strstr(wg_declaration(&violation, WG_AS_KEY).text, "selectsBy: ['JOB.type']"));
+}
+
+static void the_suggested_pattern_hides_only_its_column(void **state) {
+    (void)state;
+    char reason[] = "partition-order", table[] = "jobs", column[] = "by";
+    struct wg_result_violation violation = {.reason = reason, .table = table, .column = column};
+    assert_non_null(strstr(wg_declaration(&violation, WG_AS_JUNIT_CALL).text,
+                           "options(\"--state-ignore\", \"\\\\bby="));
+    struct wg_phrase advice = wg_declaration(&violation, WG_AS_OPTION);
+    *strrchr(advice.text, '\'') = '\0';
+    char *pattern = strrchr(advice.text, '\'') + 1;
+    struct sim_matchers matchers =
+        sim_matchers_compile(&(struct sim_patterns){.items = &pattern, .count = 1});
+    struct text row = {0};
+    text_add(&row, "jobs: made_by=a | by=partition 2 | key=1");
+    sim_matchers_replace(&matchers, &row, "-");
+    assert_string_equal(text_terminate(&row), "jobs: made_by=a | - | key=1");
+    text_free(&row);
+    sim_matchers_done(&matchers);
+}
+
 #define OBSERVED(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
 
 int main(void) {
@@ -265,6 +295,8 @@ int main(void) {
         OBSERVED(a_full_buffer_does_not_hide_a_missing_task),
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
+        cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),
+        cmocka_unit_test(the_suggested_pattern_hides_only_its_column),
         cmocka_unit_test(signatures_leave_out_values_but_keep_names),
         cmocka_unit_test(the_place_comes_from_the_trace_of_the_reported_error),
         cmocka_unit_test(the_place_is_the_innermost_frame_outside_libraries)};

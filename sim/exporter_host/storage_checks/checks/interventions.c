@@ -235,15 +235,18 @@ static json_t *replace_drawn(const struct sim_change *change, const char *name, 
 
 static void name_drawn_fields(struct sim_change *change) {
     json_t *json = parse_event(change, change->miss->event), *value;
-    const char *name, *separator = " in ";
+    const char *name, *type = sim_log_type(change->prediction->log, change->miss->event);
+    size_t count = 0;
     json_object_foreach(json_object_get(json, "value"), name, value) {
         json_t *replaced = replace_drawn(change, name, value);
         if (replaced != NULL) {
-            text_format(&change->words, "%s%s.%s", separator,
-                        sim_log_type(change->prediction->log, change->miss->event), name);
-            separator = ", ";
+            text_format(&change->words, "%s%s.%s", count++ == 0 ? " in " : ", ", type, name);
+            snprintf(change->field, sizeof change->field, "%s.%s", type, name);
         }
         json_decref(replaced);
+    }
+    if (count > 1) {
+        change->field[0] = '\0';
     }
     json_decref(json);
 }

@@ -16,6 +16,7 @@ struct sim_change {
     struct sim_offered records;
     struct sim_feed feed;
     struct text words; /* such as "with ordinary values" */
+    char field[SIM_PLACE_BYTES]; /* as in `selectsBy`, if only this one became ordinary */
 };
 
 /* NULL if there is nothing to change. A failure of the exporter in this run is never blamed. */

@@ -64,6 +64,7 @@ static enum sim_outcome report(const struct check *check, size_t event, bool is_
     const struct sim_log_record *record = &check->log->records[event];
     struct sim_place place =
         sim_place_of(subject, check->of->table, record->record->key, check->column);
+    sim_place_set(place.field, check->field, subject->scenario->secrets);
     struct text name = {0};
     sim_describe_event(record->record, record->partition, &name);
     enum sim_outcome outcome =

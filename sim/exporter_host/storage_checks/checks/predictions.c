@@ -16,6 +16,7 @@ struct check {
     enum sim_outcome outcome;
     bool has_note;
     bool is_displaced, is_over_budget; /* of the current miss */
+    char filter[SIM_PLACE_BYTES]; /* the `field` of the change that repaired the prediction */
 };
 
 /* --- experiments ------------------------------------------------------------------------------ */
@@ -66,6 +67,9 @@ static bool try_change(struct check *check, const struct sim_miss *miss,
         run != NULL && run->problem[0] == '\0' && is_repaired(check, &change, &run->state);
     check->is_over_budget = run != NULL && run->is_over_budget;
     text_put(words, is_right ? text_all(&change.words) : TEXT_NONE);
+    if (is_right) {
+        memcpy(check->filter, change.field, sizeof check->filter);
+    }
     sim_change_done(&change);
     return is_right;
 }
@@ -168,7 +172,8 @@ static void fail(struct check *check, const struct sim_miss *miss, struct text *
     text_add(text, miss->kind == SIM_MISS_ROW ? ". Declare a filter in selectsBy" : "");
     wg_key key = check->prediction.log->records[miss->event].record->key;
     struct sim_place place = sim_place_of(check->subject, check->table, key, miss->column);
-    sim_place_set(place.field, miss->field, check->subject->scenario->secrets);
+    sim_place_set(place.field, miss->kind == SIM_MISS_ROW ? check->filter : miss->field,
+                  check->subject->scenario->secrets);
     check->outcome = sim_violated(check->subject, how, &place, "%s", text_terminate(text));
 }
 

@@ -116,15 +116,14 @@ static enum sim_outcome examine(const struct pair *pair) {
         return SIM_HELD;
     }
     struct sim_place place = sim_place_of(subject, pair->of->table, one->record->key, pair->column);
+    snprintf(place.field, sizeof place.field, "%s.key", sim_text_member(pair->of->source, "type"));
     struct text names = {0};
     sim_describe_event(one->record, one->partition, &names);
     text_format(&names, " and %lld", (long long)other->record->key);
     sim_violated(subject, SIM_MISMATCH_SHARED_ROW, &place,
                  "%s: %s have the same name or ID within their instance, and share one row; each "
-                 "alone is stored with its own `%s`. If that is intended, declare %s.key in "
-                 "sink.selectsBy (--selects-by)",
-                 place.table, text_terminate(&names), place.column,
-                 sim_text_member(pair->of->source, "type"));
+                 "alone is stored with its own `%s`",
+                 place.table, text_terminate(&names), place.column);
     text_free(&names);
     return SIM_VIOLATED;
 }

@@ -2,6 +2,8 @@
 #include "sim/kit/known_failures.h"
 
 #include "reports/assertion.h"
+#include "reports/evidence.h"
+#include "reports/failure.h"
 #include "reports/result_json.h"
 #include "sim/base/text.h"
 #include "sim/kit/advice.h"
@@ -150,10 +152,15 @@ void kit_known_accept(const void *known_failures, struct wg_run_result *run) {
         return;
     }
     char *name = case_of(known->only_case != NULL ? known->only_case : run->scenario);
+    const struct wg_result_violation *cause = wg_failure_cause(run);
     for (uint32_t i = 0; i < run->violation_count; i++) {
         if (wg_violation_counts(&run->violations[i])) {
             accept(known, name, run, &run->violations[i]);
         }
+    }
+    if (cause != wg_failure_cause(run)) { /* the evidence is about the accepted failure */
+        wg_evidence_free(run->evidence);
+        run->evidence = NULL;
     }
     pass_if_all_are_accepted(run);
     free(name);

@@ -237,9 +237,13 @@ static void add_output(const struct story *story) {
     }
 }
 
-/* As --known-failure names it. */
+/* As --known-failure names it. A stall may have another reason after shrinking. */
 static void add_checker(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
+    const struct wg_result_violation *original = kit_main_violation(&story->mark->repetition);
+    if (story->evidence->stall != WG_STALL_NONE && original != NULL) {
+        violation = original;
+    }
     if (violation != NULL) {
         wg_overview_add(story->overview, WG_ROW_STEP, "checker", "%s%s%s (blame: %s)",
                         violation->invariant, violation->reason != NULL ? "/" : "",

@@ -150,6 +150,8 @@ def only_the_position_is_left_out_of_its_table():
 def an_exporter_that_is_stuck_in_the_sample_log_fails():
     done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
     violates(done, "fails-without-faults", "division by zero").replays()
+    seen = done.result["evidence"]
+    assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
 @case
@@ -253,7 +255,8 @@ JOBS = (
 
 @case
 def the_card_says_which_columns_are_checked():
-    done, _ = card(exporter(program="predicted.py", designs=["orders"]), "steady,sample-log", "--format", "json")
+    mine = exporter(program="predicted.py", designs=["orders"])
+    done, _ = card(mine, "steady,sample-log", "--format", "json")
     summary = json.loads(done.stdout)
     lines = "\n".join(summary["sink_model"])
     assert done.returncode == 0 and JOBS in lines and "shard unknown" in lines, done

@@ -145,7 +145,8 @@ def a_state_that_the_end_does_not_change_is_no_open_entity():
 @case
 def a_drawn_value_may_not_remove_a_row_unless_the_filter_is_declared():
     renamed = change("text", "payload", "tmp_a")
-    violates(rewritten(predicted("drops-prefix"), renamed), "incomplete", "in VARIABLE.name")
+    done = rewritten(predicted("drops-prefix"), renamed)
+    violates(done, "incomplete", "in VARIABLE.name", field="VARIABLE.name")
     rewritten(predicted("drops-prefix", selectsBy=["VARIABLE.name"]), renamed).passes()
     rewritten(predicted(None, "knows-names"), renamed).passes()
     large = change("variable", "payload", "x" * 200)

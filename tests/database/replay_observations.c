@@ -256,10 +256,10 @@ static void add_findings(const struct sim_findings *findings, json_t *out) {
     for (size_t at = 0; (text = sim_findings_next(findings, &at, &f)) != NULL;) {
         if (f.kind == SIM_FOUND_MISMATCH) {
             json_array_append_new(json_object_get(out, "violations"),
-                                  json_pack("{ss ss ss ss ss}", "reason",
+                                  json_pack("{ss ss ss ss ss ss}", "reason",
                                             sim_mismatch_reason((enum sim_mismatch)f.number),
                                             "message", text, "table", place.table, "key", place.key,
-                                            "column", place.column));
+                                            "column", place.column, "field", place.field));
         } else if (f.kind == SIM_FOUND_TABLE) {
             json_array_append_new(json_object_get(out, "tables"), json_string(text));
         } else if (check_of(&f) != NULL) {

@@ -79,7 +79,8 @@ def one_handler_is_one_finding_with_its_sequence():
     assert first["handler"].startswith("example/JdbcExporter.java:"), first
     assert second["same_cause_as"] == "sink-down", second
     page = (out / "card.html").read_text()
-    assert page.count('class="sequence"') == 1 and "<b>JdbcExporter</b>" in page, page
+    diagrams = page.count('class="sequence"') - page.count("The full sequence")
+    assert diagrams == 1 and "<b>JdbcExporter</b>" in page, page
     at = page.index('class="sequence"')
     for step in (">record ", ">sink.down: ", " catches ", ">acknowledges "):
         at = page.index(step, at)

@@ -70,7 +70,7 @@ void wg_evidence_free(struct wg_evidence *evidence) {
 }
 
 json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {
-    if (evidence == NULL) {
+    if (evidence == NULL || evidence->exporter == NULL) {
         return NULL;
     }
     json_t *object = sim_must(json_pack("{ss*}", "stall", stall_names[evidence->stall]));
@@ -115,6 +115,20 @@ struct wg_evidence *wg_evidence_from_json(const json_t *object) {
     return evidence;
 }
 
+char *wg_evidence_to_text(const struct wg_evidence *evidence) {
+    json_t *object = wg_evidence_to_json(evidence);
+    char *text = sim_must(json_dumps(object, JSON_COMPACT));
+    json_decref(object);
+    return text;
+}
+
+struct wg_evidence *wg_evidence_from_text(const char *text, size_t len) {
+    json_t *object = json_loadb(text, len, 0, NULL);
+    struct wg_evidence *evidence = wg_evidence_from_json(object);
+    json_decref(object);
+    return evidence;
+}
+
 /* --- comparing -------------------------------------------------------------------------------- */
 
 bool wg_is_stall(const struct wg_result_violation *violation) {
@@ -137,14 +151,19 @@ const struct wg_evidence *wg_evidence_of(const struct wg_run_result *run,
     return fits ? evidence : &none;
 }
 
-/* A value may contain quotes itself. Double quotes enclose a name unless they follow a colon. */
+/* A value may contain quotes itself. Double quotes enclose a name unless they follow a colon.
+ * MySQL puts the names of columns in single quotes too. */
 static const char *end_of_value(const char *start, const char *at) {
+    static const char column[] = "column ";
+    size_t before = (size_t)(at - start), len = strlen(column);
     bool begins_word = at == start || !isalnum((unsigned char)at[-1]);
-    bool follows_colon = at - start >= 2 && at[-2] == ':';
-    if (!(*at == '\'' && begins_word) && !(*at == '"' && follows_colon)) {
+    bool follows_colon = before >= 2 && at[-2] == ':';
+    if ((!(*at == '\'' && begins_word) && !(*at == '"' && follows_colon)) ||
+        (before >= len && strncasecmp(at - len, column, len) == 0)) {
         return at;
     }
-    const char *last = strrchr(at, *at);
+    const char *last = strstr(at + 1, "' for column ");
+    last = last != NULL ? last : strrchr(at, *at);
     return last > at ? last + 1 : at + strlen(at);
 }
 

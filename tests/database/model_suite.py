@@ -150,6 +150,8 @@ def only_the_position_is_left_out_of_its_table():
 def an_exporter_that_is_stuck_in_the_sample_log_fails():
     done = run(exporter(also="SELECT 1 / ({position} / 900000000 - 1)"))
     violates(done, "fails-without-faults", "division by zero").replays()
+    seen = done.result["evidence"]
+    assert seen["response"] == "22012 division by zero" and seen["server"] == "PostgreSQL", seen
 
 
 @case

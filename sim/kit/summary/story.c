@@ -237,9 +237,13 @@ static void add_output(const struct story *story) {
     }
 }
 
-/* As --known-failure names it. */
+/* As --known-failure names it. A stall may have another reason after shrinking. */
 static void add_checker(const struct story *story) {
     const struct wg_result_violation *violation = story->violation;
+    const struct wg_result_violation *original = kit_main_violation(&story->mark->repetition);
+    if (story->evidence->stall != WG_STALL_NONE && original != NULL) {
+        violation = original;
+    }
     if (violation != NULL) {
         wg_overview_add(story->overview, WG_ROW_STEP, "checker", "%s%s%s (blame: %s)",
                         violation->invariant, violation->reason != NULL ? "/" : "",
@@ -306,7 +310,7 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
     }
     bool shows_fault = add_steps(&story);
     wg_add_operations(overview, story.evidence, story.essential);
-    if (story.evidence->stall == WG_STALL_NONE) {
+    if (story.evidence->stall == WG_STALL_NONE || !wg_is_stall(story.violation)) {
         add_damage(&story);
     }
     add_output(&story);

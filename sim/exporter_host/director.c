@@ -15,6 +15,7 @@ enum { ATTEMPTS = 8 };
 #define BACK_OFF (2 * WG_SECOND)
 #define ROUND (30 * WG_SECOND)
 #define PATIENCE (30 * WG_MINUTE)
+#define FLUSH_MARGIN (5 * WG_MINUTE) /* after a rare flush is due */
 
 struct sim_director_timer {
     wg_time at;
@@ -268,7 +269,7 @@ void sim_director_await(struct sim_director *d, wg_partition_id partition, wg_po
         start = has_advanced(d, partition, position, &seen) ? until : start;
         if (instance->acknowledged >= position || d->has_failed ||
             (!sim_proxies_grant_time(d->port) && until - start > PATIENCE &&
-             !sim_flush_is_awaited(d->port, d->now, until - start - PATIENCE))) {
+             !sim_flush_is_awaited(d->port, d->now, until - start - FLUSH_MARGIN))) {
             return;
         }
     }

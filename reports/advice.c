@@ -148,8 +148,8 @@ static const struct row {
      "A crash terminates the broker. For a program or a JAR, read exporters.txt in the run's "
      "folder. For a shared object, replay the run with a debugger or a sanitizer.",
      false},
-    {"plugin-hang", ANY, ANY, "Give every wait a timeout, and fail the call when it expires.",
-     false},
+    {"plugin-hang", ANY, ANY,
+     "Make sure that every loop in the call ends, and that every wait has a timeout.", false},
     {"plugin-memory", ANY, ANY, "A broker runs for months: free what each call allocates.", false},
     {"record-sequence", ANY, ANY,
      "Advance a sequence counter once per record, also on retries, and save the counters with "

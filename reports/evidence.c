@@ -47,7 +47,7 @@ static const struct field {
 
 static const char *const stall_names[WG_STALL_KINDS] = {
     NULL,      "request-rejected", "keeps-failing", "thread-died", "thread-waits",
-    "no-task", "ignores-records",  "keeps-sending", "idle"};
+    "no-task", "ignores-records",  "keeps-sending", "partial-ack", "idle"};
 
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx) {

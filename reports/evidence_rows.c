@@ -25,6 +25,8 @@ struct wg_phrase wg_stall_phrase(const struct wg_evidence *evidence) {
         return wg_phrase("it has unacknowledged records, but no task scheduled");
     case WG_STALL_IGNORES_RECORDS:
         return wg_phrase("it neither stores nor acknowledges some kinds of record");
+    case WG_STALL_PARTIAL_ACK:
+        return wg_phrase("after its last write, it acknowledged only a part of its records");
     case WG_STALL_KEEPS_SENDING:
         return wg_phrase("it keeps sending requests, but acknowledges nothing more");
     default:

@@ -47,6 +47,9 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
     case WG_STALL_NO_TASK:
         return "Keep a task scheduled that flushes and acknowledges. A task runs only once, so "
                "it must schedule the next one on every path.";
+    case WG_STALL_PARTIAL_ACK:
+        return "Acknowledge the position of the last record that was written. If records remain "
+               "after a flush, schedule another one.";
     case WG_STALL_IGNORES_RECORDS:
         return "Acknowledge ignored records too, or exclude them with a record filter. Until then, "
                "the broker cannot compact its log.";
@@ -134,6 +137,15 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
+static bool differs_without_faults(const struct wg_run_result *run,
+                                   const struct wg_result_violation *violation) {
+    bool differs = violation->reason != NULL && strncmp(violation->reason, "lines-", 6) == 0;
+    for (uint32_t i = 0; differs && i < run->counter_count; i++) {
+        differs = strncmp(run->counters[i].name, "fault.", 6) != 0;
+    }
+    return differs;
+}
+
 const char *wg_finding_advice(const struct wg_run_result *run,
                               const struct wg_result_violation *violation) {
     const struct wg_evidence *evidence = wg_evidence_of(run, violation);
@@ -152,6 +164,10 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (evidence->acknowledged_after_failure && !wg_advice_stands_alone(violation)) {
         return "After the error, the exporter acknowledged without writing again. Keep a batch "
                "until the sink has confirmed it.";
+    }
+    if (evidence->exporter != NULL && differs_without_faults(run, violation)) {
+        return "This run had no fault either, but other timing and batches. Check how a batch is "
+               "merged with what is already stored.";
     }
     return evidence->exporter != NULL && wg_advice_is_guess(violation) ? "" : wg_advice(violation);
 }

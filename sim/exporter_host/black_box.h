@@ -32,6 +32,12 @@ struct sim_error_streak {
     struct sim_log_line last;
 };
 
+/* The parent asks where a program is before it ends the run as hanging. */
+struct sim_stack_request {
+    uint32_t is_open;
+    char response[216]; /* empty = none */
+};
+
 /* The first violation of an exporter that is final before the end of its run. */
 struct sim_boxed_violation {
     char invariant[40], reason[40], message[400]; /* all empty = none */
@@ -48,6 +54,7 @@ struct sim_black_box {
     int64_t stall_mark;
     uint64_t acknowledgements; /* of new positions by that exporter */
     struct sim_error_streak errors;
+    struct sim_stack_request stack_request;
     struct sim_boxed_violation violation;
     uint32_t violations_seen; /* of the checkers, when `violation` was last looked for */
     uint32_t waits;     /* 1 while a request from outside is waited for: time may stand still */

@@ -290,6 +290,10 @@ static void blame_plugin(struct wg_run_result *result, const struct sim_black_bo
         size_t len = strlen(message);
         snprintf(message + len, sizeof message - len, ": %.*s", (int)sizeof box->last_words,
                  box->last_words);
+    } else if (box->stack_request.response[0] != '\0') {
+        size_t len = strlen(message);
+        snprintf(message + len, sizeof message - len, ": %.*s",
+                 (int)sizeof box->stack_request.response, box->stack_request.response);
     }
     const char *blame = "plugin";
     if (box->not_simulated[0] != '\0' &&
@@ -635,6 +639,13 @@ static void on_readable(struct state *state, struct slot *slot) {
     }
 }
 
+static void request_stack(struct sim_stack_request *request, bool is_open) {
+    __atomic_store_n(&request->is_open, is_open, __ATOMIC_RELAXED);
+    if (!is_open) {
+        request->response[0] = '\0';
+    }
+}
+
 static void check_progress(struct state *state, struct slot *slot) {
     int64_t now = cli_monotonic_ns();
     const struct sim_black_box *box = slot->process.box;
@@ -647,6 +658,8 @@ static void check_progress(struct state *state, struct slot *slot) {
         slot->progress_ns = now;
     }
     slot->working_ns = is_stalled(slot) ? slot->working_ns : now;
+    request_stack(&slot->process.box->stack_request,
+                  now - slot->progress_ns >= state->sweep->run_timeout_ns / 3 * 2);
     if (heartbeats == SIM_HEARTBEATS_ENDED) {
         cli_worker_reap(&slot->process, true);
         fail_job(state, slot, true, "nothing happened for 15 minutes or more, with clock jumps,");

@@ -92,6 +92,7 @@ class FailedReference(Card):
         mark = self.marks(None, *words)["steady"]
         self.assertEqual(mark["verdict"], "failed")
         self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")
+        self.assertRegex(mark["evidence"]["place"], r"^limits_program.py:\d+, in ")
 
     def test_a_loss_that_no_rule_could_explain_is_still_reported(self):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))

@@ -26,8 +26,14 @@ class Stalling:
             raise OverflowError("the buffer is full")
         if self.defect == "slow-rejection" and record["position"] == 30:
             raise ValueError("too large")
+        if self.defect == "spins":
+            self.spin()
         self.batch[record["position"]] = record
         self.seen = record["position"]
+
+    def spin(self):
+        while not self.batch:
+            self.seen += 1
 
     def encode(self, record):
         value = record["value"]

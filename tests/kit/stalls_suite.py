@@ -48,6 +48,12 @@ class Scenarios(Stalls):
         self.assertIn("since the one that failed", seen["tasks"])
         self.assertEqual(seen["place"], place_of("urlopen") + ", in flush")
 
+    @full_tier
+    def test_a_loop_that_never_ends(self):
+        options = ["--seed", "1", "--shrink", "off", "--run-timeout", "15s"]
+        (run,) = self.json(1, "run", self.target("spins"), *options)["runs"]
+        self.assertIn(f"export({place_of('self.spin()')})", run["violations"][0]["message"])
+
     def test_a_thread_that_has_died(self):
         seen = self.run_of(1, "thread-dies")["evidence"]
         self.assertEqual((seen["stall"], seen["thread"]), ("thread-died", 'the thread "confirmer"'))

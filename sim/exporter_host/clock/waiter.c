@@ -18,6 +18,7 @@
 #define PYTHON_FRAME "  File \""
 #define JAVA_LIBRARY_FRAME "    "
 #define RESPONSE_LIMIT (5 * WG_SECOND)
+#define PAUSE_LIMIT WG_SECOND
 
 enum { STACK_BYTES = 16 << 10, CHECK_EVERY_MS = 10 };
 #define PYTHON_TRUNCATION "\n  ...\n" /* after the innermost 100 frames */
@@ -72,7 +73,8 @@ static bool ask(struct sim_waiter waiter, enum request request) {
 }
 
 /* Python writes in small pieces, so the stack is complete only when the process sleeps again. It
- * may look asleep in its signal handler too, but not after a whole line has stayed the last. */
+ * may look asleep in its signal handler too, but not after a whole line has stayed the last. A
+ * process that never sleeps has finished once it has written nothing for a while. */
 static void receive(struct sim_plugin_port *port, const struct sim_program_clock *clock,
                     enum request request, char stack[static STACK_BYTES]) {
     int64_t deadline = cli_monotonic_ns() + RESPONSE_LIMIT;
@@ -82,6 +84,7 @@ static void receive(struct sim_plugin_port *port, const struct sim_program_clock
         is_complete = before > 0 && (clock->is_java || sim_sleepers_time_left(clock) > 0);
         ssize_t len = pread(clock->stack_file, stack, STACK_BYTES - 1, request);
         stack[len > 0 ? len : 0] = '\0';
+        deadline = len > (ssize_t)before ? cli_monotonic_ns() + PAUSE_LIMIT : deadline;
         is_complete = is_complete && (clock->is_java || before == STACK_BYTES - 1 ||
                                       (len == (ssize_t)before && stack[before - 1] == '\n'));
     }

@@ -203,6 +203,14 @@ static bool ignores_records(const struct stall *stall) {
     return ignores;
 }
 
+/* Its last write came after all pending records, succeeded, and led to an acknowledgement. */
+static bool acknowledged_a_part(const struct stall *stall, wg_time last_record) {
+    const struct sim_observer *observer = stall->observer;
+    const struct sim_observed_stream *stream = stall->stream;
+    return stream->has_acknowledged && !observer->has_trouble && stream->since > last_record &&
+           observer->last_write_at > last_record && stream->written == stream->acknowledged;
+}
+
 static enum wg_stall kind_of_silence(const struct stall *stall) {
     const struct sim_observed_stream *stream = stall->stream;
     bool has_waiter = stall->observer->waiting != NULL;
@@ -216,6 +224,9 @@ static enum wg_stall kind_of_silence(const struct stall *stall) {
     }
     if (has_waiter) {
         return WG_STALL_THREAD_WAITS;
+    }
+    if (acknowledged_a_part(stall, last_record)) {
+        return WG_STALL_PARTIAL_ACK;
     }
     bool has_worked = stream->has_acknowledged || stream->last_timer_at != 0;
     return has_worked && !has_task ? WG_STALL_NO_TASK : WG_STALL_IDLE;

@@ -13,6 +13,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -100,6 +101,16 @@ static void report_hang(struct sim_program_pipe *pipe) {
     }
 }
 
+/* Clock jumps cannot show that a busy program hangs. */
+static void serve_stack_request(const struct wg_exporter_ctx *caller) {
+    struct sim_stack_request *request = caller->port->options.stack_request;
+    if (request != NULL && __atomic_load_n(&request->is_open, __ATOMIC_RELAXED) != 0 &&
+        request->response[0] == '\0') {
+        struct sim_stack_summary stack = sim_waiter_stack(caller->port, sim_waiter_of_call(caller));
+        snprintf(request->response, sizeof request->response, "%s", stack.text);
+    }
+}
+
 /* The one place where the simulator waits for a program. False: it or its broker has died. */
 static bool wait_for(struct sim_program_pipe *pipe, int fd, short events) {
     struct pollfd wanted = {.fd = fd, .events = events};
@@ -116,6 +127,7 @@ static bool wait_for(struct sim_program_pipe *pipe, int fd, short events) {
         if (pipe->hangs) {
             return false;
         }
+        serve_stack_request(caller);
         if (sim_child_is_dead(pipe->pid)) {
             return poll(&wanted, 1, 0) > 0; /* its last word may have come meanwhile */
         }

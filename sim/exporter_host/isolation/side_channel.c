@@ -41,6 +41,8 @@ static bool traces_exceptions;
 
 void sim_side_channel_trace_exceptions(void) { traces_exceptions = true; }
 
+bool sim_side_channel_traces_exceptions(void) { return traces_exceptions; }
+
 static int64_t get(const struct sim_side_channel *channel, enum word word) {
     return __atomic_load_n(&channel->words[word], __ATOMIC_ACQUIRE);
 }

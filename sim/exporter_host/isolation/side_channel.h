@@ -30,6 +30,7 @@ bool sim_side_channel_take_heap(const struct sim_side_channel *channel, int64_t 
 /* Programs that this process starts from now on also note the exceptions that they catch. That
  * slows Python down, so it is for single runs, such as the confirmation of a failure. */
 void sim_side_channel_trace_exceptions(void);
+bool sim_side_channel_traces_exceptions(void);
 /* The next note about an exception (sim_observe_log). Only the latest few are kept. */
 #define SIM_SIDE_NOTE_BYTES 1024
 bool sim_side_channel_take_note(struct sim_side_channel *channel,

@@ -90,7 +90,7 @@ static bool have_same_place(const char *one, const char *other) {
 /* These kinds describe the bug, whichever input has provoked it. */
 static bool stall_names_cause(const struct wg_evidence *evidence) {
     return evidence->signature != NULL || evidence->stall == WG_STALL_NO_TASK ||
-           evidence->stall == WG_STALL_IGNORES_RECORDS;
+           evidence->stall == WG_STALL_IGNORES_RECORDS || evidence->stall == WG_STALL_PARTIAL_ACK;
 }
 
 /* A timer and `export` may report one exception in different words. */

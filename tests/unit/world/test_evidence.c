@@ -178,6 +178,23 @@ static void a_full_buffer_does_not_hide_a_missing_task(void **state) {
     assert_string_equal(seen->place, "Mine.java:9");
 }
 
+static void a_position_that_is_too_low_is_no_missing_task(void **state) {
+    (void)state;
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    offer(3, WG_VT_JOB, NO_VALUE, NULL);
+    begin(WG_PLUGIN_TIMER, NULL);
+    send_write("INSERT");
+    end(WG_PLUGIN_OK, false);
+    sim_observe_acknowledgement(observer, 1, 2);
+    now += WG_MINUTE;
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_PARTIAL_ACK);
+
+    offer(4, WG_VT_JOB, NO_VALUE, NULL);
+    conclude(NULL);
+    assert_int_equal(seen->stall, WG_STALL_NO_TASK);
+}
+
 static void only_kinds_that_it_never_acknowledged_count_as_ignored(void **state) {
     (void)state;
     offer(2, WG_VT_USER_TASK, NO_VALUE, NULL);
@@ -293,6 +310,7 @@ int main(void) {
         OBSERVED(rejections_during_a_fault_do_not_explain_a_stall),
         OBSERVED(a_rejected_handshake_is_harmless_if_writes_follow),
         OBSERVED(a_full_buffer_does_not_hide_a_missing_task),
+        OBSERVED(a_position_that_is_too_low_is_no_missing_task),
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
         cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),

@@ -3,12 +3,14 @@
  * `ignored` says that no instance was stored. */
 #include "sim/exporter_host/storage_checks/experiments/learning.h"
 
+#include "reports/evidence.h"
 #include "sim/exporter_host/isolation/program_pool.h"
+#include "sim/exporter_host/isolation/side_channel.h"
+#include "sim/exporter_host/storage_checks/checks/checks.h"
 #include "sim/exporter_host/storage_checks/empty_sink.h"
+#include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/exporter_host/storage_checks/experiments/recorder.h"
 #include "sim/exporter_host/storage_checks/experiments/sample_run.h"
-#include "sim/exporter_host/storage_checks/checks/checks.h"
-#include "sim/exporter_host/storage_checks/experiments/profile.h"
 #include "sim/os/files.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sinks/model/model.h"
@@ -254,16 +256,33 @@ static json_t *learn_part(struct sim_subject *subject, const struct sim_feed *lo
     return model;
 }
 
-/* Returns whether this run has learned it, and so has used its sink. */
-static bool obtain(struct sim_subject *subject, const char *process_id) {
-    struct request request = {process_id, false};
-    char *name = cli_text("%s of %s", wants_all_relations(subject) ? "relations" : "model",
-                          process_id != NULL ? process_id : "");
+static void get_model(struct sim_subject *subject, const char *variant, struct request *request) {
+    char *name =
+        cli_text("%s%s of %s", variant, wants_all_relations(subject) ? "relations" : "model",
+                 request->process_id != NULL ? request->process_id : "");
     json_decref(subject->model);
     subject->model = NULL;
-    subject->model =
-        sim_profile_get(subject, (struct sim_profile_part){name, learn_part, &request});
+    subject->model = sim_profile_get(subject, (struct sim_profile_part){name, learn_part, request});
     free(name);
+}
+
+static bool has_error_without_place(const json_t *model) {
+    const char *text = json_string_value(json_object_get(model, "evidence"));
+    struct wg_evidence *evidence = text != NULL ? wg_evidence_from_text(text, strlen(text)) : NULL;
+    bool lacks_place = evidence != NULL && evidence->error != NULL && evidence->place == NULL;
+    wg_evidence_free(evidence);
+    return lacks_place && json_is_true(json_object_get(model, "failure"));
+}
+
+/* Returns whether this run has learned it, and so has used its sink. A run that traces exceptions
+ * may find the place of an error that an earlier run could not. */
+static bool obtain(struct sim_subject *subject, const char *process_id) {
+    struct request request = {process_id, false};
+    get_model(subject, "", &request);
+    if (!request.was_learned && sim_side_channel_traces_exceptions() &&
+        has_error_without_place(subject->model)) {
+        get_model(subject, "traced ", &request);
+    }
     return request.was_learned;
 }
 

@@ -48,8 +48,8 @@ static const char *advice_on_stall(const struct wg_evidence *evidence) {
         return "Keep a task scheduled that flushes and acknowledges. A task runs only once, so "
                "it must schedule the next one on every path.";
     case WG_STALL_PARTIAL_ACK:
-        return "Acknowledge the position of the last record that was written. If records remain "
-               "after a flush, schedule another one.";
+        return "After a flush, acknowledge the last record that was written or ignored. If records "
+               "remain to be written, schedule another flush.";
     case WG_STALL_IGNORES_RECORDS:
         return "Acknowledge ignored records too, or exclude them with a record filter. Until then, "
                "the broker cannot compact its log.";
@@ -139,9 +139,9 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
 
 static bool differs_without_faults(const struct wg_run_result *run,
                                    const struct wg_result_violation *violation) {
-    bool differs = violation->reason != NULL && strncmp(violation->reason, "lines-", 6) == 0;
+    bool differs = violation->column != NULL && strcmp(violation->reason, "lines-missing") == 0;
     for (uint32_t i = 0; differs && i < run->counter_count; i++) {
-        differs = strncmp(run->counters[i].name, "fault.", 6) != 0;
+        differs = strncmp(run->counters[i].name, "fault.fired.", strlen("fault.fired.")) != 0;
     }
     return differs;
 }

@@ -639,7 +639,10 @@ static void on_readable(struct state *state, struct slot *slot) {
     }
 }
 
-static void request_stack(struct sim_stack_request *request, bool is_open) {
+/* The worker may wait for the response for half of the notice, which must not cause a timeout. */
+static void request_stack(struct sim_stack_request *request, int64_t waited_ns, int64_t limit_ns) {
+    const int64_t notice_ns = 10 * WG_SECOND;
+    bool is_open = limit_ns > notice_ns && waited_ns >= limit_ns - notice_ns;
     __atomic_store_n(&request->is_open, is_open, __ATOMIC_RELAXED);
     if (!is_open) {
         request->response[0] = '\0';
@@ -658,8 +661,8 @@ static void check_progress(struct state *state, struct slot *slot) {
         slot->progress_ns = now;
     }
     slot->working_ns = is_stalled(slot) ? slot->working_ns : now;
-    request_stack(&slot->process.box->stack_request,
-                  now - slot->progress_ns >= state->sweep->run_timeout_ns / 3 * 2);
+    request_stack(&slot->process.box->stack_request, now - slot->progress_ns,
+                  state->sweep->run_timeout_ns);
     if (heartbeats == SIM_HEARTBEATS_ENDED) {
         cli_worker_reap(&slot->process, true);
         fail_job(state, slot, true, "nothing happened for 15 minutes or more, with clock jumps,");

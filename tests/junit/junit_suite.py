@@ -99,7 +99,8 @@ def a_finding_of_the_fuzzer_is_printed_once_and_its_command_replays_it():
     assert printed.count("  checker  ") == 1 and "?at" not in printed, printed
     saved = folder / row(printed, "saved")
     code, printed = shell(row(printed, "repeat"), folder)
-    assert code == 1 and saved.exists() and f"FAILED  steady: {finding}" in printed, printed
+    cause = finding.partition(" (")[0]  # the number of attempts depends on the scenario
+    assert code == 1 and saved.exists() and f"FAILED  steady: {cause}" in printed, printed
     assert row(printed, "fails") == f"2 cases: steady, scenario-{saved.stem}", printed
 
 

@@ -134,7 +134,7 @@ static struct sim_stack_summary summarise(char *stack) {
         }
         add_frame(&all, line);
         if (is_of_library(line)) {
-            called = line;
+            called = begins(line, JAVA_LIBRARY_FRAME "waggle.host.") ? NULL : line;
             continue;
         }
         if (own.text[0] == '\0' && called != NULL) {

@@ -100,10 +100,17 @@ static bool is_same_exception(const struct wg_evidence *one, const struct wg_evi
            is_equal(wg_error_signature(one->error).text, wg_error_signature(other->error).text);
 }
 
+/* Timing decides whether the records that it leaves unacknowledged precede its last write. */
+static bool is_variant_of(const struct wg_evidence *partial, const struct wg_evidence *other) {
+    return partial->stall == WG_STALL_PARTIAL_ACK &&
+           (other->stall == WG_STALL_IGNORES_RECORDS || other->stall == WG_STALL_NO_TASK ||
+            other->stall == WG_STALL_IDLE);
+}
+
 /* A reference run may have an error without a kind of stall. */
 static bool is_same_stall(const struct wg_evidence *one, const struct wg_evidence *other) {
     if (one->signature == NULL || other->signature == NULL) {
-        return one->stall == other->stall;
+        return one->stall == other->stall || is_variant_of(one, other) || is_variant_of(other, one);
     }
     bool is_same_error = is_equal(one->signature, other->signature);
     if (one->response != NULL || other->response != NULL) {

@@ -116,8 +116,8 @@ static void add_left_out(struct wg_overview *overview, const struct kit_card *ca
 /* A warning begins with its table and column, and has the details of a run after them. */
 static bool is_same_topic(const struct wg_result_not_checked *one,
                           const struct wg_result_not_checked *other) {
-    size_t names = strcspn(other->reason, " ");
-    names += strspn(other->reason + names, " ");
+    size_t names = strcspn(other->reason, ":");
+    names += strspn(other->reason + names, ": ");
     names += strcspn(other->reason + names, " ");
     return strcmp(one->check, other->check) == 0 &&
            (strcmp(one->check, "sink-prediction") != 0 ||

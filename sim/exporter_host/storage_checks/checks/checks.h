@@ -54,6 +54,7 @@ void sim_report_names(const struct sim_subject *subject, enum sim_unchecked code
 struct sim_difference sim_compare_data(struct sim_study *study, const struct sim_rowset *expected,
                                        const struct sim_rowset *actual, enum sim_match match);
 void sim_warn_of_masked_counts(const struct sim_study *study);
+void sim_warn_of_count(const struct sim_subject *subject, const char *table, const char *column);
 bool sim_counts_writes(const struct sim_subject *subject, const char *table, const char *column);
 
 /* --- variants.c --- */

@@ -127,20 +127,24 @@ struct sim_difference sim_compare_data(struct sim_study *study, const struct sim
 
 /* A count that loses increments within a batch behaves like a version or a counter of flushes. */
 void sim_warn_of_masked_counts(const struct sim_study *study) {
-    const json_t *model = study->subject->model;
     const char *table, *column;
     json_t *columns, *unused;
     json_object_foreach(study->mask.columns, table, columns) {
-        const json_t *entry = json_object_get(json_object_get(model, "tables"), table);
         json_object_foreach(columns, column, unused) {
-            if ((sim_set_has(json_object_get(entry, "counters"), column) ||
-                 highest_in_sample(model, table, column) != NULL) &&
-                !sim_set_has(entry, "progress") &&
-                !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
-                sim_note(study->subject, SIM_FOUND_UNCONFIRMED_MISS,
-                         "%s: `%s` differs between fault-free runs, so it was not compared; this "
-                         "is a bug if it should count events", table, column);
-            }
+            sim_warn_of_count(study->subject, table, column);
         }
+    }
+}
+
+void sim_warn_of_count(const struct sim_subject *subject, const char *table, const char *column) {
+    const json_t *model = subject->model;
+    const json_t *entry = json_object_get(json_object_get(model, "tables"), table);
+    if ((sim_set_has(json_object_get(entry, "counters"), column) ||
+         highest_in_sample(model, table, column) != NULL) &&
+        !sim_set_has(entry, "progress") &&
+        !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
+        sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS,
+                 "%s: `%s` differs between fault-free runs, so it was not compared; this is a bug "
+                 "if it should count events", table, column);
     }
 }

@@ -228,8 +228,11 @@ static bool is_excused(const struct check *check, const struct sim_miss *miss) {
 static bool examine(void *ctx, const struct sim_miss *miss) {
     struct check *check = ctx;
     struct text text = {0}, words = {0};
-    if (is_excused(check, miss) || !is_first_of_kind(check, miss) ||
-        sim_counts_writes(check->subject, check->table, miss->column)) {
+    if (is_excused(check, miss) || !is_first_of_kind(check, miss)) {
+        return true;
+    }
+    if (sim_counts_writes(check->subject, check->table, miss->column)) {
+        sim_warn_of_count(check->subject, check->table, miss->column);
         return true;
     }
     text_format(&text, "%s: ", check->table);

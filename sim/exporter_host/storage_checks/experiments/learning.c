@@ -281,7 +281,13 @@ static bool obtain(struct sim_subject *subject, const char *process_id) {
     get_model(subject, "", &request);
     if (!request.was_learned && sim_side_channel_traces_exceptions() &&
         has_error_without_place(subject->model)) {
+        json_t *original = json_incref(subject->model);
         get_model(subject, "traced ", &request);
+        if (!json_is_true(json_object_get(subject->model, "failure"))) {
+            json_decref(subject->model);
+            subject->model = json_incref(original);
+        }
+        json_decref(original);
     }
     return request.was_learned;
 }
@@ -380,8 +386,8 @@ static void add_findings(const struct sim_subject *subject) {
     }
     if (json_is_true(json_object_get(model, "undated"))) {
         sim_unknown(subject, SIM_UNCHECKED_CELLS,
-                    "dates were not checked against the log, because the exporter fails for the "
-                    "sample log on a distant date");
+                    "dates were not checked against the log, because the sample log could not be "
+                    "exported and read on a distant date");
     }
     if (json_is_true(json_object_get(model, "queues")) && subject->options->finds_queues) {
         sim_subject_find(subject, SIM_FOUND_QUEUE, 1, "");

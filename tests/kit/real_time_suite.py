@@ -89,6 +89,7 @@ class FailedReference(Card):
 
     def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
+        words = [str(word).replace("-BS", "-B") for word in words]  # -S omits the Python hook
         mark = self.marks(None, *words)["steady"]
         self.assertEqual(mark["verdict"], "failed")
         self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")

@@ -15,7 +15,7 @@ from bench import ROOT, WAGGLE, Bench, cases, full_tier
 
 import sink_servers  # type: ignore  # isort: skip
 
-PROGRAM = [sys.executable, "-BS", str(ROOT / "tests/kit/limits_program.py")]
+PROGRAM = [sys.executable, "-B", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
 MAVEN_MAIN_CLASS = "org.codehaus.plexus.classworlds.launcher.Launcher"
 FILE = "${run.folder}/records"
@@ -89,7 +89,6 @@ class FailedReference(Card):
 
     def test_the_card_does_not_pass_the_case_and_shows_the_exception(self):
         words = [*in_files("events-only small-messages"), "--only", "steady"]
-        words = [str(word).replace("-BS", "-B") for word in words]  # -S omits the Python hook
         mark = self.marks(None, *words)["steady"]
         self.assertEqual(mark["verdict"], "failed")
         self.assertRegex(mark["happened"], "faults, but kept failing: .*ValueError: a message of")

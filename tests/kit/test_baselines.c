@@ -116,6 +116,25 @@ static void only_what_varies_is_left_out(void **unused) {
     }
 }
 
+static bool is_chance_harmless(const char *one, const char *other) {
+    struct sim_rowset runs[2] = {{0}};
+    sim_rows_parse(&runs[0], one, NULL);
+    sim_rows_parse(&runs[1], other, NULL);
+    struct sim_mask mask = sim_mask_new(NULL);
+    bool agree = sim_difference_discard(sim_mask_learn(&mask, &runs[0], &runs[1], SIM_VARY_CLOCK));
+    sim_mask_done(&mask);
+    sim_rows_free(&runs[0]);
+    sim_rows_free(&runs[1]);
+    return agree;
+}
+
+static void a_random_number_may_look_like_a_key(void **unused) {
+    (void)unused;
+    assert_true(is_chance_harmless("JOB 2 1035839015371343186", "JOB 2 -2597274139903462355"));
+    assert_false(is_chance_harmless("JOB 2 2251799813685301", "JOB 2 2251799813685302"));
+    assert_false(is_chance_harmless("JOB 2 2251799813685301", "JOB 2 -1"));
+}
+
 static void random_bytes_are_left_out_even_if_they_decode_once(void **unused) {
     (void)unused;
     const char *const ids[] = {"t: k=a | id=\xff\xfe", "t: k=a | id={\"#14\":5}"};
@@ -226,6 +245,7 @@ int main(void) {
         cmocka_unit_test(any_state_survives_its_file),
         cmocka_unit_test(a_changed_cell_is_named_beside_a_missing_row),
         cmocka_unit_test(only_what_varies_is_left_out),
+        cmocka_unit_test(a_random_number_may_look_like_a_key),
         cmocka_unit_test(random_bytes_are_left_out_even_if_they_decode_once),
         cmocka_unit_test(any_record_survives_its_line),
         cmocka_unit_test(an_entry_for_an_assertion_accepts_it_with_other_numbers_only),

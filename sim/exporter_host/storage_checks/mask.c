@@ -10,6 +10,7 @@
 enum { SMALL = 1000000 }; /* a number below it may count something */
 enum { NONE = -SMALL };   /* for what is no number */
 enum { MANY = 10 };       /* rows */
+#define HUGE_NUMBER (INT64_C(1) << 51)
 #define ALL_LINES ""      /* a kind: a line changes its table with the number of its cells */
 
 struct sim_mask sim_mask_new(const json_t *model) {
@@ -168,6 +169,18 @@ static bool is_text(const json_t *value) {
     return !sim_has_digit(sim_view(value)) && sim_is_plain_text(sim_view(value));
 }
 
+/* One random number of 64 bits in 2,000 looks like a key. Its counterpart then shows what it is. */
+static bool is_random_number(const json_t *value) {
+    int64_t number = scan_int_or(sim_view(value), 0);
+    return (number > HUGE_NUMBER || number < -HUGE_NUMBER) && !sim_is_key(sim_view(value));
+}
+
+static size_t count_keys_of_pair(const json_t *one, const json_t *other) {
+    return is_random_number(one) || is_random_number(other)
+               ? 0
+               : count_keys(sim_view(one)) + count_keys(sim_view(other));
+}
+
 /* Counts for each column how many rows differ in it, and in which ways. */
 static void tally(struct sim_mask *mask, json_t *tallies, const struct sim_row *before,
                   const struct sim_row *after) {
@@ -178,7 +191,7 @@ static void tally(struct sim_mask *mask, json_t *tallies, const struct sim_row *
         const json_t *one = json_array_get(values, 0), *other = json_array_get(values, 1);
         int64_t first = scan_int_or(sim_view(one), NONE),
                 second = scan_int_or(sim_view(other), NONE);
-        size_t keys = count_keys(sim_view(one)) + count_keys(sim_view(other));
+        size_t keys = count_keys_of_pair(one, other);
         bool is_small = first >= 0 && first < SMALL && second >= 0 && second < SMALL;
         add_to(counts, "rows", 1);
         add_to(counts, "texts", is_text(one) || is_text(other));

@@ -28,7 +28,7 @@ class Conditions(Bench):
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
     def test_a_case_whose_situation_the_filter_hides_is_not_tested(self):
-        marks = self.marks(1, "filter: only-incidents")
+        marks = self.marks(1, "filter: only-deployments")
         self.assertEqual(marks["steady"]["verdict"], "passed")
         self.assertEqual((marks["burst"]["verdict"], marks["burst"]["applies"]), ("skipped", True))
         self.assertIn("accepts too few records", marks["burst"]["happened"])

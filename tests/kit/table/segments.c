@@ -1,5 +1,5 @@
 /* Writes each batch to the default sink or, with the argument `folder`, to a file of its own.
- * The argument `defect` switches on one mistake; `filter: only-incidents` narrows its filter. */
+ * The argument `defect` switches on one mistake; `filter: only-deployments` narrows its filter. */
 #include <waggle/exporter.h>
 
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { BATCH = 20, STALE_MS = 3000, EVENT = 0, INCIDENT = 6 };
+enum { BATCH = 20, STALE_MS = 3000, EVENT = 0, DEPLOYMENT = 4 };
 #define SECOND INT64_C(1000000000)
 
 struct segments {
@@ -36,9 +36,9 @@ static void *create(const struct wg_exporter_host *host, struct wg_exporter_ctx 
 
 static int32_t configure(void *instance) {
     const struct segments *self = instance;
-    struct wg_exporter_filter filter = {sizeof filter, 0, 1 << EVENT, {1 << INCIDENT}};
-    return has(self, "only-incidents") ? self->host->set_filter(self->ctx, &filter)
-                                       : WG_EXPORTER_OK;
+    struct wg_exporter_filter filter = {sizeof filter, 0, 1 << EVENT, {1 << DEPLOYMENT}};
+    return has(self, "only-deployments") ? self->host->set_filter(self->ctx, &filter)
+                                         : WG_EXPORTER_OK;
 }
 
 static int32_t open_it(void *instance) {

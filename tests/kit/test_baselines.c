@@ -130,9 +130,9 @@ static bool is_chance_harmless(const char *one, const char *other) {
 
 static void a_random_number_may_look_like_a_key(void **unused) {
     (void)unused;
-    assert_true(is_chance_harmless("JOB 2 1035839015371343186", "JOB 2 -2597274139903462355"));
-    assert_false(is_chance_harmless("JOB 2 2251799813685301", "JOB 2 2251799813685302"));
-    assert_false(is_chance_harmless("JOB 2 2251799813685301", "JOB 2 -1"));
+    assert_true(is_chance_harmless("t: n=1035839015371343186", "t: n=-2597274139903462355"));
+    assert_false(is_chance_harmless("t: n=2251799813685301", "t: n=2251799813685302"));
+    assert_false(is_chance_harmless("t: n=2251799813685301", "t: n=-1"));
 }
 
 static void random_bytes_are_left_out_even_if_they_decode_once(void **unused) {

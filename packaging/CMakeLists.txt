@@ -40,7 +40,7 @@ set(top ${PROJECT_SOURCE_DIR})
 install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
 # Each language beside the template in C, so that `cp FOLDER/* .` copies one.
 install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
-        REGEX "/template/(python|javascript|go|java|java-postgresql|c)$" EXCLUDE)
+        REGEX "/template/(python|python-sqlite|javascript|go|java|java-postgresql|c)$" EXCLUDE)
 foreach(language python javascript go)
   install(DIRECTORY ${top}/exporters/template/${language} DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 endforeach()
@@ -68,7 +68,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # Loaded when a command first needs them, so no tool can see them.
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libcurl4, libssl3, libzstd1, zlib1g, libmicrohttpd12, liblsan0, libsqlite3-0")
 # For Java exporters, and for `sink.database`.
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "java21-sdk-headless, libpq5, libmariadb3, libhiredis0.14 | libhiredis1.1.0, \
 libmongoc-1.0-0 | libmongoc2-2, librdkafka1")

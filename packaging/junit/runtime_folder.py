@@ -11,8 +11,9 @@ from debian_root import DebianRoot, output_of
 
 ROOT = Path(__file__).resolve().parents[2]
 GLIBC = re.compile(r"(ld-linux.*|lib(c|m|dl|rt|pthread|resolv))\.so\.\d+")
-# The program loads these when it needs them: for PostgreSQL, Redis and HTTP.
+# The program loads these when it needs them: for PostgreSQL, Redis, HTTP and SQLite.
 LOADED_LATER = ["libpq.so", "libhiredis.so", "libmicrohttpd.so", "libcurl.so", "libzstd.so"]
+LOADED_LATER += ["libsqlite3.so"]
 
 
 def cross_build(root: DebianRoot) -> Path:

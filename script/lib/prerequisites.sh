@@ -36,6 +36,8 @@ missing_options() {
     command -v make >/dev/null || echo "make:GNU Make (optional, lets gcc link on all cores)"
     has_library 'libmicrohttpd >= 0.9.75' ||
         echo "libmicrohttpd-dev:libmicrohttpd 0.9.75 or later (optional, for serving HTTP)"
+    has_library 'sqlite3 >= 3.26' ||
+        echo "libsqlite3-dev:SQLite 3.26 or later (optional, for sink.database with SQLite)"
     has_library libpq || echo "libpq-dev:libpq (optional, for sink.database with PostgreSQL)"
     has_library libmariadb ||
         echo "libmariadb-dev:libmariadb (optional, for sink.database with MySQL and MariaDB)"

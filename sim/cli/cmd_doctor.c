@@ -173,9 +173,9 @@ static void report_database(struct doctor *doctor, const struct sim_db_server *s
 }
 
 /* Only `sink.database` needs these, so nothing here fails. */
-static void check_database_clients(struct doctor *doctor) {
-    for (size_t i = 0; i < sim_db_server_count; i++) {
-        const struct sim_db_server *server = &sim_db_servers[i];
+static void check_database_clients(struct doctor *doctor, const struct sim_db_server *servers,
+                                   size_t count) {
+    for (const struct sim_db_server *server = servers; server < servers + count; server++) {
         struct text error = {0};
         if (server->driver == NULL) {
             say(doctor, WARN, server->name, "sink.database needs a build with %s", server->headers);
@@ -213,7 +213,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
     check_folder(&doctor);
     check_workers(&doctor);
     check_java(&doctor);
-    check_database_clients(&doctor);
+    check_database_clients(&doctor, sim_db_embedded, sim_db_embedded_count);
+    check_database_clients(&doctor, sim_db_servers, sim_db_server_count);
     printf("%u ok, %u warnings, %u failed\n", doctor.counts[OK], doctor.counts[WARN],
            doctor.counts[FAIL]);
     return doctor.counts[FAIL] > 0 ? CLI_FAILED : CLI_OK;

@@ -68,7 +68,7 @@ static struct kit_fit if_service_is_simulated(const struct kit_target *target) {
 }
 
 static struct kit_fit if_run_has_own_database(const struct kit_target *target) {
-    if (target->exporter->database == NULL) {
+    if (target->exporter->database == NULL || target->exporter->sink.is_embedded) {
         return (struct kit_fit){.kind = KIT_UNRELATED, .reason = "it needs --database URL"};
     }
     return kit_require(target->exporter->sink.storage == SIM_STORAGE_PER_RUN, KIT_UNRELATED,

@@ -1,10 +1,14 @@
 /* See load_database.h. A URL with a reference is checked when a run starts. */
 #include "sim/scenario/load_database.h"
 
+#include "sim/os/files.h"
+#include "sim/os/secrets/environment.h"
 #include "sim/scenario/scenario_errors.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/private/private_servers.h"
 #include "sim/world/spec/storage.h"
+
+#include <stdlib.h>
 
 SIM_READER(sim_read_database) {
     struct sim_exporter_options *exporter = target;
@@ -14,6 +18,12 @@ SIM_READER(sim_read_database) {
     if (text == NULL) {
         return;
     }
+    exporter->isolated = 1;
+    exporter->database = sim_env_expand(text, SIM_ENV_PLAIN);
+    if (sim_db_embedded_named(exporter->database) != NULL) { /* this decides which faults exist */
+        return;
+    }
+    free(exporter->database);
     const char *problem = sim_db_url_parse(text, &url);
     if (problem != NULL && strstr(text, "${") == NULL && sim_recipe_named(text) == NULL) {
         struct sim_diagnostic *entry = sim_load_error(loader, node, SIM_WG_UNKNOWN_VALUE,
@@ -22,7 +32,6 @@ SIM_READER(sim_read_database) {
     }
     sim_db_url_free(&url);
     exporter->database = sim_must_copy(text);
-    exporter->isolated = 1;
 }
 
 static void reject_references(struct sim_loader *loader, const struct sim_yaml_node *node,
@@ -83,16 +92,29 @@ static void check_schema(struct sim_loader *loader, const struct sim_yaml_node *
     }
 }
 
+static void complete_embedded(struct sim_loader *loader, const struct sim_yaml_node *sink,
+                              struct sim_exporter_options *exporter) {
+    exporter->database_file = cli_text("%s.db", exporter->id != NULL ? exporter->id : "");
+    if (exporter->proxy != NULL || exporter->disposable != 0) {
+        sim_load_error(loader, sink, SIM_WG_CONFLICT,
+                       "remove `%s`: with %s, each run has its own file, and there is no server",
+                       exporter->proxy != NULL ? "proxy" : "disposable", exporter->database);
+    }
+}
+
 void sim_complete_database(struct sim_loader *loader, const struct sim_yaml_node *node,
                            struct sim_exporter_options *exporter) {
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
+    if (exporter->database != NULL && sim_db_embedded_named(exporter->database) != NULL) {
+        complete_embedded(loader, sink, exporter);
+    }
     exporter->sink = sim_sink_resolve(exporter);
     if (exporter->keep_tables.count + exporter->empty_tables.count > 0 &&
         (exporter->database == NULL || exporter->disposable != 0)) {
         sim_load_error(loader, sink, SIM_WG_CONFLICT,
                        "`keepTables` and `emptyTables` need `database` without `disposable`");
     }
-    if (exporter->schema != NULL) {
+    if (exporter->schema != NULL && !exporter->sink.is_embedded) {
         check_schema(loader, sink, exporter->database != NULL ? exporter->database : "");
     }
     if (exporter->rows != NULL) {

@@ -135,6 +135,7 @@ static void patterns_done(struct sim_patterns *patterns) {
 
 void sim_storage_options_done(struct sim_exporter_options *exporter) {
     free(exporter->database);
+    free(exporter->database_file);
     free(exporter->schema);
     free(exporter->rows);
     free(exporter->contents);

@@ -103,7 +103,7 @@ int cli_announce_foreign(const struct cli_selection *selection, bool refuse) {
             announce_command(scenario, exporter,
                              refuse ? "`sink.rows` is rejected" : "command that lists the rows",
                              exporter->rows);
-            if (!refuse && exporter->database != NULL &&
+            if (!refuse && exporter->database != NULL && !exporter->sink.is_embedded &&
                 sim_private_server_recipe(exporter->database) == NULL) {
                 sim_database_clean_up_at_exit(exporter->database);
             }
@@ -145,7 +145,8 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
     bool good = true;
     for (uint32_t i = 0; good && i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
-        good = sim_private_server_start(exporter->database, exporter->schema, &error);
+        good = exporter->sink.is_embedded ||
+               sim_private_server_start(exporter->database, exporter->schema, &error);
         if (!good) {
             fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id, text_terminate(&error));
         }

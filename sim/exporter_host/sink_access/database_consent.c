@@ -4,10 +4,11 @@
 
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/exporter_host/sink_access/sink_command.h"
+#include "sim/os/files.h"
 #include "sim/os/real_time.h"
-#include "sim/os/scratch.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/file_faults/folder_image.h"
 #include "sim/sinks/file_faults/tracer.h"
 #include "sim/world/spec/storage.h"
 
@@ -97,17 +98,44 @@ static struct sim_database *open_copy(const struct sim_exporter_options *exporte
     return sim_database_open(options, error);
 }
 
+/* The command gets a copy of the run's folder. In the original, it could meet the exporter's locks,
+ * or recover a database after a kill, which the crash model would not see. */
 static bool list_rows(const struct sim_database_options *options, struct text *out,
                       struct text *error) {
     const struct sim_exporter_options *exporter = options->ctx;
     struct sim_sink_command command = {exporter->rows, exporter->place, options->folder,
                                        options->run_id, .secrets = options->secrets};
     char why[400];
+    bool reads_files = sim_names_run_folder(exporter->rows);
+    char *copy = reads_files ? sim_image_copy(options->folder, NULL) : NULL;
+    command.folder = copy != NULL ? copy : command.folder;
     bool good = sim_sink_command_run(&command, out, why, sizeof why);
+    if (copy != NULL) {
+        cli_remove_folder(copy);
+    }
+    free(copy);
     if (!good) {
         text_format(error, SIM_ROWS_FAILED "%s", why);
     }
     return good;
+}
+
+static bool names_file(const struct sim_exporter_options *exporter, const char *json) {
+    char *expanded = sim_expand_embedded(exporter, json != NULL ? json : "");
+    char *path = cli_text(SIM_RUN_FOLDER "/%s", exporter->database_file);
+    bool is_found = strstr(expanded, path) != NULL;
+    free(path);
+    free(expanded);
+    return is_found;
+}
+
+static bool can_find_file(const struct sim_exporter_options *exporter, struct text *error) {
+    if (names_file(exporter, exporter->args_json) || names_file(exporter, exporter->program_json)) {
+        return true;
+    }
+    text_add(error, "the exporter is not told the run's file. Pass its path, " SIM_SINK_DATABASE
+                    ", in the args, or " SIM_JDBC_URL " or " SIM_DATABASE_URL);
+    return false;
 }
 
 struct sim_database *sim_database_open_for(const struct sim_exporter_options *exporter,
@@ -115,6 +143,7 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
     struct sim_database_options options = {
         .url = exporter->database,
         .schema = exporter->schema,
+        .file = exporter->database_file,
         .is_shared = exporter->disposable != 0,
         .exporter = exporter->id,
         .secrets = secrets,
@@ -129,6 +158,9 @@ struct sim_database *sim_database_open_for(const struct sim_exporter_options *ex
         options.is_shared = true;
         options.list_rows = list_rows;
         options.ctx = exporter;
+    }
+    if (exporter->sink.is_embedded) {
+        return can_find_file(exporter, error) ? sim_database_open(&options, error) : NULL;
     }
     if (options.is_shared || exporter->sink.storage == SIM_STORAGE_PER_RUN) {
         return sim_database_open(&options, error);

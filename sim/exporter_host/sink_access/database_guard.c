@@ -174,7 +174,7 @@ bool sim_database_redirect(const struct sim_plugin_port *port, const void *progr
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
         const struct sim_plugin_exporter *each = &port->options.exporters[i];
         bool is_in_process = exporter == (each->program_json != NULL ? i : SIM_SHARED_OBJECTS);
-        if (is_in_process && each->database != NULL &&
+        if (is_in_process && each->database != NULL && each->has_proxy &&
             may_be_advertised(&port->proxies[i], address)) {
             number = proxy_port_of(port, programs, i);
             matches++;
@@ -190,7 +190,7 @@ bool sim_database_redirect(const struct sim_plugin_port *port, const void *progr
 bool sim_database_forbids(const struct sim_plugin_port *port,
                           const struct sockaddr_storage *address) {
     for (uint32_t i = 0; port->proxies != NULL && i < port->options.exporter_count; i++) {
-        if (port->options.exporters[i].database != NULL &&
+        if (port->options.exporters[i].database != NULL && port->options.exporters[i].has_proxy &&
             leads_to_server(&port->proxies[i], address)) {
             stop(port, i, "it tried to connect to the server directly, which Waggle prevented",
                  USE_PROXY);
@@ -203,7 +203,8 @@ bool sim_database_forbids(const struct sim_plugin_port *port,
 bool sim_database_forbids_untraced(const struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         const struct sim_database *database = port->options.exporters[i].database;
-        if (database != NULL && !sim_database_is_shared(database)) {
+        if (database != NULL && port->options.exporters[i].has_proxy &&
+            !sim_database_is_shared(database)) {
             char message[512];
             snprintf(message, sizeof message,
                      "exporter \"%s\": without tracing, Waggle cannot keep it away from the "

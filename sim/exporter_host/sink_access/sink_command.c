@@ -5,6 +5,7 @@
 #include "sim/base/references.h"
 #include "sim/exporter_host/sink_access/shell_folder.h"
 #include "sim/os/child_process.h"
+#include "sim/os/files.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/database.h"
 #include "sim/world/spec/storage.h"
@@ -101,18 +102,24 @@ static const char *describe_end(int status, const struct text *err, char *text, 
     return text;
 }
 
+static char *name_of(const struct sim_database *database) {
+    const char *file = sim_database_file(database);
+    return file != NULL ? cli_text(SIM_RUN_FOLDER "/%s", file)
+                        : sim_must_copy(database != NULL ? sim_database_name(database) : "");
+}
+
 /* The id goes into the text, so that it also works between single quotes. */
 static char *script_of(const struct sim_sink_command *options) {
     struct text script = {0};
     char *named = wg_references_replace(options->command, SIM_RUN_ID, options->run_id);
-    char *placed = wg_references_replace(
-        named, SIM_SINK_DATABASE,
-        options->database != NULL ? sim_database_name(options->database) : "");
+    char *database = name_of(options->database);
+    char *placed = wg_references_replace(named, SIM_SINK_DATABASE, database);
     char *expanded = sim_env_expand(placed, SIM_ENV_SHELL);
     text_format(&script, "export " SIM_RUN_ID_VARIABLE "=%s; ", options->run_id);
     sim_shell_expand_folder(&script, expanded, options->folder);
     free(expanded);
     free(placed);
+    free(database);
     free(named);
     return text_terminate(&script);
 }

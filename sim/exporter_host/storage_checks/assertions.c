@@ -91,12 +91,24 @@ static void set_database(struct sim_db_names *variables, const struct sim_databa
     text_free(&text);
 }
 
+static void set_file(struct sim_db_names *variables, const struct sim_subject *subject,
+                     const char *name, const char *reference) {
+    char *located = sim_expand_embedded(subject->options, reference);
+    char *value = sim_replace_all(located, SIM_RUN_FOLDER, subject->run.folder);
+    set(variables, name, value);
+    free(value);
+    free(located);
+}
+
 static void set_sink(struct sim_db_names *variables, const struct sim_subject *subject) {
     const struct sim_exporter_options *options = subject->options;
     const char *written = options->url != NULL ? options->url : options->proxy;
     char *expanded = sim_env_expand(written != NULL ? written : "", SIM_ENV_PLAIN);
     struct sim_tcp_address address;
-    if (subject->hosted->database != NULL && options->rows == NULL) {
+    if (options->sink.is_embedded) {
+        set_file(variables, subject, "SINK_DATABASE", SIM_SINK_DATABASE);
+        set_file(variables, subject, "SINK_URL", SIM_DATABASE_URL);
+    } else if (subject->hosted->database != NULL && options->rows == NULL) {
         set_database(variables, subject->hosted->database);
     } else if (options->url != NULL) {
         set(variables, "SINK_URL", expanded);

@@ -31,8 +31,27 @@ bool sim_sink_reset_database(const struct sim_subject *subject, char *message, s
     return good;
 }
 
+static bool create_file(const struct sim_subject *subject, const char *folder, char *message,
+                        size_t size) {
+    struct text error = {0};
+    bool good = sim_database_create_file(subject->hosted->database, folder, &error);
+    if (!good) {
+        snprintf(message, size, "exporter \"%s\": cannot create sink.database: %s",
+                 subject->options->id, text_terminate(&error));
+    }
+    text_free(&error);
+    return good;
+}
+
+bool sim_sink_prepares_folder(const struct sim_subject *subject) {
+    return subject->options->clear != NULL || subject->options->sink.is_embedded;
+}
+
 bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names names, char *message,
                     size_t size) {
+    if (!create_file(subject, names.folder, message, size)) {
+        return false;
+    }
     if (subject->options->clear == NULL) {
         return true;
     }

@@ -24,5 +24,7 @@ size_t sim_data_rows(const struct sim_rowset *rows, struct sim_rowset *ret_data)
  * table or file that the exporter has yet to create, unlike a script with a mistyped name. */
 bool sim_state_misses_sink(const struct sim_subject *subject, struct sim_run_names names,
                            const char *why);
+/* Whether sim_sink_clear may leave files in the run's folder that the exporter needs. */
+bool sim_sink_prepares_folder(const struct sim_subject *subject);
 
 #endif

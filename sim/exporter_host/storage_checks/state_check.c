@@ -70,17 +70,18 @@ static bool has_lost_records(struct sim_study *study, const struct sim_judges *j
     return sim_check_result(study->subject, plain) == SIM_HELD && has_lost;
 }
 
-/* Sets `error` if `state` or `assert` has failed, unless a missing table, a race or a loss of
- * records explains that. The assertions come first, because a reference run may empty the sink. */
+/* Sets `error` if `state` or `assert` has failed, unless a missing table, a race, corruption or a
+ * loss of records explains that. The assertions come first: a reference run may empty the sink. */
 static void run_assertions(struct sim_study *study, const struct sim_state_check *check, char *why,
                            size_t size) {
+    bool is_corrupt = study->absence != NULL && strstr(study->absence, SIM_DB_CORRUPT) != NULL;
     bool is_unexplained = study->absence != NULL && !sim_sink_is_absent(study->absence) &&
                           !sim_subject_is_concurrent(study->subject);
     bool has_asserted = sim_run_assertions(study->subject, check->asserted, why, size);
     if (has_asserted && !is_unexplained) {
         return;
     }
-    if (study->absence == NULL || !has_lost_records(study, check->judges)) {
+    if (study->absence == NULL || !(is_corrupt || has_lost_records(study, check->judges))) {
         if (is_unexplained) {
             snprintf(why, size, "%s", study->absence);
         }

@@ -115,7 +115,7 @@ void sim_storage_checks_free(struct sim_storage_checks *checks) {
 
 bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, size_t size) {
     uint32_t count = checks->options.scenario->exporter_count;
-    bool has_commands = false, has_clear = false;
+    bool has_commands = false, is_prepared = false;
     if (sim_plugin_tape_replays(checks->options.tape)) {
         return true;
     }
@@ -129,9 +129,9 @@ bool sim_storage_checks_begin(struct sim_storage_checks *checks, char *message, 
             return false;
         }
         has_commands = has_commands || s->options->place != NULL;
-        has_clear = has_clear || s->options->clear != NULL;
+        is_prepared = is_prepared || sim_sink_prepares_folder(s);
     }
-    if (has_commands && !has_clear) { /* a listing command may have created a file */
+    if (has_commands && !is_prepared) { /* a listing command may have created a file */
         cli_remove_folder(checks->options.folder);
         mkdir(checks->options.folder, 0777);
     }

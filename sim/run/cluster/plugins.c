@@ -236,9 +236,11 @@ static char *args_for_run(const struct sim_cluster *c, const struct sim_exporter
     const char *storage = c->run->folder == NULL ? NULL : c->run->folder->storage;
     char *escaped = sim_encode(storage == NULL ? "" : storage, SIM_ENCODING_JSON);
     const char *id = storage == NULL || e->service != 0 ? SIM_FIXED_RUN_ID : c->run->folder->id;
-    char *named = wg_references_replace(args, SIM_RUN_ID, id);
+    char *located = sim_expand_embedded(e, args);
+    char *named = wg_references_replace(located, SIM_RUN_ID, id);
     char *text = wg_references_replace(named, SIM_RUN_FOLDER, escaped);
     free(named);
+    free(located);
     free(escaped);
     return text;
 }

@@ -127,6 +127,20 @@ static bool take_sinks(struct sim_run_folder *folder, const struct sim_run_optio
     return good;
 }
 
+/* An exporter may use its tables as early as in the trial of its configuration. */
+static bool create_database_files(const struct sim_run_folder *folder, char *message, size_t size) {
+    struct text error = {0};
+    bool good = true;
+    for (uint32_t i = 0; good && i < folder->database_count; i++) {
+        good = sim_database_create_file(folder->databases[i], folder->storage, &error);
+    }
+    if (!good) {
+        snprintf(message, size, "sink.database: %s", text_terminate(&error));
+    }
+    text_free(&error);
+    return good;
+}
+
 bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_options *run,
                          char *message, size_t size) {
     *folder = (struct sim_run_folder){
@@ -149,7 +163,8 @@ bool sim_run_folder_open(struct sim_run_folder *folder, const struct sim_run_opt
                  folder->temporary ? " (TMPDIR)" : "", strerror(errno));
         return false;
     }
-    return !sim_scenario_is_isolated(run->scenario) || open_tape(folder, run, message, size);
+    return create_database_files(folder, message, size) &&
+           (!sim_scenario_is_isolated(run->scenario) || open_tape(folder, run, message, size));
 }
 
 bool sim_run_folder_has_databases(const struct sim_run_folder *folder,

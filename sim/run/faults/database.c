@@ -24,6 +24,7 @@ static void mark_connections(struct sim_cluster *c, struct sim_active_fault *fau
 static bool rewinds(const struct sim_cluster *c, const struct sim_active_fault *fault,
                     uint32_t exporter) {
     return c->scenario->exporters[exporter].sink.has_rows &&
+           c->scenario->exporters[exporter].sink.has_proxy &&
            (fault->action.exporter < 0 || (uint32_t)fault->action.exporter == exporter);
 }
 

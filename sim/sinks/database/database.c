@@ -250,6 +250,7 @@ struct sim_database *sim_database_open(const struct sim_database_options *option
     database->options = *options;
     database->notes = (struct sim_db_notes){options->exporter, options->secrets, {0}};
     bool good = idle != NULL ? sim_database_choose_tables(database, error) && renew(database, error)
+                : options->file != NULL ? sim_embedded_open(database, error)
                 : options->list_rows != NULL
                     ? use_listing(database, error)
                     : connect_to(database, error) && provide(database, error);
@@ -290,6 +291,7 @@ void sim_database_close(struct sim_database *database) {
     if (database->link != NULL) {
         database->driver->disconnect(database->link);
     }
+    sim_embedded_close(database);
     text_free(&ignored);
     sim_db_names_free(&database->copied_empty);
     sim_db_url_free(&database->url);
@@ -354,7 +356,7 @@ bool sim_database_reset(struct sim_database *database, struct text *error) {
         return false;
     }
     if (!database->options.is_shared) {
-        return renew(database, error);
+        return database->options.file != NULL || renew(database, error);
     }
     struct sim_db_survey tables = {0};
     struct sim_db_reader reader = {&tables, 1, sim_db_survey_add, NULL, NULL};

@@ -23,7 +23,8 @@ struct sim_database;
 /* Everything is borrowed. */
 struct sim_database_options {
     const char *url;      /* or the name of a private server; may contain ${env.NAME} */
-    const char *schema;   /* of a private server, or NULL */
+    const char *schema;   /* of a private server or an embedded database, or NULL */
+    const char *file;     /* in the run's folder, if `url` names an embedded database; or NULL */
     bool is_shared;       /* the user has consented to the use of the URL's own database */
     const char *exporter; /* its id, for notes */
     const struct sim_secrets *secrets; /* masked in notes */
@@ -73,6 +74,14 @@ void sim_database_advance_sequences(struct sim_database *database);
 /* Keeps a copy of the data, and returns to it. Both fail for a shared database. */
 bool sim_database_save(struct sim_database *database, struct text *error);
 bool sim_database_restore(struct sim_database *database, struct text *error);
+
+/* --- embedded.c: both functions accept any database, and NULL --- */
+
+/* The name of its file in a run's folder. NULL if it is not embedded. */
+const char *sim_database_file(const struct sim_database *database);
+/* Takes the place of a reset. Without a schema, the exporter creates the file itself. */
+bool sim_database_create_file(struct sim_database *database, const char *folder,
+                              struct text *error);
 
 /* --- copied_tables.c: which tables keep their rows in a copy --- */
 

@@ -11,6 +11,7 @@ struct sim_database {
     struct sim_db_url url;
     const struct sim_db_driver *driver;
     void *link;
+    char *scratch; /* a folder for the template and the copies of an embedded database */
     char name[SIM_DB_NAME_BYTES]; /* empty until `create` is called */
     char address[SIM_DB_NAME_BYTES];
     struct sim_db_notes notes;
@@ -33,5 +34,10 @@ struct sim_database {
 bool sim_database_spares(const struct sim_database *database, const char *table);
 /* Sets `survey`, `emptied` and `unread`, before the first copy. */
 bool sim_database_choose_tables(struct sim_database *database, struct text *error);
+
+bool sim_embedded_open(struct sim_database *database, struct text *error);
+void sim_embedded_close(struct sim_database *database);
+bool sim_embedded_read(const struct sim_database *database, const struct sim_db_reader *reader,
+                       struct text *error);
 
 #endif

@@ -21,6 +21,9 @@
 
 #define SIM_DB_TIMEOUT_S 20
 #define SIM_DB_NAME_BYTES 32 /* with the NUL */
+#define SIM_DB_MOST_FILES 3
+/* Begins an error of `read` that the exporter has caused. The remaining rows count as lost. */
+#define SIM_DB_CORRUPT "the database is corrupt: "
 /* Ends an error of `create` that consent would avoid. */
 #define SIM_DB_ASK_FOR_CONSENT                                                                     \
     "If Waggle may delete all data that the URL names, set sink.disposable (--disposable)"
@@ -66,6 +69,14 @@ struct sim_db_driver {
     bool (*initialise)(const struct sim_db_url *url, struct text *error);
 
     bool only_appends; /* no write replaces a row, so `stateMatch` is `atLeast` by default */
+
+    /* --- An embedded database has these, `library`, `read` and `empty`. Its `link` is NULL, and
+     * `database` is the path of a file that nobody else has open; a missing one has no rows. --- */
+
+    /* Creates a database with the `schema` (schema_files.h). */
+    bool (*create_file)(const char *path, const char *schema, struct text *error);
+    /* Appended to the path, they name all files that recovery after a crash needs. */
+    const char *file_suffixes[SIM_DB_MOST_FILES];
 
     /* --- A database for each run. All four are NULL if the server cannot provide that. Otherwise
      * its wire protocol must honour `database` of struct sim_wire_session. --- */

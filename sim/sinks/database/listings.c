@@ -11,6 +11,9 @@ bool sim_database_read_all(struct sim_database *database, const struct sim_db_re
                            struct text *error) {
     struct sim_db_reader limited = *reader;
     limited.skipped = &database->unread;
+    if (database->options.file != NULL) {
+        return sim_embedded_read(database, &limited, error);
+    }
     return database->driver->read(database->link, sim_database_name(database), &limited, error);
 }
 
@@ -62,7 +65,8 @@ bool sim_database_contents(struct sim_database *database, struct text *out, stru
     struct sim_db_reader reader = {.ctx = &records, .row = sim_db_records_add};
     json_decref(database->caps);
     database->caps = records.caps;
-    bool good = sim_database_read_new(database, &reader, error);
+    bool good = sim_database_read_new(database, &reader, error) ||
+                strstr(text_terminate(error), SIM_DB_CORRUPT) != NULL;
     database->has_listed |= good && sim_db_records_print(&records, out);
     database->entity_rows = records.entity_rows;
     sim_db_records_done(&records);

@@ -7,7 +7,7 @@
 #include <fnmatch.h>
 
 extern const struct sim_db_driver sim_db_postgresql, sim_db_redis, sim_db_mysql;
-extern const struct sim_db_driver sim_db_kafka, sim_db_mongodb;
+extern const struct sim_db_driver sim_db_kafka, sim_db_mongodb, sim_db_sqlite;
 
 /* CMakeLists.txt defines WITH_name as 0 or 1. */
 #define DRIVER(name) (WITH_##name ? &sim_db_##name : NULL)
@@ -45,6 +45,20 @@ const struct sim_db_server sim_db_servers[] = {
                     {"securityprotocol", SIM_DB_DEMANDS_TLS, "plaintext saslplaintext"}}},
 };
 const size_t sim_db_server_count = sizeof sim_db_servers / sizeof sim_db_servers[0];
+
+const struct sim_db_server sim_db_embedded[] = {
+    {"SQLite", {"sqlite"}, .headers = "libsqlite3-dev", .driver = DRIVER(sqlite)},
+};
+const size_t sim_db_embedded_count = sizeof sim_db_embedded / sizeof sim_db_embedded[0];
+
+const struct sim_db_server *sim_db_embedded_named(const char *name) {
+    for (size_t i = 0; i < sim_db_embedded_count; i++) {
+        if (strcmp(sim_db_embedded[i].schemes[0], name) == 0) {
+            return &sim_db_embedded[i];
+        }
+    }
+    return NULL;
+}
 
 static const struct sim_db_parameters common_parameters[] = {
     {"user username", SIM_DB_NAMES_USER, ""},

@@ -37,6 +37,12 @@ struct sim_db_server {
 
 extern const struct sim_db_server sim_db_servers[];
 extern const size_t sim_db_server_count;
+/* Those without a server have only a name, one scheme, headers and a driver. */
+extern const struct sim_db_server sim_db_embedded[];
+extern const size_t sim_db_embedded_count;
+
+/* NULL unless `name` is the scheme of an embedded database. */
+const struct sim_db_server *sim_db_embedded_named(const char *name);
 
 /* `name` and `value` are decoded. */
 enum sim_db_meaning sim_db_meaning_of(const struct sim_db_server *server, const char *name,

@@ -179,7 +179,7 @@ static const char *problem_of_scheme(const char *text) {
         }
     }
     return "it must start with postgresql://, redis://, mysql://, mariadb://, mongodb:// or "
-           "kafka://, or be just " SIM_RECIPE_NAMES;
+           "kafka://, or be just sqlite, " SIM_RECIPE_NAMES;
 }
 
 const char *sim_db_url_parse(const char *text, struct sim_db_url *ret_url) {

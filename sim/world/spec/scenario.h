@@ -232,6 +232,7 @@ struct sim_sink_capabilities {
     bool has_state;     /* by `state`, or else from the rows */
     bool is_readable;   /* in one of these ways */
     bool has_proxy;     /* to the address in `proxy`, or else to the server of `database` */
+    bool is_embedded;   /* its `database` is a file in the run's folder */
     bool is_remote;     /* it has a proxy or a URL */
     enum sim_storage_kind storage;
 };
@@ -242,6 +243,7 @@ struct sim_exporter_options {
     char *url;        /* or a real address, or NULL */
     char *proxy;      /* or HOST:PORT of a TCP server behind the proxy, as written, or NULL */
     char *database;   /* URL of that server's database, as written, or NULL */
+    char *database_file; /* in the run's folder, if `database` names an embedded one; or NULL */
     char *schema;     /* SQL file, absolute, if `database` names a private server; or NULL */
     uint32_t disposable; /* Waggle may empty that database */
     uint32_t proxy_port; /* on which the proxy listens; 0 = any free port */

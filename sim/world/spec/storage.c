@@ -1,8 +1,11 @@
 /* Classifies an exporter's storage and compiles the patterns that go with it (storage.h). */
 #include "sim/world/spec/storage.h"
 
+#include "sim/base/references.h"
 #include "sim/base/text.h"
 #include "waggle/base/hash.h"
+
+#include <stdlib.h>
 
 bool sim_names_run_folder(const char *text) {
     return text != NULL &&
@@ -37,9 +40,35 @@ struct sim_sink_capabilities sim_sink_resolve(const struct sim_exporter_options 
     sink.lists_records = sink.has_rows || exporter->contents != NULL;
     sink.has_state = sink.has_rows || exporter->state != NULL;
     sink.is_readable = sink.lists_records || sink.has_state;
-    sink.has_proxy = exporter->database != NULL || exporter->proxy != NULL;
+    sink.is_embedded = exporter->database_file != NULL;
+    sink.has_proxy = (exporter->database != NULL && !sink.is_embedded) || exporter->proxy != NULL;
     sink.is_remote = sink.has_proxy || exporter->url != NULL;
     return sink;
+}
+
+char *sim_expand_embedded(const struct sim_exporter_options *exporter, const char *text) {
+    char *expanded = sim_must_copy(text);
+    if (!exporter->sink.is_embedded) {
+        return expanded;
+    }
+    struct text path = {0}, url = {0}, jdbc = {0};
+    text_format(&path, SIM_RUN_FOLDER "/%s", exporter->database_file);
+    text_format(&url, "%s:///%s", exporter->database, text_terminate(&path));
+    text_format(&jdbc, "jdbc:%s:%s", exporter->database, path.ptr);
+    const char *const values[][2] = {{SIM_SINK_DATABASE, path.ptr},
+                                     {SIM_DATABASE_URL, text_terminate(&url)},
+                                     {SIM_JDBC_URL, text_terminate(&jdbc)},
+                                     {SIM_SINK_USER, ""},
+                                     {SIM_SINK_PASSWORD, ""}};
+    for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
+        char *next = wg_references_replace(expanded, values[i][0], values[i][1]);
+        free(expanded);
+        expanded = next;
+    }
+    text_free(&jdbc);
+    text_free(&url);
+    text_free(&path);
+    return expanded;
 }
 
 bool sim_exporter_has_model(const struct sim_scenario *scenario,

@@ -25,6 +25,9 @@
 /* Called by the loader, which stores the result in `exporter->sink`. */
 struct sim_sink_capabilities sim_sink_resolve(const struct sim_exporter_options *exporter);
 
+/* Replaces the references to an embedded database with paths in ${run.folder}. To be freed. */
+char *sim_expand_embedded(const struct sim_exporter_options *exporter, const char *text);
+
 /* Whether a model of its sink is learned before the run. */
 bool sim_exporter_has_model(const struct sim_scenario *scenario,
                             const struct sim_exporter_options *exporter);

@@ -109,9 +109,10 @@ static enum sim_outcome report_difference(const struct sim_study *study) {
     struct text text = {0};
     sim_subject_find(study->subject, SIM_FOUND_STATE_COMPARED, 0, "");
     if (study->absence != NULL) {
+        bool has_command = study->subject->sink.source == SIM_SOURCE_COMMAND;
         return sim_violated(study->subject, how, NULL,
-                            "%zu row(s) missing, because sink.state failed: %.200s",
-                            difference->missing.count, study->absence);
+                            "%zu row(s) missing%s: %.200s", difference->missing.count,
+                            has_command ? ", because sink.state failed" : "", study->absence);
     }
     sim_difference_describe(difference, wording, &text);
     sim_violated(study->subject, how, &place, "%s", text_terminate(&text));

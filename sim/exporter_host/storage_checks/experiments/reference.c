@@ -83,8 +83,8 @@ static bool export_all(const struct sim_subject *subject, struct sim_run_names n
     hosted.lists_records = false;
     /* No fault will hit its files, but only tracing keeps it away from the user's database. A
      * reused process was traced in its earlier runs. */
-    hosted.has_files = hosted.has_files && (hosted.database != NULL ||
-                                            (request->reuses_program && hosted.has_proxy));
+    hosted.has_files = hosted.has_files && hosted.has_proxy &&
+                       (hosted.database != NULL || request->reuses_program);
     struct sim_feed_options options = {.scenario = subject->scenario,
                                        .exporter = subject->index,
                                        .hosted = &hosted,
@@ -177,8 +177,7 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
     const struct sim_rowset *after_run = request->after_run;
     struct sim_rowset empty = {0};
     char why[sizeof reference->problem];
-    bool has_clear = subject->options->clear != NULL;
-    bool is_emptied = has_clear || subject->options->sink.has_rows;
+    bool is_emptied = subject->options->clear != NULL || subject->options->sink.has_rows;
     if (!sim_sink_reset_database(subject, why, sizeof why) ||
         !sim_sink_clear(subject, names, why, sizeof why) ||
         !sim_sink_is_empty_for_reference(subject, names, after_run, &empty, why, sizeof why)) {
@@ -186,7 +185,7 @@ static void perform(const struct sim_subject *subject, struct sim_run_names name
         snprintf(reference->problem, sizeof reference->problem, "%s",
                  is_emptied ? why : SIM_NEEDS_EMPTY_SINK);
     } else {
-        if (!has_clear) { /* a listing command may have created a file */
+        if (!sim_sink_prepares_folder(subject)) { /* a listing command may have created a file */
             cli_remove_folder(names.folder);
             mkdir(names.folder, 0700);
         }

@@ -77,7 +77,8 @@ public final class Card {
 
   /**
    * The server to which the exporter writes. For "postgresql", "redis", "mariadb" or "mongodb",
-   * Waggle starts a private one. A URL, also for JDBC, names your own.
+   * Waggle starts a private one. A URL, also for JDBC, names your own. With "sqlite", each run has
+   * a file instead.
    */
   public Card database(String url) {
     database = Objects.requireNonNull(url, "the database URL is null");

@@ -60,7 +60,7 @@ public final class Run {
     return ofDatabase("WAGGLE_SINK_URL");
   }
 
-  /** The name or number of the run's database. */
+  /** The name, number or file of the run's database. */
   public String database() {
     return ofDatabase("WAGGLE_SINK_DATABASE");
   }

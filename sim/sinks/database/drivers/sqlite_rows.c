@@ -1,0 +1,149 @@
+/* Reads the rows of all tables of a SQLite database (sqlite.h). */
+#include "sim/sinks/database/drivers/sqlite.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Without the tables in which full-text and spatial indexes keep their pages. */
+static const char tables_query[] =
+    "SELECT name FROM sqlite_master t WHERE type = 'table' AND name NOT GLOB 'sqlite_*' "
+    "AND NOT EXISTS (SELECT 1 FROM sqlite_master v WHERE v.sql LIKE 'CREATE VIRTUAL%' "
+    "  AND substr(t.name, 1, length(v.name) + 1) = v.name || '_' "
+    "  AND substr(t.name, length(v.name) + 2) IN ('config', 'content', 'data', 'docsize', 'idx', "
+    "    'node', 'parent', 'rowid', 'segdir', 'segments', 'stat')) ORDER BY name";
+
+/* The cells of a table's rows: its columns, and then those that identify its parents. These are a
+ * parent's other unique columns, or else its integers. A primary key without an index is the rowid,
+ * which SQLite chooses unless the exporter does. */
+static const char cells_query[] =
+    "WITH this(name) AS (SELECT %Q), "
+    "links AS (SELECT f.\"from\" AS child, f.\"table\" AS parent, coalesce(f.\"to\", "
+    "    (SELECT name FROM pragma_table_info(f.\"table\") WHERE pk = 1)) AS target "
+    "  FROM this, pragma_foreign_key_list(this.name) f GROUP BY f.id HAVING count(*) = 1), "
+    "described AS (SELECT t.name AS owner, c.cid, c.name, c.type LIKE '%%INT%%' AS is_integer, "
+    "  c.pk > 0 OR EXISTS (SELECT 1 FROM pragma_index_list(t.name) i, pragma_index_info(i.name) k "
+    "    WHERE i.\"unique\" AND k.name = c.name) AS is_key, "
+    "  CASE WHEN c.pk > 0 AND NOT EXISTS "
+    "      (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk') THEN 1 "
+    "    WHEN c.dflt_value LIKE '%%random%%(%%' THEN 2 "
+    "    WHEN c.dflt_value LIKE 'current%%' OR c.dflt_value LIKE '%%(%%''now''%%' "
+    "      OR c.dflt_value LIKE '%%()%%' THEN 3 ELSE 0 END AS generator "
+    "  FROM (SELECT name FROM this UNION SELECT parent FROM links) t, "
+    "    pragma_table_xinfo(t.name) c WHERE c.hidden <> 1), "
+    "own AS (SELECT d.* FROM described d, this WHERE d.owner = this.name), "
+    "candidates AS (SELECT l.*, p.*, c.is_key AS child_is_key, "
+    "    max(p.is_key) OVER (PARTITION BY l.child, l.parent) AS has_key "
+    "  FROM links l JOIN described p ON p.owner = l.parent JOIN own c ON c.name = l.child "
+    "  WHERE p.name <> l.target COLLATE NOCASE AND p.generator = 0 "
+    "    AND l.target COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo(l.parent)) "
+    "    AND p.name NOT IN (SELECT \"from\" FROM pragma_foreign_key_list(l.parent))) "
+    "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0 AS flags, '' AS child, cid "
+    "  FROM own UNION ALL "
+    "SELECT child || '" SIM_ARROW "' || name, "
+    "  printf('(SELECT min(p.\"%%w\") FROM \"%%w\" p WHERE p.\"%%w\" = t.\"%%w\")', "
+    "    name, parent, target, child), child_is_key, 0, %d + is_integer * %d, child, cid "
+    "  FROM candidates WHERE is_key OR (is_integer AND NOT has_key) ORDER BY child, cid";
+enum { NAME, EXPRESSION, IS_KEY, GENERATOR, FLAGS };
+static const char *const generators[] = {NULL, "a sequence", "a random ID", "a clock"};
+
+struct selection {
+    struct text expressions;
+    struct sim_db_names names;
+    struct sim_db_cell *cells;
+    size_t count;
+};
+
+struct number_text {
+    char digits[32];
+};
+
+static bool has_row(sqlite3_stmt *statement) {
+    return statement != NULL && sim_sqlite.sqlite3_step(statement) == SQLITE_ROW;
+}
+
+static const char *text_at(sqlite3_stmt *row, int column) {
+    return (const char *)sim_sqlite.sqlite3_column_text(row, column);
+}
+
+static bool describe(sqlite3 *db, const char *table, struct selection *s, struct text *error) {
+    sqlite3_stmt *about = sim_sqlite_prepare(db, error, cells_query, table, SIM_CELL_OF_PARENT,
+                                             SIM_CELL_ONLY_IF_KEY);
+    while (has_row(about)) {
+        size_t name = sim_db_names_add(&s->names, text_at(about, NAME));
+        text_format(&s->expressions, "%s%s", s->count > 0 ? ", " : "", text_at(about, EXPRESSION));
+        s->cells = sim_must_realloc(s->cells, (s->count + 1) * sizeof *s->cells);
+        s->cells[s->count++] = (struct sim_db_cell){
+            .name = s->names.items[name],
+            .is_key = sim_sqlite.sqlite3_column_int(about, IS_KEY) != 0,
+            .generated = generators[sim_sqlite.sqlite3_column_int(about, GENERATOR)],
+            .flags = (uint32_t)sim_sqlite.sqlite3_column_int(about, FLAGS)};
+    }
+    return sim_sqlite_finish(db, about, error);
+}
+
+/* SQLite's own conversion keeps only 15 digits, and a record's key has at least 16. */
+static text_view exact_text(double number, struct number_text *buffer) {
+    for (int digits = number >= 1e15 ? 17 : 15; digits <= 17; digits++) {
+        snprintf(buffer->digits, sizeof buffer->digits, "%.*g", digits, number);
+        if (strtod(buffer->digits, NULL) == number) {
+            break;
+        }
+    }
+    return text_of(buffer->digits);
+}
+
+static text_view value_at(sqlite3_stmt *row, int column, struct number_text *buffer) {
+    int type = sim_sqlite.sqlite3_column_type(row, column);
+    if (type == SQLITE_NULL) {
+        return TEXT_NONE;
+    }
+    if (type == SQLITE_FLOAT) {
+        return exact_text(sim_sqlite.sqlite3_column_double(row, column), buffer);
+    }
+    const char *bytes =
+        type == SQLITE_BLOB ? sim_sqlite.sqlite3_column_blob(row, column) : text_at(row, column);
+    size_t len = (size_t)sim_sqlite.sqlite3_column_bytes(row, column);
+    return bytes != NULL ? (text_view){bytes, len} : text_of("");
+}
+
+static bool pass_rows(sqlite3 *db, const char *table, struct selection *s,
+                      const struct sim_db_reader *reader, struct text *error) {
+    struct sim_db_cell *cells = sim_must_zeros((s->count + 1) * sizeof *cells);
+    struct number_text *buffers = sim_must_zeros((s->count + 1) * sizeof *buffers);
+    sqlite3_stmt *row = sim_sqlite_prepare(db, error, "SELECT %s FROM \"%w\" t LIMIT %d",
+                                           text_terminate(&s->expressions), table,
+                                           reader->most_rows > 0 ? (int)reader->most_rows : -1);
+    while (has_row(row)) {
+        for (size_t i = 0; i < s->count; i++) {
+            cells[i] = s->cells[i];
+            cells[i].value = value_at(row, (int)i, &buffers[i]);
+        }
+        reader->row(reader->ctx, table, cells, sim_keep_natural_keys(cells, s->count));
+    }
+    free(buffers);
+    free(cells);
+    return sim_sqlite_finish(db, row, error);
+}
+
+static bool read_table(sqlite3 *db, const char *table, const struct sim_db_reader *reader,
+                       struct text *error) {
+    struct selection s = {0};
+    bool good = describe(db, table, &s, error) && pass_rows(db, table, &s, reader, error);
+    if (!good) {
+        text_format(error, " (table %s)", table);
+    }
+    text_free(&s.expressions);
+    sim_db_names_free(&s.names);
+    free(s.cells);
+    return good;
+}
+
+bool sim_sqlite_read(sqlite3 *db, const struct sim_db_reader *reader, struct text *error) {
+    sqlite3_stmt *tables = sim_sqlite_prepare(db, error, "%s", tables_query);
+    bool good = true;
+    while (good && has_row(tables)) {
+        const char *table = text_at(tables, 0);
+        good = sim_db_names_have(reader->skipped, table) || read_table(db, table, reader, error);
+    }
+    return sim_sqlite_finish(db, tables, error) && good;
+}

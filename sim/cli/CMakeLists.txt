@@ -8,10 +8,11 @@ set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
              c:scenario.yaml:exporters/template/scenario.yaml)
 foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
              javascript/exporter.mjs javascript/scenario.yaml python/exporter.py python/scenario.yaml
+             python-sqlite/exporter.py python-sqlite/schema.sql python-sqlite/scenario.yaml
              java/pom.xml java/scenario.yaml java/src/main/java/example/MyExporter.java
              java/src/main/java/example/Store.java java/src/test/java/example/ReportCardTest.java
              java/.devcontainer/devcontainer.json)
-  string(REGEX REPLACE "^([a-z]+)/(.*)$" "\\1:\\2:exporters/template/${file}" entry ${file})
+  string(REGEX REPLACE "^([a-z-]+)/(.*)$" "\\1:\\2:exporters/template/${file}" entry ${file})
   list(APPEND projects ${entry})
 endforeach()
 foreach(file pom.xml src/main/java/example/MyExporter.java src/main/java/example/Store.java

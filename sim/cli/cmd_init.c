@@ -52,8 +52,9 @@ enum { LANGUAGE, SINK, VERSION, FROM, RATE, VARIABLES };
 static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
-    [SINK] = {"sink", 0, "files|postgresql",
-              "With --language java: where the exporter writes (default: files)"},
+    [SINK] = {"sink", 0, "files|postgresql|sqlite",
+              "Where the exporter writes. Java: files (default) or postgresql. Python: sqlite "
+              "(default: a simulated sink)"},
     [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                  "Version of Zeebe (default: the newest, or that of --from)"},
     [FROM] = {"from", 0, "FILE",
@@ -169,9 +170,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
         return cli_usage_error("the path is empty or contains a line break");
     }
     const struct cli_deployment_options *given = &arguments.deployment;
-    if (arguments.sink != NULL &&
-        (arguments.language == NULL || strcmp(arguments.language, "java") != 0)) {
-        return cli_usage_error("--sink needs --language java");
+    if (arguments.sink != NULL && arguments.language == NULL) {
+        return cli_usage_error("--sink needs --language java or python");
     }
     if (given->file_count > 0) {
         return arguments.language != NULL

@@ -28,6 +28,18 @@ static const char *next_command(const char *language) {
     return NULL;
 }
 
+static const char *project_with_sink(const char *language, const char *sink) {
+    static const char *const projects[][3] = {{"java", "files", "java"},
+                                              {"java", "postgresql", "java-postgresql"},
+                                              {"python", "sqlite", "python-sqlite"}};
+    for (size_t i = 0; i < sizeof projects / sizeof projects[0]; i++) {
+        if (strcmp(projects[i][0], language) == 0 && strcmp(projects[i][1], sink) == 0) {
+            return projects[i][2];
+        }
+    }
+    return NULL;
+}
+
 /* NULL if that file belongs to another language. To be freed. */
 static char *path_of(size_t index, const char *language, const char *folder) {
     const struct cli_project_file *file = &cli_project_files[index];
@@ -84,10 +96,9 @@ int cli_init_project(const char *language, const char *sink, const char *folder,
     if (next == NULL) {
         return cli_usage_error("--language takes one of " CLI_PROJECT_LANGUAGES);
     }
-    if (sink != NULL && strcmp(sink, "postgresql") == 0) {
-        language = "java-postgresql";
-    } else if (sink != NULL && strcmp(sink, "files") != 0) {
-        return cli_usage_error("--sink takes files or postgresql, not '%s'", sink);
+    if (sink != NULL && (language = project_with_sink(language, sink)) == NULL) {
+        return cli_usage_error("--sink takes files or postgresql with --language java, and sqlite "
+                               "with --language python");
     }
     if (!is_free(language, folder)) {
         return CLI_USAGE;

@@ -13,6 +13,10 @@ if(LIBMARIADB_FOUND)
   set(mariadb_exporter WAGGLE_MARIADB_EXPORTER=$<TARGET_FILE:mariadb_exporter>)
 endif()
 
+wg_suite(sqlite_basics sqlite_suite.py ${waggle} file_faults_hit mistakes ONLY default)
+wg_suite(sqlite sqlite_suite.py ${waggle} -quick_card ONLY extended full SANITIZED)
+wg_suite(sqlite_card sqlite_suite.py ${waggle} quick_card PART card ONLY extended full)
+
 set(basics postgres_gets redis_gets misses_the_proxy)
 wg_suite(database_basics database_suite.py ${waggle} ${basics} PART postgresql ONLY default)
 wg_suite(database database_suite.py ${waggle} PART postgresql ONLY full SANITIZED TIMEOUT 1800

@@ -326,7 +326,7 @@ def streams_of_one_layout_have_one_line() -> None:
 
 
 @case
-def init_takes_a_sink_only_for_java() -> None:
+def init_takes_only_the_sinks_of_a_language() -> None:
     folder = harness.new_folder()
     for language, sink in ("go", "postgresql"), ("java", "oracle"):
         done = waggle("init", "--language", language, "--sink", sink, folder)

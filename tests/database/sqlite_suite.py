@@ -1,0 +1,255 @@
+#!/usr/bin/env python3
+"""`database: sqlite`, with the exporter of `waggle init` and variations of it."""
+
+import json
+import sqlite3
+import sys
+from contextlib import closing
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+from harness import ONE_BROKER, WAGGLE, Run, case, execute, main, must, new_folder, scenario
+
+KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
+POWER_LOSS = {"at": "3s", "fault": "cluster.powerLoss", "for": "1s"}
+FULL_DISK = {"at": "1s", "fault": "file.error", "errno": "ENOSPC", "for": "1500ms"}
+PROJECT = "project(database, event)"
+WAL = "PRAGMA journal_mode = WAL;"
+CHECK = """import json, os, sqlite3, sys
+assert os.environ["WAGGLE_SINK_URL"] == "sqlite:///" + sys.argv[1]
+database = sqlite3.connect(os.environ["WAGGLE_SINK_DATABASE"])
+stored = dict(database.execute("SELECT key, state FROM jobs"))
+for event in map(json.loads, open(os.environ["WAGGLE_LAST_EVENTS"])):
+    if stored.get(event["key"]) != event["intent"]:
+        print("FAIL: wrong state", stored.get(event["key"]))
+"""
+
+
+class Project:
+    def __init__(self, more_schema="", **sink):
+        self.folder = new_folder()
+        must(WAGGLE, "init", "--language", "python", "--sink", "sqlite", self.folder)
+        self.schema = self.folder / "schema.sql"
+        self.schema.write_text(self.schema.read_text() + more_schema)
+        self.sink = {"database": "sqlite", "schema": "schema.sql", **sink}
+        self.args = {"database": "${sink.database}"}
+
+    def replace(self, old, new):
+        source = self.folder / "exporter.py"
+        assert old in source.read_text(), old
+        source.write_text(source.read_text().replace(old, new))
+        return self
+
+    def also(self, sql, values):
+        return self.replace(PROJECT, f"{PROJECT}; database.execute({sql!r}, [{values}])")
+
+    def with_one_connection(self, pragma):
+        self.replace(
+            "closing(sqlite3.connect(self.path)) as database, database", "self.db as database"
+        )
+        connect = f"self.db = sqlite3.connect(self.path); self.db.execute('PRAGMA {pragma}')"
+        opening = "def open(self, call: Call) -> None:"
+        return self.replace(opening, f"{opening}\n        {connect}")
+
+    def scenario(self, *faults):
+        command = [sys.executable, "-BS", "exporter.py"]
+        mine = {"id": "mine", "type": "stdio", "command": command}
+        return scenario(
+            {**mine, "args": self.args, "sink": self.sink},
+            folder=self.folder,
+            cluster=ONE_BROKER,
+            workload=[{"process": "one-task", "rate": "3/s", "until": "5s"}],
+            faults=faults,
+            verify="brief",
+        )
+
+    def run(self, *faults, **options):
+        return Run(self.scenario(*faults), "--shrink", "off", **options)
+
+    def waggle(self, *words):
+        return execute(WAGGLE, "plugin", *words, "scenario.yaml", "--quiet", cwd=self.folder)
+
+
+def select(run, sql):
+    with closing(sqlite3.connect(run.left / "storage/mine.db")) as database:
+        return database.execute(sql).fetchall()
+
+
+def model(run):
+    return json.dumps(run.result["sink_model"])
+
+
+@case
+def file_faults_hit_the_database_and_the_model_reads_it():
+    temporary = new_folder()
+    run = Project().run(FULL_DISK, POWER_LOSS, variables={"TMPDIR": str(temporary)}).passes()
+    assert "one row for each JOB key" in model(run) and "state <- intent" in model(run), model(run)
+    assert run.result["counters"]["file.powerLosses"] == 1, run.result["counters"]
+    assert "unable to open" in json.dumps(run.result["logs"]), run
+    assert select(run, "SELECT 1 FROM jobs") and not list(temporary.iterdir())
+
+
+@case
+def the_template_passes_its_scenario_and_the_quick_card():
+    project = Project()
+    Run(project.folder / "scenario.yaml").passes()
+    done = project.waggle("test", "--quick", "--require-complete")
+    assert done.returncode == 0, done
+
+
+@case
+def a_dropped_batch_fails():
+    project = Project().replace('call.do("log"', 'self.pending.clear(); call.do("log"')
+    project.run(FULL_DISK).finds("sink-state", "jobs")
+
+
+@case
+def the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
+    project = Project(WAL, powerLoss="drop").with_one_connection("cache_size = 10")
+    assert select(project.run(POWER_LOSS).passes(), "PRAGMA journal_mode") == [("wal",)]
+    project.replace("EXTRA", "NORMAL").run(POWER_LOSS).finds("sink-state", "no row for JOB")
+
+
+@case
+def reading_neither_waits_for_a_lock_nor_sees_an_unfinished_commit():
+    project = Project().with_one_connection("locking_mode = EXCLUSIVE")
+    kill = {**KILL, "after": {"event": "file.sync", "nth": 8}}
+    del kill["at"]
+    assert project.run(kill).passes().result["counters"]["sink.statesCompared"] == 1
+
+
+@case
+def a_corrupt_file_is_a_failure_of_the_exporter():
+    project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
+    (project.folder / "check.py").write_text(CHECK)
+    project.replace("EXTRA", "OFF").also(
+        "UPDATE jobs SET state = state || ? WHERE key = ?", "' ' * 3000, event['key']"
+    )
+    project.sink["powerLoss"] = "tear"
+    gives_up = 'call.do("ack", position=max(self.pending)); self.pending.clear(); call.do("log"'
+    project.replace('call.do("log"', gives_up)
+    project.run(POWER_LOSS).finds("sink-state", "the database is corrupt")
+
+
+@case
+def ids_times_parents_and_full_text_indexes_need_no_declaration():
+    project = Project("""
+        CREATE TABLE instances (id INTEGER PRIMARY KEY AUTOINCREMENT, zeebe_key INTEGER UNIQUE);
+        CREATE TABLE "the ""tasks" (job INTEGER UNIQUE, instance REFERENCES instances, body BLOB,
+          token DEFAULT (hex(randomblob(8))), at DEFAULT CURRENT_TIMESTAMP, as_real REAL);
+        CREATE VIRTUAL TABLE search USING fts5 (state);
+        CREATE TRIGGER copy AFTER INSERT ON jobs BEGIN
+          INSERT INTO search (rowid, state) VALUES (new.key, new.state);
+          INSERT INTO "the ""tasks" (job, instance, body, as_real)
+            SELECT new.key, id, x'', new.key FROM instances WHERE zeebe_key = new.instance_key;
+        END;""")
+    sql = "INSERT OR IGNORE INTO instances (zeebe_key) VALUES (?)"
+    project.replace(
+        PROJECT, f"database.execute({sql!r}, [event['value']['processInstanceKey']]); {PROJECT}"
+    )
+    said = model(project.run(KILL).passes())
+    assert "instance->zeebe_key <- value.processInstanceKey" in said, said
+    assert "as_real <- key" in said and "search_data" not in said, said
+
+
+@case
+def a_counter_from_the_schema_shows_repeated_records():
+    project = Project(
+        "CREATE TABLE totals (part INTEGER PRIMARY KEY, events INTEGER);"
+        "INSERT INTO totals VALUES (1, 0), (2, 0), (3, 0);"
+    )
+    project.also("UPDATE totals SET events = events + 1 WHERE part = ?", "event['partitionId']")
+    project.run().passes()
+    project.run(KILL).finds("sink-state", "totals")
+
+
+@case
+def an_exporter_may_create_its_file_and_records_are_counted():
+    project = Project("CREATE TABLE log (part, position, body);", database="${env.KIND}")
+    del project.sink["schema"]
+    script = project.schema.read_text().replace("TABLE", "TABLE IF NOT EXISTS")
+    project.replace("yield database", f"database.executescript({script!r}); yield database")
+    project.also(
+        "REPLACE INTO log (rowid, part, position, body) VALUES (?1 << 48 | ?2, ?1, ?2, ?3)",
+        "event['partitionId'], event['position'], json.dumps(event)",
+    )
+    project.args = {"database": "${sink.jdbcUrl}"}
+    project.replace("connect(self.path)", "connect(self.path.split('jdbc:sqlite:')[1])")
+    run = project.run(KILL, variables={"KIND": "sqlite"}).passes()
+    assert [(run.result["counters"]["sink.documentsCompared"],)] == select(
+        run, "SELECT count(*) FROM log"
+    )
+
+
+@case
+def assertions_get_the_file():
+    project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
+    (project.folder / "check.py").write_text(CHECK)
+    assert project.run().passes().result["counters"]["sink.assertionsRun"] == 1
+    project.replace('event["intent"]', 'event["intent"].lower()')
+    project.run().finds("sink-state", "wrong state completed")
+
+
+@case
+def an_approved_state_shows_a_change():
+    project, test = Project(), ["test", "--approved", "kept", "--only", "approved-state"]
+    project.scenario()
+    assert project.waggle("approve", "--approved", "kept").returncode == 0
+    assert "state=COMPLETED" in (project.folder / "kept/state.txt").read_text()
+    assert project.waggle(*test).returncode == 0
+    done = project.replace('event["intent"]', 'event["intent"].lower()').waggle(*test)
+    assert done.returncode == 1 and "approved" in done.stdout, done
+
+
+@case
+def migrations_and_dumps_load_and_an_earlier_export_is_removed():
+    project = Project(schema="migrations")
+    folder = project.folder / "migrations"
+    folder.mkdir()
+    internal = "CREATE TABLE sqlite_sequence(name,seq);\nCREATE TABLE names (name); VACUUM; -- end"
+    first = (project.schema.read_text() + internal).replace("\n", "\r\n")
+    (folder / "V2__tables.sql").write_bytes(first.encode("utf-16"))
+    (folder / "V10__rows.sql").write_text(
+        "BEGIN; INSERT INTO jobs VALUES (2251799813699999, 2251799813699990, 'OLD', 99999);"
+        "INSERT INTO names VALUES ('kept'); COMMIT;"
+    )
+    run = project.run().passes()
+    assert select(run, "SELECT * FROM names") == [("kept",)]
+    assert not select(run, "SELECT * FROM jobs WHERE state = 'OLD'")
+
+
+@case
+def mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
+    theirs = new_folder() / "theirs.db"
+    for statement, remedy in {
+        "CREATE SEQUENCE ids;": "SQL for SQLite",
+        ".mode csv": "sqlite3 shell",
+        "BEGIN;\nCREATE TABLE t (a);": "Add a COMMIT",
+        f"ATTACH '{theirs}' AS other;": "other files",
+        f"VACUUM INTO '{theirs}';": "other files",
+    }.items():
+        Project(f"-- a comment\n{statement}").run().refuses(2, "schema.sql:9: ", remedy)
+    Project(database=f"sqlite:///{theirs}").run().refuses(2, "just sqlite")
+    assert not theirs.exists()
+    Project(disposable=True).run().refuses(2, "remove `disposable`")
+    Project().run({"at": "1s", "fault": "db.rewind", "for": "1s"}).refuses(2, "a server")
+    project = Project()
+    project.args = {"database": "${run.folder}/another.db"}
+    project.run().refuses(2, "${sink.database}")
+    done = execute(WAGGLE, "init", "--language", "go", "--sink", "sqlite", cwd=theirs.parent)
+    assert done.returncode == 2 and not list(theirs.parent.iterdir()), done
+
+
+@case
+def a_rows_command_reads_a_copy_of_a_locked_file():
+    project = Project().with_one_connection("locking_mode = EXCLUSIVE")
+    script = project.schema.read_text().replace("TABLE", "TABLE IF NOT EXISTS")
+    project.replace("yield database", f"database.executescript({script!r}); yield database")
+    row = "json_object('table', 'jobs', 'row', json_object('key', key, 'state', state))"
+    project.schema.write_text(f"{script} SELECT {row} FROM jobs;")
+    project.args = {"database": "${run.folder}/own.db"}
+    project.sink = {"rows": "sqlite3 ${run.folder}/own.db < schema.sql"}
+    assert "one row for each JOB key" in model(project.run().passes())
+
+
+main()

@@ -107,6 +107,29 @@ class Versions(Case):
         said = self.waggle("replay mine.yaml --seed 3 --answers answers.bin", 1)
         self.assertIn("4374151ff1511639", said)  # the hash that 0.5.0 gave
 
+    def test_a_run_and_a_finding_of_0_6_0_still_fail_for_their_reason(self):
+        shutil.copytree(HERE / "stored-0.6.0", self.folder / "old")
+        self.waggle("report old/run")
+        self.assertIn("ack-soundness", self.read("old/run/report.html"))
+        finding = "--scenario old/findings --only scenario-ack-soundness-3605ee37 --shrink off"
+        said = self.waggle(f"test faulty --args 'mode: acks-early' {finding}", 1)
+        self.assertIn("ack-before-durable", said)
+        self.waggle(f"test recorder {finding}")
+
+    def test_an_approved_state_of_0_6_0_is_compared(self):
+        shutil.copytree(HERE / "stored-0.6.0/approved", self.folder / "approved")
+        self.waggle("init --language python --sink sqlite")
+        line = (
+            "test --approved approved --only approved-state --zeebe-version 8.8 --shrink off "
+            """--args 'database: "${run.folder}/db"' """
+            "--clear 'sqlite3 ${run.folder}/db < schema.sql' "
+            """--state 'sqlite3 ${run.folder}/db "SELECT * FROM jobs"' """
+            f"-- '{sys.executable}' -S exporter.py"
+        )
+        self.waggle(line)
+        self.write("exporter.py", self.read("exporter.py").replace('"intent"', '"valueType"'))
+        self.assertIn("differs-from-approved", self.waggle(line, 1))
+
     def test_diff_names_what_went_in_differently(self):
         self.scenario("mine")
         self.waggle("run scenarios --seed 1 --out a")

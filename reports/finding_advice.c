@@ -10,7 +10,12 @@
     "The sink has this key already. Make the key unique for each record, and treat a record that " \
     "is written again as stored."
 
-/* Responses that have one cause. */
+#define MISSING_TABLE "If the exporter does not create this table itself, pass it with --schema."
+#define UNSAFE_SQLITE                                                                              \
+    "SQLite keeps its commits only with synchronous = FULL or EXTRA, and a journal_mode other "    \
+    "than OFF and MEMORY. Check these settings, and acknowledge only after the commit."
+
+/* Responses of servers, and errors of embedded databases, that have one cause. */
 static const struct {
     const char *part, *advice;
 } responses[] = {
@@ -23,10 +28,20 @@ static const struct {
     {"1062 Duplicate entry", DUPLICATE_KEY},
     {"E11000 duplicate key", DUPLICATE_KEY},
     {"document already exists", DUPLICATE_KEY},
+    {"UNIQUE constraint failed", DUPLICATE_KEY},
+    {"42P01 relation", MISSING_TABLE},
+    {"1146 Table", MISSING_TABLE},
+    {"no such table", MISSING_TABLE},
+    {"disk image is malformed", UNSAFE_SQLITE},
+    {"unable to open database file",
+     "Check that the exporter gets the form that it expects: ${sink.database} is a path, and "
+     "${sink.url} and ${sink.jdbcUrl} are URLs."},
 };
 
 static const char *advice_on_error(const struct wg_evidence *evidence) {
-    const char *response = evidence->response != NULL ? evidence->response : "";
+    const char *response = evidence->response != NULL ? evidence->response
+                           : evidence->error != NULL  ? evidence->error
+                                                      : "";
     for (size_t i = 0; i < sizeof responses / sizeof *responses; i++) {
         if (strstr(response, responses[i].part) != NULL) {
             return responses[i].advice;
@@ -137,13 +152,28 @@ struct wg_phrase wg_declaration(const struct wg_result_violation *violation,
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
+static bool has_counter(const struct wg_run_result *run, const char *prefix) {
+    bool is_found = false;
+    for (uint32_t i = 0; i < run->counter_count; i++) {
+        is_found |= run->counters[i].value > 0 &&
+                    strncmp(run->counters[i].name, prefix, strlen(prefix)) == 0;
+    }
+    return is_found;
+}
+
+static bool has_reason(const struct wg_result_violation *violation, const char *reason) {
+    return violation->reason != NULL && strcmp(violation->reason, reason) == 0;
+}
+
 static bool differs_without_faults(const struct wg_run_result *run,
                                    const struct wg_result_violation *violation) {
-    bool differs = violation->column != NULL && strcmp(violation->reason, "lines-missing") == 0;
-    for (uint32_t i = 0; differs && i < run->counter_count; i++) {
-        differs = strncmp(run->counters[i].name, "fault.fired.", strlen("fault.fired.")) != 0;
-    }
-    return differs;
+    return violation->column != NULL && has_reason(violation, "lines-missing") &&
+           !has_counter(run, "fault.fired.");
+}
+
+static bool has_sqlite_lost_power(const struct wg_run_result *run, const char *operations) {
+    return has_counter(run, "file.powerLosses") && operations != NULL &&
+           (strstr(operations, ".db-wal") != NULL || strstr(operations, ".db-journal") != NULL);
 }
 
 const char *wg_finding_advice(const struct wg_run_result *run,
@@ -164,6 +194,11 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     if (evidence->acknowledged_after_failure && !wg_advice_stands_alone(violation)) {
         return "After the error, the exporter acknowledged without writing again. Keep a batch "
                "until the sink has confirmed it.";
+    }
+    bool lacks_rows = is_loss || has_reason(violation, "acked-entity-lost") ||
+                      (has_reason(violation, "lines-missing") && violation->column == NULL);
+    if (lacks_rows && has_sqlite_lost_power(run, evidence->operations)) {
+        return UNSAFE_SQLITE;
     }
     if (evidence->exporter != NULL && differs_without_faults(run, violation)) {
         return "This run had no fault either, but other timing and batches. Check how a batch is "

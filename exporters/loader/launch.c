@@ -91,6 +91,10 @@ static bool add_java(char ***argv, const json_t *program, char *message, size_t 
     if (json_is_true(json_object_get(program, WG_LAUNCH_RESETTABLE))) {
         add(argv, "-Dwaggle.resettable=true");
     }
+    const char *natives = json_string_value(json_object_get(program, WG_LAUNCH_NATIVE_FOLDER));
+    if (natives != NULL) {
+        add(argv, "-Dorg.sqlite.tmpdir=%s", natives);
+    }
     add(argv, "-jar");
     add(argv, "%s", host);
     return add_class_path(argv, class_path, message, size);

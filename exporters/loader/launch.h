@@ -11,6 +11,7 @@
 #define WG_LAUNCH_CONCURRENT "concurrent"
 #define WG_LAUNCH_RESETTABLE "resettable"
 #define WG_LAUNCH_ZEEBE_VERSION "zeebeVersion"
+#define WG_LAUNCH_NATIVE_FOLDER "nativeFolder"
 #define WG_LAUNCH_DEBUG_PORT "debugPort"
 #define WG_LAUNCH_DEBUG_HOST "127.0.0.1"
 

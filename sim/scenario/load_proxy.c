@@ -28,14 +28,17 @@ SIM_READER(sim_read_proxy) {
 }
 
 static void reject_references(struct sim_loader *loader, const struct sim_yaml_node *node,
-                              const char *text) {
+                              const char *text, bool is_embedded) {
     if (text == NULL || node == NULL) {
         return;
     }
     const char *name = strstr(text, SIM_SINK_PORT) != NULL   ? SIM_SINK_PORT
                        : strstr(text, SIM_SINK_HOST) != NULL ? SIM_SINK_HOST
                                                              : NULL;
-    if (name != NULL) {
+    if (name != NULL && is_embedded) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "this database is a file, so use `${sink.database}` in place of `%s`", name);
+    } else if (name != NULL) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING, "`%s` needs `proxy` under `sink`", name);
         sim_diagnostic_help(entry, "name the server, as in `sink: { proxy: localhost:5432 }`");
@@ -51,8 +54,9 @@ void sim_check_proxy(struct sim_loader *loader, const struct sim_yaml_node *node
     static const char *const keys[] = {"proxyPort", "reconnectLimit"};
     const struct sim_yaml_node *sink = sim_find_key(node, "sink");
     if (!exporter->sink.has_proxy) {
-        reject_references(loader, sim_find_key(node, "args"), exporter->args_json);
-        reject_references(loader, node, exporter->program_json);
+        bool is_embedded = exporter->sink.is_embedded;
+        reject_references(loader, sim_find_key(node, "args"), exporter->args_json, is_embedded);
+        reject_references(loader, node, exporter->program_json, is_embedded);
         for (size_t i = 0; i < SIM_COUNT_OF(keys); i++) {
             if (has_key(sink, keys[i])) {
                 sim_load_error(loader, sink, SIM_WG_MISSING, "`%s` needs `proxy`", keys[i]);

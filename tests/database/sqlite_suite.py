@@ -66,8 +66,18 @@ class Project:
     def run(self, *faults, **options):
         return Run(self.scenario(*faults), "--shrink", "off", **options)
 
+    def summary(self, *faults):
+        options = ["--seed", 7, "--shrink", "off"]
+        done = execute(WAGGLE, "run", self.scenario(*faults), *options, cwd=self.folder)
+        return " ".join(done.stdout.split())
+
     def waggle(self, *words):
         return execute(WAGGLE, "plugin", *words, "scenario.yaml", "--quiet", cwd=self.folder)
+
+
+def kill_at(event, nth):
+    after = {"event": event, "nth": nth}
+    return {"after": after, "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
 
 
 def select(run, sql):
@@ -108,13 +118,13 @@ def the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
     project = Project(WAL, powerLoss="drop").with_one_connection("cache_size = 10")
     assert select(project.run(POWER_LOSS).passes(), "PRAGMA journal_mode") == [("wal",)]
     project.replace("EXTRA", "NORMAL").run(POWER_LOSS).finds("sink-state", "no row for JOB")
+    assert "only with synchronous = FULL" in project.summary(POWER_LOSS)
 
 
 @case
 def reading_neither_waits_for_a_lock_nor_sees_an_unfinished_commit():
     project = Project().with_one_connection("locking_mode = EXCLUSIVE")
-    kill = {**KILL, "after": {"event": "file.sync", "nth": 8}}
-    del kill["at"]
+    kill = kill_at("file.sync", 8)
     assert project.run(kill).passes().result["counters"]["sink.statesCompared"] == 1
 
 
@@ -132,11 +142,33 @@ def a_corrupt_file_is_a_failure_of_the_exporter():
 
 
 @case
+def an_index_that_lacks_rows_fails_although_its_table_is_whole():
+    project = Project("CREATE INDEX of_instance ON jobs (instance_key);")
+    project.run(kill_at("file.write", 3)).passes()
+    project.replace("synchronous = EXTRA", "journal_mode = MEMORY")
+    project.run(kill_at("file.write", 3)).finds("sink-state", "corrupt", "index of_instance")
+
+
+@case
+def a_clear_command_may_remove_the_file():
+    assert select(Project(clear="rm ${sink.database}").run().passes(), "SELECT 1 FROM jobs")
+
+
+@case
+def a_missing_table_points_to_the_schema():
+    project = Project()
+    del project.sink["schema"]
+    assert "pass it with --schema" in project.summary()
+
+
+@case
 def ids_times_parents_and_full_text_indexes_need_no_declaration():
     project = Project("""
         CREATE TABLE instances (id INTEGER PRIMARY KEY AUTOINCREMENT, zeebe_key INTEGER UNIQUE);
         CREATE TABLE "the ""tasks" (job INTEGER UNIQUE, instance REFERENCES instances, body BLOB,
-          token DEFAULT (hex(randomblob(8))), at DEFAULT CURRENT_TIMESTAMP, as_real REAL);
+          token DEFAULT (hex(randomblob(8))), at DEFAULT CURRENT_TIMESTAMP, as_real REAL,
+          minute AS (substr(at, 12, 5)));
+        CREATE VIRTUAL TABLE words USING fts4 (word, content='');
         CREATE VIRTUAL TABLE search USING fts5 (state);
         CREATE TRIGGER copy AFTER INSERT ON jobs BEGIN
           INSERT INTO search (rowid, state) VALUES (new.key, new.state);
@@ -149,7 +181,7 @@ def ids_times_parents_and_full_text_indexes_need_no_declaration():
     )
     said = model(project.run(KILL).passes())
     assert "instance->zeebe_key <- value.processInstanceKey" in said, said
-    assert "as_real <- key" in said and "search_data" not in said, said
+    assert "as_real <- key" in said and "search_data" not in said and "minute" not in said, said
 
 
 @case
@@ -160,7 +192,7 @@ def a_counter_from_the_schema_shows_repeated_records():
     )
     project.also("UPDATE totals SET events = events + 1 WHERE part = ?", "event['partitionId']")
     project.run().passes()
-    project.run(KILL).finds("sink-state", "totals")
+    project.run(KILL).finds("sink-state", "totals, key 1")
 
 
 @case
@@ -234,8 +266,9 @@ def mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
     Project(disposable=True).run().refuses(2, "remove `disposable`")
     Project().run({"at": "1s", "fault": "db.rewind", "for": "1s"}).refuses(2, "a server")
     project = Project()
-    project.args = {"database": "${run.folder}/another.db"}
-    project.run().refuses(2, "${sink.database}")
+    for wrong in "${run.folder}/another.db", "${sink.database}.sqlite", "${sink.port}":
+        project.args = {"database": wrong}
+        project.run().refuses(2, "${sink.database}")
     done = execute(WAGGLE, "init", "--language", "go", "--sink", "sqlite", cwd=theirs.parent)
     assert done.returncode == 2 and not list(theirs.parent.iterdir()), done
 

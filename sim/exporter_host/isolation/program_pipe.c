@@ -8,12 +8,14 @@
 #include "sim/exporter_host/clock/program_clock.h"
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/plugin_internal.h"
+#include "sim/os/scratch.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -73,8 +75,17 @@ bool sim_program_pipe_start(struct sim_program_pipe *pipe, struct sim_child_opti
     return pid > 0;
 }
 
+static void remove_scratch(struct sim_program_pipe *pipe) {
+    if (pipe->scratch != NULL) {
+        cli_remove_folder(pipe->scratch);
+    }
+    free(pipe->scratch);
+    pipe->scratch = NULL;
+}
+
 int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     if (pipe->pid == 0) {
+        remove_scratch(pipe); /* its start may have failed */
         return 0;
     }
     int status = sim_traced_files_end(pipe->files, pipe->pid);
@@ -84,6 +95,7 @@ int sim_program_pipe_end(struct sim_program_pipe *pipe) {
     pipe->side = NULL;
     sim_program_clock_free(pipe->clock);
     pipe->clock = NULL;
+    remove_scratch(pipe);
     json_decref(pipe->history);
     pipe->history = NULL;
     pipe->pid = 0;

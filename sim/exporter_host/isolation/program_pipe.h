@@ -16,6 +16,7 @@ struct sim_program_pipe {
     struct stdio_lines lines;
     struct sim_side_channel *side; /* may be NULL */
     struct sim_program_clock *clock;
+    char *scratch; /* a folder that ends with the program, or NULL */
     bool hangs; /* in a call after the end of its run */
     struct wg_exporter_ctx *caller; /* whose loopback port is served while an answer is awaited */
     /* For sim_traced_files_start; set before the start. */

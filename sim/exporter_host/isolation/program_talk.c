@@ -8,7 +8,9 @@
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/full_disk.h"
+#include "sim/os/scratch.h"
 #include "sim/os/secrets/masked_pipe.h"
+#include "sim/sinks/database/database.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #define SILENT_PROGRAM "it has never responded; does it flush its standard output after each line?"
@@ -213,13 +216,29 @@ bool sim_program_talk_ask(struct sim_program_talk *talk, struct stdio_call *call
     return true;
 }
 
+/* SQLite's JDBC driver unpacks a megabyte, which a killed JVM would leave behind. Returns the
+ * program with a folder for that, unless no library could be loaded from there. */
+static json_t *with_native_folder(struct sim_program_talk *talk, const json_t *program) {
+    json_t *copy = sim_must(json_deep_copy(program));
+    struct statvfs mount;
+    if (wg_launch_is_java(program) &&
+        sim_database_file(talk->port->exporters[talk->pipe.exporter].database) != NULL &&
+        statvfs(sim_scratch_root(), &mount) == 0 && (mount.f_flag & ST_NOEXEC) == 0) {
+        talk->pipe.scratch = cli_scratch_folder();
+        json_object_set_new(copy, WG_LAUNCH_NATIVE_FOLDER, json_string(talk->pipe.scratch));
+    }
+    return copy;
+}
+
 bool sim_program_talk_start(struct sim_program_talk *talk, const json_t *program, char *message,
                             size_t size) {
     struct wg_launch launch;
     if (sim_plugin_tape_replays(talk->port->tape)) {
         return true;
     }
-    bool good = wg_launch_init(&launch, program, message, size);
+    json_t *completed = with_native_folder(talk, program);
+    bool good = wg_launch_init(&launch, completed, message, size);
+    json_decref(completed);
     if (good) {
         bool measures = talk->port->checks_growth || talk->port->outage_check == SIM_OUTAGE_MEMORY;
         talk->is_java = wg_launch_is_java(program);

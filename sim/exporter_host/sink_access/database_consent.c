@@ -12,6 +12,7 @@
 #include "sim/sinks/file_faults/tracer.h"
 #include "sim/world/spec/storage.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -106,7 +107,7 @@ static bool list_rows(const struct sim_database_options *options, struct text *o
     struct sim_sink_command command = {exporter->rows, exporter->place, options->folder,
                                        options->run_id, .secrets = options->secrets};
     char why[400];
-    bool reads_files = sim_names_run_folder(exporter->rows);
+    bool reads_files = sim_names_file_in_run(exporter->rows);
     char *copy = reads_files ? sim_image_copy(options->folder, NULL) : NULL;
     command.folder = copy != NULL ? copy : command.folder;
     bool good = sim_sink_command_run(&command, out, why, sizeof why);
@@ -123,7 +124,11 @@ static bool list_rows(const struct sim_database_options *options, struct text *o
 static bool names_file(const struct sim_exporter_options *exporter, const char *json) {
     char *expanded = sim_expand_embedded(exporter, json != NULL ? json : "");
     char *path = cli_text(SIM_RUN_FOLDER "/%s", exporter->database_file);
-    bool is_found = strstr(expanded, path) != NULL;
+    bool is_found = false;
+    for (const char *at = expanded; !is_found && (at = strstr(at, path)) != NULL;) {
+        at += strlen(path);
+        is_found = !isalnum((unsigned char)*at) && strchr("._-/", *at) == NULL;
+    }
     free(path);
     free(expanded);
     return is_found;
@@ -134,7 +139,7 @@ static bool can_find_file(const struct sim_exporter_options *exporter, struct te
         return true;
     }
     text_add(error, "the exporter is not told the run's file. Pass its path, " SIM_SINK_DATABASE
-                    ", in the args, or " SIM_JDBC_URL " or " SIM_DATABASE_URL);
+                    ", unchanged in the args, or " SIM_JDBC_URL " or " SIM_DATABASE_URL);
     return false;
 }
 

@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define DIGITS "0123456789"
 enum { FIXED_LINES = 3 };
@@ -43,6 +44,14 @@ static bool create_file(const struct sim_subject *subject, const char *folder, c
     return good;
 }
 
+static bool lacks_file(const struct sim_subject *subject, const char *folder) {
+    const char *file = subject->options->database_file;
+    char *path = file != NULL ? cli_text("%s/%s", folder, file) : NULL;
+    bool is_missing = path != NULL && access(path, F_OK) != 0;
+    free(path);
+    return is_missing;
+}
+
 bool sim_sink_prepares_folder(const struct sim_subject *subject) {
     return subject->options->clear != NULL || subject->options->sink.is_embedded;
 }
@@ -63,6 +72,9 @@ bool sim_sink_clear(const struct sim_subject *subject, struct sim_run_names name
         snprintf(message, size,
                  "exporter \"%s\": sink.clear must succeed, also before the sink exists, but %s",
                  subject->options->id, why);
+    }
+    if (good && lacks_file(subject, names.folder)) { /* `clear` has removed it, with the schema */
+        good = create_file(subject, names.folder, message, size);
     }
     output.len = 0;
     if (good && subject->hosted->database != NULL &&
@@ -157,16 +169,6 @@ static bool shows_nothing(const struct sim_subject *subject, struct sim_run_name
     return is_empty;
 }
 
-static bool names_file_in(const char *command, const char *folder) {
-    for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
-        const char *rest = at + strlen(folder);
-        if (rest[strspn(rest, "\"'")] == '/') {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Nothing can be left in a new folder or under a new id, so the command need not run. The path of
  * the folder, used as a key elsewhere, is not new: a run's output folder may be used again. */
 static bool may_have_leftovers(const struct sim_subject *subject, const char *command) {
@@ -177,8 +179,7 @@ static bool may_have_leftovers(const struct sim_subject *subject, const char *co
     if (command == NULL) {
         return subject->options->sink.has_rows;
     }
-    return strstr(command, SIM_RUN_ID) == NULL && !names_file_in(command, SIM_RUN_FOLDER) &&
-           !names_file_in(command, "WAGGLE_RUN_FOLDER");
+    return strstr(command, SIM_RUN_ID) == NULL && !sim_names_file_in_run(command);
 }
 
 bool sim_sink_is_empty_for_run(const struct sim_subject *subject, char *message, size_t size) {

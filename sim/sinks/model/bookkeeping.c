@@ -164,7 +164,7 @@ void sim_find_bookkeeping(struct sim_table *table) {
         text_view key = sim_foreign_key(column);
         if ((seen->flags & SIM_CELL_OF_PARENT) != 0 && key.len > 0) {
             json_object_setn_new(table->bookkeeping, key.ptr, key.len,
-                                 json_string("a foreign key"));
+                                 json_string(SIM_A_FOREIGN_KEY));
         } else if (!sim_set_has(seen->nested, column)) {
             classify(table, column);
         }

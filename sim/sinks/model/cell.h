@@ -23,6 +23,9 @@ enum sim_cell_flag {
 /* In the name of such a cell, between the foreign key and the column of the parent. */
 #define SIM_ARROW "->"
 
+/* The `generated` of SQLite's INTEGER PRIMARY KEY, which is often given by the exporter. */
+#define SIM_A_ROW_NUMBER "a row number"
+
 /* A column of a row, a top-level field of a document, or a part of a message. */
 /* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): only one row exists at a time */
 struct sim_db_cell {

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-enum { NAME_BYTES = 24, ALL_ROWS = 2 };
+enum { NAME_BYTES = 24, ALL_ROWS = 2, SAMPLE_PARTITIONS = 2 };
 
 /* Rows correspond by their key or position, or else by their words. Those without either change
  * with the order of the steps, so they count only at the end; otherwise the result is 0. */
@@ -92,12 +92,33 @@ static bool has_only(const struct sim_seen_table *table, const char *column,
     return count > 0;
 }
 
+static bool may_name_row(text_view value) {
+    return value.len > 0 && (sim_is_key(value) || !sim_has_digit(value));
+}
+
+/* The exporter updates a row for each partition, and has no other key or word to find it by. */
+static bool is_given_row_number(const struct sim_seen_table *table, const char *column) {
+    size_t last_rows = sim_seen_count(table, SIM_LAST_STEP);
+    bool is_given = text_is(sim_view(json_object_get(table->defaults, column)), SIM_A_ROW_NUMBER) &&
+                    json_object_size(table->keys) == 1 && last_rows > 0 && table->count > last_rows;
+    const char *name;
+    json_t *values;
+    SIM_FOR_ROWS(row, table) {
+        is_given &= scan_int_or(sim_only_value(row->values, column), 0) <= SAMPLE_PARTITIONS;
+        json_object_foreach(row->values, name, values) {
+            is_given &= !may_name_row(sim_view(json_array_get(values, 0)));
+        }
+    }
+    return is_given;
+}
+
 /* Both runs may get the same numbers from a sequence, although rollbacks skip some. */
 static bool is_chosen_by_server(struct sim_table_run run, const char *column) {
     const struct sim_seen_table *table = run.table;
     return sim_set_has(table->declared, column) ||
            has_only(table, column, run.seen->sample->is_of_today ? sim_is_now : sim_is_real_time) ||
-           (sim_set_has(table->defaults, column) && has_only(table, column, is_small_number));
+           (sim_set_has(table->defaults, column) && has_only(table, column, is_small_number) &&
+            !is_given_row_number(table, column));
 }
 
 /* What is written once with its time, as by a migration tool, may also say how long it took. */

@@ -60,6 +60,7 @@ struct sim_table_model sim_model_table(const json_t *model, const char *table,
                                        const struct sim_db_cell *cells, size_t count);
 
 #define SIM_AN_ID "an ID"
+#define SIM_A_FOREIGN_KEY "a foreign key"
 #define SIM_A_VERSION "a version"
 /* Whether the column has one of these roles. Unless it copies a field, it has the role of a column
  * with its name in another table, because the sample log does not fill or update every table. */

@@ -12,6 +12,20 @@ bool sim_names_run_folder(const char *text) {
            (strstr(text, SIM_RUN_FOLDER) != NULL || strstr(text, "WAGGLE_RUN_FOLDER") != NULL);
 }
 
+static bool names_file_in(const char *command, const char *folder) {
+    for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
+        const char *rest = at + strlen(folder);
+        if (rest[strspn(rest, "\"'")] == '/') {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_names_file_in_run(const char *command) {
+    return names_file_in(command, SIM_RUN_FOLDER) || names_file_in(command, "WAGGLE_RUN_FOLDER");
+}
+
 bool sim_names_run(const char *text) {
     return sim_names_run_folder(text) ||
            (text != NULL &&

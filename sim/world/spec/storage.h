@@ -38,6 +38,8 @@ uint64_t sim_storage_hash(const struct sim_exporter_options *exporter);
 bool sim_names_run(const char *text);
 /* Whether it refers to the folder. */
 bool sim_names_run_folder(const char *text);
+/* Whether a command has a path below the folder. The folder alone may be a key in another sink. */
+bool sim_names_file_in_run(const char *command);
 
 /* As regcomp, for an entry of struct sim_patterns. `\d` is accepted for a digit. */
 int sim_pattern_compile(const char *pattern, regex_t *ret_compiled);

@@ -175,6 +175,10 @@ enum sim_outcome sim_compare_state(struct sim_study *study) {
     }
     SIM_REQUIRE(sim_check_expiry(study));
     sim_subject_find(study->subject, SIM_FOUND_EMPTY_STATE, is_match, "");
+    if (study->subject->options->sink.is_embedded && study->subject->options->state == NULL) {
+        return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
+                           "the exporter stores none of these records in ${sink.database}");
+    }
     return sim_unknown(study->subject, SIM_UNCHECKED_STATE_NOT_COMPARED,
                        "sink.state prints the same output after the reference run as for an "
                        "empty sink: the exporter stores none of these records, the command does "

@@ -142,6 +142,7 @@ void sim_warn_of_count(const struct sim_subject *subject, const char *table, con
     if ((sim_set_has(json_object_get(entry, "counters"), column) ||
          highest_in_sample(model, table, column) != NULL) &&
         !sim_set_has(entry, "progress") &&
+        !sim_column_has_role(model, table, column, SIM_A_FOREIGN_KEY) &&
         !sim_column_has_role(model, table, column, SIM_A_VERSION)) {
         sim_note(subject, SIM_FOUND_UNCONFIRMED_MISS,
                  "%s: `%s` differs between fault-free runs, so it was not compared; this is a bug "

@@ -4,9 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Without the tables in which full-text and spatial indexes keep their pages. */
+/* Without the tables in which full-text and spatial indexes keep their pages, and without
+ * full-text tables that store no content. */
 static const char tables_query[] =
     "SELECT name FROM sqlite_master t WHERE type = 'table' AND name NOT GLOB 'sqlite_*' "
+    "AND replace(sql, ' ', '') NOT GLOB '*[(,]content=[''\"][''\"][,)]*' "
     "AND NOT EXISTS (SELECT 1 FROM sqlite_master v WHERE v.sql LIKE 'CREATE VIRTUAL%' "
     "  AND substr(t.name, 1, length(v.name) + 1) = v.name || '_' "
     "  AND substr(t.name, length(v.name) + 2) IN ('config', 'content', 'data', 'docsize', 'idx', "
@@ -14,13 +16,14 @@ static const char tables_query[] =
 
 /* The cells of a table's rows: its columns, and then those that identify its parents. These are a
  * parent's other unique columns, or else its integers. A primary key without an index is the rowid,
- * which SQLite chooses unless the exporter does. */
+ * which SQLite chooses unless the exporter does. A computed column counts only as a key. */
 static const char cells_query[] =
     "WITH this(name) AS (SELECT %Q), "
     "links AS (SELECT f.\"from\" AS child, f.\"table\" AS parent, coalesce(f.\"to\", "
     "    (SELECT name FROM pragma_table_info(f.\"table\") WHERE pk = 1)) AS target "
     "  FROM this, pragma_foreign_key_list(this.name) f GROUP BY f.id HAVING count(*) = 1), "
     "described AS (SELECT t.name AS owner, c.cid, c.name, c.type LIKE '%%INT%%' AS is_integer, "
+    "  c.hidden AS is_computed, "
     "  c.pk > 0 OR EXISTS (SELECT 1 FROM pragma_index_list(t.name) i, pragma_index_info(i.name) k "
     "    WHERE i.\"unique\" AND k.name = c.name) AS is_key, "
     "  CASE WHEN c.pk > 0 AND NOT EXISTS "
@@ -30,11 +33,12 @@ static const char cells_query[] =
     "      OR c.dflt_value LIKE '%%()%%' THEN 3 ELSE 0 END AS generator "
     "  FROM (SELECT name FROM this UNION SELECT parent FROM links) t, "
     "    pragma_table_xinfo(t.name) c WHERE c.hidden <> 1), "
-    "own AS (SELECT d.* FROM described d, this WHERE d.owner = this.name), "
+    "own AS (SELECT d.* FROM described d, this "
+    "  WHERE d.owner = this.name AND (d.is_key OR NOT d.is_computed)), "
     "candidates AS (SELECT l.*, p.*, c.is_key AS child_is_key, "
     "    max(p.is_key) OVER (PARTITION BY l.child, l.parent) AS has_key "
     "  FROM links l JOIN described p ON p.owner = l.parent JOIN own c ON c.name = l.child "
-    "  WHERE p.name <> l.target COLLATE NOCASE AND p.generator = 0 "
+    "  WHERE p.name <> l.target COLLATE NOCASE AND p.generator = 0 AND NOT p.is_computed "
     "    AND l.target COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo(l.parent)) "
     "    AND p.name NOT IN (SELECT \"from\" FROM pragma_foreign_key_list(l.parent))) "
     "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0 AS flags, '' AS child, cid "
@@ -44,7 +48,7 @@ static const char cells_query[] =
     "    name, parent, target, child), child_is_key, 0, %d + is_integer * %d, child, cid "
     "  FROM candidates WHERE is_key OR (is_integer AND NOT has_key) ORDER BY child, cid";
 enum { NAME, EXPRESSION, IS_KEY, GENERATOR, FLAGS };
-static const char *const generators[] = {NULL, "a sequence", "a random ID", "a clock"};
+static const char *const generators[] = {NULL, SIM_A_ROW_NUMBER, "a random ID", "a clock"};
 
 struct selection {
     struct text expressions;
@@ -131,11 +135,32 @@ static bool read_table(sqlite3 *db, const char *table, const struct sim_db_reade
     bool good = describe(db, table, &s, error) && pass_rows(db, table, &s, reader, error);
     if (!good) {
         text_format(error, " (table %s)", table);
+        bool is_corrupt = strstr(text_terminate(error), SIM_DB_CORRUPT) != NULL;
+        text_add(error, is_corrupt ? "" : ". List the rows yourself, with sink.rows (--rows)");
     }
     text_free(&s.expressions);
     sim_db_names_free(&s.names);
     free(s.cells);
     return good;
+}
+
+/* An index can be damaged while its table is whole. The check cannot run if an index needs the
+ * exporter's own function or collation. Full-text tables may lag behind their source by design. */
+static bool has_intact_indexes(sqlite3 *db, struct text *error) {
+    struct text ignored = {0};
+    sqlite3_stmt *flaw = sim_sqlite_prepare(
+        db, &ignored, "%s",
+        "SELECT replace(integrity_check, char(10), ' ') AS flaw FROM pragma_integrity_check "
+        "WHERE (flaw LIKE '% index %' OR flaw LIKE '%page %') AND flaw NOT GLOB '* FTS[345] *'");
+    bool has_flaw = has_row(flaw);
+    if (has_flaw) {
+        text_format(error, SIM_DB_CORRUPT "%.100s", text_at(flaw, 0));
+    } else if (sim_sqlite.sqlite3_errcode(db) == SQLITE_CORRUPT) {
+        has_flaw = !sim_sqlite_fail(db, error);
+    }
+    sim_sqlite_finish(db, flaw, &ignored);
+    text_free(&ignored);
+    return !has_flaw;
 }
 
 bool sim_sqlite_read(sqlite3 *db, const struct sim_db_reader *reader, struct text *error) {
@@ -145,5 +170,5 @@ bool sim_sqlite_read(sqlite3 *db, const struct sim_db_reader *reader, struct tex
         const char *table = text_at(tables, 0);
         good = sim_db_names_have(reader->skipped, table) || read_table(db, table, reader, error);
     }
-    return sim_sqlite_finish(db, tables, error) && good;
+    return sim_sqlite_finish(db, tables, error) && good && has_intact_indexes(db, error);
 }

@@ -875,7 +875,7 @@ void cli_sweep_run(struct cli_sweep *sweep) {
     cli_progress_end(&progress);
     cli_sweep_count_rest(sweep);
     end_workers(state);
-    if (state->has_lost_runs) {
+    if (state->has_lost_runs || !sweep->keeps_workers) {
         sim_scratch_remove_tagged(sweep->worker.scratch_tag);
     }
     sweep->interrupted = caught_signal;

@@ -4,6 +4,7 @@
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/os/scratch_orphans.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -309,6 +310,7 @@ void cli_workers_end_kept(void) {
         cli_worker_done(&kept.all[--kept.count]);
     }
     cli_workers_bury();
+    sim_scratch_remove_orphans(); /* of the programs that they kept for later runs */
 }
 
 static bool is_kept(long pid) {

@@ -7,6 +7,7 @@
 #include "sim/exporter_host/sink_access/traced_files.h"
 #include "sim/sinks/file_faults/tracer.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define IDLE_MAX 4 /* the brokers of a usual cluster, and a reference run */
@@ -130,6 +131,9 @@ bool sim_program_pool_take(struct sim_program_talk *talk, const json_t *program,
         talk->pipe.files = own.files;
         talk->pipe.programs = own.programs;
         talk->pipe.exporter = own.exporter;
+        if (talk->pipe.scratch != NULL) { /* the cleanup after another worker's crash removes it */
+            mkdir(talk->pipe.scratch, 0700);
+        }
         sim_traced_files_adopt(own.files, talk->pipe.pid, own.programs, own.exporter);
         *ret_instances = idle->instances;
         json_decref(idle->program);

@@ -8,6 +8,7 @@
 #include "sim/os/scratch.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/driver.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/sinks/file_faults/tracer.h"
 #include "sim/world/spec/storage.h"
 
@@ -90,7 +91,7 @@ static struct sim_database *open_copy(const struct sim_exporter_options *exporte
                         ". " SIM_DB_ASK_FOR_CONSENT);
         return NULL;
     }
-    if (exporter->untraced != 0) {
+    if (exporter->untraced != 0 && sim_private_server_recipe(exporter->database) == NULL) {
         text_add(error, "a copy needs tracing. " SIM_DB_ASK_FOR_CONSENT);
         return NULL;
     }

@@ -203,7 +203,8 @@ bool sim_database_forbids(const struct sim_plugin_port *port,
 bool sim_database_forbids_untraced(const struct sim_plugin_port *port) {
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         const struct sim_database *database = port->options.exporters[i].database;
-        if (database != NULL && !sim_database_is_shared(database)) {
+        if (database != NULL && !sim_database_is_shared(database) &&
+            !sim_database_is_private(database)) {
             char message[512];
             snprintf(message, sizeof message,
                      "exporter \"%s\": without tracing, Waggle cannot keep it away from the "

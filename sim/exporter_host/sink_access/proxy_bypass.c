@@ -87,6 +87,7 @@ static bool has_direct_connection(const struct sim_plugin_proxy *proxy) {
     const struct sim_database *database = proxy->port->options.exporters[proxy->exporter].database;
     if (database != NULL && !sim_database_is_shared(database) &&
         sim_traced_files_traces(proxy->port->options.files, proxy->exporter) &&
+        !sim_traced_files_is_refused(proxy->port->options.files) &&
         proxy->port->options.exporters[proxy->exporter].proxy_port == 0) {
         return false; /* the tracer prevents it (database_guard.h) */
     }

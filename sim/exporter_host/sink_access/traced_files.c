@@ -215,6 +215,10 @@ bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t expo
     return files->is_live && is_needed;
 }
 
+bool sim_traced_files_is_refused(const struct sim_traced_files *files) {
+    return files->tracer.is_refused;
+}
+
 pid_t sim_traced_files_start(struct sim_traced_files *files,
                              const struct sim_child_options *options, const void *programs,
                              uint32_t exporter) {

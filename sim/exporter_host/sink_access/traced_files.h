@@ -41,6 +41,8 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
                              uint32_t exporter);
 int sim_traced_files_end(struct sim_traced_files *files, pid_t pid);
 bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t exporter);
+/* Whether the system has denied ptrace, so that those processes run untraced after all. */
+bool sim_traced_files_is_refused(const struct sim_traced_files *files);
 /* Waits once for up to `limit_ms`, and lets a stopped thread continue without any event. */
 void sim_traced_files_wait(struct sim_traced_files *files, int limit_ms);
 /* A process lives on after this run, or joins it from an earlier one (program_pool.h). */

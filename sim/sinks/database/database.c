@@ -306,6 +306,10 @@ const char *sim_database_name(const struct sim_database *database) {
     return database->options.is_shared ? database->url.database : database->address;
 }
 
+bool sim_database_is_private(const struct sim_database *database) {
+    return database != NULL && sim_private_server_recipe(database->options.url) != NULL;
+}
+
 bool sim_database_is_shared(const struct sim_database *database) {
     return database != NULL && database->options.is_shared;
 }

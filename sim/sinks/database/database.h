@@ -55,6 +55,8 @@ const struct sim_db_url *sim_database_url(const struct sim_database *database);
 /* The name by which clients address it. */
 const char *sim_database_name(const struct sim_database *database);
 bool sim_database_is_shared(const struct sim_database *database); /* NULL is allowed */
+/* Whether Waggle has started its server, which then has none of the user's data. */
+bool sim_database_is_private(const struct sim_database *database); /* NULL is allowed */
 /* Whether it has `list_rows`. Waggle then knows only the address of the server. */
 bool sim_database_is_listed(const struct sim_database *database); /* NULL is allowed */
 /* What the copy lacks; may be NULL. */

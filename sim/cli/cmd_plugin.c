@@ -89,10 +89,10 @@ static const struct cli_option options[] = {
               "a variable",
               CLI_ON_EXPORTER},
     [DATABASE] = {"database", 0, "NAME|URL",
-                  "A private postgresql, redis, mariadb or mongodb, or your own database; implies "
-                  "--proxy, --contents, --state and an empty sink",
+                  "A private postgresql, redis, mysql, mariadb or mongodb, or your own database; "
+                  "implies --proxy, --contents, --state and an empty sink",
                   CLI_ON_SINK},
-    [SCHEMA] = {"schema", 0, "FILE", "SQL that prepares the private database", CLI_ON_SINK},
+    [SCHEMA] = {"schema", 0, "PATH", "SQL or migrations for the private database", CLI_ON_SINK},
     [DISPOSABLE] = {"disposable", 0, NULL,
                     "Use that database itself, and delete its data before each run", CLI_ON_SINK},
     [CONTENTS] = {"contents", 0, "COMMAND", "Command that lists the stored records", CLI_ON_SINK},

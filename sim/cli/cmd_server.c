@@ -8,7 +8,7 @@
 static int run(const struct cli *cli, int argc, char **argv) {
     const struct sim_recipe *recipe = argc < 2 ? NULL : sim_recipe_named(argv[1]);
     (void)cli;
-    if (recipe == NULL || (argc > 2 && recipe->apply_schema == NULL)) {
+    if (recipe == NULL || (argc > 2 && recipe->dialect == NULL)) {
         return cli_usage_error(SIM_SUPERVISOR_COMMAND " is an internal command");
     }
     sim_supervise(argv[1], argv[2]);

@@ -32,7 +32,7 @@ const struct cli_option cli_run_options[] = {
      "keys and 256 combinations", CLI_ON_SELECTION},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
-    {"schema", 0, "FILE", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
+    {"schema", 0, "PATH", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
     {"exporter", 0, "ID", "Which exporter these options change", CLI_ON_EXPORTER},
     /* From here on, also of swarm. */
     {"seed", 0, "S", "Run each scenario once with this seed", CLI_ON_SELECTION},

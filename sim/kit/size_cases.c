@@ -6,6 +6,7 @@
 #include "sim/kit/marks.h"
 #include "sim/os/files.h"
 #include "sim/run/observers/commits.h"
+#include "sim/sinks/database/private/private_servers.h"
 #include "sim/sinks/database/servers.h"
 
 #include <inttypes.h>
@@ -32,11 +33,14 @@ uint64_t kit_size_limit(const struct kit_target *target, const struct wg_run_res
         uint64_t limit = target->source->services[exporter->service - 1].max_request_bytes;
         return limit <= HIGHEST_LIMIT ? limit : 0;
     }
+    const struct sim_recipe *recipe = sim_private_server_recipe(exporter->database);
     for (size_t i = 0; i < sim_db_server_count; i++) {
         const struct sim_db_server *server = &sim_db_servers[i];
         struct wg_phrase counter = wg_phrase("db.protocol.%s", server->schemes[0]);
         struct wg_phrase scheme = wg_phrase("%s:", server->schemes[0]);
-        bool is_named = exporter->database != NULL && strstr(exporter->database, scheme.text);
+        bool is_named = recipe != NULL
+                            ? strcmp(recipe->names[0], server->schemes[0]) == 0
+                            : exporter->database != NULL && strstr(exporter->database, scheme.text);
         if (server->request_mib[0] > 0 && kit_counter(run, counter.text) > 0) {
             return server->request_mib[is_named || server->schemes[1] == NULL ? 0 : 1] * MIB;
         }

@@ -78,7 +78,7 @@ static void check_rows(struct sim_loader *loader, const struct sim_yaml_node *si
 static void check_schema(struct sim_loader *loader, const struct sim_yaml_node *sink,
                          const char *database) {
     const struct sim_recipe *recipe = sim_recipe_named(database);
-    if (strstr(database, "${") == NULL && (recipe == NULL || recipe->apply_schema == NULL)) {
+    if (strstr(database, "${") == NULL && (recipe == NULL || recipe->dialect == NULL)) {
         sim_load_error(loader, sim_find_key(sink, "schema"), SIM_WG_CONFLICT, SIM_SCHEMA_NEEDS);
     }
 }

@@ -6,6 +6,7 @@
 #include "sim/exporter_host/storage_checks/approved_file.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/sinks/database/schema_files.h"
 #include "sim/world/spec/upgrades.h"
 
 #include <ctype.h>
@@ -195,9 +196,13 @@ static void add_contents_command(struct search *search, const char *folder, cons
 
 static void add_sink_files(struct search *search, const struct sim_exporter_options *exporter) {
     const char *folder = exporter->approved;
-    char *paths[] = {exporter->history == NULL ? NULL : cli_text("%s", exporter->history),
-                     exporter->schema == NULL ? NULL : cli_text("%s", exporter->schema),
-                     folder == NULL ? NULL : cli_text(SIM_APPROVED_RECORDS, folder),
+    if (exporter->history != NULL && access(exporter->history, F_OK) == 0) {
+        search->visit(search->ctx, exporter->history);
+    }
+    if (exporter->schema != NULL) {
+        sim_schema_each_path(exporter->schema, search->visit, search->ctx);
+    }
+    char *paths[] = {folder == NULL ? NULL : cli_text(SIM_APPROVED_RECORDS, folder),
                      folder == NULL ? NULL : cli_text(SIM_APPROVED_STATE, folder)};
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
         if (paths[i] != NULL && access(paths[i], F_OK) == 0) {

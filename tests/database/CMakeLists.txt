@@ -1,5 +1,7 @@
 # `sink.database`: its parts alone, and against real servers.
 wg_test(database_url SOURCES test_url.c DEPS sim_database)
+wg_test(database_schema_files SOURCES test_schema_files.c DEPS sim_database)
+wg_test(database_schema_scripts SOURCES test_schema_scripts.c DEPS sim_database)
 wg_test(sink_cells SOURCES test_cells.c DEPS sim_sink_model ${ZLIB_LINK_LIBRARIES})
 wg_test(mysql_statements SOURCES test_mysql_statements.c DEPS sim_wire)
 wg_test(database_scopes SOURCES test_scopes.c DEPS sim_wire)
@@ -18,7 +20,8 @@ wg_suite(database_basics database_suite.py ${waggle} ${basics} PART postgresql O
 wg_suite(database database_suite.py ${waggle} PART postgresql ONLY full SANITIZED TIMEOUT 1800
          ENVIRONMENT WITHOUT_PTRACE=$<TARGET_FILE:without_ptrace>)
 wg_suite(database_private_basics private_suite.py ${waggle} redis_starts missing_package init_takes PART postgresql ONLY default)
-wg_suite(database_private private_suite.py ${waggle} -mongodb PART postgresql ONLY full SANITIZED)
+wg_suite(database_private private_suite.py ${waggle} -mongodb PART postgresql ONLY full SANITIZED
+         ENVIRONMENT WITHOUT_PTRACE=$<TARGET_FILE:without_ptrace>)
 wg_suite(database_private_mongodb private_suite.py ${waggle} mongodb PART mongodb ONLY full)
 add_executable(reopen_database reopen_database.c)
 target_link_libraries(reopen_database PRIVATE sim_database)

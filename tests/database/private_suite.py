@@ -2,6 +2,7 @@
 """Private servers, and the other ways in which an exporter reaches its database without set-up."""
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -16,12 +17,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 from unittest import SkipTest
+from urllib.parse import urlparse
 
 from database_suite import HERE, KILL, exporter, harness, run, scenario, verified, wait_until
 
 # isort: split
 import mongodb_server  # type: ignore
 import mysql_exporters
+import mysql_servers  # type: ignore
 import private_servers  # type: ignore
 import sink_servers  # type: ignore
 
@@ -36,9 +39,9 @@ def in_redis(sink: Json | None = None, **args: Any) -> Json:
     return dict(exporter(private("redis"), sink, **args), command=command)
 
 
-def schema(sql: str) -> str:
+def schema(sql: str, encoding: str = "utf-8", newline: str = "\n") -> str:
     path = harness.new_folder() / "schema.sql"
-    path.write_text(sql)
+    path.write_bytes(sql.replace("\n", newline).encode(encoding))
     return str(path)
 
 
@@ -70,11 +73,12 @@ def processes_in(folder: Path) -> dict[int, bytes]:
     return found
 
 
-def passes_and_leaves_nothing(mine: Json) -> None:
+def passes_and_leaves_nothing(mine: Json, **variables: str) -> Any:
     with open_folder() as folder:
-        done = run(mine, KILL, variables={"TMPDIR": str(folder)}).passes()
+        done = run(mine, KILL, variables={"TMPDIR": str(folder), **variables}).passes()
         assert done.count("sink.statesCompared") == 1 and "in a private" in done.errors, done
         assert not processes_in(folder) and not list(folder.iterdir())
+        return done
 
 
 @case
@@ -82,14 +86,62 @@ def redis_starts_by_name() -> None:
     passes_and_leaves_nothing(exporter(private("redis")))
 
 
+@contextlib.contextmanager
+def prepared(name: str, path: str) -> Iterator[str]:
+    """The URL of a private server with that schema. This is much cheaper than a run."""
+    ours, theirs = socket.socketpair()
+    command = [harness.WAGGLE, "__server", private(name), path]
+    with subprocess.Popen(command, stdin=theirs.fileno(), stdout=theirs.fileno()), ours:
+        theirs.close()
+        reply = b"".join(iter(lambda: ours.recv(4096), b"")).decode()
+        assert reply.startswith("ready "), reply
+        yield reply.removeprefix("ready ")
+
+
+def query_postgresql(path: str, sql: str) -> str:
+    with prepared("postgresql", path) as url:
+        return str(harness.must(sink_servers.postgres_program("psql"), "-XAtc", sql, url)).strip()
+
+
+@functools.cache
+def team_postgresql() -> str:
+    url = f"postgresql://postgres@{sink_servers.postgres().address}"
+    psql = [sink_servers.postgres_program("psql"), "-Xv", "ON_ERROR_STOP=1", url]
+    psql += ["-c", "SET allow_in_place_tablespaces = on"]
+    psql += ["-c", "CREATE TABLESPACE fast LOCATION ''"]
+    harness.must(*psql, "-f", HERE / "schemas/team_postgresql.sql")
+    return f"{url}/my-shop"
+
+
+def foreign_dump(*options: str) -> str:
+    """As from a later version, on a system with other locales."""
+    dump = harness.must(sink_servers.postgres_program("pg_dump"), *options, team_postgresql())
+    return "SET future_timeout = 0;\n" + str(dump).replace("C.utf8", "xx_XX.utf8")
+
+
 @case
-def postgresql_starts_by_name_with_a_dump_as_its_schema() -> None:
-    own = sink_servers.postgres()
-    own.query("CREATE TABLE kinds AS SELECT 'job' AS name")
-    dump = [sink_servers.postgres_program("pg_dump"), "--no-owner", "--no-privileges"]
-    sql = schema(harness.must(*dump, f"postgresql://postgres@{own.address}/postgres"))
-    needs_row = "SELECT 1 / count(*) FROM kinds"
-    passes_and_leaves_nothing(exporter(private("postgresql"), {"schema": sql}, first=needs_row))
+def postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
+    sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
+    needs_row = "SELECT 1 / count(*) FROM kind_names WHERE name = 'é'"
+    sink = {"schema": sql, "assert": 'test -z "$PGSSLMODE" || echo FAIL'}
+    mine = exporter(private("postgresql"), sink, first=needs_row)
+    done = passes_and_leaves_nothing(mine, PGSSLMODE="require", PGCHANNELBINDING="require")
+    assert "the locale C" in done.errors and "ignores PGSSLMODE" in done.errors, done
+
+
+@case
+def a_dump_may_drop_missing_objects_and_switch_to_missing_roles() -> None:
+    sql = schema(foreign_dump("--clean", "--use-set-session-authorization"))
+    assert query_postgresql(sql, "SELECT count(*) FROM sales.kind_names, pg_policy") == "3"
+
+
+@case
+def a_script_may_use_commands_of_psql_but_not_change_the_password() -> None:
+    sql = schema(
+        "\\set table kinds\nSELECT 'CREATE DATABASE shop' \\gexec\n"
+        "ALTER ROLE postgres PASSWORD 'other';\n\\c shop\nCREATE TABLE :table AS SELECT 7;"
+    )
+    assert query_postgresql(sql, "TABLE kinds") == "7"
 
 
 def in_mariadb(sink: Json) -> Json:
@@ -98,9 +150,34 @@ def in_mariadb(sink: Json) -> Json:
     return dict(mysql_exporters.pymysql(private("mariadb"), {"schema": sql, **sink}))
 
 
+def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> str:
+    """A trigger in the dump needs its rows, its view and named time zones."""
+    with prepared("mariadb", str(HERE / "schemas/team_mysql.sql")) as url:
+        parts = urlparse(url)
+        login = ["-h127.0.0.1", f"-P{parts.port}", "-utester", f"-p{parts.password}"]
+        dump = harness.must("mariadb-dump", "--no-defaults", *login, *options, "shop")
+    sql = dump.replace("utf8mb4_unicode_ci", collation).replace("`tester`", "`app`")
+    sink = {"schema": schema("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '';\n" + sql)}
+    mine = mysql_exporters.pymysql("mysql", sink)
+    return str(passes_and_leaves_nothing(mine, **variables).errors)
+
+
 @case
-def mariadb_starts_by_name_with_a_schema() -> None:
-    passes_and_leaves_nothing(in_mariadb({}))
+def mariadb_stands_in_for_mysql_and_says_so() -> None:
+    programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
+    folders = ":".join(str(Path(program).parent) for program in programs)
+    options = ["--add-drop-database", "--databases"]
+    printed = run_with_dump_for_mysql("utf8mb4_0900_ai_ci", *options, WAGGLE_SERVER_PATH=folders)
+    assert "MariaDB stands in" in printed and "in a private MariaDB" in printed, printed
+
+
+@case
+def mysql_starts_if_it_is_installed() -> None:
+    if not mysql_servers.MYSQLD:
+        raise SkipTest("optional: WAGGLE_TEST_MYSQLD is not set")
+    path = f"{os.environ['PATH']}:{Path(mysql_servers.MYSQLD).parent}"
+    printed = run_with_dump_for_mysql("utf8mb4_uca1400_ai_ci", PATH=path)
+    assert "MariaDB" not in printed and "in a private MySQL" in printed, printed
 
 
 @case
@@ -152,10 +229,36 @@ def mongodb_does_not_outlive_a_killed_command() -> None:
 
 
 @case
-def another_user_gets_servers_too() -> None:
-    account = {"user": "daemon", "group": "daemon", "extra_groups": []}
+def a_user_without_a_name_gets_servers_too() -> None:
+    account = {"user": 23456, "group": 23456, "extra_groups": []}
     for name in "redis", "postgresql", "mariadb":
         is_removed_after_kill(name, **(account if os.geteuid() == 0 else {}))
+
+
+@case
+def a_server_that_only_root_can_reach_has_a_remedy() -> None:
+    if os.geteuid() != 0:
+        raise SkipTest("optional: the tests do not run as root")
+    folder = harness.new_folder()
+    (folder / "postgres").symlink_to(sink_servers.postgres_program("postgres"))
+    done = run(exporter("postgresql"), variables={"WAGGLE_SERVER_PATH": str(folder)})
+    done.refuses(2, "a folder that all users can reach")
+
+
+@case
+def without_ptrace_there_is_a_verdict_and_its_limit() -> None:
+    for mine, faults, code, words in (
+        (in_redis(), [OUTAGE], 0, "ptrace was not permitted, so a connection"),
+        (in_redis(swallows=True), [OUTAGE], 1, "ack-soundness"),
+        (in_redis(advertised="127.0.0.1", always=True), [], 2, "bypasses the proxy"),
+    ):
+        done = harness.execute(
+            *(os.environ["WITHOUT_PTRACE"], harness.WAGGLE, "run", scenario(mine, *faults)),
+            *("--seed", 1, "--shrink", "off", "--repeat", 0, "--out", harness.new_folder()),
+            variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
+        )
+        printed = " ".join((done.stdout + done.stderr).split())
+        assert done.returncode == code and words in printed, done
 
 
 @case
@@ -229,9 +332,16 @@ def mistakes_in_names_and_schemas_are_explained() -> None:
         done = run(exporter(database, {"schema": "a.sql"}), variables={"OWN": "redis"})
         done.refuses(2, "`schema` needs a private server")
     run(exporter("postgresql", {"schema": "gone.sql"})).refuses(2, "gone.sql: No such file")
-    wrong = schema("SELECT 1;\n\nCREATE TABEL jobs ();\n")
-    for name, place in ("postgresql", ":3:"), ("mariadb", "at line 3"):
-        run(exporter(private(name), {"schema": wrong})).refuses(2, wrong, place, "TABEL")
+    routine = "CREATE PROCEDURE p() BEGIN DO 1; DO 2; END;"
+    for name, sql, words in (
+        ("postgresql", "SELECT 1;\n\nCREATE TABEL jobs ();", "TABEL"),
+        ("postgresql", "\\set a 1\n\n\\i other.sql", "cannot include other files"),
+        ("postgresql", "\\set a 1\n\n\\c shop postgres /none", "another server"),
+        ("postgresql", "CREATE TABLE a ();\n\n\\c shop\nCREATE TABLE b ();", "`shop` and `waggle`"),
+        ("mariadb", f"{routine}\n-- next\nCREATE TABEL jobs ();", "Correct or remove"),
+    ):
+        wrong = schema(sql)
+        run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
 
 
 @case
@@ -259,9 +369,10 @@ def a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> N
 
 @case
 def the_options_reach_the_command_that_repeats_a_case() -> None:
-    folder = Path(schema("CREATE TABLE kinds (name text)")).parent
-    mine = exporter(private("postgresql"), first="TABLE kinds", defect="loses-one")
-    sink = ["--database", "postgresql", "--schema", "schema.sql"]
+    folder = harness.new_folder()
+    shutil.copytree(HERE / "schemas/migration", folder / "migration")
+    mine = exporter(private("postgresql"), first="TABLE kind_names", defect="loses-one")
+    sink = ["--database", "postgresql", "--schema", "migration"]
     options = [*sink, "--args", json.dumps(mine["args"]), "--only", "steady", "--shrink", "off"]
     brief = {"WAGGLE_VERBOSE": "0"}
     done = waggle("test", *options, "--", *mine["command"], cwd=folder, variables=brief)

@@ -46,6 +46,18 @@ void sim_db_names_add_all(struct sim_db_names *names, const struct sim_db_names 
 bool sim_db_names_equal(const struct sim_db_names *one, const struct sim_db_names *other);
 void sim_db_names_free(struct sim_db_names *names);
 
+/* Runs the user's SQL with the server's default settings. It is used only on private servers, so
+ * the invariants above do not apply. */
+#define SIM_DB_SCRIPT_TIMEOUT_S 300
+struct sim_db_scripts {
+    void *(*open)(const struct sim_db_url *url, struct text *error);
+    /* `rows` is the input of COPY. `values` gets the first column of the results, unless it is
+     * NULL. An error of the server ends with "(error CODE)", and leaves a transaction usable. */
+    bool (*execute)(void *session, text_view sql, text_view rows, struct sim_db_names *values,
+                    struct text *error);
+    void (*close)(void *session);
+};
+
 struct sim_db_driver {
     const struct sim_db_library *library; /* it is loaded before `connect` */
     /* `url` outlives the link. Descriptors should be closed on exec. */
@@ -64,6 +76,7 @@ struct sim_db_driver {
 
     /* Creates the URL's user on a new private server whose recipe cannot. May be NULL. */
     bool (*initialise)(const struct sim_db_url *url, struct text *error);
+    const struct sim_db_scripts *scripts; /* needed if its recipe has a dialect */
 
     bool only_appends; /* no write replaces a row, so `stateMatch` is `atLeast` by default */
 

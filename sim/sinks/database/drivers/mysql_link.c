@@ -12,7 +12,8 @@
     X(mysql_options)                                                                               \
     X(mysql_real_connect) X(mysql_close) X(mysql_error) X(mysql_errno) X(mysql_get_socket)         \
         X(mysql_real_query) X(mysql_store_result) X(mysql_num_rows) X(mysql_num_fields)            \
-            X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result) X(mysql_thread_id)
+            X(mysql_fetch_row) X(mysql_fetch_lengths) X(mysql_free_result) X(mysql_thread_id)      \
+                X(mysql_next_result) X(mysql_field_count)
 SIM_DB_FUNCTIONS(client, FUNCTIONS);
 
 const struct sim_db_library sim_mysql_library = {"libmariadb.so.3", "libmariadb3", client_names,
@@ -165,8 +166,9 @@ bool sim_mysql_reset_mode(struct sim_mysql_link *link, struct text *error) {
                          "wait_timeout = 2000000");
 }
 
-struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct text *error) {
-    const unsigned timeout = SIM_DB_TIMEOUT_S, tcp = MYSQL_PROTOCOL_TCP, no = 0;
+static struct sim_mysql_link *log_in(const struct sim_db_url *url, unsigned timeout,
+                                     unsigned long flags, struct text *error) {
+    const unsigned tcp = MYSQL_PROTOCOL_TCP, no = 0;
     MYSQL *handle = client.mysql_init(NULL);
     struct sim_mysql_link *link = (struct sim_mysql_link *)handle;
     if (handle == NULL) {
@@ -180,21 +182,57 @@ struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct te
     client.mysql_options(handle, MYSQL_OPT_LOCAL_INFILE, &no);
     client.mysql_options(handle, MYSQL_SET_CHARSET_NAME, "utf8mb4");
     if (client.mysql_real_connect(handle, url->address.host, url->user, url->password,
-                                  url->database, url->address.port, NULL, 0) == NULL) {
+                                  url->database, url->address.port, NULL, flags) == NULL) {
         fail(link, error);
-    } else if (has_arrived(link, url->database, error) && sim_mysql_reset_mode(link, error) &&
-               sim_mysql_run(link, error,
-                             "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ")) {
-        fcntl(client.mysql_get_socket(handle), F_SETFD, FD_CLOEXEC);
+        client.mysql_close(handle);
+        return NULL;
+    }
+    fcntl(client.mysql_get_socket(handle), F_SETFD, FD_CLOEXEC);
+    return link;
+}
+
+struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct text *error) {
+    struct sim_mysql_link *link = log_in(url, SIM_DB_TIMEOUT_S, 0, error);
+    if (link == NULL ||
+        (has_arrived(link, url->database, error) && sim_mysql_reset_mode(link, error) &&
+         sim_mysql_run(link, error, "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ"))) {
         return link;
     }
-    client.mysql_close(handle);
+    sim_mysql_disconnect(link);
     return NULL;
 }
 
 void sim_mysql_disconnect(struct sim_mysql_link *link) {
     client.mysql_close(handle_of(link));
 }
+
+/* --- scripts ---------------------------------------------------------------------------------- */
+
+static void *open_script(const struct sim_db_url *url, struct text *error) {
+    return log_in(url, SIM_DB_SCRIPT_TIMEOUT_S, CLIENT_MULTI_STATEMENTS | CLIENT_MULTI_RESULTS,
+                  error);
+}
+
+static void close_script(void *session) { sim_mysql_disconnect(session); }
+
+static bool execute_script(void *session, text_view sql, text_view input,
+                           struct sim_db_names *values, struct text *error) {
+    bool good = sim_mysql_send(session, sql, error);
+    (void)input;
+    for (int next = 0; good && next == 0;) {
+        struct sim_mysql_rows rows = {0};
+        good = client.mysql_field_count(session) == 0 || take_rows(session, &rows, error);
+        for (size_t i = 0; values != NULL && i < rows.count; i++) {
+            sim_db_names_add(values, sim_mysql_row(&rows, i)->ptr);
+        }
+        sim_mysql_rows_free(&rows);
+        next = client.mysql_next_result(session);
+        good = good && (next <= 0 || fail(session, error));
+    }
+    return good;
+}
+
+const struct sim_db_scripts sim_mysql_scripts = {open_script, execute_script, close_script};
 
 /* --- the catalogue ---------------------------------------------------------------------------- */
 

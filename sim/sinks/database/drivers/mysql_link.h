@@ -19,6 +19,7 @@ static inline const text_view *sim_mysql_row(const struct sim_mysql_rows *rows, 
 }
 
 extern const struct sim_db_library sim_mysql_library;
+extern const struct sim_db_scripts sim_mysql_scripts;
 
 struct sim_mysql_link *sim_mysql_connect(const struct sim_db_url *url, struct text *error);
 void sim_mysql_disconnect(struct sim_mysql_link *link);

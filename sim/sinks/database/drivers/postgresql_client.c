@@ -1,6 +1,8 @@
 /* See postgresql_client.h. */
 #include "sim/sinks/database/drivers/postgresql_client.h"
 
+#include "sim/sinks/wire/sql.h"
+
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -11,7 +13,8 @@
     X(PQconnectdbParams) X(PQstatus) X(PQserverVersion) X(PQfinish) X(PQerrorMessage) X(PQexec)    \
     X(PQexecParams) X(PQresultStatus) X(PQclear) X(PQntuples) X(PQnfields) X(PQgetvalue)           \
     X(PQgetisnull) X(PQgetResult) X(PQgetCopyData) X(PQputCopyData) X(PQputCopyEnd) X(PQfreemem) \
-    X(PQsendQuery) X(PQisBusy) X(PQconsumeInput) X(PQsocket) X(PQdb) X(PQsetNoticeProcessor)
+    X(PQsendQuery) X(PQisBusy) X(PQconsumeInput) X(PQsocket) X(PQdb) X(PQsetNoticeProcessor)   \
+    X(PQresultErrorField) X(PQtransactionStatus)
 SIM_DB_FUNCTIONS(pq, FUNCTIONS);
 const struct sim_db_library sim_pg_library = {"libpq.so.5", "libpq5", pq_names, &pq};
 
@@ -41,10 +44,10 @@ static bool has_input(const PGconn *connection, int timeout_ms) {
     return count > 0;
 }
 
-static PGresult *next_result(PGconn *connection, struct text *error) {
+static PGresult *next_result(PGconn *connection, int timeout_s, struct text *error) {
     while (pq.PQisBusy(connection)) {
-        if (!has_input(connection, (SIM_DB_TIMEOUT_S + 1) * 1000)) {
-            text_format(error, "no response within %d s: ", SIM_DB_TIMEOUT_S);
+        if (!has_input(connection, (timeout_s + 1) * 1000)) {
+            text_format(error, "no response within %d s: ", timeout_s);
             shutdown(pq.PQsocket(connection), SHUT_RDWR);
         }
         if (!pq.PQconsumeInput(connection)) {
@@ -58,7 +61,7 @@ static PGresult *next_result(PGconn *connection, struct text *error) {
 static PGresult *execute(PGconn *connection, const char *sql, struct text *error) {
     PGresult *last = NULL, *next;
     bool is_sent = pq.PQsendQuery(connection, sql);
-    while (is_sent && (next = next_result(connection, error)) != NULL) {
+    while (is_sent && (next = next_result(connection, SIM_DB_TIMEOUT_S, error)) != NULL) {
         pq.PQclear(last);
         last = next;
     }
@@ -206,15 +209,75 @@ bool sim_pg_copy_out(PGconn *connection, const char *sql, struct text *data, str
     return end_copy(connection, error);
 }
 
-bool sim_pg_copy_in(PGconn *connection, const char *sql, text_view data, struct text *error) {
+static void send_rows(PGconn *connection, text_view data) {
     bool is_sent = true;
-    if (!finish(connection, pq.PQexec(connection, sql), PGRES_COPY_IN, error)) {
-        return false;
-    }
     for (size_t at = 0; at < data.len && is_sent; at += COPY_BYTES) {
         size_t len = data.len - at < COPY_BYTES ? data.len - at : COPY_BYTES;
         is_sent = pq.PQputCopyData(connection, data.ptr + at, (int)len) == 1;
     }
     pq.PQputCopyEnd(connection, is_sent ? NULL : "the rows could not be sent");
+}
+
+bool sim_pg_copy_in(PGconn *connection, const char *sql, text_view data, struct text *error) {
+    if (!finish(connection, pq.PQexec(connection, sql), PGRES_COPY_IN, error)) {
+        return false;
+    }
+    send_rows(connection, data);
     return end_copy(connection, error);
 }
+
+/* --- scripts ---------------------------------------------------------------------------------- */
+
+static void *open_script(const struct sim_db_url *url, struct text *error) {
+    return log_in(url, url->database, error);
+}
+
+static void close_script(void *session) { pq.PQfinish(session); }
+
+static bool take_result(PGconn *connection, const PGresult *result, text_view rows,
+                        struct sim_db_names *values, struct text *error) {
+    const char *code = pq.PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    ExecStatusType status = pq.PQresultStatus(result);
+    if (status == PGRES_COPY_IN) {
+        send_rows(connection, rows);
+    }
+    for (char *row; status == PGRES_COPY_OUT && pq.PQgetCopyData(connection, &row, 0) > 0;) {
+        pq.PQfreemem(row);
+    }
+    for (int row = 0; values != NULL && row < pq.PQntuples(result); row++) {
+        sim_db_names_add(values, pq.PQgetvalue(result, row, 0));
+    }
+    if (code != NULL) {
+        text_format(error, "%s (error %s)", pq.PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY),
+                    code);
+        return false;
+    }
+    return status != PGRES_FATAL_ERROR || fail(connection, error);
+}
+
+static bool controls_transaction(text_view sql) {
+    size_t at = 0;
+    return sim_sql_is_one_of(sim_sql_next_token(sql, &at),
+                             "BEGIN START COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE") ||
+           sim_sql_is_one_of(sim_sql_next_token(sql, &at), "TRANSACTION");
+}
+
+static bool execute_script(void *session, text_view sql, text_view rows,
+                           struct sim_db_names *values, struct text *error) {
+    struct text copy = {0};
+    text_put(&copy, sql);
+    bool has_savepoint = pq.PQtransactionStatus(session) == PQTRANS_INTRANS &&
+                         !controls_transaction(sql) &&
+                         sim_pg_run(session, error, "SAVEPOINT waggle");
+    bool good = pq.PQsendQuery(session, text_terminate(&copy)) || fail(session, error);
+    text_free(&copy);
+    for (PGresult *result; pq.PQstatus(session) == CONNECTION_OK &&
+                           (result = next_result(session, SIM_DB_SCRIPT_TIMEOUT_S, error)) != NULL;
+         pq.PQclear(result)) {
+        good = good && take_result(session, result, rows, values, error);
+    }
+    const char *undo = good ? "" : "ROLLBACK TO waggle;";
+    return (!has_savepoint || sim_pg_run(session, error, "%s RELEASE waggle", undo)) && good;
+}
+
+const struct sim_db_scripts sim_pg_scripts = {open_script, execute_script, close_script};

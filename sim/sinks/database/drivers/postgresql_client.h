@@ -14,6 +14,7 @@ struct sim_pg_rows {
 };
 
 extern const struct sim_db_library sim_pg_library;
+extern const struct sim_db_scripts sim_pg_scripts;
 
 enum sim_pg_access {
     SIM_PG_READ_ANY, /* wherever the database's name has led */

@@ -118,9 +118,25 @@ static void read_reply(int channel, struct text *reply) {
     text_add(reply, reply->len == 0 ? "its supervisor has ended unexpectedly" : "");
 }
 
+/* Waggle's own client, the exporter and the user's commands all inherit this environment. */
+static void unset_tls_variables(const struct sim_recipe *recipe) {
+    for (const char *const *name = recipe->tls_variables; name != NULL && *name != NULL; name++) {
+        if (getenv(*name) != NULL) {
+            fprintf(stderr, "waggle: this command ignores %s, because a private %s has no TLS\n",
+                    *name, recipe->title);
+            unsetenv(*name);
+        }
+    }
+}
+
 static bool start(const char *database, const char *schema, struct text *error) {
     char *name = sim_env_expand(database, SIM_ENV_PLAIN);
     struct text reply = {0};
+    const struct sim_recipe *recipe = sim_recipe_named(name);
+    if (recipe->stand_in_note != NULL && strcmp(name, recipe->names[0]) != 0) {
+        fprintf(stderr, "waggle: %s\n", recipe->stand_in_note);
+    }
+    unset_tls_variables(recipe);
     int channel = start_supervisor(name, schema);
     if (channel < 0) {
         text_add(&reply, strerror(errno));
@@ -133,8 +149,7 @@ static bool start(const char *database, const char *schema, struct text *error) 
         sim_shared_values_init();
         sim_shared_put(key_of(database, schema), reply.ptr + prefix);
     } else {
-        text_format(error, "cannot start a private %s: %s", sim_recipe_named(name)->title,
-                    reply.ptr);
+        text_format(error, "cannot start a private %s: %s", recipe->title, reply.ptr);
     }
     text_free(&reply);
     free(name);
@@ -143,7 +158,7 @@ static bool start(const char *database, const char *schema, struct text *error) 
 
 bool sim_private_server_start(const char *database, const char *schema, struct text *error) {
     const struct sim_recipe *recipe = sim_private_server_recipe(database);
-    if (schema != NULL && (recipe == NULL || recipe->apply_schema == NULL)) {
+    if (schema != NULL && (recipe == NULL || recipe->dialect == NULL)) {
         text_add(error, SIM_SCHEMA_NEEDS);
         return false;
     }

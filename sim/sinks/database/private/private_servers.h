@@ -10,7 +10,8 @@
 #include "sim/sinks/database/private/recipes.h"
 
 #define SIM_SERVER_PASSWORD_VARIABLE "WAGGLE_SERVER_PASSWORD"
-#define SIM_SCHEMA_NEEDS "`schema` needs a private server: `database` must be postgresql or mariadb"
+#define SIM_SCHEMA_NEEDS                                                                           \
+    "`schema` needs a private server: `database` must be postgresql, mysql or mariadb"
 
 /* NULL if `database` is NULL or a URL. */
 const struct sim_recipe *sim_private_server_recipe(const char *database);

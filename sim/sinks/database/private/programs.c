@@ -17,6 +17,7 @@
 
 #define SERVER_LOG "server.log"
 #define COMMAND_LOG "command.log"
+#define COMMAND_OUTPUT "command.out"
 
 enum { POLL_MS = 10, IDLE_POLL_MS = 500, STOP_MS = 10000, LIMIT_S = 300, QUOTED_LINES = 6 };
 
@@ -35,6 +36,8 @@ void sim_server_catch_signals(void) {
 static bool is_needed_after(int wait_ms) {
     return poll(&(struct pollfd){STDIN_FILENO, POLLIN, 0}, 1, wait_ms) <= 0 && is_terminated == 0;
 }
+
+bool sim_server_is_needed(void) { return is_needed_after(0); }
 
 /* --- starting --------------------------------------------------------------------------------- */
 
@@ -77,22 +80,26 @@ static char **arguments_of(const struct sim_private_server *server, char *progra
 static char **variables_of(const struct sim_private_server *server) {
     static const char *const inherited[] = {"PATH", "LD_LIBRARY_PATH", "TZ"};
     const size_t count = sizeof inherited / sizeof inherited[0];
-    char **list = (char **)sim_must_zeros((count + 3) * sizeof *list), **next = list;
+    char **list = (char **)sim_must_zeros((count + 4) * sizeof *list), **next = list;
     for (size_t i = 0; i < count; i++) {
         if (getenv(inherited[i]) != NULL) {
             *next++ = cli_text("%s=%s", inherited[i], getenv(inherited[i]));
         }
     }
     *next++ = cli_text("HOME=%s", server->folder);
+    if (server->user_name_file > 0) {
+        *next++ = cli_text("LD_PRELOAD=/proc/%ld/fd/%d", (long)getpid(), server->user_name_file);
+    }
     if (server->recipe->password_variable != NULL) {
         *next = sim_server_expand(server, server->recipe->password_variable);
     }
     return list;
 }
 
-/* 0 after a failure. The pipe stays open, so that the program dies if the supervisor is killed. */
+/* 0 after a failure. The pipe stays open, so that the program dies if the supervisor is killed.
+ * The standard output goes to the descriptor `result`, or to the log if that is -1. */
 static pid_t start(const struct sim_private_server *server, const char *command, int input,
-                   const char *log, struct text *error) {
+                   int result, const char *log, struct text *error) {
     char *program = sim_recipe_program(server->recipe, command, error);
     if (program == NULL) {
         return 0;
@@ -105,7 +112,7 @@ static pid_t start(const struct sim_private_server *server, const char *command,
                                                           .argv = (const char *const *)arguments,
                                                           .extra = tie[0],
                                                           .in = input,
-                                                          .out = output,
+                                                          .out = result >= 0 ? result : output,
                                                           .err = output,
                                                           .variables = variables,
                                                           .is_tied = true});
@@ -184,9 +191,9 @@ static bool fail(const char *command, bool has_ended, const char *log, struct te
     return false;
 }
 
-bool sim_server_run(const struct sim_private_server *server, const char *command, int input,
-                    struct text *error) {
-    pid_t pid = start(server, command, input, COMMAND_LOG, error);
+static bool run(const struct sim_private_server *server, const char *command, int input, int result,
+                struct text *error) {
+    pid_t pid = start(server, command, input, result, COMMAND_LOG, error);
     if (input > 0) {
         close(input);
     }
@@ -198,9 +205,27 @@ bool sim_server_run(const struct sim_private_server *server, const char *command
            fail(command, has_ended, COMMAND_LOG, error);
 }
 
+bool sim_server_run(const struct sim_private_server *server, const char *command, int input,
+                    struct text *error) {
+    return run(server, command, input, -1, error);
+}
+
+char *sim_server_output(const struct sim_private_server *server, const char *command,
+                        struct text *error) {
+    size_t len;
+    int result = open(COMMAND_OUTPUT, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (result < 0) {
+        text_format(error, "cannot write in %s: %s", server->folder, strerror(errno));
+        return NULL;
+    }
+    bool good = run(server, command, 0, result, error);
+    close(result);
+    return good ? cli_file_bytes(COMMAND_OUTPUT, &len) : NULL;
+}
+
 bool sim_server_start(struct sim_private_server *server, struct text *error) {
     const struct sim_recipe *recipe = server->recipe;
-    server->pid = start(server, recipe->serve, 0, SERVER_LOG, error);
+    server->pid = start(server, recipe->serve, 0, -1, SERVER_LOG, error);
     if (server->pid == 0) {
         return false;
     }

@@ -4,13 +4,17 @@
 #include "sim/os/files.h"
 #include "sim/os/scratch_orphans.h"
 #include "sim/sinks/database/driver.h"
-#include "sim/sinks/database/private/programs.h"
+#include "sim/sinks/database/private/dialect.h"
+#include "sim/sinks/database/private/schema.h"
+#include "sim/sinks/database/private/time_zones.h"
 #include "sim/sinks/tcp_proxy/sockets.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <pwd.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -27,17 +31,6 @@ static bool parse_url(const struct sim_private_server *server, struct sim_db_url
 
 /* --- while it has the user's permissions ------------------------------------------------------ */
 
-static bool open_schema(const char *path, int *ret_fd, struct text *error) {
-    struct stat info;
-    *ret_fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (*ret_fd < 0 || fstat(*ret_fd, &info) != 0 || !S_ISREG(info.st_mode)) {
-        text_format(error, "cannot read the schema %s: %s", path,
-                    *ret_fd < 0 ? strerror(errno) : "it is not a regular file");
-        return false;
-    }
-    return true;
-}
-
 static bool load_driver(const struct sim_private_server *server, struct text *error) {
     struct sim_db_url url;
     parse_url(server, &url); /* it has no port yet */
@@ -51,7 +44,7 @@ static bool nobody_can_run(const char *program) {
     return setresuid(0, 0, 0) == 0 && can;
 }
 
-/* No server needs root, and PostgreSQL and MariaDB reject it. */
+/* No server needs root, and most reject it. */
 static bool choose_account(const struct sim_recipe *recipe, struct text *error) {
     char *program = sim_recipe_program(recipe, recipe->serve, error);
     bool good = program != NULL;
@@ -62,8 +55,28 @@ static bool choose_account(const struct sim_recipe *recipe, struct text *error) 
         } else if (access(sim_scratch_root(), W_OK | X_OK) != 0 && errno == EACCES) {
             unsetenv("TMPDIR");
         }
+    } else if (good && geteuid() == 0 && recipe->rejects_root) {
+        text_format(error,
+                    "it does not run as root, and the user nobody cannot run %s. Install it in a "
+                    "folder that all users can reach, such as /opt, or run Waggle as another user",
+                    program);
+        good = false;
     }
     free(program);
+    return good;
+}
+
+/* The library is kept in memory, because the temporary folder may not allow executable files. */
+static bool provide_user_name(struct sim_private_server *server, struct text *error) {
+    if (getpwuid(geteuid()) != NULL) {
+        return true;
+    }
+    int fd = server->user_name_file = memfd_create("waggle-user-name", MFD_CLOEXEC);
+    size_t size = sim_user_name_library_size;
+    bool good = fd >= 0 && write(fd, sim_user_name_library, size) == (ssize_t)size;
+    if (!good) {
+        text_format(error, "the user %u has no name; add one to /etc/passwd", geteuid());
+    }
     return good;
 }
 
@@ -122,18 +135,15 @@ static bool listen_on_free_port(struct sim_private_server *server, struct text *
     }
 }
 
-static bool apply_schema(const struct sim_private_server *server, const char *path, int fd,
-                         struct text *error) {
-    text_format(error, "the schema %s: ", path);
-    bool is_applied = sim_server_run(server, server->recipe->apply_schema, fd, error);
-    error->len = is_applied ? 0 : error->len;
-    return is_applied;
-}
-
-static bool finish(const struct sim_private_server *server, struct text *reply) {
+static bool finish(const struct sim_private_server *server, const struct sim_schema_files *schema,
+                   struct text *reply) {
     struct sim_db_url url;
     bool is_ready = parse_url(server, &url) && (url.server->driver->initialise == NULL ||
                                                 url.server->driver->initialise(&url, reply));
+    if (is_ready && server->recipe->print_zones != NULL) {
+        sim_server_load_time_zones(server, &url);
+    }
+    is_ready = is_ready && (schema->count == 0 || sim_schema_apply(server, schema, &url, reply));
     if (is_ready) {
         text_add(reply, SIM_SUPERVISOR_READY);
         sim_db_url_write(&url, &url.address, url.database, reply);
@@ -145,14 +155,15 @@ static bool finish(const struct sim_private_server *server, struct text *reply) 
 void sim_supervise(const char *name, const char *schema) {
     struct sim_private_server server = {.name = name, .recipe = sim_recipe_named(name)};
     struct text reply = {0};
-    int schema_fd = -1;
+    struct sim_schema_files files = {0};
     sim_server_catch_signals();
-    bool is_ready = (schema == NULL || open_schema(schema, &schema_fd, &reply)) &&
+    bool is_ready = (schema == NULL || sim_schema_files_read(schema, server.recipe->dialect->target,
+                                                             &files, &reply)) &&
                     load_driver(&server, &reply) && choose_account(server.recipe, &reply) &&
-                    enter_folder(&server, &reply) && create_data(&server, &reply) &&
-                    listen_on_free_port(&server, &reply) &&
-                    (schema == NULL || apply_schema(&server, schema, schema_fd, &reply)) &&
-                    finish(&server, &reply);
+                    provide_user_name(&server, &reply) && enter_folder(&server, &reply) &&
+                    create_data(&server, &reply) && listen_on_free_port(&server, &reply) &&
+                    finish(&server, &files, &reply);
+    sim_schema_files_free(&files);
     send(STDOUT_FILENO, reply.ptr, reply.len, MSG_NOSIGNAL);
     shutdown(STDOUT_FILENO, SHUT_WR);
     if (is_ready) {

@@ -76,7 +76,8 @@ public final class Card {
   }
 
   /**
-   * The server to which the exporter writes. For "postgresql", "redis", "mariadb" or "mongodb",
+   * The server to which the exporter writes. For "postgresql", "redis", "mysql", "mariadb" or
+   * "mongodb",
    * Waggle starts a private one. A URL, also for JDBC, names your own.
    */
   public Card database(String url) {
@@ -95,7 +96,7 @@ public final class Card {
     return database(url + (url.contains("?") ? "&" : "?") + login);
   }
 
-  /** A file of SQL that prepares the database of a private PostgreSQL or MariaDB. */
+  /** A file of SQL, a dump or a folder of Flyway's migrations that prepares a private database. */
   public Card schema(Path file) {
     return options("--schema", file.toAbsolutePath().toString());
   }

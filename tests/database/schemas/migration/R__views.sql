@@ -1,0 +1,1 @@
+CREATE VIEW sales.kind_names AS SELECT name FROM sales.kinds;

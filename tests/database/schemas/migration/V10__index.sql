@@ -1,0 +1,2 @@
+-- This cannot run in a transaction.
+CREATE INDEX CONCURRENTLY ON sales.kinds (name);

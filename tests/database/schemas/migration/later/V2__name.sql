@@ -1,0 +1,3 @@
+-- LOCK needs a transaction.
+LOCK sales.kinds;
+ALTER TABLE sales.kinds ADD name text;

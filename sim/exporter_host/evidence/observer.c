@@ -4,6 +4,7 @@
 #include "sim/exporter_host/isolation/plugin_program.h"
 #include "sim/exporter_host/isolation/stack_trace.h"
 #include "sim/exporter_host/sequence.h"
+#include "sim/sinks/database/private/private_servers.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -247,6 +248,8 @@ void sim_observe_request(struct sim_observer *observer, enum sim_request_kind ki
 static const char *server_of(const char *protocol, const char *database) {
     static const char *const names[] = {"MariaDB", "MySQL",   "PostgreSQL",
                                         "Redis",   "MongoDB", "Kafka"};
+    const struct sim_recipe *recipe = sim_private_server_recipe(database);
+    database = recipe != NULL ? recipe->title : database; /* MariaDB may stand in for MySQL */
     for (size_t i = 0; protocol != NULL && i < sizeof names / sizeof *names; i++) {
         if (strcasecmp(protocol, names[i]) == 0 ||
             (database != NULL && strncasecmp(database, names[i], strlen(names[i])) == 0)) {

@@ -565,9 +565,8 @@ static const struct sim_field sink_rows[] = {
      NULL, NULL, SIM_SHAPE_TEXT},
     {"database", sim_read_database, EXPORTER(database), 0, 0, false, NULL,
      "The exporter's database: `postgresql`, `redis`, `mysql`, `mariadb` or `mongodb` for a "
-     "private server, "
-     "or the URL of your own. It stands for `proxy`, `contents` and `state`, and gives each run an "
-     "empty sink (docs/reference/sinks.md).",
+     "private server, or the URL of your own. It stands for `proxy`, `contents` and `state`, and "
+     "gives each run an empty sink (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"schema", sim_read_sink_path, EXPORTER(schema), 0, 0, false, NULL,
      "A file of SQL, a dump or a folder of Flyway's migrations that prepares a private database.",

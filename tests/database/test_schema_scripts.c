@@ -63,6 +63,15 @@ static void random_scripts_are_split_into_their_statements(void **state) {
     }
 }
 
+static void an_unclosed_comment_does_not_hide_statements(void **state) {
+    (void)state;
+    for (enum sim_script_syntax each = SIM_SCRIPT_POSTGRESQL; each <= SIM_SCRIPT_MYSQL; each++) {
+        struct sim_script script = {each, .text = text_of("\n/* a\nDROP TABLE t;")};
+        struct sim_statement found;
+        assert_true(sim_script_next(&script, &found) && text_is(found.sql, "/* a\nDROP TABLE t;"));
+    }
+}
+
 /* `expected` is NULL if the error must be reported. */
 static void expect_repair(const struct sim_schema_dialect *dialect, const char *sql,
                           const char *error, const char *expected) {
@@ -141,6 +150,7 @@ static void a_script_starts_in_the_database_that_it_assumes(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(random_scripts_are_split_into_their_statements),
+        cmocka_unit_test(an_unclosed_comment_does_not_hide_statements),
         cmocka_unit_test(differences_between_servers_are_repaired),
         cmocka_unit_test(mistakes_are_not_repaired),
         cmocka_unit_test(replication_and_changes_of_the_login_are_ignored),

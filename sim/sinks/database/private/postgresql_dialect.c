@@ -150,7 +150,8 @@ static const struct sim_repair_rule rules[] = {
     {"*error 42501?", "*", become_superuser, NULL},
 
     {"*", "DROP @(DATABASE|ROLE|USER|OWNED) *", sim_repair_skip, NULL},
-    {"* does not exist*", "@(DROP|ALTER * DROP|SELECT * lo_unlink) *", sim_repair_skip_cleanup, NULL},
+    {"* does not exist*", "@(DROP|ALTER * DROP|SELECT * lo_unlink) *", sim_repair_skip_cleanup,
+     NULL},
     {"* does not exist*", "CREATE OR REPLACE VIEW * AS SELECT NULL *", sim_repair_skip_cleanup,
      NULL},
     {"@(database|role|schema) * already exists*",
@@ -178,7 +179,8 @@ static const struct sim_repair_rule rules[] = {
 
     {"*@(not available|control file)*", "CREATE EXTENSION *", NULL,
      "Install the extension's package, or remove the statement if the exporter does not need it"},
-    {"*", "* ` *", NULL, "This looks like MySQL's SQL. If it is, use the database mysql"},
+    {"*", "@(* ` |SET @ )*", NULL,
+     "This looks like MySQL's SQL. If it is, use the database mysql"},
     {"invalid byte sequence *", "*", NULL, "Save the file as UTF-8"},
     {"* does not exist*", "*", NULL,
      "The schema must create everything that it uses. If it is for a newer PostgreSQL, name the "

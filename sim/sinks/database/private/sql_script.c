@@ -65,11 +65,27 @@ static text_view take_rows(struct sim_script *script) {
     return text_between(from, to);
 }
 
+/* `rest` has no token. If it ends inside a comment, the server must get it and report that. */
+static text_view unclosed_comment(text_view rest) {
+    struct text extended = {0};
+    size_t at = 0;
+    text_put(&extended, rest);
+    text_add(&extended, "\n;");
+    bool is_closed = sim_sql_next_token(text_all(&extended), &at).len > 0;
+    text_free(&extended);
+    return is_closed ? TEXT_NONE
+                     : text_between(memmem(rest.ptr, rest.len, "/*", 2), rest.ptr + rest.len);
+}
+
 static struct sim_statement next_of_postgresql(struct sim_script *script) {
+    const char *from = here(script);
     text_view first = next_token(script), previous = TEXT_NONE, token = first;
     struct sim_statement statement = {0};
     int64_t parentheses = 0, blocks = 0;
     bool has_rows = false;
+    if (first.len == 0) {
+        return (struct sim_statement){.sql = unclosed_comment(text_between(from, here(script)))};
+    }
     if (text_is(first, "\\")) {
         move_to(script, first.ptr);
         return (struct sim_statement){.sql = take_line(script)};
@@ -112,7 +128,8 @@ static void skip_comments(struct sim_script *script) {
                            (sees(script, "/*M!") && !sees(script, "/*M!999999"));
         if (sees(script, "--") || sees(script, "#")) {
             take_line(script);
-        } else if (sees(script, "/*") && !is_executed) {
+        } else if (sees(script, "/*") && !is_executed &&
+                   memmem(here(script), script->text.len - script->at, "*/", 2) != NULL) {
             script->at += 2;
             take_until(script, "*/");
         } else if ((unsigned char)*here(script) <= ' ') {

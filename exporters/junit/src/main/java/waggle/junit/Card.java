@@ -77,8 +77,7 @@ public final class Card {
 
   /**
    * The server to which the exporter writes. For "postgresql", "redis", "mysql", "mariadb" or
-   * "mongodb",
-   * Waggle starts a private one. A URL, also for JDBC, names your own.
+   * "mongodb", Waggle starts a private one. A URL, also for JDBC, names your own.
    */
   public Card database(String url) {
     database = Objects.requireNonNull(url, "the database URL is null");

@@ -89,8 +89,8 @@ static const struct cli_option options[] = {
               "a variable",
               CLI_ON_EXPORTER},
     [DATABASE] = {"database", 0, "NAME|URL",
-                  "A private postgresql, redis, mysql, mariadb or mongodb, or your own database; "
-                  "implies --proxy, --contents, --state and an empty sink",
+                  "A private sqlite, postgresql, redis, mysql, mariadb or mongodb, or your own "
+                  "database; replaces --proxy, --contents, --state and --clear",
                   CLI_ON_SINK},
     [SCHEMA] = {"schema", 0, "PATH", "SQL or migrations for the private database", CLI_ON_SINK},
     [DISPOSABLE] = {"disposable", 0, NULL,

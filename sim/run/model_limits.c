@@ -3,6 +3,7 @@
 
 #include "reports/phrase.h"
 #include "sim/base/memory.h"
+#include "sim/sinks/database/private/private_servers.h"
 
 #include <string.h>
 
@@ -26,6 +27,10 @@ void sim_model_limits_fill(const struct sim_scenario *scenario, struct wg_run_re
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[e];
         wg_time latency = latency_of(scenario, exporter);
+        const char *stand_in = sim_private_server_stand_in(exporter->database);
+        if (stand_in != NULL) {
+            add(result, wg_phrase("%s", stand_in));
+        }
         if (exporter->type != NULL && strcmp(exporter->type, "rdbms") == 0 &&
             latency >= REMOTE_LATENCY) {
             add(result, wg_phrase("%s exports too fast: it pays the latency of %s once per commit, "

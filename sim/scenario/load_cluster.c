@@ -564,8 +564,8 @@ static const struct sim_field sink_rows[] = {
      "the environment.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"database", sim_read_database, EXPORTER(database), 0, 0, false, NULL,
-     "The exporter's database: `postgresql`, `redis`, `mysql`, `mariadb` or `mongodb` for a "
-     "private server, or the URL of your own. It stands for `proxy`, `contents` and `state`, and "
+     "The exporter's database: `sqlite` for a file; `postgresql`, `redis`, `mysql`, `mariadb` or "
+     "`mongodb` for a private server; or the URL of your own. Waggle reads it, injects faults, and "
      "gives each run an empty sink (docs/reference/sinks.md).",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"schema", sim_read_sink_path, EXPORTER(schema), 0, 0, false, NULL,

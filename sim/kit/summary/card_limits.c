@@ -185,6 +185,19 @@ static void add_partial_cases(struct wg_overview *overview, const struct kit_car
               sim_must_copy(", which did not reach the exporter"), MINOR);
 }
 
+/* Those of the set-up, which every run repeats. */
+static void add_caveats(struct wg_overview *overview, const struct kit_card *card) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
+        const struct wg_run_result *run = &mark->job.result;
+        for (uint32_t i = 0; i < run->caveat_count; i++) {
+            add_limit(overview, "caveat", sim_must_copy(run->caveats[i]), GRAVE);
+        }
+        if (run->counter_count > 0) {
+            return;
+        }
+    }
+}
+
 static void add_reduced_load(struct wg_overview *overview, const struct kit_card *card) {
     if (card->has_reduced_load) {
         add_limit(overview, "load",
@@ -248,6 +261,7 @@ void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *ca
     }
     kit_add_known_failures(overview, card->known);
     add_left_out(overview, card);
+    add_caveats(overview, card);
     add_reduced_load(overview, card);
     add_partial_cases(overview, card);
     add_fault_points(overview, card);

@@ -35,6 +35,14 @@ const struct sim_recipe *sim_private_server_recipe(const char *database) {
     return recipe;
 }
 
+const char *sim_private_server_stand_in(const char *database) {
+    char *name = sim_env_expand(database != NULL ? database : "", SIM_ENV_PLAIN);
+    const struct sim_recipe *recipe = sim_recipe_named(name);
+    bool stands_in = recipe != NULL && strcmp(name, recipe->names[0]) != 0;
+    free(name);
+    return stands_in ? recipe->stand_in_note : NULL;
+}
+
 /* Only this form needs no quoting in a recipe. */
 static bool is_password(const char *text) {
     return text != NULL && strlen(text) == PASSWORD_DIGITS &&
@@ -133,7 +141,7 @@ static bool start(const char *database, const char *schema, struct text *error) 
     char *name = sim_env_expand(database, SIM_ENV_PLAIN);
     struct text reply = {0};
     const struct sim_recipe *recipe = sim_recipe_named(name);
-    if (recipe->stand_in_note != NULL && strcmp(name, recipe->names[0]) != 0) {
+    if (sim_private_server_stand_in(database) != NULL) {
         fprintf(stderr, "waggle: %s\n", recipe->stand_in_note);
     }
     unset_tls_variables(recipe);

@@ -11,10 +11,13 @@
 
 #define SIM_SERVER_PASSWORD_VARIABLE "WAGGLE_SERVER_PASSWORD"
 #define SIM_SCHEMA_NEEDS                                                                           \
-    "`schema` needs a private server: `database` must be postgresql, mysql or mariadb"
+    "`schema` needs a private server or SQLite: `database` must be postgresql, mysql, mariadb "    \
+    "or sqlite"
 
 /* NULL if `database` is NULL or a URL. */
 const struct sim_recipe *sim_private_server_recipe(const char *database);
+/* What the user must know if another server stands in for that one, or NULL. */
+const char *sim_private_server_stand_in(const char *database);
 /* The same for all servers and processes of a command. */
 const char *sim_private_server_password(void);
 /* Unless it is running, or `database` is a URL. It ends with this process. */

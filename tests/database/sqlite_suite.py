@@ -242,6 +242,7 @@ def migrations_and_dumps_load_and_an_earlier_export_is_removed():
     first = (project.schema.read_text() + internal).replace("\n", "\r\n")
     (folder / "V2__tables.sql").write_bytes(first.encode("utf-16"))
     (folder / "V10__rows.sql").write_text(
+        "-- a comment\r"
         "BEGIN; INSERT INTO jobs VALUES (2251799813699999, 2251799813699990, 'OLD', 99999);"
         "INSERT INTO names VALUES ('kept'); COMMIT;"
     )
@@ -269,6 +270,11 @@ def mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
     for wrong in "${run.folder}/another.db", "${sink.database}.sqlite", "${sink.port}":
         project.args = {"database": wrong}
         project.run().refuses(2, "${sink.database}")
+    project = Project()
+    project.schema.write_text("")
+    project.run().refuses(2, "it is empty")
+    must("sqlite3", project.schema, "CREATE TABLE jobs (key)")
+    project.run().refuses(2, "it is a database")
     done = execute(WAGGLE, "init", "--language", "go", "--sink", "sqlite", cwd=theirs.parent)
     assert done.returncode == 2 and not list(theirs.parent.iterdir()), done
 

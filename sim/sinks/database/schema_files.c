@@ -31,6 +31,9 @@ static const char *problem_of(const char *text, size_t len, bool is_damaged) {
     if (strncmp(text, "PGDMP", strlen("PGDMP")) == 0 || strcmp(text, "toc.dat") == 0) {
         return "it is an archive of pg_dump. " RESTORE_REMEDY;
     }
+    if (strcmp(text, "SQLite format 3") == 0) {
+        return "it is a database. Convert it to SQL with `sqlite3 DATABASE .schema > schema.sql`";
+    }
     if (strlen(text) < len) {
         return "it is not text. Unpack it, or save it as SQL in UTF-8";
     }
@@ -58,6 +61,11 @@ static bool read_text(const char *path, char **ret_text, struct text *error) {
     fclose(decoded);
     fclose(unpacked);
     const char *problem = problem_of(*ret_text, len, is_damaged);
+    if (problem == NULL && strchr(*ret_text, '\n') == NULL) { /* a lone CR ends no comment */
+        for (char *at = *ret_text; (at = strchr(at, '\r')) != NULL;) {
+            *at = '\n';
+        }
+    }
     return problem == NULL || fail(path, problem, error);
 }
 
@@ -170,7 +178,9 @@ bool sim_schema_files_read(const char *path, struct sim_schema_target target,
     } else {
         *ret_files = (struct sim_schema_files){sim_must_zeros(sizeof *ret_files->items), 1, 1};
         ret_files->items->path = sim_must_copy(path);
-        good = read_text(path, &ret_files->items->text, error);
+        good = read_text(path, &ret_files->items->text, error) &&
+               (ret_files->items->text[0] != '\0' ||
+                fail(path, "it is empty. Repeat the dump, or omit the schema", error));
     }
     if (!good) {
         sim_schema_files_free(ret_files);

@@ -224,6 +224,8 @@ static void add_partition(struct query *q, struct judge_place place) {
     add_replica(q, place.node, p);
     if (judge_seat(q->b, p, place.peer) != 0) {
         add_peer(q, place.node, p, place.peer);
+    } else if (place.peer < q->b->broker_count) { /* it has no replica, but can get requests */
+        add_times(q, place.peer, 0, continuing_on_broker(q->b, place.peer, causes));
     }
     if (place.extent == JUDGE_MAJORITY) {
         add_followers(q, &place);

@@ -71,7 +71,7 @@ static inline struct judge_place judge_at_majority(wg_node_id leader, wg_partiti
                                                    uint32_t without) {
     return (struct judge_place){JUDGE_MAJORITY, p, leader, WG_NODE_NONE, without, 0};
 }
-/* The leader, a majority, and the replica on `peer` unless that is WG_NODE_NONE. */
+/* The leader, a majority, and the broker `peer` (or WG_NODE_NONE) with its replica, if any. */
 static inline struct judge_place judge_at_partition(wg_partition_id p, wg_node_id peer) {
     return (struct judge_place){JUDGE_MAJORITY, p, WG_NODE_NONE, peer, 0, 0};
 }

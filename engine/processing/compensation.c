@@ -139,6 +139,11 @@ static wg_status trigger(struct wg_step *step, const struct wg_element *thrower,
     return WG_OK;
 }
 
+bool wg_compensation_awaits(struct wg_step *step, wg_key instance, wg_key handler) {
+    struct search s = {.instance = instance, .handler = handler};
+    return next(step, &s);
+}
+
 /* Completes the throw event unless one of its handlers is still running. */
 static wg_status settle(struct wg_step *step, const struct wg_element *thrower) {
     const struct search own = {.instance = thrower->row.process_instance_key,
@@ -167,8 +172,8 @@ wg_status wg_compensation_throw(struct wg_step *step, const struct wg_element *t
 wg_status wg_compensation_handled(struct wg_step *step, const struct wg_element *handler) {
     struct search s = {.instance = handler->row.process_instance_key, .handler = handler->key};
     struct wg_element thrower;
-    if (!next(step, &s)) {
-        return WG_NOT_FOUND;
+    if (!next(step, &s)) { /* a modification has terminated the throw event, so a path ends here */
+        return wg_flows_follow(step, &handler->model, handler->row.element, &handler->value);
     }
     WG_TRY(wg_step_event(step, s.key, SUBSCRIPTION, WG_COMPENSATION_COMPLETED, &s.value));
     WG_TRY(wg_element_load(step, s.value.throw_event_instance_key, &thrower));

@@ -227,6 +227,12 @@ wg_status wg_handle_activate_element(struct wg_step *step) {
                               "' does not allow it");
     }
     struct wg_model_element e = wg_model_at(&model, element);
+    if ((e.flags & WG_MODEL_FOR_COMPENSATION) != 0 &&
+        !wg_compensation_awaits(step, value.process_instance_key, step->command->key)) {
+        return wg_step_refuse(step, WG_REJECT_INVALID_STATE,
+                              "Expected to activate the compensation handler with key '",
+                              "', but its throw event was terminated");
+    }
     if (wg_model_is_join(&e) &&
         !wg_join_is_ready(step->state, &model, element, value.flow_scope_key)) {
         const struct wg_bytes parts[] = {

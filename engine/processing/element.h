@@ -196,6 +196,8 @@ WG_MUST_USE wg_status wg_compensation_leave(struct wg_step *step, const struct w
                                             bool completed);
 /* E ELEMENT_ACTIVATED of a throw or end event, and the handlers that it invokes. */
 WG_MUST_USE wg_status wg_compensation_throw(struct wg_step *step, const struct wg_element *thrower);
+/* False if the throw event that invoked this instance of a handler has been terminated. */
+bool wg_compensation_awaits(struct wg_step *step, wg_key instance, wg_key handler);
 /* What follows E ELEMENT_COMPLETED of a handler. */
 WG_MUST_USE wg_status wg_compensation_handled(struct wg_step *step,
                                               const struct wg_element *handler);

@@ -66,7 +66,7 @@ static void migrate(struct harness *h, const char *pairs) {
 }
 
 /* Activates the elements with these one-letter IDs, and terminates `ended` unless that is 0. */
-static void modify(struct harness *h, const char *ids, wg_key ended) {
+static void send_modification(struct harness *h, wg_key instance, const char *ids, wg_key ended) {
     uint8_t first[256], second[64];
     struct wg_writer activations = wg_writer_on(first, sizeof first);
     struct wg_writer terminations = wg_writer_on(second, sizeof second);
@@ -82,11 +82,16 @@ static void modify(struct harness *h, const char *ids, wg_key ended) {
         wg_mp_write_int(&terminations, ended);
     }
     struct wg_value_process_instance_modification value = {
-        .process_instance_key = creation(h).process_instance_key,
+        .process_instance_key = instance,
         .activate_instructions = wg_writer_bytes(&activations),
         .terminate_instructions = wg_writer_bytes(&terminations)};
     harness_request(h, WG_VT_PROCESS_INSTANCE_MODIFICATION, WG_MODIFY, value.process_instance_key,
                     &value);
+}
+
+/* The same for the newest instance, after all earlier commands have been processed. */
+static void modify(struct harness *h, const char *ids, wg_key ended) {
+    send_modification(h, creation(h).process_instance_key, ids, ended);
 }
 
 static void cancel(struct harness *h) {
@@ -180,6 +185,44 @@ static void a_modification_leaves_the_paths_at_a_join(void **unused) {
     bpmn_all_is_over(h);
 }
 
+/* s -> a (with a handler) -> t, which compensates after its listener -> b */
+#define COMPENSATED                                                                                \
+    START("s") FLOW("s", "a") TASK("a", "") UNDO("a") FLOW("a", "t")                               \
+    NODE("intermediateThrowEvent", "t", EXT(LISTENERS(ON("start", "t"))) COMPENSATE)               \
+    FLOW("t", "b") TASK("b", "")
+
+/* Returns the key of the throw event, which waits for its listener. */
+static wg_key reach_throw_event(struct harness *h) {
+    done(h, "a");
+    bpmn_expect(h, "t ACTIVATING; JOB CREATED");
+    return newest_task(h);
+}
+
+static void a_running_handler_outlives_its_throw_event(void **unused) {
+    (void)unused;
+    struct harness *h = bpmn_started(WG_ZEEBE_8_6, COMPENSATED);
+    wg_key thrower = reach_throw_event(h);
+    done(h, "t");
+    bpmn_expect(h, "undo-a ACTIVATED");
+    modify(h, "", thrower);
+    bpmn_expect(h, "t TERMINATED");
+    done(h, "undo-a");
+    bpmn_expect(h, "undo-a COMPLETED; p COMPLETE");
+    bpmn_all_is_over(h);
+}
+
+static void no_handler_starts_after_its_throw_event_was_terminated(void **unused) {
+    (void)unused;
+    struct harness *h = bpmn_started(WG_ZEEBE_8_6, COMPENSATED);
+    wg_key thrower = reach_throw_event(h), instance = creation(h).process_instance_key;
+    h->options.max_commands_in_batch = 1;
+    done(h, "t");
+    send_modification(h, instance, "b", thrower);
+    bpmn_expect(h, "t TERMINATED; undo-a ACTIVATE rejected");
+    done(h, "b");
+    bpmn_all_is_over(h);
+}
+
 static void a_rejected_modification_changes_nothing(void **unused) {
     (void)unused;
     static const char *const invalid[] = {"cz", "cs", "ck"};
@@ -204,6 +247,8 @@ int main(void) {
         cmocka_unit_test(a_path_at_a_join_is_migrated_since_8_8),
         cmocka_unit_test(a_modification_creates_and_ends_scopes),
         cmocka_unit_test(a_modification_leaves_the_paths_at_a_join),
+        cmocka_unit_test(a_running_handler_outlives_its_throw_event),
+        cmocka_unit_test(no_handler_starts_after_its_throw_event_was_terminated),
         cmocka_unit_test(a_rejected_modification_changes_nothing)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

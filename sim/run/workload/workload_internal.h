@@ -139,6 +139,7 @@ struct message_slot {
     uint64_t key;              /* number in the correlation key */
     uint32_t copies;           /* ids used so far */
     uint32_t repeats;          /* of the present id */
+    uint32_t failures;         /* consecutive attempts to publish it that failed */
     uint32_t late;             /* publications since the workload was quiesced */
     wg_time wake;
     uint32_t next_free;
@@ -279,6 +280,9 @@ void workload_try_next_broker(struct sim_workload *w, wg_partition_id partition,
 /* How long to wait before asking again after `reply` (NULL = none came). */
 wg_time workload_backoff(struct sim_workload *w, wg_partition_id partition,
                          const struct wg_reply *reply);
+/* The same for commands that pile up during an outage: after many attempts, they slow down. */
+wg_time workload_retry_delay(struct sim_workload *w, wg_partition_id partition,
+                             const struct wg_reply *reply, uint32_t attempts);
 
 /* workload_compile.c */
 /* The compact form, at `out`. */

@@ -278,7 +278,8 @@ void workload_job_answer(struct sim_workload *w, uint32_t slot, const struct wg_
     w->last_work = now;
     bool refused = reply != NULL && reply->error == WG_ERR_MALFORMED_REQUEST; /* for good */
     if (reply == NULL || (reply->error != WG_ERR_NONE && !refused)) {
-        wake_at(w, slot, now + workload_backoff(w, w->jobs[slot].partition, reply));
+        const struct job_slot *j = &w->jobs[slot];
+        wake_at(w, slot, now + workload_retry_delay(w, j->partition, reply, j->attempts));
         return;
     }
     if (w->jobs[slot].mistaken) {

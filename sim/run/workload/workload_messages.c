@@ -181,8 +181,9 @@ void workload_message_answered(struct sim_workload *w, uint32_t slot, const stru
         done(w, slot);
     } else if (reply == NULL || reply->error != WG_ERR_NONE) {
         wg_partition_id partition = reply == NULL ? 1 : reply->partition;
-        wake_at(w, slot, now + 1 + workload_backoff(w, partition, reply));
+        wake_at(w, slot, now + 1 + workload_retry_delay(w, partition, reply, ++m->failures));
     } else {
+        m->failures = 0;
         published(w, slot, now);
     }
 }

@@ -13,6 +13,7 @@
 
 #define BACKOFF_LEAST (100 * WG_MS)
 #define BACKOFF_MOST (1600 * WG_MS)
+#define QUICK_ATTEMPTS 300u /* enough for an election, and for asking every broker */
 
 static void tell(struct sim_workload *w, const struct request_slot *r, uint8_t value_type,
                  uint8_t intent, wg_key key) {
@@ -97,6 +98,12 @@ wg_time workload_backoff(struct sim_workload *w, wg_partition_id partition,
     c->backoff = c->backoff == 0 ? BACKOFF_LEAST : 2 * c->backoff;
     c->backoff = c->backoff > BACKOFF_MOST ? BACKOFF_MOST : c->backoff;
     return c->backoff;
+}
+
+wg_time workload_retry_delay(struct sim_workload *w, wg_partition_id partition,
+                             const struct wg_reply *reply, uint32_t attempts) {
+    wg_time usual = workload_backoff(w, partition, reply);
+    return attempts < QUICK_ATTEMPTS ? usual : BACKOFF_MOST;
 }
 
 struct wg_bytes workload_encoded(struct sim_workload *w, uint8_t value_type, const void *value) {

@@ -101,8 +101,8 @@ static const struct exemption exemptions[] = {
 
     {RULE_BACKUP_CONFIRMATION,
      .causes = JUDGE_DELAYS_PROCESSING | JUDGE_LOAD | SIM_BY(LOG_FULL) | SIM_BY(STORE)},
-    {RULE_BACKUP_END,
-     .causes = SIM_BY(DOWN) | SIM_BY(SLOW) | SIM_BY(LEADER_CHANGE) | SIM_BY(STORE)},
+    {RULE_BACKUP_END, .causes = SIM_BY(DOWN) | SIM_BY(SLOW) | SIM_BY(LEADER_CHANGE) |
+                                SIM_BY(ROLE_CHANGE) | SIM_BY(STORE)},
     {RULE_BACKUP_FAILURE, {"never-started"}, .causes = SIM_BY(LEADER_CHANGE) | SIM_BY(STORE)},
     {RULE_BACKUP_FAILURE,
      {"restore-failed-without-cause"},

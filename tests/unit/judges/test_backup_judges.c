@@ -215,10 +215,30 @@ static void files_of_a_completed_one_are_left_alone(void **unused) {
 
 /* --- backup-end ------------------------------------------------------------------------------- */
 
+/* Broker 0 is the leader, and runs the services of the given role. */
+static struct world *with_leader(enum wg_role services) {
+    struct world *w = with_store();
+    world_claim(w, 0, WG_CLAIM_ROLE, WG_ROLE_LEADER, 1, 0, 0);
+    world_claim(w, 0, WG_CLAIM_TRANSITION, services, 1, 0, 0);
+    return w;
+}
+
+static void judge_backup_end_needs_a_leader_with_its_services(void **unused) {
+    (void)unused;
+    for (uint32_t i = 0; i < 2; i++) {
+        struct world *w = i == 0 ? with_store() : with_leader(WG_ROLE_FOLLOWER);
+        manifest(w, "IN_PROGRESS", 3, false);
+        w->now += 10 * WG_MINUTE;
+        sim_judges_finish(w->judges, w->now);
+        assert_int_equal(world_count(w, "backup-end"), 0);
+        world_free(w);
+    }
+}
+
 static void judge_backup_end_fires_when_one_is_left(void **unused) {
     (void)unused;
     for (uint32_t i = 0; i < 4; i++) {
-        struct world *w = with_store();
+        struct world *w = with_leader(WG_ROLE_LEADER);
         manifest(w, "IN_PROGRESS", 3, false);
         if (i == 1) {
             manifest(w, "FAILED", 3, false);
@@ -241,7 +261,7 @@ static void judge_backup_end_counts_uploads_of_deleted_backups(void **unused) {
         uint32_t violations;
     } cases[] = {{2 * WG_MINUTE, 0, 0}, {WG_SECOND, 0, 1}, {2 * WG_MINUTE, 2 * WG_MINUTE, 1}};
     for (uint32_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        struct world *w = with_store();
+        struct world *w = with_leader(WG_ROLE_LEADER);
         manifest(w, "IN_PROGRESS", 3, false);
         w->now += 10 * WG_MINUTE;
         put(w, "manifests/1/6/0/manifest.json", failed, sizeof failed - 1);
@@ -523,6 +543,7 @@ int main(void) {
         cmocka_unit_test(a_status_may_show_any_moment_since_its_request),
         cmocka_unit_test(backups_are_deleted_when_they_are_over),
         cmocka_unit_test(files_of_a_completed_one_are_left_alone),
+        cmocka_unit_test(judge_backup_end_needs_a_leader_with_its_services),
         cmocka_unit_test(judge_backup_end_fires_when_one_is_left),
         cmocka_unit_test(judge_backup_end_counts_uploads_of_deleted_backups),
         cmocka_unit_test(judge_backup_restorable_fires_when_the_log_is_not_whole),

@@ -1,7 +1,8 @@
 /* Judge backup-end: the rule at the end says what it demands.
  *
  * Sound: a call of the store is repeated ten times, 10 s apart at most, and a lost answer is
- * noticed after 30 s. Whoever leads next looks for what others have left behind.
+ * noticed after 30 s. Whoever leads next looks for what others have left behind, once its
+ * services run. `liveness` reports a partition that gets no such leader.
  * Evidence: the manifests in the store (models/stored_backups.h), causes.h. */
 #include "sim/judges/rule.h"
 
@@ -25,11 +26,10 @@ static void on_finish(struct sim_judges *b) {
     wg_time since = b->now - JUDGE_BACKUP_PATIENCE;
     if (backup->since <= since) {
         wg_node_id leader = judge_raft_leader(b, backup->partition);
-        wg_node_id responsible = leader == WG_NODE_NONE ? backup->node : leader;
         judge_weigh(b, RULE_BACKUP_END);
         judge_violate(b, RULE_BACKUP_END,
                       JUDGE_WHERE(sim_reason("backup-never-ends"),
-                                  judge_at_replica(responsible, backup->partition), since + 1),
+                                  judge_at_replica(leader, backup->partition), since + 1),
                       SIM_BLAME_ENGINE, backup->partition, -1,
                       "backup %lld by broker %u is still in progress after %lld s without a "
                       "disruption",
@@ -43,5 +43,5 @@ const struct judge_rule judge_backup_end_rule = {
     .demand = "Every backup that was started eventually completes or fails.",
     .scope = "Every undamaged manifest in the simulated backup store, 4 min after the last "
              "disruption of the store and the cluster, unless its broker or a successor is still "
-             "uploading.",
+             "uploading. The partition must have a leader whose services have started.",
     .on = {.manifest = on_manifest, .finish = on_finish}};

@@ -283,6 +283,8 @@ typedef void (*sim_point_copy_fn)(void *ctx, wg_partition_id partition, wg_node_
                                   wg_position checkpoint);
 void sim_points_copies(const struct sim_cluster *c, wg_partition_id p, int64_t id,
                        sim_point_copy_fn copy, void *ctx);
+/* The cluster's number of partitions, according to that partition's completed backup. */
+uint32_t sim_points_partition_count(const struct sim_cluster *c, wg_partition_id p, int64_t id);
 
 struct sim_past *sim_past_new(void);
 void sim_past_free(struct sim_past *past);

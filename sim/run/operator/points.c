@@ -148,6 +148,12 @@ struct sim_points sim_points_look(const struct sim_cluster *c) {
     return look.points;
 }
 
+static void look_at_copies(struct look look, wg_partition_id p, int64_t id) {
+    char prefix[64];
+    snprintf(prefix, sizeof prefix, "manifests/%u/%lld/", p, (long long)id);
+    sim_store_look(look.c->store, prefix, read_manifest, &look);
+}
+
 static void tell_copy(struct look *look, const struct wg_backup_manifest *manifest) {
     if (manifest->status == WG_BACKUP_COMPLETED) {
         look->copy(look->ctx, manifest->partition_id, manifest->node_id,
@@ -157,10 +163,21 @@ static void tell_copy(struct look *look, const struct wg_backup_manifest *manife
 
 void sim_points_copies(const struct sim_cluster *c, wg_partition_id p, int64_t id,
                        sim_point_copy_fn copy, void *ctx) {
-    struct look look = {.c = c, .each = tell_copy, .copy = copy, .ctx = ctx};
-    char prefix[64];
-    snprintf(prefix, sizeof prefix, "manifests/%u/%lld/", p, (long long)id);
-    sim_store_look(c->store, prefix, read_manifest, &look);
+    look_at_copies((struct look){.c = c, .each = tell_copy, .copy = copy, .ctx = ctx}, p, id);
+}
+
+static void note_partition_count(struct look *look, const struct wg_backup_manifest *manifest) {
+    if (manifest->status == WG_BACKUP_COMPLETED) {
+        *(uint32_t *)look->ctx = (uint32_t)manifest->number_of_partitions;
+    }
+}
+
+uint32_t sim_points_partition_count(const struct sim_cluster *c, wg_partition_id p, int64_t id) {
+    uint32_t count = c->partition_count;
+    if (c->scenario->cluster.spare_partitions > 0) {
+        look_at_copies((struct look){.c = c, .each = note_partition_count, .ctx = &count}, p, id);
+    }
+    return count;
 }
 
 const struct sim_point *sim_points_newest(const struct sim_points *points) {

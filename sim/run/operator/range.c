@@ -164,6 +164,12 @@ static bool plan_partition(const struct search *s, wg_partition_id p,
         }
         bool starts = can_start(s, p, point, extent.checkpoint, position);
         if (starts || extent.first <= later.first) {
+            if (sim_points_partition_count(s->c, p, point->id) != target->partitions) {
+                return reject(s,
+                              "partition %u needs backup %" PRId64 ", but the number of partitions "
+                              "changed between it and backup %" PRId64,
+                              p, point->id, target->id);
+            }
             add_backup(range, p, point->id);
             later = extent;
         }

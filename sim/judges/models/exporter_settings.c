@@ -271,9 +271,11 @@ void judge_enabled_asked(struct sim_judges *b, const struct sim_fact *fact) {
         for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
             stream_of(b, p, exporter)->may_be_deleted = true;
         }
-    } else if (changes_exporters(fact) && exporter < b->setup->exporter_count) {
+    }
+    if (changes_exporters(fact) && exporter < b->setup->exporter_count) {
         b->enabled.asked = (struct judge_asked){.any = true,
                                                 .enables = fact->b == WG_ADMIN_ENABLE_EXPORTER,
+                                                .deletes = fact->b == WG_ADMIN_DELETE_EXPORTER,
                                                 .node = fact->node,
                                                 .exporter = exporter,
                                                 .source = (uint32_t)fact->d};
@@ -302,6 +304,11 @@ static void take_no_answer(struct sim_judges *b) {
     }
     for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
         struct judge_stream *stream = stream_of(b, p, asked.exporter);
+        /* In the next process, a director may act on the file before the broker reports it. */
+        stream->changed |= !asked.enables;
+        if (asked.deletes) {
+            continue;
+        }
         stream->in_doubt |= stream->unwanted == asked.enables;
         stream->copies = false;
         settle(b, p, asked.exporter);

@@ -54,7 +54,7 @@ struct judge_stream {
 struct judge_asked {
     bool any;
     bool stored; /* its file of settings was renamed since */
-    bool enables;
+    bool enables, deletes; /* neither = it disables */
     wg_node_id node;
     uint32_t exporter, source; /* source: 0 = none, else number + 1 */
 };
@@ -85,7 +85,7 @@ bool judge_enabled_runs(const struct sim_judges *b, wg_node_id node, wg_partitio
 /* Whether that replica must hold its log for an exporter that is not in its configuration. */
 bool judge_enabled_holds(const struct sim_judges *b, wg_node_id node, wg_partition_id p,
                          uint32_t exporter);
-/* Whether it ever was disabled or away on some replica. */
+/* Whether it ever was disabled or away on some replica, or in the stored settings. */
 bool judge_enabled_changed(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);
 /* Whether the operator surely wants it enabled. */
 bool judge_enabled_wanted(const struct sim_judges *b, wg_partition_id p, uint32_t exporter);

@@ -31,6 +31,7 @@ struct part {
     bool acknowledged;
     bool is_settled; /* it has arrived, or was reported */
     wg_time since;
+    wg_time too_large_at; /* when the partition last rejected it for its size; 0 = never */
 };
 
 struct distribution {
@@ -174,6 +175,14 @@ static void deployment_event(struct sim_judges *b, wg_partition_id p, struct dis
     }
 }
 
+/* A signal fails as a whole if it has too many subscribers for one batch, as in Zeebe (#16301). */
+static void signal_too_large(const struct sim_judges *b, struct distribution *own, uint64_t part) {
+    uint64_t number;
+    if (judge_map_get(&own->by_part, part, &number)) {
+        ((struct part *)judge_deque_at(&own->parts, (uint32_t)number))->too_large_at = b->now;
+    }
+}
+
 static void on_entry(struct sim_judges *b, wg_partition_id p,
                             const struct judge_entry *entry) {
     struct distribution *own = judge_state(b, RULE_DISTRIBUTION, 0);
@@ -188,6 +197,10 @@ static void on_entry(struct sim_judges *b, wg_partition_id p,
              migrates) &&
             record->key > 0 && wg_key_partition(record->key) == DEPLOYMENT_PARTITION) {
             judge_map_put(&own->received, at(record->key, p), 1); /* handed on likewise */
+            if (record->value_type == WG_VT_SIGNAL && record->record_type == WG_REJECTION &&
+                record->rejection == WG_REJECT_EXCEEDED_BATCH_RECORD_SIZE) {
+                signal_too_large(b, own, at(record->key, p));
+            }
         }
         if (record->record_type != WG_EVENT) {
             continue;
@@ -231,6 +244,7 @@ static void check_part(struct sim_judges *b, const struct distribution *own, str
                                         judge_at_partitions(DEPLOYMENT_PARTITION, part->partition),
                                     .since = last_pause_began(b, part),
                                     .except = is_light ? JUDGE_LOAD : 0};
+    context.marks = part->too_large_at >= context.since ? SIM_BY(BATCH_SIZE) : 0;
     judge_weigh(b, RULE_DISTRIBUTION);
     if (part->acknowledged) {
         part->is_settled =
@@ -277,7 +291,8 @@ const struct judge_rule judge_distribution_rule = {
     .scope =
         "Clusters with `deployments: distributed`. Pending distributions are checked during "
         "the run and at its end, if the time since the last disruption exceeds the retry interval "
-        "and flow control cannot have dropped a command or an acknowledgement.",
+        "and flow control cannot have dropped a command or an acknowledgement. A signal may stay "
+        "pending while a partition rejects each attempt as too large for a batch.",
     .copies = JUDGE_PER_RUN,
     .bytes = sizeof(struct distribution),
     .release = release,

@@ -69,7 +69,8 @@ static const struct exemption exemptions[] = {
     {RULE_ANSWERS, .causes = DELAYS_RESPONSES | SIM_BY(RAFT_NETWORK),
      .marks = SIM_BY(CLIENT_MESSAGE)},
     {RULE_COMMAND_RESULTS, .marks = SIM_BY(COMMAND) | SIM_BY(BATCH_SIZE)},
-    {RULE_DISTRIBUTION, .causes = DELAYS_PEERS | SIM_BY(LOG_FULL) | SIM_BY(PEER_NETWORK)},
+    {RULE_DISTRIBUTION, .causes = DELAYS_PEERS | SIM_BY(LOG_FULL) | SIM_BY(PEER_NETWORK),
+     .marks = SIM_BY(BATCH_SIZE)},
     {RULE_ERROR_RESPONSES,
      {"append-limit-not-reached", "disk-not-full", "internal-error", "leader-rejects"},
      .causes = DELAYS_RESPONSES},
@@ -101,8 +102,8 @@ static const struct exemption exemptions[] = {
 
     {RULE_BACKUP_CONFIRMATION,
      .causes = JUDGE_DELAYS_PROCESSING | JUDGE_LOAD | SIM_BY(LOG_FULL) | SIM_BY(STORE)},
-    {RULE_BACKUP_END,
-     .causes = SIM_BY(DOWN) | SIM_BY(SLOW) | SIM_BY(LEADER_CHANGE) | SIM_BY(STORE)},
+    {RULE_BACKUP_END, .causes = SIM_BY(DOWN) | SIM_BY(SLOW) | SIM_BY(LEADER_CHANGE) |
+                                SIM_BY(ROLE_CHANGE) | SIM_BY(STORE)},
     {RULE_BACKUP_FAILURE, {"never-started"}, .causes = SIM_BY(LEADER_CHANGE) | SIM_BY(STORE)},
     {RULE_BACKUP_FAILURE,
      {"restore-failed-without-cause"},

@@ -258,11 +258,12 @@ def the_proxy_replaces_the_database_that_the_exporter_names():
 
 @case
 def only_an_exporter_that_requests_replays_must_repair_a_rewind():
+    options = ["--only", "db-rewind", "--shrink", "off"]
     for server in (postgres(), redis()):
         plain = {"replays": False}
         selective, defective = plain | {"ignores": "COMMAND"}, {"defect": "ignores-rewind"}
         for args, code in (({}, 0), (plain, 0), (selective, 0), (defective, 1)):
-            card = card_of(scenario(exporter(server.url, **args), **NEW), "--only", "db-rewind")
+            card = card_of(scenario(exporter(server.url, **args), **NEW), *options)
             assert card.returncode == code, (args, card.stdout + card.stderr)
             assert ("ack-soundness (blame" in card.stdout) == (code == 1), card.stdout
             assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout

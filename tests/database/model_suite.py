@@ -220,7 +220,7 @@ def only_format_1_leaves_out_all_values_of_a_hash_together():
 def drawn_values_may_not_make_rows_vanish():
     if not os.environ.get("WAGGLE_TEST_FULL"):
         raise SkipTest(harness.cases.ONLY_FULL)
-    done, _ = card(exporter(defect="drops-headers"), "chaos")
+    done, _ = card(exporter(defect="drops-headers"), "chaos", "--shrink", "off")
     assert done.returncode == 1 and "jobs has no row for JOB" in done.stdout, done.stdout
 
 
@@ -228,7 +228,8 @@ def drawn_values_may_not_make_rows_vanish():
 def open_entities_are_compared_after_prefixes():
     done, _ = card(exporter(design="open-only"), "batch-ends")
     assert done.returncode == 0 and "finished ones are removed" in done.stdout, done
-    done, _ = card(exporter(design="open-only", defect="deletes-last"), "batch-ends")
+    defective = exporter(design="open-only", defect="deletes-last")
+    done, _ = card(defective, "batch-ends", "--shrink", "off")
     assert done.returncode == 1 and "where its batches end" in done.stdout, done
 
 

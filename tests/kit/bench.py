@@ -19,6 +19,8 @@ WAGGLE = Path(os.environ["WAGGLE"]).resolve()
 DATA = cases.DATA
 FULL = bool(os.environ.get("WAGGLE_TEST_FULL"))
 BUGGY = ROOT / "tests/kit/buggy.c"
+# Options for a card whose test reads neither a shrunk scenario nor the code coverage.
+VERDICT_ONLY = ("--shrink", "off", "--no-code-coverage")
 SCRATCH = Path(tempfile.mkdtemp())
 atexit.register(shutil.rmtree, SCRATCH)
 

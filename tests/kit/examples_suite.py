@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import sys
 
-from bench import DATA, ROOT, SCRATCH, Bench, cases
+from bench import DATA, ROOT, SCRATCH, VERDICT_ONLY, Bench, cases
 
 # isort: split
 sys.path.append(str(ROOT / "tests/programs"))
@@ -25,7 +25,7 @@ DEFECTS = {
 
 class Examples(Bench):
     def mark(self, code, name, *words):
-        card = self.json(code, "plugin", "test", "--only", name, *words)
+        card = self.json(code, "plugin", "test", "--only", name, *VERDICT_ONLY, *words)
         return next(one for one in card["situations"] if one["name"] == name)
 
 

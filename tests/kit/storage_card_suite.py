@@ -6,7 +6,7 @@ import sys
 import time
 from xml.etree import ElementTree
 
-from bench import ROOT, WAGGLE, Bench, cases, full_tier
+from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench, cases, full_tier
 
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py"]
 QUERY = 'sqlite3 "${run.folder}/sink.db" "SELECT %s" 2>/dev/null || true'
@@ -20,7 +20,7 @@ def planted(bug="none", **more):
 
 class Card(Bench):
     def card(self, code, *words):
-        card = self.json(code, "plugin", "test", "--out", "out", *words, *PROGRAM)
+        card = self.json(code, "plugin", "test", "--out", "out", *VERDICT_ONLY, *words, *PROGRAM)
         return card, {one["name"]: one for one in card["situations"]}
 
     def finds(self, bug, name, *words):
@@ -56,7 +56,7 @@ class Findings(Card):
 
     @full_tier
     def test_a_high_limit_of_the_backlog_is_reached(self):
-        words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000", "--shrink", "off"]
+        words = [*CONTENTS, "--only", "long-outage", "--max-backlog", "9000"]
         marks = self.card(1, *planted("unbounded", keeps="SEQUENCE_FLOW_TAKEN"), *words)[1]
         self.assertIn("still accepts more", marks["long-outage"]["happened"])
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import table_targets as targets
 
-from bench import FULL, Bench, cases, full_tier
+from bench import FULL, VERDICT_ONLY, Bench, cases, full_tier
 
 
 class Row(NamedTuple):
@@ -27,6 +27,8 @@ ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
 # The rows that the default tier runs too.
 QUICK = {"quiet-log", "close-with-sink-down", "items-busy"}
 SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
+# `script/search card-table` sets the seed, and also shrinks each failure.
+OPTIONS = () if "WAGGLE_TABLE_SEED" in os.environ else VERDICT_ONLY
 
 
 class Completeness(Bench):
@@ -45,7 +47,7 @@ class Table(Bench):
     def marks(self, row, defect, *others):
         (self.folder / "target.yaml").write_text(json.dumps(targets.scenario(row.target, defect)))
         words = ["--only", ",".join(["steady", row.case, *others]), "--seed", SEED]
-        words += ["--max-backlog", 2000, "--format", "json"]
+        words += ["--max-backlog", 2000, "--format", "json", *OPTIONS]
         done = self.waggle(None, "plugin", "test", "target.yaml", *words)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
@@ -111,7 +113,7 @@ class Table(Bench):
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         (self.folder / "target.yaml").write_text(json.dumps(target))
-        words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED]
+        words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
         done = self.waggle(1, "plugin", "test", "target.yaml", *words)
         self.assertRegex(done.stdout, r"FAILED +each-db-error\n(.*\n)*.*ack-soundness")
 

@@ -9,7 +9,7 @@ import sys
 import python_targets
 from python_targets import sink_servers
 
-from bench import ROOT, SCRATCH, Bench, cases, full_tier
+from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, cases, full_tier
 
 # isort: split
 sys.path.append(str(ROOT / "tests/programs"))
@@ -46,7 +46,7 @@ class Card(Bench):
     def mark(self, code, name, target, *words):
         if isinstance(target, dict):
             target = self.scenario(json.dumps(target)[1:-1])
-        card = self.json(code, "plugin", "test", target, "--only", name, *words)
+        card = self.json(code, "plugin", "test", target, "--only", name, *VERDICT_ONLY, *words)
         return next(one for one in card["situations"] if one["name"] == name)
 
     def loses_records(self, name, target):

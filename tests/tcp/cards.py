@@ -16,7 +16,8 @@ CLIENT_CASES = ("steady", *OUTAGES, *DATABASE_CASES, *BROKEN_CONNECTIONS, *TIMEO
 
 
 def run_card(path, *options, only=(), secret=None):
-    """Returns the results by the names of their cases."""
+    """Returns the results by the names of their cases. It shrinks only if `options` say so."""
+    options += () if "--shrink" in options else ("--shrink", "off")
     options += ("--only", ",".join(only)) if only else ()
     usual = ["--quiet", "--format", "json", "--out", harness.new_folder() / "out"]
     done = harness.execute(harness.WAGGLE, "plugin", "test", path, *usual, *options)

@@ -48,7 +48,7 @@ def fails_alike(exporter, name, compares=True, passing=("steady",)):
     names, verdicts, seen = [*passing, name], [], []
     for reuse in "10" if compares else "1":
         with mock.patch.dict(os.environ, WAGGLE_REUSE=reuse):
-            options = ["--shrink", "off", "--no-code-coverage", "-j", 1]
+            options = ["--no-code-coverage", "-j", 1]
             marks = card(exporter, *options, only=names)
         assert "(blame: plugin)" in marks[name]["happened"], marks[name]
         verdicts.append([(marks[key]["verdict"], marks[key].get("invariant")) for key in names])

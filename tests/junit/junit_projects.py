@@ -11,11 +11,14 @@ from xml.etree import ElementTree
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / "programs"), str(HERE.parent / "lib")]
 from harness import ROOT, WAGGLE, execute, must, new_folder  # type: ignore  # noqa: E402
-from java_tools import fetch, host, java, javac, jdk  # type: ignore  # noqa: E402
+from java_tools import QUICK, fetch, host, java, javac, jdk  # type: ignore  # noqa: E402
 
 VERSION = must(WAGGLE, "version").split()[1]
 REPOSITORY = Path.home() / ".m2/repository"
 LIBRARY = REPOSITORY / f"waggle/waggle-junit/{VERSION}/waggle-junit-{VERSION}.jar"
+# Maven and its test JVM end before an optimising compiler pays off.
+MAVEN_OPTIONS = [*QUICK, "-DargLine=-XX:TieredStopAtLevel=1", os.environ.get("MAVEN_OPTS", "")]
+os.environ["MAVEN_OPTS"] = " ".join(MAVEN_OPTIONS)
 
 
 @functools.cache

@@ -58,7 +58,7 @@ def the_template_passes_the_quick_card():
 @case
 def a_failure_has_its_name_and_verbose_prints_its_details_at_once():
     folder = without_sync()
-    run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss")
+    run = Maven(folder, "test", "-Dwaggle.options=--only restart,power-loss --shrink off")
     assert run.code == 1 and re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
     assert "ReportCardTest.power-loss MyExporter " in run.printed, run.printed[-3000:]
     assert (run.tests["restart"], run.tests["power-loss"]) == ("passed", "failure"), run.tests
@@ -389,7 +389,8 @@ def the_released_template_keeps_working():
     (folder / "src/test/java/example/ReportCardTest.java").unlink()
     shutil.copy(HERE / "released/ReportCardIT.java", folder / "src/test/java/example")
     shutil.copy(HERE / "released/pom.xml", folder)
-    run = Maven(folder, "verify", "-Dwaggle.options=--only restart,power-loss,slow-sink")
+    options = "-Dwaggle.options=--only restart,power-loss,slow-sink --shrink off"
+    run = Maven(folder, "verify", options)
     assert run.tests == {"restart": "passed", "power-loss": "failure", "slow-sink": "skipped"}
 
 
@@ -409,7 +410,8 @@ def gradle_with_junit_6_and_an_address_that_is_known_only_at_run_time():
     shutil.copy(HERE.parent / "tcp/java/JdbcExporter.java", folder / "src/main/java/example")
     server.query("CREATE TABLE records (run text, part int, pos bigint, body text, "
                  "PRIMARY KEY (run, part, pos))")  # fmt: skip
-    variables = install() | {"PORT": str(server.port), "WAGGLE_OPTIONS": "--only steady,sink-down"}
+    options = "--only steady,sink-down --shrink off"
+    variables = install() | {"PORT": str(server.port), "WAGGLE_OPTIONS": options}
     command = [gradle(), "--no-daemon", f"-Pwaggle={VERSION}", "test"]
     done = harness.execute(*command, cwd=folder, variables=variables)
     reports = list(folder.glob("build/test-results/test/*.xml"))

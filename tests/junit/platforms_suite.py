@@ -113,7 +113,8 @@ def the_java_tutorial_works_in_a_minimal_debian():
     test = folder / "src/test/java/example/ReportCardTest.java"
     replace(test, '"postgresql"', f'"postgresql://postgres@{server.address}/postgres"')
     replace(test, ".schema(", "// .schema(")
-    assert manual_pages.follow(rest, folder, environment) == 5
+    quick_card = "mvn -B -q test"  # junit_suite.py runs it, and the whole card has its cases
+    assert manual_pages.follow(rest, folder, environment, lambda line: line != quick_card) == 4
 
 
 REDIS_TEST = """package example;

@@ -41,9 +41,10 @@ def project():
 
 
 class Task(Maven):
-    def __init__(self, method, server, mode, *properties, only=None):
+    def __init__(self, method, server, mode, *properties, only=None, shrinks=False):
         properties += (f"test=TasksTest#{method}", f"server={server.address}", f"mode={mode}")
-        properties += (f"waggle.options=--only {only}",) if only else ()
+        options = "" if shrinks else " --shrink off --no-code-coverage"
+        properties += (f"waggle.options=--only {only}{options}",) if only else ()
         shutil.rmtree(project() / "target/surefire-reports", ignore_errors=True)
         super().__init__(project(), "test", *(f"-D{each}" for each in properties))
 
@@ -68,7 +69,7 @@ def resources(method):
 def an_assertion_finds_jobs_that_keep_their_first_state():
     task = functools.partial(Task, "assertion", sink_servers.redis())
     texts = "but was: <CREATED> (TasksTest.java:", "-shrunk", 'options="--only steady"'
-    task("first", only="steady").fails("steady", *texts)
+    task("first", only="steady", shrinks=True).fails("steady", *texts)
     task("latest", only="steady,kill,sink-down,chaos").passes("chaos")
 
 

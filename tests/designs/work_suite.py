@@ -105,11 +105,11 @@ def waiting_for_the_lease_of_a_killed_instance_passes():
 @case
 def verdicts_do_not_depend_on_workers_or_shards():
     path, folder = waiting(), harness.new_folder()
-    one, two = (verdicts(card(path, "--quick", "-j", workers)) for workers in (1, 2))
+    serial = verdicts(card(path, "--quick", "-j", 1))
     for shard in 1, 2:
-        card(path, "--quick", "--shard", f"{shard}/2", out=folder / f"shards/{shard}")
+        card(path, "--quick", "-j", 2, "--shard", f"{shard}/2", out=folder / f"shards/{shard}")
     merge = [harness.WAGGLE, "merge", "shards", "--out", "card", "--format", "json"]
-    assert one == two == verdicts(json.loads(harness.execute(*merge, cwd=folder).stdout))
+    assert serial == verdicts(json.loads(harness.execute(*merge, cwd=folder).stdout))
 
 
 if __name__ == "__main__":

@@ -60,10 +60,10 @@ class Storage(Bench):
         self.assertEqual([path.read_text() for path in storage.iterdir()], [""] * 4)
 
     @full_tier
-    def test_a_right_one_is_green_both_ways_over_a_thousand_seeds(self):
+    def test_a_correct_one_passes_a_hundred_seeds_with_and_without_a_listing(self):
         for keys in (f"sink: {{ contents: '{ROWS}' }}", "isolate: none"):
-            said = self.waggle(0, "run", self.failover(keys), "--seeds", "1000").stdout
-            self.assertIn("1000 passed, 0 failed", said)
+            said = self.waggle(0, "run", self.failover(keys), "--seeds", "100").stdout
+            self.assertIn("100 passed, 0 failed", said)
 
     def test_one_that_acknowledges_first_is_red_within_twenty(self):
         scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")

@@ -121,7 +121,8 @@ wg_suite(determinism_short ${determinism} --combined --presets check --warm-up 1
          PROCESSORS 2)
 wg_suite(determinism ${determinism} --combined --presets release,asan-ubsan,check ${sample} PART builds
          ONLY extended full PROCESSORS 2 NEEDS asan-ubsan check)
-wg_suite(determinism_variants ${determinism} --presets release,dev ${sample} PART builds ONLY full PROCESSORS 2 NEEDS dev)
+wg_suite(determinism_variants ${determinism} --single-shortcuts --presets release,dev --warm-up 1 ${sample}
+         PART builds ONLY full PROCESSORS 2 NEEDS dev)
 
 # These write to the build folder or to Maven's local repository.
 set(installs ONLY full LOCK installation TIMEOUT 1800)

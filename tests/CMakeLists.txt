@@ -105,7 +105,7 @@ wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integratio
 wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
          ${root}/scenarios ${run} responses --seeds 1 ONLY extended PROCESSORS 2)
 wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
-         ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
+         ${waggle} $<TARGET_FILE:render_results> ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
 
 # One scenario of each kind.
 set(sample quickstart leader-killed-during-export follower-gets-snapshot torn-write-and-power-loss fsync-errors

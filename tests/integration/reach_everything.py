@@ -1,8 +1,12 @@
 #!/usr/bin/env python3
-"""Fails if no scenario reaches some fault, coverage point or checker.
+"""Runs every scenario once. Each must pass, and its summary must fit on a screen.
 
-usage: reach_everything.py WAGGLE OUTPUT_FOLDER"""
+Together they must reach every fault, coverage point and checker; further seeds run until they do.
 
+usage: reach_everything.py WAGGLE RENDER_RESULTS OUTPUT_FOLDER"""
+
+import functools
+import json
 import os
 import subprocess
 import sys
@@ -11,27 +15,76 @@ from unittest import SkipTest
 
 TESTS = Path(__file__).resolve().parents[1]
 sys.path.append(str(TESTS / "lib"))
+import cases  # type: ignore  # noqa: E402
 import sink_servers  # type: ignore  # noqa: E402
+from screens import PASS, screen_lines  # type: ignore  # noqa: E402
+
+WAGGLE, RENDER, OUT = map(Path, sys.argv[1:])
+WITH_OWN_SINKS = [*TESTS.glob("*/all-faults*.yaml"), TESTS / "storage-checks/reference-run.yaml"]
+FURTHER_SEEDS = "2..4"
+BATCH = 20
+os.environ["WAGGLE_VERBOSE"] = "0"
 
 
-def main():
-    waggle, out = sys.argv[1:]
-    scenarios = [
-        TESTS.parent / "scenarios",
-        *sorted(TESTS.glob("*/all-faults*.yaml")),
-        TESTS / "storage-checks" / "reference-run.yaml",
-    ]
-    options = ["--seeds", "4", "--repeat", "0", "--quiet", "--require-reached", "--out", out]
+def output_of(*command):
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def sweep(name, seeds, *paths):
+    """Returns the summary and the results."""
+    options = ["--seeds", seeds, "--repeat", "0", "--quiet", "--out", OUT / name]
+    summary = output_of(WAGGLE, "run", *paths, *options)
+    return summary, json.loads((OUT / name / "results.json").read_text())
+
+
+@functools.cache
+def examples():
+    return sweep("examples", "1", TESTS.parent / "scenarios")
+
+
+def unreached(results):
+    kinds = results["reached"].items()
+    return {(kind, name) for kind, rows in kinds for name in rows if not rows[name]["count"]}
+
+
+def start_servers():
     try:
-        variables = {**os.environ, "REDIS_PORT": str(sink_servers.redis().port)}
-        postgres = sink_servers.postgres()
+        redis, postgres = sink_servers.redis(), sink_servers.postgres()
     except SkipTest:
         sys.exit("the proxy's faults need Redis and PostgreSQL, which script/bootstrap installs")
     postgres.query("CREATE TABLE records (run text, part int, pos bigint)")
-    variables["POSTGRES_PORT"] = str(postgres.port)
-    command = [waggle, "run", *scenarios, *options]
-    return subprocess.run(command, env=variables, check=False).returncode
+    os.environ.update(REDIS_PORT=str(redis.port), POSTGRES_PORT=str(postgres.port))
+
+
+def fits(summary):
+    return screen_lines(summary) <= PASS and summary.startswith(("PASSED  ", "NOT TESTED  "))
+
+
+def every_example_passes_and_its_summary_fits():
+    summary, results = examples()
+    assert len(results["runs"]) > 300 and fits(summary), summary
+    one = OUT / "results.json"
+    for run in results["runs"]:
+        one.write_text(json.dumps(results | {"runs": [run]}))
+        summary = output_of(RENDER, one, "human", "waggle-out/20260101T000000Z-1")
+        cases.expect(run["scenario"], fits(summary), summary)
+
+
+def everything_is_reached():
+    start_servers()
+    results = examples()[1]
+    missing = unreached(results)
+    assert missing, "only the scenarios with their own sinks have file and TCP faults"
+    missing &= unreached(sweep("sinks", "4", *sorted(WITH_OWN_SINKS))[1])
+    paths = [run["path"] for run in sorted(results["runs"], key=lambda run: run["events"])]
+    while missing and paths:
+        print(f"not reached yet: {sorted(missing)}", flush=True)
+        batch, paths = paths[:BATCH], paths[BATCH:]
+        missing &= unreached(sweep(f"further-{len(paths)}", FURTHER_SEEDS, *batch)[1])
+    assert not missing, f"never reached: {sorted(missing)}"
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    cases.run_functions([every_example_passes_and_its_summary_fits, everything_is_reached])

@@ -8,10 +8,12 @@ import shlex
 import subprocess
 from xml.etree import ElementTree
 
-from report_case import FULL, RENDER, ROOT, STORED, WAGGLE, Case, cases, main
+from report_case import RENDER, STORED, WAGGLE, Case, main
+
+# isort: split
+from screens import FAILURE, PASS, REPLAY, screen_lines  # type: ignore
 
 os.environ["WAGGLE_VERBOSE"] = "0"
-PASS, FAILURE, REPLAY = 12, 16, 24
 LOAD = "workload: [{process: one-task, rate: 1/s, until: 12s}]\nverify: brief\n"
 KILL = "faults: [{at: 8s, fault: broker.kill, target: {leaderOf: 1}, for: 5s}]\n"
 GOOD = LOAD + "exporters: [{id: es, type: recorder}]\n" + KILL
@@ -31,10 +33,6 @@ def tolerated_loss():
     names = ("ack-soundness", "export-at-least-once", "liveness")
     scope = {"exporter": "es", "max": 20, "reason": "a known bug"}
     return f"{LOSSY}tolerate: {json.dumps([{'invariant': name, **scope} for name in names])}\n"
-
-
-def screen_lines(text):
-    return sum(max(1, -(-len(line) // 100)) for line in text.splitlines())
 
 
 def tokens(text):
@@ -247,19 +245,6 @@ class Summary(Case):
     def test_details_come_before_the_summary_on_request(self):
         out = self.run_scenario(GOOD, *SEEDS, "--verbose")
         self.assertRegex(out, r"(?s)^scenario .*sums over 3 runs.*\nPASSED .*\n3 passed, ")
-
-    def test_every_example_fits(self):
-        if not FULL:
-            self.skipTest(cases.ONLY_FULL)
-        options = ("--seeds", 1, "-j", 1, "--repeat", "0%", "--shrink", "off", "--quiet")
-        out = self.waggle("run", ROOT / "scenarios", *options, "--out", "out")
-        self.fits(out, PASS)
-        results = self.read_json("out/results.json")
-        self.assertGreater(len(results["runs"]), 300)
-        for run in results["runs"]:
-            with self.subTest(run["scenario"]):
-                one = self.write("one/results.json", json.dumps(results | {"runs": [run]}))
-                self.fits(self.call(RENDER, one, "human", "waggle-out/20260101T000000Z-1"), PASS)
 
 
 main()

@@ -16,6 +16,8 @@ LOSS = (
 )
 BLOCKED = "liveness/* sink-state/fails-without-faults"
 # For each defect or family of defects, the INVARIANT/REASON patterns that describe its effect.
+# No defect shares a row, erases a value, refers to a wrong parent or retries recursively, so
+# `shared-row`, `erased-value`, `wrong-parent` and `stack-grows` would be wrong reasons.
 SYMPTOMS = {
     "drop": LOSS,
     "early": LOSS,

@@ -105,7 +105,7 @@ wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integratio
 wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
          ${root}/scenarios ${run} responses --seeds 1 ONLY extended PROCESSORS 2)
 wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
-         ${waggle} ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
+         ${waggle} $<TARGET_FILE:render_results> ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)
 
 # One scenario of each kind.
 set(sample quickstart leader-killed-during-export follower-gets-snapshot torn-write-and-power-loss fsync-errors
@@ -121,7 +121,8 @@ wg_suite(determinism_short ${determinism} --combined --presets check --warm-up 1
          PROCESSORS 2)
 wg_suite(determinism ${determinism} --combined --presets release,asan-ubsan,check ${sample} PART builds
          ONLY extended full PROCESSORS 2 NEEDS asan-ubsan check)
-wg_suite(determinism_variants ${determinism} --presets release,dev ${sample} PART builds ONLY full PROCESSORS 2 NEEDS dev)
+wg_suite(determinism_variants ${determinism} --single-shortcuts --presets release,dev --warm-up 1 ${sample}
+         PART builds ONLY full PROCESSORS 2 NEEDS dev)
 
 # These write to the build folder or to Maven's local repository.
 set(installs ONLY full LOCK installation TIMEOUT 1800)

@@ -82,7 +82,7 @@ void sim_check_proxy_fault(struct sim_loader *loader, const struct sim_yaml_node
     for (uint32_t i = 0; i < loader->scenario->exporter_count; i++) {
         bool is_meant = fault->exporter < 0 || (uint32_t)fault->exporter == i;
         const struct sim_exporter_options *each = &loader->scenario->exporters[i];
-        fits = fits || (is_meant && each->sink.has_proxy && (!needs_database || each->sink.has_rows));
+        fits |= is_meant && each->sink.has_proxy && (!needs_database || each->sink.has_rows);
     }
     if (!fits) {
         sim_load_error(loader, node, SIM_WG_REFERENCE,

@@ -8,7 +8,17 @@ from contextlib import closing
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
-from harness import ONE_BROKER, WAGGLE, Run, case, execute, main, must, new_folder, scenario
+from harness import (  # type: ignore
+    ONE_BROKER,
+    WAGGLE,
+    Run,
+    case,
+    execute,
+    main,
+    must,
+    new_folder,
+    scenario,
+)
 
 KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
 POWER_LOSS = {"at": "3s", "fault": "cluster.powerLoss", "for": "1s"}

@@ -10,10 +10,12 @@
     "The sink has this key already. Make the key unique for each record, and treat a record that " \
     "is written again as stored."
 
-#define MISSING_TABLE "If the exporter does not create this table itself, pass it with --schema."
+#define MISSING_TABLE                                                                              \
+    "If the exporter does not create this table, it must exist before the run. For a private "     \
+    "database, pass it with --schema."
 #define UNSAFE_SQLITE                                                                              \
-    "SQLite keeps its commits only with synchronous = FULL or EXTRA, and a journal_mode other "    \
-    "than OFF and MEMORY. Check these settings, and acknowledge only after the commit."
+    "SQLite keeps its commits only with synchronous = EXTRA, or FULL with WAL, and not with "      \
+    "journal_mode OFF or MEMORY. Check these settings, and acknowledge only after the commit."
 
 /* Responses of servers, and errors of embedded databases, that have one cause. */
 static const struct {
@@ -34,7 +36,7 @@ static const struct {
     {"no such table", MISSING_TABLE},
     {"disk image is malformed", UNSAFE_SQLITE},
     {"unable to open database file",
-     "Check that the exporter gets the form that it expects: ${sink.database} is a path, and "
+     "Check the name of the file. With --database sqlite, ${sink.database} is a path, and "
      "${sink.url} and ${sink.jdbcUrl} are URLs."},
 };
 

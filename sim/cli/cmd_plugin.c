@@ -90,7 +90,7 @@ static const struct cli_option options[] = {
               CLI_ON_EXPORTER},
     [DATABASE] = {"database", 0, "NAME|URL",
                   "A private sqlite, postgresql, redis, mysql, mariadb or mongodb, or your own "
-                  "database; replaces --proxy, --contents, --state and --clear",
+                  "database; Waggle reads it, injects faults, and starts each run empty",
                   CLI_ON_SINK},
     [SCHEMA] = {"schema", 0, "PATH", "SQL or migrations for the private database", CLI_ON_SINK},
     [DISPOSABLE] = {"disposable", 0, NULL,

@@ -331,7 +331,7 @@ def a_port_that_was_taken_is_replaced() -> None:
 
 @case
 def mistakes_in_names_and_schemas_are_explained() -> None:
-    run(exporter("postgress")).refuses(2, "or be just postgresql, redis")
+    run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
         done = run(exporter(database, {"schema": "a.sql"}), variables={"OWN": "redis"})
         done.refuses(2, "`schema` needs a private server")

@@ -128,7 +128,7 @@ def the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
     project = Project(WAL, powerLoss="drop").with_one_connection("cache_size = 10")
     assert select(project.run(POWER_LOSS).passes(), "PRAGMA journal_mode") == [("wal",)]
     project.replace("EXTRA", "NORMAL").run(POWER_LOSS).finds("sink-state", "no row for JOB")
-    assert "only with synchronous = FULL" in project.summary(POWER_LOSS)
+    assert "only with synchronous = EXTRA" in project.summary(POWER_LOSS)
 
 
 @case
@@ -177,8 +177,10 @@ def ids_times_parents_and_full_text_indexes_need_no_declaration():
         CREATE TABLE instances (id INTEGER PRIMARY KEY AUTOINCREMENT, zeebe_key INTEGER UNIQUE);
         CREATE TABLE "the ""tasks" (job INTEGER UNIQUE, instance REFERENCES instances, body BLOB,
           token DEFAULT (hex(randomblob(8))), at DEFAULT CURRENT_TIMESTAMP, as_real REAL,
-          minute AS (substr(at, 12, 5)));
-        CREATE VIRTUAL TABLE words USING fts4 (word, content='');
+          content CHECK (NOT (content = '')), minute AS (substr(at, 12, 5)));
+        CREATE VIRTUAL TABLE words USING fts4 (word,
+          content=''
+        );
         CREATE VIRTUAL TABLE search USING fts5 (state);
         CREATE TRIGGER copy AFTER INSERT ON jobs BEGIN
           INSERT INTO search (rowid, state) VALUES (new.key, new.state);

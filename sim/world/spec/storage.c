@@ -15,7 +15,7 @@ bool sim_names_run_folder(const char *text) {
 static bool names_file_in(const char *command, const char *folder) {
     for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
         const char *rest = at + strlen(folder);
-        if (rest[strspn(rest, "\"'")] == '/') {
+        if (rest[strspn(rest, "}\"'")] == '/') {
             return true;
         }
     }

@@ -74,6 +74,8 @@ static void rebuild(struct operator_view *view, struct truth *old) {
     for (uint32_t i = 0; i < old->log.count; i++) {
         struct wg_record record;
         wg_partition_id partition = truth_hear_again(&view->truth, old, i, &record);
+        wg_position *heard = &view->partitions[partition].heard;
+        *heard = record.position > *heard ? record.position : *heard;
         view_note_stale(view);
         view_add_duties(view, partition, &record);
     }
@@ -87,7 +89,7 @@ void operator_view_restored(struct operator_view *view, bool from_dump) {
     for (wg_partition_id p = 1; p <= view->engine->partitions; p++) {
         struct partition_view *own = &view->partitions[p];
         wg_position last = sim_service_last_position(view->engine->service, p);
-        own->heard = last < own->heard ? last : own->heard;
+        own->heard = 0; /* `last` may be in a gap, whose records are delivered for the first time */
         own->redelivered_to = last < own->redelivered_to ? last : own->redelivered_to;
         truth_cut_log(&view->truth, p, last, !from_dump);
     }

@@ -169,7 +169,7 @@ def mariadb_stands_in_for_mysql_and_says_so() -> None:
     options = ["--add-drop-database", "--databases"]
     printed = run_with_dump_for_mysql("utf8mb4_0900_ai_ci", *options, WAGGLE_SERVER_PATH=folders)
     assert "MariaDB stands in" in printed and "in a private MariaDB" in printed, printed
-    target = scenario(mysql_exporters.pymysql("mysql", {}), workload=[])
+    target = scenario(in_mariadb({"database": "mysql"}), workload=[])
     words = ["test", target, "--only", "restart", "--quiet", "--shrink", "off"]
     summary = waggle(*words, variables={"WAGGLE_SERVER_PATH": folders}).stdout
     assert re.search(r"caveat +MySQL is not installed", summary), summary

@@ -5,10 +5,11 @@ target_compile_options(sim_cli PRIVATE -Wno-missing-field-initializers)
 # The projects of `waggle init --language`, as LANGUAGE:NAME:SOURCE.
 set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
              c:exporter.c:exporters/template/exporter.c
+             python-sqlite:exporter.py:exporters/template/python-sqlite/jobs_exporter.py
              c:scenario.yaml:exporters/template/scenario.yaml)
 foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
              javascript/exporter.mjs javascript/scenario.yaml python/exporter.py python/scenario.yaml
-             python-sqlite/exporter.py python-sqlite/schema.sql python-sqlite/scenario.yaml
+             python-sqlite/schema.sql python-sqlite/scenario.yaml
              java/pom.xml java/scenario.yaml java/src/main/java/example/MyExporter.java
              java/src/main/java/example/Store.java java/src/test/java/example/ReportCardTest.java
              java/.devcontainer/devcontainer.json)

@@ -114,7 +114,7 @@ class Card(Bench):
         self.assertRegex(mark["happened"], r'^sink-content .* expected ".*", stored ".*\?')
 
     def test_a_program_is_a_target(self):
-        program = next((ROOT / "exporters/template").rglob("exporter.py"))
+        program = ROOT / "exporters/template/python/exporter.py"
         marks = self.marks(0, "--only", "restart", "--", "python3", program)
         self.assertEqual(marks["restart"]["verdict"], "passed")
 

@@ -6,7 +6,7 @@ wg_test(kit_idle_processors SOURCES test_idle_processors.c DEPS sim_kit)
 wg_test(kit_retries SOURCES test_retries.c DEPS sim_kit)
 wg_test(kit_lcov SOURCES test_lcov.c DEPS sim_kit)
 wg_test(kit_memory_growth SOURCES test_memory_growth.c DEPS sim_kit)
-wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit)
+wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit TIMEOUT 400)
 
 set(card PROCESSORS 2 TIMEOUT 1800 ENVIRONMENT WAGGLE=${waggle} PYTHONDONTWRITEBYTECODE=1)
 foreach(suite concurrency conditions contract evidence fuzz gateway histories order outcome real_time

@@ -33,6 +33,21 @@ for event in map(json.loads, open(os.environ["WAGGLE_LAST_EVENTS"])):
     if stored.get(event["key"]) != event["intent"]:
         print("FAIL: wrong state", stored.get(event["key"]))
 """
+SHARED_CONNECTION = """class Exporter(Exporter):
+    opened = []
+
+    def open(self, call):
+        self.db = self.opened[0].db if self.opened else sqlite3.connect(self.path)
+        self.db.execute("PRAGMA {}")
+        self.opened.append(self)
+        super().open(call)
+
+    def close(self, call):
+        self.opened.remove(self)
+        super().close(call)
+        if not self.opened:
+            self.db.close()
+"""
 
 
 class Project:
@@ -54,12 +69,11 @@ class Project:
         return self.replace(PROJECT, f"{PROJECT}; database.execute({sql!r}, [{values}])")
 
     def with_one_connection(self, pragma):
+        """Shared, because the partitions of the sample log would wait for each other's locks."""
         self.replace(
             "closing(sqlite3.connect(self.path)) as database, database", "self.db as database"
         )
-        connect = f"self.db = sqlite3.connect(self.path); self.db.execute('PRAGMA {pragma}')"
-        opening = "def open(self, call: Call) -> None:"
-        return self.replace(opening, f"{opening}\n        {connect}")
+        return self.replace("def main(", f"{SHARED_CONNECTION.format(pragma)}\ndef main(")
 
     def scenario(self, *faults):
         command = [sys.executable, "-BS", "exporter.py"]
@@ -181,6 +195,8 @@ def ids_times_parents_and_full_text_indexes_need_no_declaration():
         CREATE VIRTUAL TABLE words USING fts4 (word,
           content=''
         );
+        CREATE VIRTUAL TABLE bare USING fts4 (content=, word);
+        CREATE VIRTUAL TABLE bracketed USING fts4 (word, content=[]);
         CREATE VIRTUAL TABLE search USING fts5 (state);
         CREATE TRIGGER copy AFTER INSERT ON jobs BEGIN
           INSERT INTO search (rowid, state) VALUES (new.key, new.state);
@@ -299,8 +315,9 @@ def a_rows_command_reads_a_copy_of_a_locked_file():
     row = "json_object('table', 'jobs', 'row', json_object('key', key, 'state', state))"
     project.schema.write_text(f"{script} SELECT {row} FROM jobs;")
     project.args = {"database": "${run.folder}/own.db"}
-    project.sink = {"rows": "sqlite3 ${run.folder}/own.db < schema.sql"}
-    assert "one row for each JOB key" in model(project.run().passes())
+    for folder in "${run.folder}", '"${WAGGLE_RUN_FOLDER:?}"':
+        project.sink = {"rows": f"sqlite3 {folder}/own.db < schema.sql"}
+        assert "one row for each JOB key" in model(project.run().passes())
 
 
 main()

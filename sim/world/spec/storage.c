@@ -15,6 +15,9 @@ bool sim_names_run_folder(const char *text) {
 static bool names_file_in(const char *command, const char *folder) {
     for (const char *at = command; (at = strstr(at, folder)) != NULL; at++) {
         const char *rest = at + strlen(folder);
+        if (at > command && at[-1] == '{') {
+            rest += strcspn(rest, "}"); /* the shell's modifiers, as in ${NAME:?} */
+        }
         if (rest[strspn(rest, "}\"'")] == '/') {
             return true;
         }

@@ -148,6 +148,9 @@ static void become_libfuzzer(const struct cli_bench *bench, int64_t ns, const ch
              open(bench->target.exporter->path, O_RDONLY));
     cli_prepend_variable("LD_PRELOAD", path);
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
+    if (bench->target.checks_leaks) {
+        cli_prepare_leak_check();
+    }
     /* Stacks are for the run that confirms a finding; here they would take most of the time. */
     cli_prepend_variable("ASAN_OPTIONS", "malloc_context_size=2:quarantine_size_mb=16");
     snprintf(artifact, sizeof artifact, "-exact_artifact_path=%s/" INPUT_FILE, bench->folder);

@@ -9,6 +9,9 @@
 /* Prints the blocks that nothing points to; 0 = there are none. */
 int sim_sanitizer_find_leaks(void) __asm__("__lsan_do_recoverable_leak_check")
     __attribute__((weak, visibility("default")));
+/* NULL unless AddressSanitizer is loaded. */
+void sim_address_sanitizer_init(void) __asm__("__asan_init")
+    __attribute__((weak, visibility("default")));
 
 static inline bool sim_sanitizer_is_loaded(void) { return sim_sanitizer_find_leaks != NULL; }
 

@@ -127,13 +127,23 @@ int cli_preload_sanitizer(const struct cli_selection *selection) {
         return start_with_runtime_of(sanitized);
     }
     if (preload_library("/bin/sh", LEAK_SANITIZER, LEAK_SANITIZER)) {
-        /* It ignores a leak whose caller it cannot find, and its fast unwinder finds none on the
-         * stack of a call that may wait (call_stack.h). */
-        cli_prepend_variable("LSAN_OPTIONS", "fast_unwind_on_malloc=0:malloc_context_size=6");
+        cli_prepend_variable("LSAN_OPTIONS", "malloc_context_size=6");
         return start_anew();
     }
     fputs("waggle: leak detection is off: " LEAK_SANITIZER " is missing (liblsan0)\n", stderr);
     return CLI_OK;
+}
+
+/* LeakSanitizer ignores a leak whose caller it cannot find. Without AddressSanitizer, its fast
+ * unwinder finds none on the stack of a call that may wait (call_stack.h). */
+bool cli_leak_check_needs_setup(void) {
+    return sim_sanitizer_is_loaded() && sim_address_sanitizer_init == NULL;
+}
+
+void cli_prepare_leak_check(void) {
+    if (cli_leak_check_needs_setup()) {
+        cli_prepend_variable("LSAN_OPTIONS", "fast_unwind_on_malloc=0");
+    }
 }
 
 bool cli_can_find_leaks(void) {

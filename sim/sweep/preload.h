@@ -7,6 +7,10 @@
 /* Starts the command anew with the runtime that its plugins were built for, or with LeakSanitizer
  * for `leaks: check`. Returns if there is no need, or after a message with the exit code. */
 int cli_preload_sanitizer(const struct cli_selection *selection);
+/* Call it before the exec of a process that checks for leaks. It slows down each allocation. */
+void cli_prepare_leak_check(void);
+/* Whether cli_prepare_leak_check has an effect. */
+bool cli_leak_check_needs_setup(void);
 /* Whether LeakSanitizer is there and works: it needs ptrace, which some containers forbid. */
 bool cli_can_find_leaks(void);
 /* Whether the shared object has that name among its symbols. */

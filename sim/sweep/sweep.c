@@ -26,6 +26,7 @@
 #include "sim/run/run.h"
 #include "sim/scenario/overrides.h"
 #include "sim/world/spec/verdict_rules.h"
+#include "sim/sweep/preload.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_files.h"
@@ -487,8 +488,10 @@ static void take_answer(struct state *state, struct slot *slot) {
 /* --- workers ---------------------------------------------------------------------------------- */
 
 static bool give_job(struct state *state, struct slot *slot, struct cli_job *job) {
+    bool checks_leaks = job->scenario->checks_leaks != 0 && cli_leak_check_needs_setup();
+    bool lacks_setup = checks_leaks && !slot->process.checks_leaks;
     /* Own process per seed: what one run of foreign code left behind must not reach the next. */
-    if (slot->process.pid != 0 && (job->foreign || slot->used_foreign)) {
+    if (slot->process.pid != 0 && (job->foreign || slot->used_foreign || lacks_setup)) {
         cli_worker_reap(&slot->process, false);
     }
     if (slot->process.pid == 0) {
@@ -497,6 +500,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
             state->sweep->secrets != NULL ? state->sweep->secrets : job->scenario->secrets;
         slot->process.secrets =
             job->foreign || sim_scenario_is_isolated(job->scenario) ? secrets : NULL;
+        slot->process.checks_leaks = checks_leaks;
         if (!cli_worker_spawn(&slot->process, &state->sweep->worker)) {
             state->sweep->broken = true;
             return false;

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/os/scratch_orphans.h"
+#include "sim/sweep/preload.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -185,6 +186,9 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
     if (pid == 0) {
         dup2(sim_masked_pipe_input(worker->out, STDOUT_FILENO), STDOUT_FILENO);
         dup2(sim_masked_pipe_input(worker->err, STDERR_FILENO), STDERR_FILENO);
+        if (worker->checks_leaks) {
+            cli_prepare_leak_check();
+        }
         become_worker(&pipes, options, parent);
     }
     if (pid < 0) {

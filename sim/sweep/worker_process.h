@@ -51,6 +51,7 @@ struct cli_worker_process {
     char *line;                /* answer so far */
     size_t line_len, line_room;
     const struct sim_secrets *secrets; /* set before it starts: masked in all that it prints */
+    bool checks_leaks;                 /* set before it starts: see cli_prepare_leak_check */
     struct sim_masked_pipe *out, *err; /* NULL without secrets */
 };
 

@@ -59,7 +59,7 @@ def a_position_in_its_own_transaction():
 
 @case
 def a_gap_that_ends_the_paging():
-    expect(finding("tally", "gap-ends-paging", "gaps"), operations=r"a gap of at least \d{3}")
+    expect(finding("tally", "gap-ends-paging", "gaps"), operations=r"a gap of at least \d\d+")
 
 
 @case

@@ -59,8 +59,8 @@ def a_leaked_thread_of_a_library_is_still_reported():
 def the_quick_card_with_hibernate_stays_within_its_budget():
     result = card(exporters.with_client("jpa"), "--quick", "-j", 1)
     assert verdicts(result)["frozen-leader"] == "passed"
-    expect_work(result, "cases", runs=95)
-    expect_work(result, runs=220, process_starts=10, opens=450, records=190_000)
+    expect_work(result, "cases", runs=105)
+    expect_work(result, runs=260, process_starts=10, opens=510, records=215_000)
 
 
 @case

@@ -35,6 +35,7 @@ public final class WaitingExporter implements Exporter {
     public String opens;
   }
 
+  private static final int MAX_BATCH = 500;
   private static final String LEASE = """
       INSERT INTO leases VALUES (?, ?, now() + make_interval(secs => ?)) ON CONFLICT (part)
       DO UPDATE SET owner = excluded.owner, ends = excluded.ends
@@ -77,6 +78,9 @@ public final class WaitingExporter implements Exporter {
 
   @Override
   public void export(Record<?> record) {
+    if (batch.size() >= MAX_BATCH) {
+      throw new IllegalStateException("the buffer is full");
+    }
     received = record.getPosition();
     if (record.getValueType() == ValueType.JOB) {
       batch.add(received);

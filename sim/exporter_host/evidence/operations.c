@@ -152,13 +152,24 @@ static bool ends_before(struct episode episode, wg_position position) {
     return last != NULL && last->position < position;
 }
 
+/* A program may acknowledge during a call, but report that call's errors only at its end. */
+static struct episode with_rest_of_call(struct episode episode) {
+    const struct sim_observed_event *events = episode.observer->events;
+    while (episode.end < episode.observer->event_count &&
+           events[episode.end].call == events[episode.end - 1].call) {
+        episode.end++;
+    }
+    return episode;
+}
+
 static void quote_errors(struct episode episode, struct wg_evidence *evidence) {
-    const struct sim_observed_event *error = find(episode, REPORTED);
+    struct episode whole = with_rest_of_call(episode);
+    const struct sim_observed_event *error = find(whole, REPORTED);
     const struct sim_observed_event *rejection = find(episode, SIM_SAW_REJECTION);
     if (evidence->error != NULL || evidence->response != NULL) {
         return;
     }
-    error = error != NULL || is_restart(episode) ? error : find(episode, SIM_SAW_CAUGHT);
+    error = error != NULL || is_restart(episode) ? error : find(whole, SIM_SAW_CAUGHT);
     sim_events_quote(episode.observer, error, evidence);
     if (rejection != NULL && (rejection->call_kind != WG_PLUGIN_OPEN || !is_restart(episode))) {
         sim_events_quote(episode.observer, rejection, evidence);

@@ -229,6 +229,19 @@ static void a_commit_inside_a_batch_shows_after_many_other_operations(void **sta
     assert_false(seen->acknowledged_after_failure);
 }
 
+static void a_swallowed_exception_may_be_reported_after_the_acknowledgement(void **state) {
+    (void)state;
+    char invariant[] = "sink-state";
+    offer(2, WG_VT_JOB, NO_VALUE, NULL);
+    sim_observe_fault(observer, "sink.down");
+    sim_observe_acknowledgement(observer, 1, 2);
+    sim_observe_log(observer, DEBUG, text_of("waggle-caught: Error: no (A.java:7, in flush)"));
+    offer(3, WG_VT_JOB, NO_VALUE, "Error: of a later call (A.java:9)");
+    conclude(&(struct wg_result_violation){.invariant = invariant, .at_ns = now});
+    assert_non_null(seen->place);
+    assert_string_equal(seen->place, "A.java:7, in flush");
+}
+
 static void signatures_leave_out_values_but_keep_names(void **state) {
     (void)state;
     assert_string_equal(wg_error_signature("1292 Bad: 'it's' for `db_3f`.`due` at row 2").text,
@@ -313,6 +326,7 @@ int main(void) {
         OBSERVED(a_position_that_is_too_low_is_no_missing_task),
         OBSERVED(only_kinds_that_it_never_acknowledged_count_as_ignored),
         OBSERVED(a_commit_inside_a_batch_shows_after_many_other_operations),
+        OBSERVED(a_swallowed_exception_may_be_reported_after_the_acknowledgement),
         cmocka_unit_test(a_filter_is_declared_only_if_its_field_is_known),
         cmocka_unit_test(the_suggested_pattern_hides_only_its_column),
         cmocka_unit_test(signatures_leave_out_values_but_keep_names),

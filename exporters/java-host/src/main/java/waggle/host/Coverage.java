@@ -62,7 +62,7 @@ public final class Coverage {
       String[] place = handler.split("\t");
       Conversation.note("waggle-handler: " + place[0] + ":" + place[1] + " catches "
           + failure.getClass().getSimpleName());
-      Conversation.note(Logs.caughtNote(failure));
+      Logs.noteCaught(failure);
     }
   }
 

@@ -76,8 +76,8 @@ public final class Logs implements SLF4JServiceProvider {
   }
 
   /** These two are evidence for a finding (sim/exporter_host/evidence/observer.c). */
-  static String caughtNote(Throwable failure) {
-    return "waggle-caught: " + evidenceOf(failure);
+  static void noteCaught(Throwable failure) {
+    addIfQuiet("debug", "waggle-caught: " + evidenceOf(failure));
   }
 
   static void noteDeath(String victim, Throwable failure) {

@@ -159,7 +159,7 @@ public final class VirtualScheduler extends ScheduledThreadPoolExecutor {
         Logs.add("warning", "a periodic task has ended for good", failure);
         Logs.noteDeath("a periodic task", failure);
       } else {
-        Logs.addIfQuiet("debug", Logs.caughtNote(failure)); // its future may never be asked
+        Logs.noteCaught(failure); // by its future, which may never be asked
       }
       Linkage.note(failure);
       super.setException(failure);

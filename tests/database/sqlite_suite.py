@@ -195,7 +195,8 @@ def ids_times_parents_and_full_text_indexes_need_no_declaration():
         CREATE VIRTUAL TABLE words USING fts4 (word,
           content=''
         );
-        CREATE VIRTUAL TABLE bare USING fts4 (content=, word);
+        CREATE VIRTUAL TABLE bare USING fts4 (word, content=
+        );
         CREATE VIRTUAL TABLE bracketed USING fts4 (word, content=[]);
         CREATE VIRTUAL TABLE search USING fts5 (state);
         CREATE TRIGGER copy AFTER INSERT ON jobs BEGIN

@@ -8,8 +8,10 @@
  * full-text tables that store no content. */
 static const char tables_query[] =
     "SELECT name FROM sqlite_master t WHERE type = 'table' AND name NOT GLOB 'sqlite_*' "
-    "AND lower(replace(replace(replace(replace(sql, ' ', ''), '''''', ')'), '\"\"', ')'), "
-    "  '[]', ')')) NOT GLOB 'createvirtual*[^a-z_]content=[,)]*' "
+    "AND lower(replace(replace(replace(replace(sql, ' ', ''), '\t', ''), '\r', ''), '\n', '')) "
+    "  NOT GLOB 'createvirtual*[^a-z_]content=[,)]*' "
+    "AND lower(replace(sql, ' ', '')) "
+    "  NOT GLOB 'createvirtual*[^a-z_]content=[[`''\"][]`''\"]*' "
     "AND NOT EXISTS (SELECT 1 FROM sqlite_master v WHERE v.sql LIKE 'CREATE VIRTUAL%' "
     "  AND substr(t.name, 1, length(v.name) + 1) = v.name || '_' "
     "  AND substr(t.name, length(v.name) + 2) IN ('config', 'content', 'data', 'docsize', 'idx', "

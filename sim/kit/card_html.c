@@ -34,7 +34,7 @@ static void put_tiles(struct kit_card_totals totals, FILE *out) {
     put_tile("Not tested", totals.not_tested, "", out);
     put_tile("Known failures", totals.known, "", out);
     put_tile("Not applicable", totals.not_applicable, "", out);
-    put_tile("Left out", totals.left_out, "only on the whole card", out);
+    put_tile("Left out", totals.left_out, "the whole card runs them", out);
     fputs("</dl>\n", out);
 }
 
@@ -145,7 +145,7 @@ static void put_cases(const struct kit_card *card, FILE *out) {
     fputs("</table></div>\n", out);
     if (card->left_out.len > 0) {
         char *names = cli_text("%.*s", (int)card->left_out.len - 1, card->left_out.ptr + 1);
-        wg_html(out, "<p class=\"apart\">The quick card leaves out%s.</p>\n", names);
+        wg_html(out, "<p class=\"apart\">This card leaves out%s.</p>\n", names);
         free(names);
     }
 }

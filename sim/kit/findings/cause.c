@@ -22,6 +22,7 @@
 #include <sys/param.h>
 
 enum { RUNS_FOR_CASE = 48, RUNS_FOR_CARD = 240, RUNS_FOR_FAULT = 3, LONGEST_LOG = 10000 };
+enum { FEWEST_USEFUL_RUNS = 3 };
 
 /* --- grouping --------------------------------------------------------------------------------- */
 
@@ -227,7 +228,7 @@ static bool is_explained_stall(const struct cli_job *job) {
 /* A saved finding could never pass with a needless fault that waits for an event in vain. */
 static bool can_shrink(const struct kit_test *test, const struct cli_job *job) {
     const struct cli_bench *bench = test->bench;
-    int64_t longest_ns = MAX(bench->run_timeout_ns, bench->shrink_ns / RUNS_FOR_FAULT);
+    int64_t longest_ns = MAX(bench->run_timeout_ns, bench->shrink_ns / FEWEST_USEFUL_RUNS);
     bool is_quick = is_explained_stall(job) ||
                     (job->time_verdict == CLI_IN_TIME && job->result.wall_ns < longest_ns);
     bool suits_card = kit_target_can_repeat(&bench->target) && test->shrink_runs < RUNS_FOR_CARD &&

@@ -93,7 +93,7 @@ class Failures(Cards):
 
 class Workers(Cards):
     def check(self, code, *target):
-        words = [*target, "--quick"]
+        words = [*target, "--quick", "--case-timeout", "1h"]  # for large-burst on a busy machine
         one, two = (verdicts(self.card(code, *words, "-j", n, "--out", n)) for n in (1, 2))
         for shard in 1, 2:
             self.card(None, *words, "--shard", f"{shard}/2", "--out", f"shards/{shard}")

@@ -22,6 +22,8 @@ static const struct field {
     FIELD(signature, STRING),
     FIELD(error, STRING),
     FIELD(place, STRING),
+    FIELD(allocated, STRING),
+    FIELD(released, STRING),
     FIELD(call, STRING),
     FIELD(first_error, STRING),
     FIELD(server, STRING),

@@ -26,6 +26,9 @@ enum wg_stall {
     WG_STALL_KINDS
 };
 
+/* As `released`, if no code of the plugin took part. */
+#define WG_RELEASED_BY_HOST "by the broker, when the call that lent this memory returned"
+
 /* NULL or 0 = not observed. Secrets are masked. */
 struct wg_evidence {
     char *exporter;
@@ -34,6 +37,8 @@ struct wg_evidence {
     char *signature;   /* of the error that causes the stall; see wg_error_signature */
     char *error;       /* the root cause of an exception, or else a line of the exporter's log */
     char *place;       /* its first frame in the exporter's own code */
+    char *allocated;   /* the same for the allocation of the memory that the error is about, */
+    char *released;    /* and for its release */
     char *call;        /* of the broker, if that keeps failing */
     char *first_error; /* with which the stall began, if that was another one */
     char *server, *request, *response; /* the last rejection */

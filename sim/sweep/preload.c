@@ -5,6 +5,7 @@
 #include "exporters/loader/private_copy.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/evidence/native_frames.h"
 #include "sim/os/child_process.h"
 #include "sim/os/files.h"
 #include "sim/run/sanitizer.h"
@@ -81,6 +82,9 @@ static int start_anew(void) {
     cli_prepend_variable("ASAN_OPTIONS", "detect_odr_violation=0:verify_asan_link_order=0");
     cli_prepend_variable("LSAN_OPTIONS", "leak_check_at_exit=0");
     cli_prepend_variable("UBSAN_OPTIONS", "print_stacktrace=1");
+    cli_prepend_variable("UBSAN_OPTIONS", SIM_FRAME_FORMAT_OPTION);
+    cli_prepend_variable("LSAN_OPTIONS", SIM_FRAME_FORMAT_OPTION);
+    cli_prepend_variable("ASAN_OPTIONS", SIM_FRAME_FORMAT_OPTION);
     fflush(NULL);
     if (words != NULL && realpath("/proc/self/exe", self) != NULL) {
         execv(self, words);

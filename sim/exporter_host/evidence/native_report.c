@@ -1,0 +1,245 @@
+/* A report is a heading, followed by stack traces that each have a caption. Before an abort, the
+ * C or C++ library prints its reason, which is a better error than the heading that follows. */
+#include "sim/exporter_host/evidence/native_report.h"
+
+#include "reports/evidence.h"
+#include "sim/exporter_host/evidence/native_frames.h"
+#include "sim/os/files.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+
+enum { REPORT_BYTES = 48 << 10, STACK_BYTES = 8 << 10 };
+
+struct line {
+    char text[400];
+};
+
+static struct line take_line(text_view *rest) {
+    struct line line;
+    text_view view = text_cut(rest, '\n');
+    snprintf(line.text, sizeof line.text, "%.*s", TEXT_ARG(view));
+    return line;
+}
+
+static bool matches(const char *text, const char *pattern) {
+    return fnmatch(pattern, text, 0) == 0;
+}
+
+/* What follows the first `part`, or NULL. */
+static const char *after(const char *text, const char *part) {
+    const char *found = strstr(text, part);
+    return found != NULL ? found + strlen(part) : NULL;
+}
+
+/* --- where a report begins and ends ----------------------------------------------------------- */
+
+static bool is_heading(const char *line) {
+    return matches(line, "*==[0-9]*==*ERROR: *Sanitizer: *") ||
+           matches(line, "*==[0-9]*==*ERROR: libFuzzer: *") ||
+           matches(line, "*==[0-9]*==ERROR: Waggle: *") ||
+           matches(line, "*WARNING: ThreadSanitizer: *") ||
+           matches(line, "*:[0-9]*:[0-9]*: runtime error: *");
+}
+
+static bool is_reason_to_abort(const char *line) {
+    static const char *const patterns[] = {"*:[0-9]*: *Assertion [`']*' failed.",
+                                           "terminate called *",
+                                           "pure virtual method called",
+                                           "[*][*][*] * detected [*][*][*]: terminated",
+                                           "double free or corruption (*)",
+                                           "corrupted double-linked list*",
+                                           "corrupted size vs. prev_size*",
+                                           "free(): *",
+                                           "malloc(): *",
+                                           "realloc(): *",
+                                           "munmap_chunk(): *",
+                                           "malloc_consolidate(): *"};
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+        if (matches(line, patterns[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *sim_native_report_in(const char *output) {
+    for (text_view rest = text_of(output); rest.len > 0;) {
+        const char *start = rest.ptr;
+        struct line line = take_line(&rest);
+        if (is_heading(line.text) || is_reason_to_abort(line.text)) {
+            return start;
+        }
+    }
+    return NULL;
+}
+
+/* Up to its summary or the next heading. */
+static text_view extent_of(const char *start) {
+    text_view rest = {start, strnlen(start, REPORT_BYTES)};
+    const char *end = start;
+    bool has_heading = false;
+    while (rest.len > 0) {
+        size_t left = rest.len;
+        struct line line = take_line(&rest);
+        if (has_heading && is_heading(line.text)) {
+            break;
+        }
+        has_heading = has_heading || is_heading(line.text);
+        end += left - rest.len;
+        if (matches(line.text, "SUMMARY: *")) {
+            break;
+        }
+    }
+    return text_between(start, end);
+}
+
+/* --- the error -------------------------------------------------------------------------------- */
+
+/* Replaces addresses, which differ between processes. */
+static char *without_addresses(const char *text) {
+    enum { SHORTEST_ADDRESS = 9 };
+    struct text out = {0};
+    while (*text != '\0') {
+        size_t digits = strncmp(text, "0x", 2) == 0 ? strspn(text + 2, "0123456789abcdef") : 0;
+        bool is_address = digits >= SHORTEST_ADDRESS;
+        text_put(&out, is_address ? text_of("0x...") : (text_view){text, 1});
+        text += is_address ? 2 + digits : 1;
+    }
+    return text_terminate(&out);
+}
+
+static char *error_of_heading(const char *heading, const char *report) {
+    static const char *const details[] = {
+        " on address", " on unknown address", " on 0x",      " (pc ",
+        " (pid=",      ": memory ranges",     " in thread T"};
+    if (strstr(heading, ": runtime error: ") != NULL) {
+        return cli_text("UndefinedBehaviorSanitizer: %s", after(heading, ": runtime error: "));
+    }
+    const char *what = after(heading, "ERROR: Waggle: ");
+    what = what != NULL ? what : after(heading, "ERROR: ");
+    what = what != NULL ? what : after(heading, "WARNING: ");
+    size_t len = strlen(what);
+    for (size_t i = 0; i < sizeof details / sizeof *details; i++) {
+        const char *detail = strstr(what, details[i]);
+        len = detail != NULL && (size_t)(detail - what) < len ? (size_t)(detail - what) : len;
+    }
+    const char *access = strstr(report, "\nREAD of size ") != NULL           ? " (read)"
+                         : strstr(report, "\nWRITE of size ") != NULL        ? " (write)"
+                         : strstr(report, "points to the zero page") != NULL ? " (null pointer)"
+                                                                             : "";
+    return cli_text("%.*s%s", (int)len, what, access);
+}
+
+static char *error_of(const char *report) {
+    text_view rest = text_of(report);
+    struct line first = take_line(&rest), second = take_line(&rest);
+    const char *type = after(first.text, "after throwing an instance of '");
+    const char *assertion = after(first.text, "Assertion ");
+    const char *message = after(second.text, "  what():  ");
+    if (is_heading(first.text)) {
+        return error_of_heading(first.text, report);
+    }
+    if (type != NULL) {
+        return cli_text("uncaught %.*s%s%s", (int)strcspn(type, "'"), type,
+                        message != NULL ? ": " : "", message != NULL ? message : "");
+    }
+    return assertion != NULL ? cli_text("assertion %s", assertion) : sim_must_copy(first.text);
+}
+
+/* --- places ----------------------------------------------------------------------------------- */
+
+/* The first own frame of the stack trace that `rest` begins with, which is consumed. */
+static char *take_place(text_view *rest, const char *plugin) {
+    struct sim_frame frame;
+    char *place = NULL;
+    for (text_view next = *rest; next.len > 0 && sim_frame_parse(text_cut(&next, '\n'), &frame);) {
+        *rest = next;
+        if (place == NULL && sim_frame_is_own(&frame, plugin)) {
+            place = sim_frame_place(&frame, plugin);
+        }
+    }
+    return place;
+}
+
+static void replace(char **text, char *by) {
+    free(*text);
+    *text = by;
+}
+
+/* Files a stack trace under its caption. Takes over `place`, which may be NULL. */
+static void add_place(struct wg_evidence *evidence, const char *caption, char *place,
+                      bool is_first) {
+    if (matches(caption, "*irect leak of * allocated from:")) {
+        if (evidence->place == NULL && (place != NULL || is_first)) {
+            const char *amount = after(caption, "leak of ");
+            replace(&evidence->error,
+                    cli_text("memory leak of %.*s", (int)(strstr(amount, " allocated") - amount),
+                             amount));
+            evidence->place = place;
+            return;
+        }
+    } else if (is_first) {
+        evidence->place = place;
+        return;
+    } else if (matches(caption, "freed by thread *")) {
+        replace(&evidence->released, place != NULL ? place : sim_must_copy(WG_RELEASED_BY_HOST));
+        return;
+    } else if (matches(caption, "*allocated by *thread*") || matches(caption, "* in frame")) {
+        replace(&evidence->allocated, place);
+        return;
+    } else if (matches(caption, "  Previous * of size *") && place != NULL) {
+        replace(&evidence->error, cli_text("%s with %s", evidence->error, place));
+    }
+    free(place);
+}
+
+static void add_places(struct wg_evidence *evidence, const char *report, const char *plugin) {
+    struct line caption = {""};
+    struct sim_frame frame;
+    bool is_first = true;
+    for (text_view rest = text_of(report); rest.len > 0;) {
+        text_view next = rest;
+        if (sim_frame_parse(text_cut(&next, '\n'), &frame)) {
+            add_place(evidence, caption.text, take_place(&rest, plugin), is_first);
+            is_first = false;
+        } else {
+            caption = take_line(&rest);
+        }
+    }
+}
+
+/* An assertion and UBSan name their place even without a stack trace. */
+static char *place_in_first_line(const char *report) {
+    text_view rest = text_of(report);
+    struct line first = take_line(&rest);
+    for (char *words = first.text, *word; (word = strsep(&words, " ")) != NULL;) {
+        char file[200], number[12];
+        if (sscanf(basename(word), "%199[^:]:%11[0-9]", file, number) == 2) {
+            return cli_text("%s:%s", file, number);
+        }
+    }
+    return NULL;
+}
+
+bool sim_evidence_add_native(struct wg_evidence *evidence, const char *output, const char *plugin) {
+    const char *start = sim_native_report_in(output);
+    if (start == NULL) {
+        return false;
+    }
+    char *report = sim_frames_symbolize(extent_of(start), plugin), *error = error_of(report);
+    replace(&evidence->error, without_addresses(error));
+    replace(&evidence->place, NULL);
+    replace(&evidence->allocated, NULL);
+    replace(&evidence->released, NULL);
+    add_places(evidence, report, plugin);
+    if (evidence->place == NULL) {
+        evidence->place = place_in_first_line(report);
+    }
+    replace(&evidence->signature, cli_text("%s at %s", wg_error_signature(evidence->error).text,
+                                           evidence->place != NULL ? evidence->place : "?"));
+    replace(&evidence->stacks, sim_must(strndup(report, STACK_BYTES)));
+    free(error);
+    free(report);
+    return true;
+}

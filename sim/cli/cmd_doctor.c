@@ -3,6 +3,7 @@
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/child_process.h"
+#include "sim/os/files.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/private/recipes.h"
 
@@ -84,15 +85,17 @@ static void check_limit(struct doctor *doctor, const char *what, unsigned resour
 /* Where divergences are compared, and where plugins may write. */
 static void check_temporary(struct doctor *doctor) {
     struct statvfs space;
-    FILE *file = tmpfile();
-    if (file == NULL) {
-        say(doctor, FAIL, "tmp", "cannot create a temporary file: %s", strerror(errno));
+    char *folder = cli_scratch_folder();
+    if (folder == NULL) {
+        say(doctor, FAIL, "tmp", "cannot create a folder in %s: %s; set TMPDIR to a writable one",
+            sim_scratch_root(), strerror(errno));
         return;
     }
-    int status = fstatvfs(fileno(file), &space);
-    fclose(file);
-    if (status != 0) {
-        say(doctor, WARN, "tmp", "cannot determine the free space: %s", strerror(errno));
+    int error = statvfs(folder, &space) == 0 ? 0 : errno;
+    cli_remove_folder(folder);
+    free(folder);
+    if (error != 0) {
+        say(doctor, WARN, "tmp", "cannot determine the free space: %s", strerror(error));
         return;
     }
     uint64_t free_bytes = (uint64_t)space.f_bavail * space.f_frsize;

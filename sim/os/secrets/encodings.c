@@ -26,7 +26,17 @@ static const struct url_style {
 } url_styles[] = {{"-._~", false, true}, {"-._~", false, false}, {"-._~/", false, true},
                   {"-._~", true, true},  {"-._*", true, true},   {"-._~!*'()", false, true}};
 
+/* These characters are doubled: in a standard literal, in one of MySQL or with E'', and in a name.
+ * MySQL's own libraries use backslashes instead. */
+static const char *const sql_styles[] = {"'", "'\\", "\"", NULL};
+static const struct escape_style mysql_style = {"'\"\\", "", false, false};
+/* A statement may in turn be quoted in JSON, or by Python's repr. */
+static const struct escape_style *const sql_quotations[] = {NULL, &escape_styles[0],
+                                                            &escape_styles[1], &escape_styles[6]};
+
 enum {
+    SQL_STYLES = sizeof sql_styles / sizeof sql_styles[0],
+    SQL_QUOTATIONS = sizeof sql_quotations / sizeof sql_quotations[0],
     ESCAPE_STYLES = sizeof escape_styles / sizeof escape_styles[0],
     /* Each style once, then inside a JSON string of each of the first two styles. */
     FIRST_URL = SIM_ENCODING_JSON + 3 * ESCAPE_STYLES,
@@ -34,10 +44,12 @@ enum {
     PYTHON_BYTES = FIRST_BASE64 + 2 * 3, /* two alphabets at three offsets */
     PYTHON_BYTES_IN_JSON,
     OWN_JSON, /* as in the args that an exporter gets: all control characters are \u00XX */
-    OWN_JSON_IN_JSON
+    OWN_JSON_IN_JSON,
+    FIRST_SQL
 };
 _Static_assert(FIRST_URL == (int)SIM_ENCODING_URL, "the first style encodes all that is reserved");
-_Static_assert(OWN_JSON_IN_JSON + 1 == (int)SIM_ENCODINGS, "every encoding is counted");
+_Static_assert(FIRST_SQL + SQL_STYLES * SQL_QUOTATIONS == (int)SIM_ENCODINGS,
+               "every encoding is counted");
 
 /* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
 static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
@@ -117,6 +129,21 @@ static void write_own_json(const char *value, FILE *out) {
     text_free(&escaped);
 }
 
+static void write_sql(const char *value, uint32_t index, FILE *out) {
+    const char *doubled = sql_styles[index % SQL_STYLES];
+    if (index >= SQL_STYLES) {
+        char *inner = sim_encode(value, FIRST_SQL + index % SQL_STYLES);
+        write_escaped(inner, sql_quotations[index / SQL_STYLES], out);
+        free(inner);
+    } else if (doubled == NULL) {
+        write_escaped(value, &mysql_style, out);
+    } else {
+        for (; *value != '\0'; value++) {
+            fprintf(out, "%.*s%c", strchr(doubled, *value) != NULL, value, *value);
+        }
+    }
+}
+
 char *sim_encode(const char *value, uint32_t encoding) {
     char *text = NULL;
     size_t len = 0;
@@ -132,6 +159,8 @@ char *sim_encode(const char *value, uint32_t encoding) {
         free(inner);
     } else if (encoding < FIRST_BASE64) {
         write_percent_encoded(value, &url_styles[encoding - FIRST_URL], out);
+    } else if (encoding >= FIRST_SQL) {
+        write_sql(value, encoding - FIRST_SQL, out);
     } else if (encoding == PYTHON_BYTES) {
         write_python_bytes(value, out);
     } else if (encoding == OWN_JSON) {

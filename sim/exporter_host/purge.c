@@ -47,8 +47,8 @@ static uint64_t count_records(const struct purge *purge) {
     return count;
 }
 
-/* UNSEEN stands for success. */
-static enum sim_purge_outcome purge_once(struct purge *purge) {
+/* UNSEEN stands for success, unless `may_call` is false. */
+static enum sim_purge_outcome purge_once(struct purge *purge, bool may_call) {
     enum sim_purge_outcome outcome = SIM_PURGE_FAILED;
     struct wg_exporter_ctx *ctx = sim_plugin_trial_begin(
         purge->port, purge->process, purge->exporter, WG_PLUGIN_PURGE, purge->wall_ms);
@@ -57,6 +57,8 @@ static enum sim_purge_outcome purge_once(struct purge *purge) {
         outcome = SIM_PURGE_NOT_OFFERED;
     } else if (is_configured && !is_simulated(purge)) {
         outcome = SIM_PURGE_NOT_SIMULATED;
+    } else if (is_configured && !may_call) {
+        outcome = SIM_PURGE_UNSEEN;
     } else if (is_configured) {
         ctx->phase = SIM_IN_PURGE;
         ctx->error[0] = '\0';
@@ -81,8 +83,10 @@ enum sim_purge_outcome sim_plugin_purge(struct sim_plugin_port *port, wg_node_id
         return SIM_PURGE_NOT_OFFERED;
     }
     uint64_t before = is_simulated(&purge) ? count_records(&purge) : 0;
-    for (uint64_t round = 0; round < 2; round++) {
-        enum sim_purge_outcome outcome = purge_once(&purge);
+    /* A user's exporter that has stored nothing here may be connected to the user's own data. */
+    bool may_call = before > 0 || port->options.exporters[exporter].path == NULL;
+    for (uint64_t round = 0; round < (may_call ? 2 : 1); round++) {
+        enum sim_purge_outcome outcome = purge_once(&purge, may_call);
         if (outcome == SIM_PURGE_FAILED) {
             tell(&purge, SIM_CONTRACT_PURGE_FAILED, round);
         }
@@ -110,7 +114,7 @@ enum sim_unchecked sim_purge_excuse_code(enum sim_purge_outcome outcome) {
 const char *sim_purge_excuse(enum sim_purge_outcome outcome) {
     switch (outcome) {
     case SIM_PURGE_UNSEEN:
-        return "no stored record was visible before the purge";
+        return "no stored record was visible in the run's sink, so it was not purged";
     case SIM_PURGE_NOT_IN_VERSION:
         return "this version of Zeebe never calls purge";
     case SIM_PURGE_NOT_OFFERED:

@@ -8,7 +8,7 @@
 
 enum sim_purge_outcome {
     SIM_PURGE_EMPTIED,      /* the sink had records, and has none now */
-    SIM_PURGE_UNSEEN,       /* purge succeeded, but no record was visible before it */
+    SIM_PURGE_UNSEEN,       /* no record was visible, so only a built-in exporter was purged */
     SIM_PURGE_LEFT_RECORDS, /* violates exporter-purge */
     SIM_PURGE_FAILED,       /* likewise; so do not purge during a fault of the sink */
     /* purge was not called: */

@@ -118,7 +118,9 @@ static const struct kit_case rows[] = {
     {.name = "purge",
      .rank = KIT_RANK_ALONE,
      .expected = "deletes all stored records when it is purged without being opened",
-     .limits = "**This calls the exporter's real `purge`**, so use a test database.",
+     .limits =
+         "**This calls the exporter's real `purge`**, but only if Waggle has seen its records "
+         "in the run's sink. Whatever else that method deletes is gone too.",
      .capability = WG_EXPORTER_CAN_PURGE,
      .cluster = KIT_ONE_BROKER ", partitions: 2",
      .workload = "rate: 2/s, until: 5s",

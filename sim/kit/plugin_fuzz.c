@@ -19,6 +19,7 @@
 #include "sim/kit/output.h"
 #include "sim/kit/summary/fuzz_summary.h"
 #include "sim/kit/trials.h"
+#include "sim/kit/unused_sink.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
@@ -45,6 +46,7 @@ struct fuzz {
     int64_t told_ns;
     bool has_status_line; /* on a terminal */
     bool found, sink_unseen, sink_seen;
+    bool is_sink_unused;
     struct kit_plan plan;    /* if found */
     struct kit_mark finding; /* likewise */
     struct text printed;     /* by the finding's run */
@@ -114,7 +116,9 @@ static const char *reason_if_unchecked(const struct kit_target *target, const st
 
 static void note_if_unchecked(struct fuzz *fuzz, const struct cli_job *job) {
     const char *reason = reason_if_unchecked(&fuzz->bench->target, job);
-    if (reason != NULL && fuzz->unchecked_runs++ == 0) {
+    if (fuzz->is_sink_unused) {
+        fuzz->unchecked_runs++;
+    } else if (reason != NULL && fuzz->unchecked_runs++ == 0) {
         fuzz->why_unchecked = sim_must_copy(reason);
     }
 }
@@ -162,6 +166,15 @@ static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
     }
     show_progress(fuzz);
     return take_finding(fuzz, job);
+}
+
+/* The first plan has no faults, and gives the search a result to report. */
+static void stop_early_if_sink_is_unused(struct fuzz *fuzz) {
+    fuzz->why_unchecked = kit_find_unused_sink(&fuzz->test, NULL);
+    fuzz->is_sink_unused = fuzz->why_unchecked != NULL;
+    if (fuzz->is_sink_unused) {
+        fuzz->bench->runs = 1;
+    }
 }
 
 static void search_by_seeds(struct fuzz *fuzz, int64_t deadline_ns) {
@@ -381,7 +394,6 @@ static int exit_of(const struct fuzz *fuzz) {
 }
 
 int cli_plugin_fuzz(struct cli_bench *bench) {
-    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
     struct fuzz fuzz = {.bench = bench, .finding.name = "chaos"};
     if (bench->corpus != NULL && !bench->has_libfuzzer) {
         return cli_usage_error(
@@ -396,6 +408,8 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
         .card = {.marks = &fuzz.finding, .is_scenario = kit_target_is_scenario(&bench->given)},
         .is_search = true,
         .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
+    stop_early_if_sink_is_unused(&fuzz);
+    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
     fuzz.series = kit_series_new(bench, "trial", KIT_VARY_SOME);
     if (bench->has_libfuzzer) {
         search_guided(&fuzz);
@@ -405,6 +419,9 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     }
     if (fuzz.found) {
         explain_finding(&fuzz);
+    }
+    if (fuzz.is_sink_unused && bench->stopped == 0) {
+        fprintf(stderr, "waggle: %s\n", fuzz.why_unchecked);
     }
     fuzz.sink_unseen &= !fuzz.sink_seen;
     int status = exit_of(&fuzz);

@@ -18,6 +18,7 @@
 #include "sim/kit/own_scenarios.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/kit/single_runs.h"
+#include "sim/kit/unused_sink.h"
 #include "sim/kit/work_json.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
@@ -253,6 +254,22 @@ static void run_other_cases(struct kit_test *test, const struct wg_run_result *s
 static void end_steady(struct kit_test *test, const struct kit_trials *trials) {
     test->card.has_reduced_load = test->bench->target.is_slow;
     kit_card_note_steady(&test->card, trials->mark, &test->bench->target);
+    if (!kit_sink_may_be_unused(&test->bench->target, &trials->mark->job.result)) {
+        kit_output_unchecked_sink(test->bench, &test->card);
+    }
+}
+
+/* An error in the set-up has ended the card already, and explains more. */
+static void stop_if_sink_is_unused(struct kit_test *test, const struct kit_mark *steady) {
+    if (!kit_sink_may_be_unused(&test->bench->target, &steady->job.result)) {
+        return;
+    }
+    char *reason = steady->verdict == WG_ERROR ? NULL : kit_find_unused_sink(test, &steady->job);
+    if (reason != NULL) {
+        free(test->card.unchecked_sink);
+        test->card.unchecked_sink = reason;
+        kit_test_reject_input(test);
+    }
     kit_output_unchecked_sink(test->bench, &test->card);
 }
 
@@ -281,6 +298,7 @@ static void run_cases(struct kit_test *test, const struct kit_own_scenarios *own
         steady->repetition.scenario != NULL ? &steady->repetition : &steady->job.result;
     learn_from(run, test->bench);
     test->steady = steady->job.scenario != NULL ? &steady->job : NULL;
+    stop_if_sink_is_unused(test, steady);
     kit_find_bypass(test, run, own->count == 0);
     if (own->count > 0) {
         kit_own_scenarios_run(test, own);

@@ -7,6 +7,7 @@
 #include "sim/base/text.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sequence.h"
+#include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/sinks/services/services.h"
 
 #include <stdio.h>
@@ -184,6 +185,9 @@ static void send_off(struct errand *errand, struct sim_http_request request) {
     sim_sequence_note(SIM_SEQUENCE_REQUEST, ctx->exporter, caller.partition, "%s of %zu bytes",
                       request.method, request.body_bytes); /* the URL may hold a secret */
     observe_request(errand, &request);
+    if (ctx->port->options.exporters[ctx->exporter].isolated) {
+        sim_sink_note_use(ctx->port->options.exporters[ctx->exporter].id);
+    }
     errand->exchange = sim_exchange_begin(ctx->port->options.services, &caller, request);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/exporter_host/sink_access/proxy_internal.h"
 
 #include "sim/exporter_host/sink_access/database_guard.h"
+#include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/sinks/tcp_proxy/describe.h"
 #include "waggle/base/hash.h"
 
@@ -258,6 +259,9 @@ void sim_proxy_serve(void *self, struct wg_exporter_ctx *caller) {
         if (caller->wait.is_cut_off) {
             return;
         }
+    }
+    if (sim_tcp_proxy_accepted(proxy->tcp) > 0) {
+        sim_sink_note_use(proxy->port->options.exporters[proxy->exporter].id);
     }
     if (sim_proxy_check_expiry(proxy, is_running ? caller : NULL, caller) && is_running) {
         record_and_apply(caller, (struct sim_proxy_note){.flags = sim_proxy_expiry_flags(proxy)});

@@ -7,6 +7,8 @@
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
+#include "sim/exporter_host/sink_access/file_guard.h"
+#include "sim/exporter_host/sink_access/sink_use.h"
 #include "sim/exporter_host/sink_access/traced_files_internal.h"
 #include "sim/os/real_time.h"
 #include "sim/os/work.h"
@@ -36,8 +38,33 @@ struct sim_held_stop {
 
 /* --- operations ------------------------------------------------------------------------------- */
 
+/* A process without an owner is left from an earlier run, and may belong to any exporter. */
+static bool may_run_in(const struct sim_file_owner *owner,
+                       const struct sim_plugin_port_options *run, uint32_t exporter) {
+    const struct sim_plugin_exporter *each = &run->exporters[exporter];
+    uint32_t process = each->program_json != NULL ? exporter : SIM_SHARED_OBJECTS;
+    return each->isolated && (owner == NULL || owner->exporter == process);
+}
+
+static bool protects(void *port, const void *process, const struct sim_file_access *access) {
+    const struct sim_plugin_port_options *run = &((struct sim_plugin_port *)port)->options;
+    for (uint32_t i = 0; i < run->exporter_count; i++) {
+        if (may_run_in(process, run, i) &&
+            sim_file_guard_forbids(run, i, run->files->tracer.folder, access)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool forbids(void *port, const void *process, struct sockaddr_storage *address) {
     const struct sim_file_owner *owner = process;
+    const struct sim_plugin_port_options *run = &((struct sim_plugin_port *)port)->options;
+    for (uint32_t i = 0; i < run->exporter_count; i++) {
+        if (may_run_in(owner, run, i)) {
+            sim_sink_note_connection(run->exporters[i].id, address);
+        }
+    }
     if (owner != NULL && sim_database_redirect(port, owner->programs, owner->exporter, address)) {
         return false;
     }
@@ -179,6 +206,7 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     if (files->is_live) {
         sim_tracer_init(&files->tracer, options->folder);
         files->tracer.forbids = forbids;
+        files->tracer.protects = protects;
         files->tracer.ctx = port;
         files->watcher = (struct sim_watcher){
             .fd = files->tracer.fd, .timeout_ms = timeout_ms, .serve = serve, .self = files};

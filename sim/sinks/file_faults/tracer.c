@@ -341,12 +341,30 @@ static void note_writer(const struct sim_task *task) {
     }
 }
 
+static bool is_protected(const struct sim_tracer *tracer, const struct sim_task *task,
+                         const struct sim_file_operation *operation) {
+    struct sim_file_access accesses[SIM_ACCESSES_MAX];
+    size_t count = tracer->protects == NULL
+                       ? 0
+                       : sim_file_accesses(task->tid, &task->call, operation, accesses);
+    for (size_t i = 0; i < count; i++) {
+        if (tracer->protects(tracer->ctx, task->owner, &accesses[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the thread waits at an operation. */
 static bool on_entry(struct sim_tracer *tracer, struct sim_task *task, struct sim_file_stop *stop) {
     const struct sim_file_operation *operation = &stop->operation;
     sim_file_decode(task->tid, &task->call, tracer->folder, &tracer->fdinfo, &stop->operation);
     if (operation->kind < SIM_FILE_MAP && is_fenced(task)) {
         sim_tracee_skip(task->tid, -EIO);
+        return false;
+    }
+    if (is_protected(tracer, task, operation)) {
+        sim_tracee_skip(task->tid, -EACCES);
         return false;
     }
     if (operation->is_outside && operation->kind != SIM_FILE_NONE) {

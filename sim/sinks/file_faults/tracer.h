@@ -8,7 +8,7 @@
 
 #include "sim/os/child_process.h"
 #include "sim/sinks/file_faults/crash_model.h"
-#include "sim/sinks/file_faults/file_operation.h"
+#include "sim/sinks/file_faults/file_access.h"
 
 #include <sys/socket.h>
 
@@ -35,6 +35,8 @@ struct sim_tracer {
     /* Set by the user, or NULL: whether a connection to that address fails with EACCES. It may
      * instead change the address within its family; the process's memory then keeps the new one. */
     bool (*forbids)(void *ctx, const void *owner, struct sockaddr_storage *address);
+    /* The same for a file, in the folder or elsewhere. */
+    bool (*protects)(void *ctx, const void *owner, const struct sim_file_access *access);
     void *ctx;
 };
 

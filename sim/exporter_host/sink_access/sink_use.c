@@ -1,0 +1,103 @@
+/* See sink_use.h. Everything is shared at once, because a worker may not survive its run. */
+#include "sim/exporter_host/sink_access/sink_use.h"
+
+#include "sim/base/text.h"
+#include "sim/os/files.h"
+#include "sim/os/shared_values.h"
+#include "sim/sinks/database/driver.h"
+#include "waggle/base/hash.h"
+
+#include <netdb.h>
+#include <stdlib.h>
+#include <sys/un.h>
+
+#define SEPARATOR ", "
+enum { USED = SIM_PLACE_FILE + 1, PLACES_MAX = 3 };
+
+static uint64_t key_of(const char *exporter, unsigned what) {
+    const uint64_t salt = 0x73696e6b757365;
+    return wg_hash_bytes(exporter, strlen(exporter), salt + what);
+}
+
+bool sim_sink_was_used(const char *exporter) {
+    static struct sim_db_names known; /* saves asking the other processes */
+    if (sim_db_names_have(&known, exporter)) {
+        return true;
+    }
+    char *value = sim_shared_get(key_of(exporter, USED));
+    bool was_used = value != NULL;
+    if (was_used) {
+        sim_db_names_add(&known, exporter);
+    }
+    free(value);
+    return was_used;
+}
+
+void sim_sink_note_use(const char *exporter) {
+    if (!sim_sink_was_used(exporter)) {
+        sim_shared_put(key_of(exporter, USED), "");
+    }
+}
+
+char *sim_sink_other_places(const char *exporter, enum sim_other_place kind) {
+    return sim_shared_get(key_of(exporter, kind));
+}
+
+static bool has_room_for(const char *list, const char *name) {
+    unsigned count = 1;
+    for (const char *at = list; (at = strstr(at, SEPARATOR)) != NULL; at++) {
+        count++;
+    }
+    return count < PLACES_MAX && strstr(list, name) == NULL;
+}
+
+/* Frees `name`. */
+static void add_place(const char *exporter, enum sim_other_place kind, char *name) {
+    for (char *at = name; *at != '\0'; at++) {
+        *at = (char)((unsigned char)*at < ' ' ? '?' : *at);
+    }
+    char *list = sim_sink_other_places(exporter, kind);
+    if (list == NULL || has_room_for(list, name)) {
+        char *longer =
+            list == NULL ? sim_must_copy(name) : cli_text("%s" SEPARATOR "%s", list, name);
+        sim_shared_put(key_of(exporter, kind), longer);
+        free(longer);
+    }
+    free(list);
+    free(name);
+}
+
+/* What runtimes and the C library use for themselves. */
+static bool is_routine(const char *path) {
+    static const char *const parts[] = {"/__pycache__/", "/hsperfdata_", "/nscd/", "/run/systemd/",
+                                        " (deleted)"};
+    bool is_found = path[0] == '\0' || strcmp(path, "/dev/null") == 0 ||
+                    strcmp(path, "/dev/log") == 0 || strncmp(path, "/proc/", strlen("/proc/")) == 0;
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        is_found |= strstr(path, parts[i]) != NULL;
+    }
+    return is_found;
+}
+
+void sim_sink_note_file(const char *exporter, enum sim_other_place kind, const char *path) {
+    if (!is_routine(path) && !sim_sink_was_used(exporter)) {
+        add_place(exporter, kind, sim_must_copy(path));
+    }
+}
+
+/* The resolver connects to name servers, and to port 0 when it sorts addresses. */
+void sim_sink_note_connection(const char *exporter, const struct sockaddr_storage *address) {
+    char host[NI_MAXHOST], port[NI_MAXSERV];
+    if (address->ss_family == AF_UNIX) {
+        const struct sockaddr_un *local = (const struct sockaddr_un *)address;
+        char path[sizeof local->sun_path + 1] = "";
+        memcpy(path, local->sun_path, sizeof local->sun_path);
+        sim_sink_note_file(exporter, SIM_PLACE_SERVER, path);
+    } else if (!sim_sink_was_used(exporter) &&
+               getnameinfo((const struct sockaddr *)address, sizeof *address, host, sizeof host,
+                           port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0 &&
+               strcmp(port, "53") != 0 && strcmp(port, "0") != 0) {
+        bool is_v6 = address->ss_family == AF_INET6;
+        add_place(exporter, SIM_PLACE_SERVER, cli_text(is_v6 ? "[%s]:%s" : "%s:%s", host, port));
+    }
+}

@@ -1,0 +1,24 @@
+/* Whether an exporter has used the sink that Waggle gave it, in any run of this command, and what
+ * it has used otherwise. Exporters are named by their IDs. No run may depend on this. */
+#ifndef SIM_EXPORTER_HOST_SINK_USE_H
+#define SIM_EXPORTER_HOST_SINK_USE_H
+
+#include <stdbool.h>
+#include <sys/socket.h>
+
+enum sim_other_place {
+    SIM_PLACE_SERVER,
+    SIM_PLACE_DATABASE, /* a file of SQLite */
+    SIM_PLACE_FILE      /* any other one, such as a log */
+};
+
+void sim_sink_note_use(const char *exporter);
+bool sim_sink_was_used(const char *exporter);
+
+/* These keep the first few places, as long as the sink has not been used. */
+void sim_sink_note_connection(const char *exporter, const struct sockaddr_storage *address);
+void sim_sink_note_file(const char *exporter, enum sim_other_place kind, const char *path);
+/* Their names, separated by commas, or NULL. The caller frees the result. */
+char *sim_sink_other_places(const char *exporter, enum sim_other_place kind);
+
+#endif

@@ -1,0 +1,55 @@
+/* See file_access.h. An operation has no names outside the folder for an open or a rename, so those
+ * are read here. */
+#include "sim/sinks/file_faults/file_access.h"
+
+#include "sim/sinks/file_faults/syscall_table.h"
+
+#include <fcntl.h>
+#include <string.h>
+
+/* `dir` and `name` are places of arguments, as in struct sim_syscall_row. */
+static bool read_name(pid_t tid, const struct sim_syscall *call, uint8_t dir, uint8_t name,
+                      bool follows, struct sim_file_access *access) {
+    struct stat inode;
+    int fd = dir == 0 ? AT_FDCWD : (int)call->args[dir - 1];
+    if (!sim_tracee_path(tid, fd, call->args[name - 1], follows, access->path)) {
+        return false;
+    }
+    access->kind = lstat(access->path, &inode) == 0 ? SIM_ACCESS_DISCARD : SIM_ACCESS_CREATE;
+    return true;
+}
+
+static bool read_open(pid_t tid, const struct sim_syscall *call, const struct sim_syscall_row *row,
+                      struct sim_file_access *access) {
+    uint64_t flags = row->flags == 0 ? O_CREAT | O_TRUNC : call->args[row->flags - 1];
+    if ((row->form == SIM_SYS_OPEN_HOW && !sim_tracee_read(tid, flags, &flags, sizeof flags)) ||
+        !read_name(tid, call, row->fd, row->path, true, access)) {
+        return false;
+    }
+    if (access->kind == SIM_ACCESS_CREATE) {
+        return (flags & O_CREAT) != 0;
+    }
+    access->kind = (flags & (O_TRUNC | O_EXCL)) == O_TRUNC ? SIM_ACCESS_DISCARD : SIM_ACCESS_OPEN;
+    return true;
+}
+
+size_t sim_file_accesses(pid_t tid, const struct sim_syscall *call,
+                         const struct sim_file_operation *operation,
+                         struct sim_file_access ret_accesses[static SIM_ACCESSES_MAX]) {
+    const struct sim_syscall_row *row = sim_syscall_row(call->number);
+    if (row != NULL && (row->form == SIM_SYS_OPEN || row->form == SIM_SYS_OPEN_HOW)) {
+        return read_open(tid, call, row, ret_accesses);
+    }
+    if (row != NULL && row->form == SIM_SYS_RENAME) {
+        size_t count = read_name(tid, call, row->from_fd, row->from_path, false, ret_accesses);
+        return count + read_name(tid, call, row->fd, row->path, false, &ret_accesses[count]);
+    }
+    enum sim_file_kind kind = operation->kind;
+    bool discards = kind == SIM_FILE_TRUNCATE || kind == SIM_FILE_UNLINK;
+    if (!discards && kind != SIM_FILE_WRITE && kind != SIM_FILE_ALLOCATE && kind != SIM_FILE_MAP) {
+        return 0;
+    }
+    ret_accesses->kind = discards ? SIM_ACCESS_DISCARD : SIM_ACCESS_WRITE;
+    memcpy(ret_accesses->path, operation->path, strlen(operation->path) + 1);
+    return 1;
+}

@@ -3,6 +3,7 @@
  * when reversed. As a migration, it is unchanged unless it has a placeholder. */
 #include "fuzz/fuzz.h"
 #include "sim/sinks/database/flyway.h"
+#include "sim/sinks/database/flyway_settings.h"
 #include "sim/sinks/database/private/dialect.h"
 
 #include <stdlib.h>
@@ -56,6 +57,14 @@ static void as_names(char *text) {
     text_free(&error);
 }
 
+static void as_settings(const char *text) {
+    struct sim_schema_files files = {0};
+    sim_flyway_read_schemas(text, &files);
+    sim_flyway_check_file("flyway.conf", text, SIM_SQLITE_TARGET, &files.warnings);
+    require(files.schemas.count == 0 || files.warnings.count > 0);
+    sim_schema_files_free(&files);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct text given = {0}, error = {0};
     text_put(&given, (text_view){(const char *)data, size});
@@ -63,9 +72,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     struct sim_schema_file file = {path, sim_must_copy(text), SIM_SCHEMA_MIGRATION};
     as_script(&sim_postgresql_dialect, text);
     as_script(&sim_mysql_dialect, text);
-    free(sim_mysql_dialect.assumed_database(&(struct sim_schema_files){&file, 1, 1}));
+    free(
+        sim_mysql_dialect.assumed_database(&(struct sim_schema_files){.items = &file, .count = 1}));
     bool is_expanded = sim_flyway_expand(&file, text, &error);
     require(strstr(text, "${") != NULL || (is_expanded && strcmp(file.text, text) == 0));
+    as_settings(text);
     as_names(text);
     free(file.text);
     text_free(&error);

@@ -4,9 +4,12 @@
 #include "reports/warnings.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/operator/scaling.h"
+#include "sim/sinks/database/schema_notes.h"
 #include "sim/world/spec/quirk_releases.h"
 
 #include <string.h>
+
+#define WARNING_OF_SCHEMA "schema"
 
 /* Names the defect as the cause of the broker's violations that it is known to bring about. */
 static void attribute(enum wg_quirk quirk, const char *version, struct wg_run_result *result) {
@@ -51,12 +54,28 @@ static void add_known_defects(const struct sim_cluster *c, uint32_t version,
     }
 }
 
+static void add_schema_warnings(const struct sim_exporter_options *exporter,
+                                struct wg_run_result *result) {
+    struct sim_db_names all = sim_schema_warnings(exporter->database, exporter->schema);
+    for (size_t i = 0; i < all.count; i++) {
+        wg_warnings_add(&result->warnings, WARNING_OF_SCHEMA,
+                        wg_phrase("%s, %zu", exporter->id, i + 1).text,
+                        wg_phrase("schema: %s", all.items[i]).text);
+    }
+    sim_db_names_free(&all);
+}
+
 void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     struct sim_scaling *scaling = c->operator->scaling;
     if (scaling != NULL) {
         result->warnings = scaling->warnings;
         scaling->warnings = (struct wg_warnings){0};
+    }
+    for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
+        if (c->scenario->exporters[i].schema != NULL) {
+            add_schema_warnings(&c->scenario->exporters[i], result);
+        }
     }
     /* A scenario that names no version is not about a release. */
     if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {

@@ -9,6 +9,7 @@
 #include "sim/scenario/scenario_errors.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/scenario/yaml_write.h"
+#include "sim/sinks/database/flyway_settings.h"
 #include "sim/sinks/database/private/private_servers.h"
 #include "sim/world/spec/upgrades.h"
 
@@ -130,6 +131,9 @@ void sim_load_outside_secrets(struct sim_scenario *scenario) {
             const char *password = sim_private_server_password();
             sim_secrets_add(scenario->secrets, "env." SIM_SERVER_PASSWORD_VARIABLE, password,
                             strlen(password), false);
+        }
+        if (exporter->schema != NULL) {
+            sim_flyway_add_secrets(exporter->schema, scenario->secrets);
         }
         reaches_outside = reaches_outside || exporter->path != NULL || exporter->url != NULL;
     }

@@ -11,6 +11,7 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/cleanup.h"
 #include "sim/sinks/database/private/private_servers.h"
+#include "sim/sinks/database/schema_notes.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
 #include "sim/sweep/preload.h"
@@ -145,8 +146,12 @@ bool cli_start_private_servers(const struct sim_scenario *scenario) {
     bool good = true;
     for (uint32_t i = 0; good && i < scenario->exporter_count; i++) {
         const struct sim_exporter_options *exporter = &scenario->exporters[i];
+        if (exporter->sink.is_embedded && exporter->schema != NULL) {
+            sim_schema_notes_publish_files(exporter->database, exporter->schema, scenario->secrets);
+        }
         good = exporter->sink.is_embedded ||
-               sim_private_server_start(exporter->database, exporter->schema, &error);
+               sim_private_server_start(exporter->database, exporter->schema, scenario->secrets,
+                                        &error);
         if (!good) {
             fprintf(stderr, "waggle: exporter %s: %s\n", exporter->id, text_terminate(&error));
         }

@@ -95,7 +95,7 @@ def prepared(name: str, path: str) -> Iterator[str]:
         theirs.close()
         reply = b"".join(iter(lambda: ours.recv(4096), b"")).decode()
         assert reply.startswith("ready "), reply
-        yield reply.removeprefix("ready ")
+        yield reply.removeprefix("ready ").partition("\n")[0]
 
 
 def query_postgresql(path: str, sql: str) -> str:

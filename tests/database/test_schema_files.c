@@ -1,6 +1,7 @@
 /* The files of a schema: their encodings, and Flyway's names, order and placeholders. */
 #include "sim/os/files.h"
 #include "sim/sinks/database/flyway.h"
+#include "sim/sinks/database/flyway_settings.h"
 
 #include <setjmp.h>
 #include <stdint.h>
@@ -135,8 +136,30 @@ static void random_versions_are_sorted_by_their_numbers(void **state) {
 
 #define IN_FOLDER(test) cmocka_unit_test_setup_teardown(test, enter_folder, remove_folder)
 
+static void each_unknown_setting_in_a_random_file_is_named(void **state) {
+    static const char *const lines[] = {"# flyway.k%u=v\n", "flyway.user = %u\r\n",
+                                        "\n  flyway.placeholders.k%u=a=b\n", " flyway.k%u =v\r\n"};
+    (void)state;
+    for (unsigned seed = 1; seed <= 50; seed++) {
+        struct sim_db_names warnings = {0};
+        struct text settings = {0};
+        size_t unknown = 0;
+        for (unsigned i = 0, random = seed; i < 20; i++) {
+            int kind = rand_r(&random) % 4;
+            text_format(&settings, lines[kind], i);
+            unknown += kind == 3;
+        }
+        sim_flyway_check_file("flyway.conf", text_terminate(&settings), SIM_SQLITE_TARGET,
+                              &warnings);
+        assert_int_equal(warnings.count, unknown);
+        sim_db_names_free(&warnings);
+        text_free(&settings);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_unknown_setting_in_a_random_file_is_named),
         IN_FOLDER(a_file_is_decoded_or_has_a_remedy),
         IN_FOLDER(a_folder_has_the_order_of_flyway),
         IN_FOLDER(mistakes_in_a_folder_are_named),

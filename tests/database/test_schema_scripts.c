@@ -131,7 +131,7 @@ static void replication_and_changes_of_the_login_are_ignored(void **state) {
 
 static void expect_database(const char *sql, const char *expected) {
     struct sim_schema_file file = {.text = sim_must_copy(sql)};
-    char *name = MYSQL->assumed_database(&(struct sim_schema_files){&file, 1, 1});
+    char *name = MYSQL->assumed_database(&(struct sim_schema_files){.items = &file, .count = 1});
     assert_string_equal(name != NULL ? name : "", expected);
     free(name);
     free(file.text);

@@ -2,6 +2,7 @@
 #include "sim/sinks/database/flyway.h"
 
 #include "sim/os/files.h"
+#include "sim/sinks/database/flyway_settings.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -186,7 +187,20 @@ static void add_all(const struct plan *plan) {
     for (; next < end && next->role == REPEATABLE; next++) {
         add_migration(plan, next);
     }
-    add_callbacks(plan, "afterMigrateApplied afterMigrate");
+    add_callbacks(plan, "afterMigrateApplied afterMigrate afterMigrateOperationFinish");
+}
+
+/* The other callbacks belong to other commands, or to failures. */
+static void name_omitted_files(const struct plan *plan) {
+    for (size_t i = 0; i < plan->count; i++) {
+        const char *name = basename(plan->scripts[i].path);
+        if (fnmatch("@(@(before|after)EachMigrateStatement?(__*).sql|flyway?(.user).toml)", name,
+                    FNM_EXTMATCH) == 0) {
+            char *warning = cli_text("the file %s is ignored", name);
+            sim_db_names_add(&plan->files->warnings, warning);
+            free(warning);
+        }
+    }
 }
 
 bool sim_flyway_order(char *const *paths, size_t count, struct sim_schema_files *files,
@@ -199,39 +213,13 @@ bool sim_flyway_order(char *const *paths, size_t count, struct sim_schema_files 
     bool is_valid = check_names(&plan, error);
     if (is_valid && count > 0 && plan.scripts[0].role <= REPEATABLE) {
         add_all(&plan);
+        name_omitted_files(&plan);
     }
     free(plan.scripts);
     return is_valid;
 }
 
 /* --- placeholders ----------------------------------------------------------------------------- */
-
-static text_view trimmed(text_view text) {
-    while (text.len > 0 && isspace((unsigned char)text.ptr[0])) {
-        text = (text_view){text.ptr + 1, text.len - 1};
-    }
-    while (text.len > 0 && isspace((unsigned char)text.ptr[text.len - 1])) {
-        text.len--;
-    }
-    return text;
-}
-
-/* The pointer is NULL if neither `variable` nor `key` is set. */
-static text_view setting(const char *settings, const char *key, const char *variable) {
-    const size_t prefix = strlen("flyway.");
-    const char *inherited = getenv(variable);
-    text_view value = TEXT_NONE;
-    for (text_view rest = text_of(settings); rest.len > 0;) {
-        text_view line = text_cut(&rest, '\n'), name = trimmed(text_cut(&line, '='));
-        if (name.len > prefix && memcmp(name.ptr, "flyway.", prefix) == 0) {
-            name = (text_view){name.ptr + prefix, name.len - prefix};
-        }
-        if (name.len == strlen(key) && strncasecmp(name.ptr, key, name.len) == 0) {
-            value = line.len > 0 ? trimmed(line) : text_of("");
-        }
-    }
-    return inherited != NULL ? text_of(inherited) : value;
-}
 
 static bool put_value(const struct sim_schema_file *file, text_view name, const char *settings,
                       struct text *out, struct text *error) {
@@ -240,7 +228,7 @@ static bool put_value(const struct sim_schema_file *file, text_view name, const 
     for (char *c = variable; *c != '\0'; c++) {
         *c = isalnum((unsigned char)*c) ? (char)toupper((unsigned char)*c) : '_';
     }
-    text_view value = setting(settings, key, variable);
+    text_view value = sim_flyway_setting(settings, key, variable);
     if (value.ptr == NULL) {
         text_format(error,
                     "%s:%zu: the placeholder ${%.*s} has no value. Set the variable %s, or write "
@@ -255,8 +243,8 @@ static bool put_value(const struct sim_schema_file *file, text_view name, const 
 }
 
 bool sim_flyway_expand(struct sim_schema_file *file, const char *settings, struct text *error) {
-    if (text_is(setting(settings, "placeholderReplacement", "FLYWAY_PLACEHOLDER_REPLACEMENT"),
-                "false")) {
+    const char *variable = "FLYWAY_PLACEHOLDER_REPLACEMENT";
+    if (text_is(sim_flyway_setting(settings, "placeholderReplacement", variable), "false")) {
         return true;
     }
     struct text out = {0};

@@ -6,6 +6,7 @@
 #include "sim/os/gunzip.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/flyway.h"
+#include "sim/sinks/database/flyway_settings.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -112,31 +113,60 @@ static bool list_files(const char *folder, struct sim_db_names *paths, struct te
     return good;
 }
 
-static bool add_settings(struct text *settings, const char *stem, const char *ending,
-                         struct text *error) {
+/* What the migrations of a folder have in common. */
+struct project {
+    struct sim_schema_target target;
+    struct sim_schema_files *files;
+    struct text settings;
+};
+
+static bool add_settings(const struct project *project, const char *stem, const char *ending,
+                         struct text *settings, struct text *error) {
     char *path = cli_text("%s%s", stem, ending), *text = NULL;
     bool good = access(path, F_OK) != 0 || read_text(path, &text, error);
-    text_format(settings, "%s\n", text != NULL ? text : "");
+    if (good && text != NULL) {
+        text_format(settings, "%s\n", text);
+        sim_flyway_check_file(path, text, project->target, &project->files->warnings);
+    }
     free(text);
     free(path);
     return good;
 }
 
+static bool read_project(const char *folder, struct project *project, struct text *error) {
+    struct sim_schema_files *files = project->files;
+    bool good = add_settings(project, folder, "/flyway.conf", &project->settings, error);
+    sim_flyway_check_variables(folder, project->target, &files->warnings);
+    text_terminate(&project->settings);
+    if (project->target.has_schemas) {
+        sim_flyway_read_schemas(project->settings.ptr, files);
+    }
+    if (files->schemas.count > 0) {
+        project->target.default_schema = files->schemas.items[0];
+    }
+    return good;
+}
+
 /* The timestamp is fixed, so that every command starts from the same rows. */
-static bool read_migration(const char *folder, struct sim_schema_target target,
-                           struct sim_schema_file *file, struct text *error) {
-    const char *const built_in[][2] = {
-        {"defaultSchema", target.default_schema}, {"database", target.database},
-        {"filename", basename(file->path)},       {"user", target.user},
-        {"timestamp", "2000-01-01 00:00:00"},     {"table", "flyway_schema_history"}};
+static bool read_migration(const struct project *project, struct sim_schema_file *file,
+                           struct text *error) {
+    struct sim_schema_target target = project->target;
+    text_view table = sim_flyway_setting(project->settings.ptr, "table", "FLYWAY_TABLE");
+    const char *const built_in[][2] = {{"defaultSchema", target.default_schema},
+                                       {"database", target.database},
+                                       {"filename", basename(file->path)},
+                                       {"user", target.user},
+                                       {"timestamp", "2000-01-01 00:00:00"}};
     struct text settings = {0};
     for (size_t i = 0; i < sizeof built_in / sizeof built_in[0]; i++) {
         if (built_in[i][1] != NULL) {
             text_format(&settings, "placeholders.flyway:%s=%s\n", built_in[i][0], built_in[i][1]);
         }
     }
-    bool good = add_settings(&settings, folder, "/flyway.conf", error) &&
-                add_settings(&settings, file->path, ".conf", error) &&
+    table = table.len > 0 ? table : text_of("flyway_schema_history");
+    text_format(&settings, "placeholders.flyway:table=%.*s\n%s", TEXT_ARG(table),
+                project->settings.ptr);
+    bool good = add_settings(project, file->path, ".conf", &settings, error) &&
                 read_text(file->path, &file->text, error) &&
                 sim_flyway_expand(file, text_terminate(&settings), error);
     text_free(&settings);
@@ -157,12 +187,15 @@ static bool reject_empty(const char *folder, struct text *error) {
 static bool read_folder(const char *folder, struct sim_schema_target target,
                         struct sim_schema_files *files, struct text *error) {
     struct sim_db_names paths = {0};
+    struct project project = {.target = target, .files = files};
     bool good = list_files(folder, &paths, error) &&
                 sim_flyway_order(paths.items, paths.count, files, error) &&
-                (files->count > 0 || reject_empty(folder, error));
+                (files->count > 0 || reject_empty(folder, error)) &&
+                read_project(folder, &project, error);
     for (size_t i = 0; good && i < files->count; i++) {
-        good = read_migration(folder, target, &files->items[i], error);
+        good = read_migration(&project, &files->items[i], error);
     }
+    text_free(&project.settings);
     sim_db_names_free(&paths);
     return good;
 }
@@ -176,7 +209,8 @@ bool sim_schema_files_read(const char *path, struct sim_schema_target target,
         *ret_files = (struct sim_schema_files){0};
         good = read_folder(path, target, ret_files, error);
     } else {
-        *ret_files = (struct sim_schema_files){sim_must_zeros(sizeof *ret_files->items), 1, 1};
+        *ret_files = (struct sim_schema_files){
+            .items = sim_must_zeros(sizeof *ret_files->items), .count = 1, .capacity = 1};
         ret_files->items->path = sim_must_copy(path);
         good = read_text(path, &ret_files->items->text, error) &&
                (ret_files->items->text[0] != '\0' ||
@@ -194,6 +228,8 @@ void sim_schema_files_free(struct sim_schema_files *files) {
         free(files->items[i].text);
     }
     free(files->items);
+    sim_db_names_free(&files->schemas);
+    sim_db_names_free(&files->warnings);
     *files = (struct sim_schema_files){0};
 }
 

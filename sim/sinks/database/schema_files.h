@@ -3,6 +3,7 @@
 #define SIM_DATABASE_SCHEMA_FILES_H
 
 #include "sim/base/text.h"
+#include "sim/sinks/database/driver.h"
 
 enum sim_schema_kind { SIM_SCHEMA_SCRIPT, SIM_SCHEMA_MIGRATION, SIM_SCHEMA_CALLBACK };
 
@@ -18,12 +19,17 @@ struct sim_schema_file {
 struct sim_schema_files {
     struct sim_schema_file *items;
     size_t count, capacity;
+    struct sim_db_names schemas; /* that Flyway's settings name, with the default one first */
+    bool creates_schemas;
+    struct sim_db_names warnings; /* about files and settings that are ignored */
 };
 
 /* The values of ${flyway:defaultSchema}, ${flyway:database} and ${flyway:user}; NULL = none. */
 struct sim_schema_target {
     const char *default_schema, *database, *user;
+    bool has_schemas; /* Flyway's settings can choose another default schema */
 };
+#define SIM_SQLITE_TARGET ((struct sim_schema_target){.default_schema = "main"})
 
 /* After a failure, `ret_files` is empty, and `error` has the file, the problem and a remedy. */
 bool sim_schema_files_read(const char *path, struct sim_schema_target target,

@@ -68,8 +68,7 @@ static bool apply_file(sqlite3 *db, const struct sim_schema_file *file, struct t
 
 bool sim_sqlite_apply_schema(sqlite3 *db, const char *schema, struct text *error) {
     struct sim_schema_files files;
-    struct sim_schema_target target = {.default_schema = "main"};
-    bool good = sim_schema_files_read(schema, target, &files, error);
+    bool good = sim_schema_files_read(schema, SIM_SQLITE_TARGET, &files, error);
     int64_t deadline = cli_monotonic_ns() + SIM_DB_TIMEOUT_S * INT64_C(1000000000);
     sim_sqlite.sqlite3_set_authorizer(db, authorize, NULL);
     sim_sqlite.sqlite3_progress_handler(db, STEPS_BETWEEN_CLOCK_CHECKS, is_late, &deadline);

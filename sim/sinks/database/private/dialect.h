@@ -16,6 +16,8 @@ struct sim_repair {
     struct text sql;   /* a rule changes it, or empties it to skip the statement */
     struct text first; /* SQL to run before it */
     struct text note;  /* tells the user of a change that the exporter could notice */
+    bool keeps_meaning; /* of a statement that was rewritten, so it needs no note */
+    bool changes_privileges;
 };
 
 struct sim_repair_rule {
@@ -30,6 +32,8 @@ struct sim_schema_dialect {
     char quote; /* of names in SQL */
 
     const char *ignored;    /* statements that are never sent */
+    /* Skipping or rewriting a statement is a warning, unless it matches one of these two. */
+    const char *harmless, *privileges;
     const char *system;     /* those that would replace the server's own tables; may be NULL */
     const char *incomplete; /* the error of a routine that was split too early; may be NULL */
     const struct sim_repair_rule *rules; /* the last one matches everything, and has a remedy */
@@ -42,7 +46,7 @@ struct sim_schema_dialect {
 
     const char *begin_migration, *end_migration; /* SQL, as is the rest; may be NULL */
     const char *list_databases, *list_tables;
-    const char *finish; /* its rows are notes for the user; may be NULL */
+    const char *finish; /* its rows are notes (schema_notes.h); may be NULL */
 };
 
 extern const struct sim_schema_dialect sim_postgresql_dialect, sim_mysql_dialect;

@@ -87,6 +87,8 @@ static bool remove_mode(struct sim_repair *repair) {
     text_view mode = repair->subject;
     const char *found = memmem(repair->sql.ptr, repair->sql.len, mode.ptr, mode.len);
     if (found != NULL) {
+        text_format(&repair->note, "the server lacks the SQL mode %.*s, so it is left out\n",
+                    TEXT_ARG(mode));
         sim_sql_replace(&repair->sql, (text_view){found, mode.len}, "");
     }
     return found != NULL;
@@ -192,13 +194,18 @@ static char *assumed_database(const struct sim_schema_files *files) {
 
 const struct sim_schema_dialect sim_mysql_dialect = {
     .syntax = SIM_SCRIPT_MYSQL,
-    .target = {"waggle", "waggle", "tester"},
+    .target = {"waggle", "waggle", "tester", true},
     .quote = '`',
     /* A replica would connect to the team's server. */
     .ignored = "@(@(CREATE|CREATE OR REPLACE|ALTER|DROP|RENAME) @(USER|ROLE)|GRANT|REVOKE|"
                "SET @(PASSWORD|ROLE|DEFAULT ROLE)|FLUSH PRIVILEGES|"
                "SET * @(gtid_purged|gtid_slave_pos)|CHANGE @(MASTER|REPLICATION)|"
                "@(START|STOP) @(SLAVE|REPLICA|ALL)|WARNINGS|NOWARNING|EXIT|QUIT) *",
+    .harmless = "@(@(DROP|ALTER * DROP|CREATE @(DATABASE|SCHEMA)|"
+                "SET * @(gtid_purged|gtid_slave_pos)|WARNINGS|NOWARNING|EXIT|QUIT) *|"
+                "SET !(*GLOBAL*|*PERSIST*))",
+    .privileges = "@(@(CREATE|CREATE OR REPLACE|ALTER|DROP|RENAME) @(USER|ROLE)|GRANT|REVOKE|"
+                  "SET @(PASSWORD|ROLE|DEFAULT ROLE)|FLUSH PRIVILEGES) *",
     .system = "@(CREATE|DROP) DATABASE ?(IF ?(NOT )EXISTS )mysql *",
     .incomplete = "* near '' at line *",
     .rules = rules,

@@ -1,6 +1,7 @@
 /* Adapts dumps and migrations to a private PostgreSQL (dialect.h). Its messages are in English. */
 #include "sim/os/files.h"
 #include "sim/sinks/database/private/dialect.h"
+#include "sim/sinks/database/schema_notes.h"
 #include "sim/sinks/wire/sql.h"
 
 #define LOCALE_NOTE "a locale of the schema is not installed, so the locale C replaces it"
@@ -30,6 +31,7 @@ static bool create_role(struct sim_repair *repair) {
     text_add(&repair->first, "CREATE ROLE ");
     sim_sql_put_name(&repair->first, repair->subject, '"');
     text_add(&repair->first, " SUPERUSER NOLOGIN");
+    repair->changes_privileges = true;
     return true;
 }
 
@@ -56,6 +58,7 @@ static bool use_current_database(struct sim_repair *repair) {
     struct text current = {0};
     sim_sql_put_name(&current, text_of(repair->database), '"');
     sim_sql_replace(&repair->sql, name, text_terminate(&current));
+    repair->keeps_meaning = true;
     text_free(&current);
     return true;
 }
@@ -70,6 +73,7 @@ static bool remove_tablespace(struct sim_repair *repair) {
                           sim_sql_is_one_of(next(repair, &end), "TABLESPACE"));
         if (is_clause && sim_repair_names(repair, next_after(repair, "=", &end))) {
             sim_sql_replace(&repair->sql, text_between(first.ptr, repair->sql.ptr + end), "");
+            repair->keeps_meaning = true;
             return true;
         }
     }
@@ -208,29 +212,68 @@ static char *selected_database(text_view sql) {
 
 #define TABLES " FROM pg_tables WHERE schemaname !~ '^(pg_|information_schema$)'"
 
+/* The settings of the schema's roles, which apply in this database. */
+#define ROLE_SETTINGS                                                                              \
+    "(SELECT rolname, split_part(s, '=', 1) AS key, substr(s, strpos(s, '=') + 1) AS value"        \
+    " FROM pg_db_role_setting JOIN pg_roles r ON r.oid = setrole, unnest(setconfig) s"             \
+    " WHERE rolname <> current_user AND setdatabase IN"                                            \
+    " (0, (SELECT oid FROM pg_database WHERE datname = current_database()))) AS settings"
+#define PATHS                                                                                      \
+    "(SELECT rolname, replace(value, '\"$user\"', quote_ident(rolname)) AS value FROM "            \
+    ROLE_SETTINGS " WHERE key = 'search_path' UNION SELECT rolname, quote_ident(rolname)"          \
+    " FROM pg_roles WHERE rolname <> current_user AND rolname IN (SELECT schemaname" TABLES "))"   \
+    " AS paths"
+#define TABLES_ON_PATH                                                                             \
+    "(SELECT count(*)" TABLES " AND schemaname <> 'public' AND"                                    \
+    " quote_ident(schemaname) = ANY (string_to_array(value, ', ')))"
+#define HAS_CHOSEN "current_setting('waggle.roles', true) <> ''"
+#define WARN(format) "SELECT format('" SIM_SCHEMA_WARNING format "', "
+
 /* The exporter logs in as `postgres`, so it needs the search path of the team's role: the one that
  * the schema sets, or the schema with the role's name. Adding any other schema would hide the bug
- * of an exporter that forgets its own SET search_path when it reconnects. */
+ * of an exporter that forgets its own SET search_path when it reconnects. Nothing says which role
+ * is the exporter's, so paths with more tables come first, and other settings are only named. */
 static const char finish[] =
-    "DO $$DECLARE path text := concat_ws(', ',"
-    "  (SELECT string_agg(DISTINCT substr(s, 13), ', ') FROM pg_db_role_setting,"
-    "   unnest(setconfig) s WHERE setrole <> 0 AND s LIKE 'search_path=%'),"
-    "  (SELECT string_agg(DISTINCT quote_ident(schemaname), ', ')" TABLES
-    "   AND schemaname IN (SELECT rolname FROM pg_roles WHERE rolname <> current_user)));"
-    " BEGIN IF path <> '' AND"
+    "DO $$DECLARE path text; roles text; BEGIN"
+    " SELECT string_agg(value, ', ' ORDER BY " TABLES_ON_PATH " DESC, value) INTO path"
+    "  FROM (SELECT DISTINCT value FROM " PATHS ") AS each;"
+    " SELECT string_agg(DISTINCT rolname::text, ', ') INTO roles FROM " PATHS ";"
+    " IF path <> '' AND"
     "  (SELECT source = 'default' FROM pg_settings WHERE name = 'search_path') THEN"
     "  path := CASE WHEN EXISTS (SELECT" TABLES " AND schemaname = 'public')"
     "   THEN 'public, ' || path ELSE path || ', public' END;"
     "  EXECUTE format('ALTER DATABASE %I SET search_path = %s', current_database(), path);"
-    "  PERFORM set_config('search_path', path, false);"
+    "  PERFORM set_config('search_path', path, false), set_config('waggle.roles', roles, false);"
     " END IF; END$$;"
-    "SELECT format('no table is on the search path. If the exporter does not name their schema, "
-    "add `ALTER DATABASE %I SET search_path = %I;`', current_database(), min(schemaname::text))"
-    TABLES " HAVING NOT bool_or(schemaname = ANY (current_schemas(false)))";
+    "SELECT format('%sthe exporter gets the search path %s, from the role%s %s. To choose another, "
+    "add `ALTER DATABASE %I SET search_path = ...;`',"
+    " CASE WHEN count(DISTINCT value) > 1 THEN '" SIM_SCHEMA_WARNING "' ELSE '" SIM_SCHEMA_REMARK
+    "' END, current_setting('search_path'), CASE WHEN count(DISTINCT rolname) > 1 THEN 's' END,"
+    " current_setting('waggle.roles', true), current_database())"
+    " FROM " PATHS " HAVING " HAS_CHOSEN ";"
+    WARN("the role %s sets %s, which the exporter does not get. If that role is the exporter''s, "
+         "use `ALTER DATABASE %I SET` instead")
+    " rolname, string_agg(DISTINCT key, ', '), current_database()) FROM " ROLE_SETTINGS
+    " WHERE key <> 'search_path' OR (" HAS_CHOSEN ") IS NOT TRUE GROUP BY rolname ORDER BY rolname;"
+    WARN("the connection limit of %s does not apply to the exporter")
+    " string_agg(name, ', ' ORDER BY name)) FROM (SELECT rolname::text AS name FROM pg_roles"
+    " WHERE rolconnlimit > 0 UNION SELECT datname::text FROM pg_database WHERE datconnlimit > 0)"
+    " AS limited HAVING count(*) > 0;"
+    WARN("the row security of %s does not apply to the exporter")
+    " string_agg(tablename::text, ', ' ORDER BY tablename))" TABLES
+    " AND rowsecurity HAVING count(*) > 0;"
+    WARN("ALTER SYSTEM has no effect on %s. Use `ALTER DATABASE %I SET` instead")
+    " string_agg(name, ', ' ORDER BY name), current_database()) FROM pg_file_settings f"
+    " WHERE sourcefile LIKE '%auto.conf' AND NOT EXISTS (SELECT FROM pg_settings s"
+    " WHERE s.name = f.name AND s.sourcefile = f.sourcefile) HAVING count(*) > 0;"
+    "SELECT format('" SIM_SCHEMA_REMARK "no table is on the search path. If the exporter does not "
+    "name their schema, add `ALTER DATABASE %I SET search_path = %I;`', current_database(),"
+    " min(schemaname::text))" TABLES
+    " HAVING NOT bool_or(schemaname = ANY (current_schemas(false)))";
 
 const struct sim_schema_dialect sim_postgresql_dialect = {
     .syntax = SIM_SCRIPT_POSTGRESQL,
-    .target = {"public", "waggle", "postgres"},
+    .target = {"public", "waggle", "postgres", true},
     .quote = '"',
     /* A subscription would connect to the team's server, and a tablespace would use its folder. */
     .ignored = "@(\\ @(c|connect|restrict|unrestrict|echo|timing|encoding SQL_ASCII|"
@@ -239,6 +282,12 @@ const struct sim_schema_dialect sim_postgresql_dialect = {
                "DROP DATABASE ?(IF EXISTS )@(postgres|template1)|"
                "ALTER @(ROLE|USER) @(postgres|CURRENT_USER) "
                "?(* )@(PASSWORD|NOSUPERUSER|NOLOGIN)) *",
+    /* A session's own settings end with it, and a tablespace only says where data is kept. */
+    .harmless = "@(\\|SET|RESET|DROP|ALTER * DROP|SELECT * @(lo_unlink|pg_restore_*_stats)|"
+                "CREATE OR REPLACE VIEW * AS SELECT NULL|CREATE @(DATABASE|SCHEMA)|COMMENT ON|"
+                "* TABLESPACE|ALTER DATABASE * OWNER TO) *",
+    .privileges = "@(" PRIVILEGES "|@(CREATE @(ROLE|USER|GROUP)|SECURITY LABEL) *|"
+                  "ALTER @(ROLE|USER) !(* SET *))",
     .rules = rules,
     .selected_database = selected_database,
     .begin_migration = "BEGIN",

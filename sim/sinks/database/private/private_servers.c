@@ -7,6 +7,7 @@
 #include "sim/os/secrets/environment.h"
 #include "sim/os/shared_values.h"
 #include "sim/sinks/database/private/supervisor.h"
+#include "sim/sinks/database/schema_notes.h"
 #include "waggle/base/hash.h"
 
 #include <errno.h>
@@ -137,7 +138,8 @@ static void unset_tls_variables(const struct sim_recipe *recipe) {
     }
 }
 
-static bool start(const char *database, const char *schema, struct text *error) {
+static bool start(const char *database, const char *schema, const struct sim_secrets *secrets,
+                  struct text *error) {
     char *name = sim_env_expand(database, SIM_ENV_PLAIN);
     struct text reply = {0};
     const struct sim_recipe *recipe = sim_recipe_named(name);
@@ -154,9 +156,15 @@ static bool start(const char *database, const char *schema, struct text *error) 
     size_t prefix = strlen(SIM_SUPERVISOR_READY);
     bool is_ready = strncmp(text_terminate(&reply), SIM_SUPERVISOR_READY, prefix) == 0;
     if (is_ready) {
+        char *notes = reply.ptr + strcspn(reply.ptr, "\n");
+        if (*notes != '\0') {
+            *notes = '\0';
+            sim_schema_notes_publish(database, schema, notes + 1, secrets);
+        }
         sim_shared_values_init();
         sim_shared_put(key_of(database, schema), reply.ptr + prefix);
     } else {
+        sim_secrets_mask_text(secrets, reply.ptr);
         text_format(error, "cannot start a private %s: %s", recipe->title, reply.ptr);
     }
     text_free(&reply);
@@ -164,7 +172,8 @@ static bool start(const char *database, const char *schema, struct text *error) 
     return is_ready;
 }
 
-bool sim_private_server_start(const char *database, const char *schema, struct text *error) {
+bool sim_private_server_start(const char *database, const char *schema,
+                              const struct sim_secrets *secrets, struct text *error) {
     const struct sim_recipe *recipe = sim_private_server_recipe(database);
     if (schema != NULL && (recipe == NULL || recipe->dialect == NULL)) {
         text_add(error, SIM_SCHEMA_NEEDS);
@@ -176,5 +185,5 @@ bool sim_private_server_start(const char *database, const char *schema, struct t
     char *url = sim_private_server_url(database, schema);
     bool is_running = url != NULL;
     free(url);
-    return is_running || start(database, schema, error);
+    return is_running || start(database, schema, secrets, error);
 }

@@ -7,6 +7,7 @@
 #ifndef SIM_DATABASE_PRIVATE_SERVERS_H
 #define SIM_DATABASE_PRIVATE_SERVERS_H
 
+#include "sim/os/secrets/secrets.h"
 #include "sim/sinks/database/private/recipes.h"
 
 #define SIM_SERVER_PASSWORD_VARIABLE "WAGGLE_SERVER_PASSWORD"
@@ -21,7 +22,8 @@ const char *sim_private_server_stand_in(const char *database);
 /* The same for all servers and processes of a command. */
 const char *sim_private_server_password(void);
 /* Unless it is running, or `database` is a URL. It ends with this process. */
-bool sim_private_server_start(const char *database, const char *schema, struct text *error);
+bool sim_private_server_start(const char *database, const char *schema,
+                              const struct sim_secrets *secrets, struct text *error);
 /* The caller frees it. NULL if that server was not started. */
 char *sim_private_server_url(const char *database, const char *schema);
 

@@ -4,6 +4,7 @@
 #include "sim/os/files.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/private/dialect.h"
+#include "sim/sinks/database/schema_notes.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -23,10 +24,12 @@ struct job {
     const struct sim_schema_dialect *dialect;
     const struct sim_db_scripts *driver;
     struct sim_db_url *url;
+    const struct sim_schema_files *files;
     void *session; /* in the URL's database; may be NULL */
     struct place place, latest_switch;
     bool has_created;
-    struct sim_db_names notes;
+    struct sim_db_names notes;   /* each begins with its kind */
+    struct sim_db_names changed; /* the kinds of statement that have a warning */
     struct text cause; /* of the latest failure */
     const char *remedy;
 };
@@ -42,6 +45,56 @@ static bool reject(struct job *job, const char *cause, const char *remedy) {
     text_add(&job->cause, cause);
     job->remedy = remedy;
     return false;
+}
+
+/* --- notes ------------------------------------------------------------------------------------ */
+
+/* Frees `text`. */
+static void add_note(struct job *job, char *text) {
+    sim_db_names_add(&job->notes, text);
+    free(text);
+}
+
+static void note_privileges(struct job *job) {
+    sim_db_names_add(&job->notes, SIM_SCHEMA_REMARK
+                     "the exporter is an administrator, so the schema's privileges are not tested");
+}
+
+/* Names the first statement that begins with these two words. The rest of it may be secret. */
+static void note_change(struct job *job, text_view sql, const char *how) {
+    char *outline = sim_script_outline(job->dialect->syntax, sql);
+    text_view rest = text_of(outline), verb = text_cut(&rest, ' '), noun = text_cut(&rest, ' ');
+    char *kind = cli_text("%.*s %.*s", TEXT_ARG(verb), TEXT_ARG(noun));
+    if (sim_script_matches(outline, job->dialect->privileges)) {
+        note_privileges(job);
+    } else if (!sim_script_matches(outline, job->dialect->harmless)) {
+        bool is_first = !sim_db_names_have(&job->changed, kind);
+        sim_db_names_add(&job->changed, kind);
+        add_note(job, is_first ? cli_text(SIM_SCHEMA_WARNING "%s:%zu: this %s %s",
+                                          basename(job->place.file->path),
+                                          sim_schema_line(job->place.file, sql.ptr), kind, how)
+                               : cli_text(SIM_SCHEMA_WARNING "a further %s %s", kind, how));
+    }
+    free(kind);
+    free(outline);
+}
+
+/* A rule need not have a note of its own. `prepared`: the statement as it was first tried. */
+static void note_repair(struct job *job, text_view sql, const char *prepared,
+                        struct sim_repair *repair) {
+    if (repair->changes_privileges) {
+        note_privileges(job);
+    }
+    if (repair->sql.len == 0) {
+        note_change(job, sql, "is skipped, because the server rejects it");
+    } else if (repair->note.len == 0 && !repair->keeps_meaning &&
+               !text_is(text_all(&repair->sql), prepared)) {
+        note_change(job, sql, "is changed, because the server rejects it");
+    }
+    char *rest = text_terminate(&repair->note);
+    for (const char *note; (note = strtok_r(rest, "\n", &rest)) != NULL;) {
+        add_note(job, cli_text(SIM_SCHEMA_WARNING "%s", note));
+    }
 }
 
 /* --- databases -------------------------------------------------------------------------------- */
@@ -110,7 +163,8 @@ static bool choose_database(struct job *job) {
         job->place = has_switched ? job->latest_switch : job->place;
     }
     if (found.count == 0) {
-        sim_db_names_add(&job->notes, "it creates no table, so the exporter must create its own");
+        sim_db_names_add(&job->notes, SIM_SCHEMA_REMARK
+                         "it creates no table, so the exporter must create its own");
     }
     const char *fallback = strcmp(current, "mysql") == 0 ? job->dialect->target.database : current;
     good = good && connect_to(job, found.count == 1 ? found.items[0] : fallback);
@@ -130,6 +184,11 @@ static bool repair_statement(struct job *job, struct sim_repair *repair) {
                 (repair->first.len == 0 || job->driver->execute(job->session,
                                                                 text_all(&repair->first), TEXT_NONE,
                                                                 NULL, &ignored));
+    if (good &&
+        sim_script_matches(text_terminate(&repair->first), "*CREATE @(SCHEMA|DATABASE) *")) {
+        add_note(job, cli_text(SIM_SCHEMA_REMARK "Waggle has created what was missing: %s",
+                               repair->error));
+    }
     text_free(&ignored);
     return good;
 }
@@ -142,16 +201,17 @@ static bool execute(struct job *job, struct sim_statement statement) {
     if (job->dialect->prepare != NULL) {
         job->dialect->prepare(&repair.sql);
     }
+    char *prepared = sim_must_copy(text_terminate(&repair.sql));
     do {
         job->cause.len = 0;
         job->remedy = NULL;
         is_done = repair.sql.len == 0 || job->driver->execute(job->session, text_all(&repair.sql),
                                                               statement.rows, NULL, &job->cause);
     } while (!is_done && repairs++ < REPAIRS_MAX && repair_statement(job, &repair));
-    char *rest = text_terminate(&repair.note);
-    for (const char *note; (note = strtok_r(rest, "\n", &rest)) != NULL;) {
-        sim_db_names_add(&job->notes, note);
+    if (is_done) {
+        note_repair(job, statement.sql, prepared, &repair);
     }
+    free(prepared);
     sim_repair_free(&repair);
     return is_done;
 }
@@ -186,6 +246,8 @@ static bool apply_statement(struct job *job, struct sim_script *script,
         good = reject(job, "this would replace the server's own tables", ONE_DATABASE);
     } else if (!sim_script_matches(outline, dialect->ignored)) {
         good = execute_whole(job, script, statement, outline);
+    } else {
+        note_change(job, statement.sql, "is skipped");
     }
     free(database);
     free(outline);
@@ -228,6 +290,9 @@ static bool write_client_input(struct job *job, struct sim_script script) {
             copy[i] = copy[i] == '\n' ? '\n' : ' ';
         }
         job->place.at = each.sql.ptr;
+        if (is_ignored) {
+            note_change(job, each.sql, "is skipped");
+        }
         good = !is_command || !names_host(each.sql) ||
                reject(job, "this would connect to another server", "Name only the database");
         free(outline);
@@ -256,20 +321,52 @@ static bool apply_with_client(struct job *job, text_view text) {
     return false;
 }
 
+/* As in Flyway, PostgreSQL's default schema goes in front of the search path. */
+static bool begin_migration(struct job *job) {
+    const struct sim_db_names *schemas = &job->files->schemas;
+    if (schemas->count == 0 || job->dialect->syntax != SIM_SCRIPT_POSTGRESQL) {
+        return query(job, job->dialect->begin_migration, NULL);
+    }
+    struct sim_db_names path = {0};
+    struct text sql = {0};
+    bool good = query(job, "SHOW search_path", &path);
+    text_add(&sql, "SET search_path = ");
+    sim_sql_put_name(&sql, text_of(schemas->items[0]), job->dialect->quote);
+    if (path.count > 0 && path.items[0][0] != '\0' && strcmp(path.items[0], "\"\"") != 0) {
+        text_format(&sql, ", %s", path.items[0]);
+    }
+    good = good && query(job, text_terminate(&sql), NULL) &&
+           query(job, job->dialect->begin_migration, NULL);
+    sim_db_names_free(&path);
+    text_free(&sql);
+    return good;
+}
+
+/* In MySQL, a schema is a database. */
+static bool create_schemas(struct job *job) {
+    const struct sim_db_names *schemas = &job->files->schemas;
+    bool good = true;
+    for (size_t i = 0; good && job->files->creates_schemas && i < schemas->count; i++) {
+        good = run_on_name(job, "CREATE SCHEMA IF NOT EXISTS ", schemas->items[i]);
+    }
+    return good && (schemas->count == 0 || job->dialect->syntax == SIM_SCRIPT_POSTGRESQL ||
+                    switch_to(job, schemas->items[0]));
+}
+
 static bool apply_file(struct job *job, const struct sim_schema_file *file) {
     struct sim_script script = {job->dialect->syntax, .text = text_of(file->text)};
-    bool is_migration = file->kind == SIM_SCHEMA_MIGRATION;
+    bool is_of_flyway = file->kind != SIM_SCHEMA_SCRIPT;
     job->place = (struct place){file, file->text};
     if (job->server->recipe->client != NULL && needs_client(job, script)) {
         return write_client_input(job, script) && apply_with_client(job, script.text);
     }
-    bool good = file->kind == SIM_SCHEMA_SCRIPT || query(job, job->dialect->begin_migration, NULL);
+    bool good = !is_of_flyway || begin_migration(job);
     for (struct sim_statement each; good && sim_script_next(&script, &each);) {
         good = sim_server_is_needed() ? apply_statement(job, &script, each)
                                       : reject(job, "interrupted", "Run the command again");
     }
     return good && query(job, "COMMIT", NULL) &&
-           (!is_migration || query(job, job->dialect->end_migration, NULL));
+           (!is_of_flyway || query(job, job->dialect->end_migration, NULL));
 }
 
 static bool apply_all(struct job *job, const struct sim_schema_files *files) {
@@ -277,6 +374,7 @@ static bool apply_all(struct job *job, const struct sim_schema_files *files) {
     char *assumed = dialect->assumed_database != NULL ? dialect->assumed_database(files) : NULL;
     bool good = connect_to(job, job->url->database) && (assumed == NULL || switch_to(job, assumed));
     free(assumed);
+    good = good && create_schemas(job);
     for (size_t i = 0; good && i < files->count; i++) {
         good = apply_file(job, &files->items[i]);
     }
@@ -284,13 +382,16 @@ static bool apply_all(struct job *job, const struct sim_schema_files *files) {
 }
 
 bool sim_schema_apply(const struct sim_private_server *server, const struct sim_schema_files *files,
-                      struct sim_db_url *url, struct text *error) {
-    struct job job = {server, server->recipe->dialect, url->server->driver->scripts, url,
+                      struct sim_db_url *url, struct text *notes, struct text *error) {
+    struct job job = {server,
+                      server->recipe->dialect,
+                      url->server->driver->scripts,
+                      url,
+                      files,
                       .place = {files->items, files->items->text}};
     bool good = apply_all(&job, files);
-    for (size_t i = 0; good && i < job.notes.count; i++) {
-        fprintf(stderr, "waggle: schema: %s\n", job.notes.items[i]);
-    }
+    sim_schema_notes_write(&files->warnings, SIM_SCHEMA_WARNING, notes);
+    sim_schema_notes_write(&job.notes, "", notes);
     if (!good) {
         text_format(error, "%s:%zu: %s\n  %s", job.place.file->path,
                     sim_schema_line(job.place.file, job.place.at), text_terminate(&job.cause),
@@ -300,6 +401,7 @@ bool sim_schema_apply(const struct sim_private_server *server, const struct sim_
         job.driver->close(job.session);
     }
     sim_db_names_free(&job.notes);
+    sim_db_names_free(&job.changed);
     text_free(&job.cause);
     return good;
 }

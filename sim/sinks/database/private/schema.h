@@ -7,8 +7,8 @@
 #include "sim/sinks/database/url.h"
 
 /* Starts in the URL's database, and changes the URL to the one that has the tables afterwards. An
- * error has the file, the line and a remedy. */
+ * error has the file, the line and a remedy. `notes` gets lines as in schema_notes.h. */
 bool sim_schema_apply(const struct sim_private_server *server, const struct sim_schema_files *files,
-                      struct sim_db_url *url, struct text *error);
+                      struct sim_db_url *url, struct text *notes, struct text *error);
 
 #endif

@@ -138,16 +138,20 @@ static bool listen_on_free_port(struct sim_private_server *server, struct text *
 static bool finish(const struct sim_private_server *server, const struct sim_schema_files *schema,
                    struct text *reply) {
     struct sim_db_url url;
+    struct text notes = {0};
     bool is_ready = parse_url(server, &url) && (url.server->driver->initialise == NULL ||
                                                 url.server->driver->initialise(&url, reply));
     if (is_ready && server->recipe->print_zones != NULL) {
         sim_server_load_time_zones(server, &url);
     }
-    is_ready = is_ready && (schema->count == 0 || sim_schema_apply(server, schema, &url, reply));
+    is_ready =
+        is_ready && (schema->count == 0 || sim_schema_apply(server, schema, &url, &notes, reply));
     if (is_ready) {
         text_add(reply, SIM_SUPERVISOR_READY);
         sim_db_url_write(&url, &url.address, url.database, reply);
+        text_put(reply, text_all(&notes));
     }
+    text_free(&notes);
     sim_db_url_free(&url);
     return is_ready;
 }

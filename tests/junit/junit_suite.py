@@ -320,7 +320,7 @@ def a_password_is_on_no_command_line_and_in_no_file():
     url = f"postgresql://nobody:old-secret@{sink_servers.postgres().address}/postgres?user=nobody"
     cards.run("passwords", "--only steady,close-without-open", WAGGLE_PROGRAM=logs, URL=url)
     # The exporter writes to files. Waggle sees that only with the later login, of `postgres`.
-    cards.expect(1, "skipped passed failure", "the exporter stores none of these records")
+    cards.expect(1, "skipped skipped failure", "never used the sink that Waggle gave it")
     assert "--args" in log.read_text() and "--database" in log.read_text()
     written = [path.read_text(errors="replace") for path in cards.out.rglob("*") if path.is_file()]
     for text in log.read_text(), cards.printed, *written:

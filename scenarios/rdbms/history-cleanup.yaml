@@ -16,5 +16,5 @@ exporters:
         historyCleanupProcessInstanceBatchSize: 15
         minHistoryCleanupInterval: 5s
         maxHistoryCleanupInterval: 20s
-expect: [{ that: service, service: database, figure: deletedRows, min: 3000 }]
+expect: [{ that: service, service: database, figure: deletedRows, min: 2000 }]
 seeds: { demo: 1, ci: 10, nightly: 500 }

@@ -12,5 +12,5 @@ services: [{ id: search, type: search }]
 exporters:
   - { id: webapps, type: camunda, sink: { service: search }, args: { postExport: { batchSize: 1, delayBetweenRuns: 5000 } } }
 expect:
-  - { that: service, service: search, figure: comparedWithLog, min: 25 }
+  - { that: service, service: search, figure: comparedWithLog, min: 15 }
 seeds: { demo: 1, ci: 2, nightly: 10 }

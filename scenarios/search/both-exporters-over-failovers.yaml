@@ -15,6 +15,6 @@ faults:
   - { at: 19s, fault: broker.kill, target: { leaderOf: 2 }, for: 5s }
 expect:
   - { that: service, service: search, figure: storedTwice, max: 0 }
-  - { that: service, service: search, figure: archivedInstances, min: 10 }
-  - { that: service, service: search, figure: comparedWithLog, min: 10 }
+  - { that: service, service: search, figure: archivedInstances, min: 3 }
+  - { that: service, service: search, figure: comparedWithLog, min: 5 }
 seeds: { demo: 1, ci: 3, nightly: 100 }

@@ -6,6 +6,7 @@
 #include "sim/run/story/availability.h"
 #include "sim/run/story/log_sizes.h"
 #include "sim/run/story/usage.h"
+#include "sim/sinks/services/services.h"
 
 #include <stdlib.h>
 
@@ -39,6 +40,9 @@ void sim_end_scenario(struct sim_cluster *c) {
         sim_workload_open_incidents(c->workload, note_incident, end);
     }
     sim_judges_end_scenario(c->judges);
+    if (c->services != NULL && c->phase == SIM_PHASE_VERIFY) { /* else they are unknown */
+        sim_services_end_scenario(c->services);
+    }
     sim_log_sizes_measure(c->log_sizes);
     end->usage = sim_usage_take(c->usage);
     if (c->t0 > 0) {

@@ -179,10 +179,15 @@ static void tell_figures(const struct search_engine *engine) {
     }
 }
 
-static void finish(void *self) {
+static void measure(void *self) {
     struct search *search = self;
     search_engine_advance(&search->engine);
     tell_figures(&search->engine);
+}
+
+static void finish(void *self) {
+    struct search *search = self;
+    search_engine_advance(&search->engine);
     search_growth_finish(&search->engine);
     search->hooks->finish(search->checks);
 }
@@ -204,6 +209,7 @@ const struct sim_service_type sim_search_service = {.create = create,
                                                     .list = list,
                                                     .restored = restored,
                                                     .is_settling = is_settling,
+                                                    .measure = measure,
                                                     .finish = finish,
                                                     .count = count,
                                                     .clear = clear,

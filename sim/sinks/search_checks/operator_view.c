@@ -134,6 +134,12 @@ static bool is_in_question(const struct truth_entity *whole) {
     return whole->is_awaited && !whole->is_wrong && !whole->has_expired;
 }
 
+/* Figures leave out the instances of Waggle's own load, although those are checked too. */
+static bool is_of_scenario(const struct operator_view *view, const struct truth_entity *whole) {
+    return whole->partition == 0 || !sim_service_is_added(view->engine->service, view->exporter,
+                                                          whole->partition, whole->first_position);
+}
+
 /* About view->wanted. */
 __attribute__((format(printf, 3, 4))) static void
 complain(struct operator_view *view, const char *reason, const char *format, ...) {
@@ -144,6 +150,7 @@ complain(struct operator_view *view, const char *reason, const char *format, ...
         return;
     }
     whole->is_wrong = true;
+    view->wrong_added += !is_of_scenario(view, whole);
     if (view->wrong++ < VIEW_MOST_REPORTED && view->tells) {
         va_list list;
         va_start(list, format);
@@ -266,6 +273,7 @@ static void look_at(struct operator_view *view, enum truth_family family) {
         }
         uint32_t whole = truth_at(&view->truth, number)->of_case;
         bool is_instance = family == TRUTH_LIST_VIEW &&
+                           is_of_scenario(view, truth_at(&view->truth, whole)) &&
                            text_equal(hit->id, truth_id(&view->truth, whole, &view->buffer));
         view->instances += is_instance;
         view->archived += is_instance && view_is_archive(hit->index);
@@ -279,7 +287,7 @@ static void look_at(struct operator_view *view, enum truth_family family) {
 
 static void look(struct operator_view *view) {
     struct truth *truth = &view->truth;
-    view->wrong = view->instances = view->archived = 0;
+    view->wrong = view->wrong_added = view->instances = view->archived = 0;
     for (enum truth_family family = 0; family < TRUTH_FAMILIES; family++) {
         look_at(view, family);
     }
@@ -349,7 +357,8 @@ static void choose_cases(struct operator_view *view) {
             sim_service_not_checked(service, VIEW_INVARIANT, view->exporter, reason, 1);
         }
         truth_edit(&view->truth, i)->is_awaited = is_awaited;
-        chosen += is_in_question(truth_at(&view->truth, i));
+        whole = truth_at(&view->truth, i);
+        chosen += is_in_question(whole) && is_of_scenario(view, whole);
     }
     sim_service_figure(service, "comparedWithLog", chosen);
 }
@@ -446,5 +455,5 @@ void operator_view_finish(struct operator_view *view) {
                             !view->pace.is_known);
     sim_service_figure(service, "instances", view->instances);
     sim_service_figure(service, "archivedInstances", view->archived);
-    sim_service_figure(service, "differentFromLog", view->wrong);
+    sim_service_figure(service, "differentFromLog", view->wrong - view->wrong_added);
 }

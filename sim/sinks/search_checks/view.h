@@ -55,6 +55,7 @@ struct operator_view {
     bool is_shared; /* another exporter writes to the same indices */
     uint64_t reported;                   /* while the run goes on */
     uint64_t wrong, instances, archived; /* at the last look */
+    uint64_t wrong_added;                /* the part of `wrong` in Waggle's own load */
 };
 
 static inline bool view_is_archive(const struct search_index *index) {

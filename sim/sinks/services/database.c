@@ -286,15 +286,19 @@ static void describe_retention(const struct sim_service *service, uint32_t expor
 
 static void finish(void *self) {
     struct sim_database *database = self;
-    uint64_t rows = 0, deleted = 0;
-    for (uint32_t i = 0; i < database->part_count; i++) {
-        rows += database->parts[i].rows.count;
-        deleted += database->parts[i].rows.deleted;
-    }
     for (uint32_t e = 0; e < sim_service_scenario(database->service)->exporter_count; e++) {
         if (serves(database, e)) {
             describe_retention(database->service, e);
         }
+    }
+}
+
+static void measure(void *self) {
+    struct sim_database *database = self;
+    uint64_t rows = 0, deleted = 0;
+    for (uint32_t i = 0; i < database->part_count; i++) {
+        rows += database->parts[i].rows.count;
+        deleted += database->parts[i].rows.deleted;
     }
     sim_service_figure(database->service, "commits", database->commits);
     sim_service_figure(database->service, "conflicts", database->conflicts);
@@ -337,6 +341,7 @@ const struct sim_service_type sim_database_service = {.create = create,
                                                       .strike = strike,
                                                       .witness = witness,
                                                       .call = check_acknowledgement,
+                                                      .measure = measure,
                                                       .finish = finish,
                                                       .dump = dump,
                                                       .load_dump = load_dump,

@@ -84,7 +84,7 @@ struct sim_services {
     struct sim_writer *writers;
     struct sim_meter *const *meters; /* by exporter, or NULL */
     const struct sim_exchange_caller *serving; /* NULL = nobody is being served */
-    bool is_healed;
+    bool is_healed, is_measured;
     bool is_purging; /* what is deleted now is no loss, so the checkers are not told */
     uint64_t injected_errors; /* at the last failed call */
     uint64_t felt[SIM_TROUBLE_COUNT];

@@ -51,6 +51,13 @@ wg_position sim_service_last_position(const struct sim_service *service,
     return judges != NULL ? sim_judges_last_position(judges, partition) : WG_POSITION_MAX;
 }
 
+bool sim_service_is_added(const struct sim_service *service, uint32_t exporter,
+                          wg_partition_id partition, wg_position position) {
+    const struct sim_judges *judges = service->all->ports.judges;
+    wg_position first = judge_ledger(judges, partition, exporter)->tally.added_from;
+    return first > 0 && position >= first;
+}
+
 bool sim_service_may_be_restored(const struct sim_service *service) {
     return service->all->ports.judges->setup->restores;
 }

@@ -107,6 +107,12 @@ static void witness(void *self, uint32_t exporter, wg_partition_id partition,
     incident->is_heartbeat = canary != NULL && is_of_process(record, canary);
 }
 
+static bool is_of_scenario(const struct receiver *receiver, const struct incident *incident) {
+    const struct sim_held_record *record = &incident->record;
+    return incident->is_discarded || !sim_service_is_added(receiver->list.service, record->exporter,
+                                                           record->partition, record->position);
+}
+
 /* Whether it is the first alert of a canary's incident. */
 static bool note_alert(struct receiver *receiver, const struct sim_held_record *record) {
     uint64_t index;
@@ -118,7 +124,7 @@ static bool note_alert(struct receiver *receiver, const struct sim_held_record *
         return false;
     }
     int64_t delay = sim_service_wall_ms(receiver->list.service) - incident->raised_ms;
-    if (delay > (int64_t)receiver->longest_delay_ms) {
+    if (delay > (int64_t)receiver->longest_delay_ms && is_of_scenario(receiver, incident)) {
         receiver->longest_delay_ms = (uint64_t)delay;
     }
     incident->has_come = true;
@@ -157,23 +163,30 @@ static void restored(void *self, bool from_dump) {
     }
 }
 
+static void measure(void *self) {
+    struct receiver *receiver = self;
+    struct sim_service *service = receiver->list.service;
+    sim_service_figure(service, "heartbeats", receiver->heartbeats);
+    sim_service_figure(service, "silences", receiver->silences);
+}
+
+/* An alert of the scenario may still arrive after its end. */
 static void finish(void *self) {
     struct receiver *receiver = self;
     struct sim_service *service = receiver->list.service;
     int64_t due_ms = sim_service_wall_ms(service) - LAST_MOMENT_MS;
-    uint64_t lost = 0;
+    uint64_t raised = 0, lost = 0;
     for (uint32_t i = 0; i < receiver->incidents.count; i++) {
         const struct incident *incident = judge_deque_at(&receiver->incidents, i);
+        raised += is_of_scenario(receiver, incident);
         if (!incident->has_come && !incident->is_discarded && incident->raised_ms < due_ms) {
-            lost++;
+            lost += is_of_scenario(receiver, incident);
             sim_service_missed_alert(service, &incident->record);
         }
     }
-    sim_service_figure(service, "incidents", receiver->incidents.count);
+    sim_service_figure(service, "incidents", raised);
     sim_service_figure(service, "alertsLost", lost);
     sim_service_figure(service, "longestDelayMs", receiver->longest_delay_ms);
-    sim_service_figure(service, "heartbeats", receiver->heartbeats);
-    sim_service_figure(service, "silences", receiver->silences);
 }
 
 const struct sim_service_type sim_receiver_service = {.create = create,
@@ -182,5 +195,6 @@ const struct sim_service_type sim_receiver_service = {.create = create,
                                                       .wake = wake,
                                                       .witness = witness,
                                                       .restored = restored,
+                                                      .measure = measure,
                                                       .finish = finish,
                                                       .start = start};

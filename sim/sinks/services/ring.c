@@ -73,7 +73,7 @@ static bool strike(void *self, enum sim_blow blow) {
     return sim_list_forget(&ring->list, kept > ring->next ? kept : ring->next);
 }
 
-static void finish(void *self) {
+static void measure(void *self) {
     struct ring *ring = self;
     sim_service_figure(ring->list.service, "overwrittenUnread", ring->overwritten);
     sim_service_figure(ring->list.service, "mostUnread", ring->most_unread);
@@ -84,4 +84,4 @@ const struct sim_service_type sim_ring_service = {.create = create,
                                                   .serve = serve,
                                                   .wake = wake,
                                                   .strike = strike,
-                                                  .finish = finish};
+                                                  .measure = measure};

@@ -88,11 +88,11 @@ void sim_services_due(struct sim_services *services, uint32_t what, uint64_t whi
 
 /* --- what happens in the run ------------------------------------------------------------------ */
 
-static void finish(struct sim_service *service) {
+static void measure(struct sim_service *service) {
     const struct sim_services_ports *ports = &service->all->ports;
     struct sim_holding_counts counts = {0};
-    if (service->type->finish != NULL) {
-        service->type->finish(service->self);
+    if (service->type->measure != NULL) {
+        service->type->measure(service->self);
     }
     for (uint32_t e = 0; e < ports->scenario->exporter_count; e++) {
         if (sim_service_of(service->all, e) == service) {
@@ -108,13 +108,24 @@ static void finish(struct sim_service *service) {
     sim_service_figure(service, "lost", counts.lost);
 }
 
+void sim_services_end_scenario(struct sim_services *services) {
+    for (struct sim_service *service = services->list;
+         !services->is_measured && service->type != NULL; service++) {
+        measure(service);
+    }
+    services->is_measured = true;
+}
+
 static void enter_phase(struct sim_services *services, uint64_t phase) {
     services->is_healed = phase >= SIM_PHASE_HEAL;
+    if (phase == SIM_PHASE_END) {
+        sim_services_end_scenario(services);
+    }
     for (struct sim_service *service = services->list; service->type != NULL; service++) {
         if (phase == SIM_PHASE_CHAOS && service->type->start != NULL) {
             service->type->start(service->self);
-        } else if (phase == SIM_PHASE_END) {
-            finish(service);
+        } else if (phase == SIM_PHASE_END && service->type->finish != NULL) {
+            service->type->finish(service->self);
         }
     }
 }

@@ -142,7 +142,10 @@ struct sim_service_type {
     /* The exporter learns how it has ended. `status`: that of the first failed item, if there is
      * one; 0 = there was no response. */
     void (*ended)(void *self, const struct sim_outgoing_request *request, uint32_t status);
-    /* The run is over: the time for sim_service_violate and sim_service_figure. */
+    /* The scenario is over, and Waggle's own load may follow: the time for sim_service_figure. */
+    void (*measure)(void *self);
+    /* The run is over: the time for sim_service_violate. A figure that only these checks yield must
+     * leave out the records for which sim_service_is_added holds. */
     void (*finish)(void *self);
     void (*start)(void *self); /* warm-up is over */
     /* All else has converged; whether the run is to wait for something that goes on here. The
@@ -187,6 +190,9 @@ bool sim_service_is_healed(const struct sim_service *service);
 wg_time sim_service_calm_since(const struct sim_service *service, wg_partition_id partition);
 /* Of the committed log. */
 wg_position sim_service_last_position(const struct sim_service *service, wg_partition_id partition);
+/* Whether the record was written after the scenario's end, and so belongs to Waggle's own load. */
+bool sim_service_is_added(const struct sim_service *service, uint32_t exporter,
+                          wg_partition_id partition, wg_position position);
 bool sim_service_may_be_restored(const struct sim_service *service);
 /* One call of `wake` for each call of this. */
 void sim_service_wake_at(struct sim_service *service, wg_time at);

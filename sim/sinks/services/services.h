@@ -208,6 +208,9 @@ const char *sim_services_not_simulated(const struct sim_services *services, uint
 /* Whether the last request of that exporter found the disk of its service full. */
 bool sim_services_found_full(const struct sim_services *services, uint32_t exporter);
 
+/* Takes the figures, before Waggle adds its own load. Only the first call has an effect. */
+void sim_services_end_scenario(struct sim_services *services);
+
 struct sim_figure {
     const char *name;
     uint64_t value;

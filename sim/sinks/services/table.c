@@ -133,7 +133,7 @@ static void copy(void *self, void *source, const uint32_t *heirs) {
     index_rows(self);
 }
 
-static void finish(void *self) {
+static void measure(void *self) {
     struct table *table = self;
     sim_service_figure(table->list.service, "conflicts", table->conflicts);
 }
@@ -143,7 +143,7 @@ const struct sim_service_type sim_table_service = {.create = create,
                                                    .serve = serve,
                                                    .strike = strike,
                                                    .witness = witness,
-                                                   .finish = finish,
+                                                   .measure = measure,
                                                    .dump = sim_list_dump,
                                                    .load_dump = load_dump,
                                                    .copy = copy,

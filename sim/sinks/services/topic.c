@@ -108,7 +108,7 @@ static void copy(void *self, void *source, const uint32_t *heirs) {
     reset_consumer(self);
 }
 
-static void finish(void *self) {
+static void measure(void *self) {
     struct topic *topic = self;
     sim_service_figure(topic->list.service, "messages", topic->list.entries.count);
     sim_service_figure(topic->list.service, "reordered", topic->reordered);
@@ -132,7 +132,7 @@ const struct sim_service_type sim_topic_service = {.create = create,
                                                    .destroy = destroy,
                                                    .serve = serve,
                                                    .strike = strike,
-                                                   .finish = finish,
+                                                   .measure = measure,
                                                    .dump = sim_list_dump,
                                                    .load_dump = load_dump,
                                                    .copy = copy,

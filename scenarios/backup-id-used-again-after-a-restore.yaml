@@ -30,5 +30,5 @@ expect:
   - { that: answer, step: 7, status: 200 }
   - { that: answer, step: 8, status: 409 }
   - { that: answer, step: 9, status: 202 }
-  - { that: answer, step: 10, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 10, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

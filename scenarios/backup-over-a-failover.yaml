@@ -31,11 +31,11 @@ expect:
   - { that: reached, event: checkpoint.creating, min: 7, because: one checkpoint is made twice }
   - { that: reached, event: backup.completed, min: 6 }
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 2, status: 200, body: '"backupId":7,"state":"COMPLETED"' }
+  - { that: answer, step: 2, status: 200, json: { backupId: 7, state: COMPLETED } }
   - { that: answer, step: 3, status: 409 }
   - { that: answer, step: 4, status: 202 }
-  - { that: answer, step: 5, status: 200, body: '"backupId":8,"state":"COMPLETED"' }
+  - { that: answer, step: 5, status: 200, json: { 1: { backupId: 8, state: COMPLETED } } }
   - { that: answer, step: 6, status: 204 }
   - { that: answer, step: 7, status: 404 }
-  - { that: answer, step: 8, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 8, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

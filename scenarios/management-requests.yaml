@@ -26,7 +26,7 @@ steps:
   - { at: 80s, do: enableExporter, exporter: moved, initializeFrom: steady }      # 8
   - { at: 90s, do: prepareUpgrade, target: { broker: 1 } }                        # 9
   - { at: 95s, do: resumeProcessing, target: { broker: 1 } }                      # 10
-  - { at: 95s, do: resumeExporting, target: { broker: 1 } }                       # 11
+  - { at: 96s, do: resumeExporting, target: { broker: 1 } }                       # 11
   - { at: 125s, do: pauseExporting }                                              # 12, broker 0 is down
   - { at: 126s, do: takeSnapshot, target: { broker: 0 } }                         # 13
   - { at: 127s, do: exporterStatus }                                              # 14
@@ -35,23 +35,23 @@ steps:
   - { at: 200s, do: partitionStatus }                                             # 17
 expect:
   - { that: answer, step: 1, status: 204, min: 1, max: 1 }
-  - { that: answer, step: 2, status: 200, body: '"exporterPhase":"SOFT_PAUSED"', min: 3, max: 3, because: every replica was asked }
+  - { that: answer, step: 2, status: 200, json: { '*.exporterPhase': SOFT_PAUSED }, min: 3, max: 3, because: every replica was asked }
   - { that: answer, step: 3, status: 204 }
-  - { that: answer, step: 4, status: 202, body: '"plannedChanges":[{"operation":"PARTITION_DISABLE_EXPORTER"', min: 1, max: 1 }
+  - { that: answer, step: 4, status: 202, json: { plannedChanges.0.operation: PARTITION_DISABLE_EXPORTER }, min: 1, max: 1 }
   - { that: answer, step: 4, status: 502, max: 0, because: the first change waits until broker 0 has heard the others }
-  - { that: answer, step: 5, status: 200, body: '{"exporterId":"moved","status":"DISABLED"}' }
+  - { that: answer, step: 5, status: 200, json: { 1: { exporterId: moved, status: DISABLED } } }
   - { that: answer, step: 6, status: 400, body: enabled already }
   - { that: answer, step: 7, status: 400, body: of another type }
-  - { that: answer, step: 8, status: 202, body: '"plannedChanges":[{"operation":"PARTITION_ENABLE_EXPORTER"' }
-  - { that: answer, step: 9, status: 200, body: '"streamProcessorPhase":"PAUSED","exporterPhase":"PAUSED"' }
-  - { that: answer, step: 10, status: 200, body: '"exporterPhase":"PAUSED"', because: only processing goes on }
-  - { that: answer, step: 11, status: 200, body: '"exporterPhase":"EXPORTING"' }
+  - { that: answer, step: 8, status: 202, json: { plannedChanges.0.operation: PARTITION_ENABLE_EXPORTER } }
+  - { that: answer, step: 9, status: 200, json: { '*': { streamProcessorPhase: PAUSED, exporterPhase: PAUSED } } }
+  - { that: answer, step: 10, status: 200, json: { '*.exporterPhase': PAUSED }, because: only processing goes on }
+  - { that: answer, step: 11, status: 200, json: { '*.exporterPhase': EXPORTING } }
   - { that: answer, step: 12, status: 500, body: topology is incomplete }
   - { that: answer, step: 13, status: 0, because: nobody is there to answer }
   - { that: answer, step: 14, status: 502 }
   - { that: answer, step: 15, status: 502, min: 5 }
   - { that: answer, step: 15, status: 202, min: 1, max: 1 }
   - { that: answer, step: 16, status: 200 }
-  - { that: answer, step: 17, status: 200, body: '"exporterPhase":"EXPORTING"', min: 3, max: 3, because: nothing was paused by the call that failed }
+  - { that: answer, step: 17, status: 200, json: { '*.exporterPhase': EXPORTING }, min: 3, max: 3, because: nothing was paused by the call that failed }
   - { that: reached, event: exporting.paused, min: 1 }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -27,5 +27,5 @@ expect:
   - { that: answer, step: 2, status: 500, body: there is no backup 9 }
   - { that: answer, step: 3, status: 200, body: Successfully restored }
   - { that: answer, step: 4, status: 202 }
-  - { that: answer, step: 5, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 5, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -19,7 +19,7 @@ steps:
   - { at: 180s, do: partitionStatus }           # 6
 expect:
   - { that: answer, step: 2, status: 202 }
-  - { that: answer, step: 3, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 3, status: 200, json: { state: COMPLETED } }
   - { that: answer, step: 5, status: 200 }
-  - { that: answer, step: 6, status: 200, body: '"exporterPhase":"EXPORTING"', min: 3 }
+  - { that: answer, step: 6, status: 200, json: { '*.exporterPhase': EXPORTING }, min: 3 }
 seeds: { demo: 2, ci: 20, nightly: 200 }

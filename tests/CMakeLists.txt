@@ -78,6 +78,7 @@ wg_suite(situations suites/situations_suite.py ${waggle} ${root})
 wg_suite(coverage suites/coverage_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
 wg_suite(backup_pace integration/backup_pace.py ${waggle} ONLY extended full)
 wg_suite(verdicts integration/verdicts_suite.py ${waggle})
+wg_suite(expectations integration/expectations_suite.py ${waggle})
 wg_suite(scratch integration/scratch_suite.py ${waggle})
 wg_suite(behaviour suites/behaviour_suite.py ${waggle} ${root} ONLY full PROCESSORS 2)
 wg_suite(cli_pages package/cli_pages_suite.py ${waggle} SANITIZED)
@@ -102,7 +103,7 @@ wg_suite(hundred_brokers ${run} hundred-brokers ${root}/tests/integration/hundre
 wg_suite(thousand_partitions ${run} thousand-partitions ${root}/tests/integration/thousand-partitions.yaml --seed 1
          ONLY full)
 # Stored scenarios match on the bodies of responses, so rewording one breaks them. The full tier runs all scenarios.
-wg_suite(response_bodies sh -c "rm -rf responses && grep -rl 'that: answer.*body:' \"$0\" | sort | xargs -d '\\n' \"$@\""
+wg_suite(response_bodies sh -c "rm -rf responses && grep -rl -E 'that: answer.*(body|json):' \"$0\" | sort | xargs -d '\\n' \"$@\""
          ${root}/scenarios ${run} responses --seeds 1 ONLY extended PROCESSORS 2)
 wg_suite(reach_everything sh -c "rm -rf reached && exec \"$@\"" sh ${python_in_root} tests/integration/reach_everything.py
          ${waggle} $<TARGET_FILE:render_results> ${CMAKE_CURRENT_BINARY_DIR}/reached ONLY full PROCESSORS 2 TIMEOUT 1800)

@@ -28,5 +28,5 @@ steps:
   - { at: 36s, do: backupStatus, backup: 2 }    # 9
 expect:
   - { that: answer, step: 8, status: 200, body: 'no snapshot lies before the checkpoint' }
-  - { that: answer, step: 9, status: 200, body: '"COMPLETED"' }
+  - { that: answer, step: 9, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -20,7 +20,7 @@ steps:
   - { at: 215s, do: backupStatus, backup: 1 } # 2
 expect:
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 2, status: 200, body: '"state":"IN_PROGRESS"', because: two snapshots are taken meanwhile }
+  - { that: answer, step: 2, status: 200, json: { state: IN_PROGRESS }, because: two snapshots are taken meanwhile }
   - { that: reached, event: log.compacted, min: 4 }
   - { that: reached, event: backup.completed, min: 2 }
 seeds: { demo: 2, ci: 20, nightly: 200 }

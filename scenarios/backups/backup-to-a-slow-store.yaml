@@ -21,6 +21,6 @@ steps:
   - { at: 175s, do: backupStatus, backup: 1 } # 3
 expect:
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 2, status: 200, body: '"state":"IN_PROGRESS"' }
-  - { that: answer, step: 3, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 2, status: 200, json: { state: IN_PROGRESS } }
+  - { that: answer, step: 3, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -25,9 +25,9 @@ steps:
   - { at: 470s, do: backupStatus, backup: 2 } # 5
   - { at: 470s, do: backupStatus, backup: 1 } # 6
 expect:
-  - { that: answer, step: 2, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 2, status: 200, json: { state: COMPLETED } }
   - { that: answer, step: 3, status: 202 }
   - { that: answer, step: 4, status: 504 }
-  - { that: answer, step: 5, status: 200, body: '"state":"FAILED"' }
-  - { that: answer, step: 6, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 5, status: 200, json: { state: FAILED } }
+  - { that: answer, step: 6, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -19,7 +19,7 @@ steps:
   - { at: 290s, do: backupStatus, backup: 2 }
   - { at: 290s, do: backupStatus, backup: 3 }
 expect:
-  - { that: answer, step: 4, status: 200, body: '"state":"COMPLETED"' }
-  - { that: answer, step: 5, status: 200, body: '"state":"COMPLETED"' }
-  - { that: answer, step: 6, status: 200, body: '"state":"COMPLETED"' }
+  - { that: answer, step: 4, status: 200, json: { state: COMPLETED } }
+  - { that: answer, step: 5, status: 200, json: { state: COMPLETED } }
+  - { that: answer, step: 6, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

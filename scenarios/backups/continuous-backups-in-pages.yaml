@@ -12,5 +12,5 @@ exporters: [{ id: recorder, type: recorder }]
 steps:
   - { at: 95s, do: listBackups }
 expect:
-  - { that: answer, step: 1, status: 200, body: '"backupId":3,"state":"COMPLETED"' }
+  - { that: answer, step: 1, status: 200, json: { 1: { backupId: 3, state: COMPLETED } } }
 seeds: { demo: 1, ci: 5, nightly: 100 }

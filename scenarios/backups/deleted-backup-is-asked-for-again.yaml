@@ -29,6 +29,6 @@ expect:
   - { that: answer, step: 4, status: 404 }
   - { that: answer, step: 5, status: 204 }
   - { that: answer, step: 6, status: 202 }
-  - { that: answer, step: 7, status: 200, body: '[{"backupId":6,"state":"COMPLETED"' }
+  - { that: answer, step: 7, status: 200, json: { 0: { backupId: 6, state: COMPLETED } } }
   - { that: reached, event: checkpoint.created, min: 4, max: 4 }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -16,5 +16,5 @@ steps:
   - { at: 30s, do: takeBackup, backup: 2 }
   - { at: 50s, do: backupStatus, backup: 2 }
 expect:
-  - { that: answer, step: 3, status: 200, body: COMPLETED }
+  - { that: answer, step: 3, status: 200, json: { state: COMPLETED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

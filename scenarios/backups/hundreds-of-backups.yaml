@@ -9,6 +9,6 @@ steps:
   - { at: 300s, do: listBackups }
   - { at: 305s, do: restoreBackup }
 expect:
-  - { that: answer, step: 1, status: 200, body: '"backupId":270' }
+  - { that: answer, step: 1, status: 200, json: { 269: { backupId: 270, state: COMPLETED } } }
   - { that: answer, step: 2, status: 200, body: Successfully restored }
 seeds: { demo: 1, ci: 5, nightly: 50 }

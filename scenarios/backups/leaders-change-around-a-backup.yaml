@@ -33,7 +33,7 @@ steps:
   - { at: 145s, do: backupStatus, backup: 3 }  # 6
 expect:
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 4, status: 200, body: '"backupId":1,"state":"COMPLETED"' }
-  - { that: answer, step: 5, status: 200, body: '"backupId":2,"state":"COMPLETED"' }
-  - { that: answer, step: 6, status: 200, body: '"backupId":3,"state":"FAILED"' }
+  - { that: answer, step: 4, status: 200, json: { backupId: 1, state: COMPLETED } }
+  - { that: answer, step: 5, status: 200, json: { backupId: 2, state: COMPLETED } }
+  - { that: answer, step: 6, status: 200, json: { backupId: 3, state: FAILED } }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -23,8 +23,8 @@ steps:
 expect:
   - { that: answer, step: 1, status: 202 }
   - { that: answer, step: 2, status: 202 }
-  - { that: answer, step: 3, status: 200, body: '"backupId":1,"state":"IN_PROGRESS"' }
-  - { that: answer, step: 4, status: 200, body: '"backupId":1,"state":"COMPLETED"' }
-  - { that: answer, step: 4, status: 200, body: '"backupId":2,"state":"COMPLETED"' }
+  - { that: answer, step: 3, status: 200, json: { 0: { backupId: 1, state: IN_PROGRESS } } }
+  - { that: answer, step: 4, status: 200, json: { 0: { backupId: 1, state: COMPLETED } } }
+  - { that: answer, step: 4, status: 200, json: { 1: { backupId: 2, state: COMPLETED } } }
   - { that: reached, event: backup.completed, min: 4 }
 seeds: { demo: 2, ci: 20, nightly: 200 }

@@ -22,5 +22,5 @@ faults:
   - { at: 333s, fault: sink.down, exporter: copy, for: 20s } # so that its position can be looked at
   - { at: 335s, fault: broker.kill, target: { broker: 0 }, for: 5s }
 expect:
-  - { that: answer, step: 4, status: 200, body: '"exportedPosition":-1', because: the log is held from its first record on }
+  - { that: answer, step: 4, status: 200, json: { 1.exportedPosition: -1 }, because: the log is held from its first record on }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -16,6 +16,6 @@ steps:
   - { at: 39s, do: partitionStatus }
   - { at: 46s, do: partitionStatus }
 expect:
-  - { that: answer, step: 2, status: 200, body: '"exportedPosition":-1', because: the next attempt comes at 44 s }
-  - { that: answer, step: 3, status: 200, body: '"exportedPosition":-1', max: 0 }
+  - { that: answer, step: 2, status: 200, json: { 1.exportedPosition: -1 }, because: the next attempt comes at 44 s }
+  - { that: answer, step: 3, status: 200, json: { 1.exportedPosition: -1 }, max: 0 }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -18,9 +18,9 @@ steps:
   - { at: 80s, do: softPauseExporting }
   - { at: 90s, do: resumeExporting }
 expect:
-  - { that: answer, step: 1, status: 200, body: '"status":500', because: the status is in the body }
+  - { that: answer, step: 1, status: 200, json: { status: 500 }, because: the status is in the body }
   - { that: answer, step: 1, status: 500, max: 0 }
-  - { that: answer, step: 2, status: 200, body: '"exporterPhase":"EXPORTING"', because: nothing was paused }
-  - { that: answer, step: 3, status: 200, body: '{"body":null,"status":204,"contentType":null}' }
-  - { that: answer, step: 4, status: 200, body: '"status":204' }
+  - { that: answer, step: 2, status: 200, json: { '*.exporterPhase': EXPORTING }, because: nothing was paused }
+  - { that: answer, step: 3, status: 200, json: { body: null, status: 204, contentType: null } }
+  - { that: answer, step: 4, status: 200, json: { status: 204 } }
 seeds: { demo: 1, ci: 5, nightly: 50 }

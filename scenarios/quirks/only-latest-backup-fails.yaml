@@ -25,6 +25,6 @@ steps:
 expect:
   - { that: violation, invariant: backup-end, because: "nobody ever ends the older backup" }
   - { that: violation, invariant: liveness, because: "the run waits for it to end" }
-  - { that: answer, step: 3, status: 200, body: '"state":"IN_PROGRESS"' }
-  - { that: answer, step: 4, status: 200, body: '"state":"FAILED"' }
+  - { that: answer, step: 3, status: 200, json: { state: IN_PROGRESS } }
+  - { that: answer, step: 4, status: 200, json: { state: FAILED } }
 seeds: { demo: 1, ci: 10, nightly: 50 }

@@ -15,6 +15,6 @@ steps:
   - { at: 25s, do: restoreBackup, backup: 2 }
 expect:
   - { that: answer, step: 3, status: 200 }
-  - { that: answer, step: 4, status: 200, body: '"backupId":2,"state":"COMPLETED"' }
+  - { that: answer, step: 4, status: 200, json: { backupId: 2, state: COMPLETED } }
   - { that: answer, step: 5, status: 500, body: an earlier restore discarded }
 seeds: { demo: 1, ci: 2, nightly: 20 }

@@ -26,5 +26,5 @@ steps:
   - { at: 180s, do: request, request: "GET /exporters" }
 expect:
   - { that: answer, step: 2, status: 202 }
-  - { that: answer, step: 3, body: '"second","status":"ENABLED"' }
+  - { that: answer, step: 3, json: { 1: { exporterId: second, status: ENABLED } } }
 seeds: { demo: 1, ci: 5, nightly: 50 }

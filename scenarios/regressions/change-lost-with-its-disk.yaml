@@ -19,5 +19,5 @@ steps:
   - { at: 50s, do: request, request: "GET /exporters" }
 expect:
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 2, body: '"second","status":"DISABLED"' }
+  - { that: answer, step: 2, json: { 1: { exporterId: second, status: DISABLED } } }
 seeds: { demo: 1, ci: 5, nightly: 50 }

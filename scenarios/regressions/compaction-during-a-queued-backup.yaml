@@ -24,5 +24,5 @@ steps:
   - { at: 80s, do: takeSnapshot }
   - { at: 150s, do: backupStatus, backup: 2 }
 expect:
-  - { that: answer, step: 6, status: 200, body: '"backupId":2,"state":"COMPLETED"' }
+  - { that: answer, step: 6, status: 200, json: { backupId: 2, state: COMPLETED } }
 seeds: { demo: 1, ci: 3, nightly: 20 }

@@ -13,5 +13,5 @@ faults:
 steps:
   - { at: 150s, do: partitionStatus, target: { followerOf: 1 } }
 expect:
-  - { that: answer, step: 1, status: 200, body: '"snapshotId":"' }
+  - { that: answer, step: 1, status: 200, json: { 1.snapshotId: null }, max: 0 }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -14,5 +14,5 @@ steps:
   - { at: 25s, do: partitionStatus, target: { leaderOf: 1 } }
 expect:
   - { that: answer, step: 1, status: 202 }
-  - { that: answer, step: 2, status: 200, body: '"processedPosition":-1' }
+  - { that: answer, step: 2, status: 200, json: { 1.processedPosition: -1 } }
 seeds: { demo: 1, ci: 5, nightly: 50 }

@@ -9,6 +9,6 @@ steps:
   - { at: 125s, do: request, request: POST /cluster/brokers, body: "[0,1,2]" }
   - { at: 180s, do: request, request: GET /cluster }
 expect:
-  - { that: answer, step: 3, body: '"lastChange":{"id":4,"status":"COMPLETED"' }
+  - { that: answer, step: 3, json: { lastChange: { id: 4, status: COMPLETED } } }
 verify: brief
 seeds: { demo: 1, ci: 5, nightly: 200 }

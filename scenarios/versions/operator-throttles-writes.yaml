@@ -12,7 +12,7 @@ steps:
   - { at: 30s, do: request, request: POST /flowControl, body: '{"write":{"limit":200}}' }
   - { at: 50s, do: request, request: POST /flowControl, body: '{"write":{"enabled":false}}' }
 expect:
-  - { that: answer, step: 1, status: 200, body: '"writeRateLimit":{"enabled":true,"limit":100,' }
-  - { that: answer, step: 2, status: 200, body: '"writeRateLimit":{"enabled":true,"limit":200,' }
-  - { that: answer, step: 3, status: 200, body: '"writeRateLimit":{"enabled":false,' }
+  - { that: answer, step: 1, status: 200, json: { '*.writeRateLimit': { enabled: true, limit: 100 } } }
+  - { that: answer, step: 2, status: 200, json: { '*.writeRateLimit': { enabled: true, limit: 200 } } }
+  - { that: answer, step: 3, status: 200, json: { '*.writeRateLimit.enabled': false } }
 seeds: { demo: 2, ci: 10, nightly: 200 }

@@ -29,12 +29,12 @@ steps:
   - { at: 130s, do: deleteExporter, exporter: disabled }
   - { at: 280s, do: exporterStatus }
 expect:
-  - { that: answer, step: 1, status: 200, body: '{"exporterId":"returns","status":"CONFIG_NOT_FOUND"}' }
+  - { that: answer, step: 1, status: 200, json: { 0: { exporterId: returns, status: CONFIG_NOT_FOUND } } }
   - { that: answer, step: 2, status: 202 }
-  - { that: answer, step: 3, status: 202, body: PARTITION_DELETE_EXPORTER }
+  - { that: answer, step: 3, status: 202, json: { plannedChanges.0.operation: PARTITION_DELETE_EXPORTER } }
   - { that: answer, step: 4, status: 400, body: CONFIG_NOT_FOUND }
   - { that: answer, step: 5, status: 200,
-      body: '[{"exporterId":"returns","status":"ENABLED"},{"exporterId":"disabled","status":"DISABLED"}]' }
+      json: { 0: { exporterId: returns, status: ENABLED }, 1: { exporterId: disabled, status: DISABLED } }, body: '"DISABLED"}]' }
   - { that: logBytes, per: replica, at: peak, min: 12MiB }
   - { that: logBytes, per: replica, at: end, max: 2MiB }
 seeds: { demo: 2, ci: 10, nightly: 200 }

@@ -9,6 +9,7 @@
 #include "reports/limits.h"
 #include "reports/text.h"
 #include "sim/run/operator/operator.h"
+#include "sim/run/operator/response_match.h"
 #include "sim/sinks/services/services.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/verdict_rules.h"
@@ -234,7 +235,9 @@ static void expect_reached(const struct sim_cluster *c, struct wg_run_result *r,
 
 static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, uint32_t index) {
     const struct sim_expect_options *e = &c->scenario->expects[index];
-    uint64_t times = sim_operator_matches(c, index);
+    const struct sim_response_tally *tally = sim_operator_matches(c, index);
+    const char *action = sim_step_name(c->scenario->steps[e->step - 1].action);
+    uint64_t times = tally->matches;
     add_count_limit(r, e, wg_phrase("matching responses to step %u", e->step), times);
     char seen[200] = "";
     for (uint32_t i = 0; i < r->answer_count; i++) {
@@ -245,10 +248,18 @@ static void expect_answer(const struct sim_cluster *c, struct wg_run_result *r, 
                      r->answers[i].status);
         }
     }
-    if (times < e->min || times > e->max) {
+    if (e->json != NULL && tally->compared == 0) { /* a misspelt member must not meet `max: 0` */
+        add_expectation(r, "response-not-comparable", e->line, "answer",
+                        "no response to step %u (%s) could be compared with `json`%s%s", e->step,
+                        action, tally->mismatch[0] != '\0' ? ": " : seen, tally->mismatch);
+    } else if (times < e->min && tally->mismatch[0] != '\0') {
+        add_expectation(r, "response-differs", e->line, "answer",
+                        "in the response to step %u (%s), %s; %llu of %llu responses match",
+                        e->step, action, tally->mismatch, (unsigned long long)times,
+                        (unsigned long long)tally->compared);
+    } else if (times < e->min || times > e->max) {
         add_expectation(r, "response-count", e->line, "answer",
-                        "step %u (%s) got a matching response %llu times%s", e->step,
-                        sim_step_name(c->scenario->steps[e->step - 1].action),
+                        "step %u (%s) got a matching response %llu times%s", e->step, action,
                         (unsigned long long)times, seen);
         set_bound(r, e, times, "count",
                   wg_phrase("the number of matching responses to step %u", e->step));

@@ -106,6 +106,14 @@ static SIM_READER(read_amount) {
     }
 }
 
+static SIM_READER(read_members) {
+    if (node->kind == SIM_YAML_MAPPING && node->item_count == 0) {
+        sim_load_error(loader, node, SIM_WG_MISSING, "name at least one member");
+    } else {
+        sim_read_args(loader, node, field, target);
+    }
+}
+
 #define THAT                                                                                       \
     {                                                                                              \
         "that", sim_read_nothing, 0, 0, 0, true, &sim_expect_kinds, "The kind of expectation.",    \
@@ -181,7 +189,12 @@ static const struct sim_field answer_rows[] = {
     {"status", sim_read_count, EXPECT(status), 0, 599, false, NULL,
      "The HTTP status, or 0 for no response; by default any.", NULL, NULL, 0},
     {"body", sim_read_text, EXPECT(body), 0, 0, false, NULL,
-     "A string that the response body must contain.", NULL, NULL, 0},
+     "A string that the response body must contain anywhere. Use `json` for members.", NULL, NULL,
+     0},
+    {"json", read_members, EXPECT(json), 0, 0, false, NULL,
+     "Members that the response body must have, such as `{ state: COMPLETED }` "
+     "(docs/reference/management.md).",
+     NULL, NULL, SIM_SHAPE_ARGS},
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL,
      "Minimum number of matching responses; 0 if only `max` is given.", "1", NULL, 0},
     {"max", sim_read_count64, EXPECT(max), 0, COUNT_MAX, false, NULL,
@@ -193,7 +206,7 @@ static const struct sim_field service_rows[] = {
     {"service", sim_read_service, EXPECT(service), 0, 0, true, NULL, "The id of a service.", NULL,
      NULL, SIM_SHAPE_TEXT},
     {"figure", sim_read_text, EXPECT(figure), 0, 0, true, NULL,
-     "A metric of the service at the end of the run, such as `lost` (docs/reference/services.md).",
+     "A metric of the service at the scenario's end, such as `lost` (docs/reference/services.md).",
      NULL, NULL, 0},
     {"min", sim_read_count64, EXPECT(min), 0, COUNT_MAX, false, NULL, "Minimum value.", NULL, NULL,
      0},

@@ -524,6 +524,11 @@ static bool expect_key(struct sim_writer *writer, const struct sim_field *field,
         fputs(sim_expect_kinds.names[expect->kind], sim_write_key(writer, field->key));
     } else if (field->shape == SIM_SHAPE_FIGURE) {
         fputs(expect->figure, sim_write_key(writer, field->key));
+    } else if (is(field, "json")) {
+        if (expect->json != NULL) {
+            sim_yaml_write_json(expect->json, writer->copy->scenario->secrets,
+                                sim_write_key(writer, field->key));
+        }
     } else if (field->shape == SIM_SHAPE_AMOUNT) {
         uint64_t value = is(field, "min") ? expect->min : expect->max;
         if (value != UINT64_MAX) {

@@ -217,6 +217,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->expects[i].invariant);
         free(scenario->expects[i].because);
         free(scenario->expects[i].body);
+        free(scenario->expects[i].json);
     }
     for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
         free(scenario->tolerates[i].invariant);

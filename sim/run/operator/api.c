@@ -11,6 +11,7 @@
 
 #include "sim/judges/response.h"
 #include "sim/run/operator/failback.h"
+#include "sim/run/operator/response_match.h"
 #include "sim/world/spec/step_table.h"
 
 #include "waggle/management.h"
@@ -39,7 +40,7 @@ struct sim_api {
     uint32_t count, capacity;
     struct wg_result_answer *answers;
     uint32_t answer_count;
-    uint64_t *matches; /* by expectation: answers as it wants them */
+    struct sim_response_tally *matches; /* by expectation */
 };
 
 struct sim_api *sim_api_new(struct sim_cluster *c) {
@@ -77,10 +78,9 @@ static char *copy_text(const char *text, size_t most) {
 static void weigh(struct sim_cluster *c, uint32_t step, uint32_t status, const char *body) {
     for (uint32_t i = 0; i < c->scenario->expect_count; i++) {
         const struct sim_expect_options *e = &c->scenario->expects[i];
-        bool meant = e->kind == SIM_EXPECT_ANSWER && e->step == step + 1 &&
-                     (e->status == UINT32_MAX || e->status == status) &&
-                     (e->body == NULL || strstr(body, e->body) != NULL);
-        c->operator->api->matches[i] += meant ? 1 : 0;
+        if (e->kind == SIM_EXPECT_ANSWER && e->step == step + 1) {
+            sim_response_tally_add(&c->operator->api->matches[i], e, status, body);
+        }
     }
 }
 
@@ -522,6 +522,7 @@ void sim_operator_end(struct sim_cluster *c, struct wg_run_result *result) {
     sim_step_times_fill(c, result);
 }
 
-uint64_t sim_operator_matches(const struct sim_cluster *c, uint32_t expectation) {
-    return c->operator->api->matches[expectation];
+const struct sim_response_tally *sim_operator_matches(const struct sim_cluster *c,
+                                                      uint32_t expectation) {
+    return &c->operator->api->matches[expectation];
 }

@@ -108,7 +108,8 @@ bool sim_operator_has_exporter(const struct sim_cluster *c, uint32_t exporter);
 
 /* The run is over: who was not answered by now will not be. Hands all answers over. */
 void sim_operator_end(struct sim_cluster *c, struct wg_run_result *result);
-/* How many answers were as that expectation wants them. */
-uint64_t sim_operator_matches(const struct sim_cluster *c, uint32_t expectation);
+/* How the responses compare with that expectation (response_match.h). */
+const struct sim_response_tally *sim_operator_matches(const struct sim_cluster *c,
+                                                      uint32_t expectation);
 
 #endif

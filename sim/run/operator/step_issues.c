@@ -3,6 +3,7 @@
 #include "reports/fields.h"
 #include "reports/steps.h"
 #include "sim/run/operator/parts.h"
+#include "sim/run/operator/response_match.h"
 #include "sim/world/spec/step_table.h"
 
 #include <stdlib.h>
@@ -137,8 +138,8 @@ static bool is_expected(const struct sim_scenario *scenario, const struct wg_res
     for (uint32_t i = 0; i < scenario->expect_count; i++) {
         const struct sim_expect_options *e = &scenario->expects[i];
         if (e->kind == SIM_EXPECT_ANSWER && e->step == error->step && e->min > 0 &&
-            (e->body != NULL ? strstr(error->body, e->body) != NULL
-                             : e->status == status_of(error))) {
+            (e->body != NULL || e->json != NULL ? sim_response_body_matches(e, error->body)
+                                                : e->status == status_of(error))) {
             return true;
         }
     }

@@ -359,6 +359,7 @@ struct sim_expect_options {
     uint32_t step;     /* ANSWER: which entry of `steps`, from 1 */
     uint32_t status;   /* ANSWER: HTTP status, 0 = no answer came, UINT32_MAX = any */
     char *body;        /* ANSWER: what the body holds, NULL = anything */
+    char *json;        /* ANSWER: an object with the values at paths in the body, or NULL */
     uint32_t service;  /* SERVICE: index + 1 */
     char *figure;      /* SERVICE, COVERAGE, FIGURE: its name */
     char *because;

@@ -237,6 +237,8 @@ static const struct row {
      true},
     {"sink-state", "shared-row", ANY, "Identify a row by its entity's key.", true},
     {"sink-state", "erased-value", ANY, "Keep the stored value if an event has none.", true},
+    {"sink-state", "missing-parent", ANY,
+     "Keep a parent's ID when you update it, and have the database enforce foreign keys.", true},
     {"sink-state", "wrong-parent", ANY, "Look up the parent row by its entity's key.", true},
     {"sink-state", "batch-ends", ANY,
      "One batch can create, change and delete the same entity: apply its records in their order.",

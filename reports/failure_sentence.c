@@ -45,6 +45,7 @@ static const struct deed {
     {"sink-state", "swapped-columns", "stored two fields in each other's columns"},
     {"sink-state", "changed-by-command", "changed an entity for a rejected command"},
     {"sink-state", "wrong-copy", "stored another value than the record has"},
+    {"sink-state", "missing-parent", "stored a foreign key without its parent"},
     {"sink-state", "left-open", "shows an entity as open although it has ended"},
     {"sink-state", "fails-without-faults", "failed although no fault was injected"},
     {"sink-state", "not-repeatable", "stored different rows when it got the same records again"},

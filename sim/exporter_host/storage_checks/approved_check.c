@@ -29,6 +29,7 @@ struct conversion {
     const struct sim_secrets *secrets; /* that are masked; may be NULL */
     json_t *masks;                     /* for each table or kind, a set of columns */
     bool lacks_parents;                /* as files of 0.6.0 and earlier do */
+    json_t *approved_columns;          /* see has_column */
 };
 
 static json_t *left_out_by_model(const json_t *model, const char *kind) {
@@ -104,6 +105,23 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
     sim_rows_free(&one);
 }
 
+/* States of 0.7.0 lack the cells behind a parent's own foreign keys. */
+static bool has_column(struct conversion *c, const char *table, const char *column) {
+    json_t *known = sim_member(c->approved_columns, table);
+    for (size_t i = 0; !sim_set_has(known, column) && i < c->approved->rows.count; i++) {
+        const struct sim_row *row = c->approved->rows.items[i];
+        SIM_FOR_CELLS(cell, row) {
+            if (strcmp(row->head.table, table) == 0) {
+                sim_set_add(known, cell->name);
+            }
+        }
+    }
+    if (!sim_set_has(known, column)) {
+        json_object_set_new_nocheck(known, column, json_false());
+    }
+    return c->approved->rows.count == 0 || !json_is_false(json_object_get(known, column));
+}
+
 /* Format 1 has no details, and no column that has a default of the server. */
 static void add_converted(struct conversion *c, struct sim_rowset *rows,
                           const struct sim_row *row) {
@@ -113,8 +131,10 @@ static void add_converted(struct conversion *c, struct sim_rowset *rows,
     struct text line = {0};
     SIM_FOR_CELLS(cell, row) {
         renames |= is_old && strstr(cell->name, SIM_NAMESAKE) != NULL;
-        if ((is_old && cell->generated != NULL) ||
-            (c->lacks_parents && (cell->flags & SIM_CELL_OF_PARENT) != 0)) {
+        if ((is_old && cell->generated != NULL) || (cell->flags & SIM_CELL_NO_PARENT) != 0 ||
+            (c->lacks_parents && (cell->flags & SIM_CELL_OF_PARENT) != 0) ||
+            ((cell->flags & SIM_CELL_OF_LINK) != 0 &&
+             !has_column(c, row->head.table, cell->name))) {
             sim_set_add(left_out, cell->name);
         }
     }
@@ -164,7 +184,7 @@ static struct conversion conversion_for(const struct sim_history_run *run,
         }
     }
     return (struct conversion){approved, run->subject->model, run->subject->scenario->secrets,
-                               sim_must(json_object()), lacks_parents};
+                               sim_must(json_object()), lacks_parents, sim_must(json_object())};
 }
 
 /* --- a state to approve ----------------------------------------------------------------------- */
@@ -261,6 +281,7 @@ static void write_proposal(struct sim_history_run *run, const struct sim_rowset 
     sim_rows_free(&again);
     sim_approved_done(&proposal);
     json_decref(conversion.masks);
+    json_decref(conversion.approved_columns);
 }
 
 static void propose(struct sim_history_run *run) {
@@ -339,6 +360,7 @@ static void compare(struct sim_history_run *run, const struct sim_approved *appr
     sim_difference_done(&masked);
     sim_difference_done(&plain);
     json_decref(conversion.masks);
+    json_decref(conversion.approved_columns);
 }
 
 static void check_approved(struct sim_history_run *run) {

@@ -113,6 +113,27 @@ static bool has_only_keys(const struct sim_row *row) {
     return has_only;
 }
 
+/* The line of a row lacks the marks of missing parents. */
+static void add_line_of(struct reading *r, const char *line, const struct sim_row *row) {
+    if ((sim_row_flags(row->cells, row->count) & SIM_CELL_NO_PARENT) == 0) {
+        sim_rows_parse(r->rows, line, row);
+        return;
+    }
+    struct sim_rowset parsed = {0};
+    sim_rows_parse(&parsed, line, row);
+    size_t count = parsed.items[0]->count;
+    struct sim_db_cell *cells = sim_must_zeros((count + row->count) * sizeof *cells);
+    memcpy(cells, parsed.items[0]->cells, count * sizeof *cells);
+    SIM_FOR_CELLS(cell, row) {
+        if ((cell->flags & SIM_CELL_NO_PARENT) != 0) {
+            cells[count++] = *cell;
+        }
+    }
+    sim_rows_add(r->rows, parsed.items[0]->head, cells, count, NULL);
+    sim_rows_free(&parsed);
+    free(cells);
+}
+
 /* Whether the exporter has stored a position at all may depend on records that it ignores. */
 static void add_row(struct reading *r, const struct sim_db_cell *cells, size_t count,
                     const json_t *left_out) {
@@ -127,7 +148,7 @@ static void add_row(struct reading *r, const struct sim_db_cell *cells, size_t c
     if (is_kept && text_equal(text_all(&line), text_all(&plain))) {
         sim_rows_share(r->rows, one.items[0]);
     } else if (is_kept) {
-        sim_rows_parse(r->rows, line.ptr, one.items[0]);
+        add_line_of(r, line.ptr, one.items[0]);
     }
     sim_rows_free(&one);
     text_free(&plain);

@@ -106,7 +106,8 @@ static void save_difference(const struct sim_study *study, const char *folder) {
 bool sim_check_state(struct sim_subject *subject, const struct sim_state_check *check,
                      char *message, size_t size) {
     struct sim_study study = {subject, check->settled, check->offered,
-                              .mask = sim_mask_new(subject->model)};
+                              .mask = sim_mask_new(subject->model),
+                              .has_whole_history = check->has_whole_history};
     struct sim_queues *queues = sim_queues_new(subject);
     struct sim_db_reader observer = sim_queues_reader(queues);
     if (!sim_sink_read_observed(subject, subject->run, &observer, &study.state, message, size)) {

@@ -13,6 +13,7 @@ struct sim_state_check {
     const struct sim_feed *asserted; /* for `sink.assert`, once the state has been read; or NULL */
     struct sim_subject *old_build;   /* that wrote to the sink before an upgrade, or NULL */
     const struct sim_judges *judges;
+    bool has_whole_history;
 };
 
 /* Adds findings. false: the scenario is at fault, and `message` says why. */

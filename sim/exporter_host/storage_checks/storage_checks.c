@@ -315,6 +315,7 @@ static bool check_with_reference(struct sim_state_check check, struct sim_subjec
     check.offered = &offered;
     check.settled = &settled;
     check.judges = judges;
+    check.has_whole_history = why_incomplete(subject, judges) == NULL;
     check.asserted = can_assert(subject, judges, &accepted, is_settled) ? &accepted : NULL;
     const char *hindrance = obstacle(subject, judges, &offered);
     /* After a gap, a reference run still shows which records the exporter omits on purpose. */

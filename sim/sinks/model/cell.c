@@ -26,13 +26,17 @@ text_view sim_foreign_key(const char *name) {
     return text_between(name, arrow != NULL ? arrow : name);
 }
 
+static bool is_behind(const char *name, const char *link) {
+    size_t len = strlen(link);
+    return strncmp(name, link, len) == 0 && strncmp(name + len, SIM_ARROW, strlen(SIM_ARROW)) == 0;
+}
+
 static bool is_natural_key(const struct sim_db_cell *cells, size_t count,
                            const struct sim_db_cell *cell) {
     bool is_natural = sim_is_key(cell->value) ||
                       (cell->value.ptr != NULL && (cell->flags & SIM_CELL_ONLY_IF_KEY) == 0);
     for (size_t i = 0; is_natural && i < count; i++) {
-        is_natural = !(text_is(sim_foreign_key(cell->name), cells[i].name) &&
-                       sim_is_key(cells[i].value));
+        is_natural = !(is_behind(cell->name, cells[i].name) && sim_is_key(cells[i].value));
     }
     return is_natural;
 }
@@ -40,7 +44,10 @@ static bool is_natural_key(const struct sim_db_cell *cells, size_t count,
 size_t sim_keep_natural_keys(struct sim_db_cell *cells, size_t count) {
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
-        if ((cells[i].flags & SIM_CELL_OF_PARENT) == 0 || is_natural_key(cells, kept, &cells[i])) {
+        uint32_t flags = cells[i].flags;
+        if ((flags & SIM_CELL_OF_PARENT) != 0
+                ? is_natural_key(cells, kept, &cells[i])
+                : (flags & SIM_CELL_NO_PARENT) == 0 || cells[i].value.ptr != NULL) {
             cells[kept++] = cells[i];
         }
     }

@@ -14,7 +14,9 @@ enum sim_cell_flag {
     SIM_CELL_DECLARED = 64,   /* the user has said that it is generated */
     SIM_CELL_OF_FIELD = 128,  /* its column is `value.FIELD`, but its name in text is `value` */
     SIM_CELL_OF_PARENT = 256, /* it is read from the row to which a foreign key refers */
-    SIM_CELL_ONLY_IF_KEY = 512 /* such a cell of 64 bits, which may also be a position or a time */
+    SIM_CELL_ONLY_IF_KEY = 512, /* such a cell of 64 bits, which may also be a position or a time */
+    SIM_CELL_OF_LINK = 1024,    /* such a cell of the parent's own foreign key, or behind that */
+    SIM_CELL_NO_PARENT = 2048   /* a detail that names the table in which a parent is missing */
 };
 
 /* Precedes the name of a user's field, if the server's own identifier of the row has that name. */
@@ -22,6 +24,11 @@ enum sim_cell_flag {
 
 /* In the name of such a cell, between the foreign key and the column of the parent. */
 #define SIM_ARROW "->"
+/* The name of a cell with SIM_CELL_NO_PARENT is this, and the columns of the foreign key. */
+#define SIM_ORPHAN "$orphan."
+#define SIM_ORPHAN_FLAGS (SIM_CELL_NO_PARENT | SIM_CELL_DETAIL)
+/* How many foreign keys in a row a driver follows. A table may refer to itself. */
+#define SIM_DB_ANCESTORS_MAX 4
 
 /* The `generated` of SQLite's INTEGER PRIMARY KEY, which is often given by the exporter. */
 #define SIM_A_ROW_NUMBER "a row number"
@@ -45,7 +52,7 @@ static inline const char *sim_cell_name_in_text(const struct sim_db_cell *cell) 
 /* For a hash with a row for each field: whether the value is a cell with SIM_CELL_OF_FIELD. */
 bool sim_field_has_own_column(text_view field, text_view value);
 /* A driver appends the columns that may identify a parent to its child's row. This keeps those that
- * do, unless the foreign key is a record's key itself. Returns the count. */
+ * do, unless the foreign key is a record's key itself, and drops null marks. Returns the count. */
 size_t sim_keep_natural_keys(struct sim_db_cell *cells, size_t count);
 /* The name of the foreign key through which a cell with SIM_CELL_OF_PARENT was read. */
 text_view sim_foreign_key(const char *name);

@@ -15,7 +15,9 @@ static void add_copies(struct sim_table *table, const json_t *source) {
             name.len = 0;
             text_format(&name, "%s%s%s", is_related ? sim_text_member(source, "type") : "",
                         is_related ? "." : "", field);
-            sim_set_add(sim_member(table->copies, column), text_terminate(&name));
+            json_t *fields = sim_member(table->copies, column);
+            json_int_t sources = json_integer_value(json_object_get(fields, text_terminate(&name)));
+            json_object_set_new_nocheck(fields, text_terminate(&name), json_integer(sources + 1));
             json_object_del(table->highest, column); /* a copy is no version */
         }
     }
@@ -103,10 +105,23 @@ static const char *most_similar(json_t *fields, const char *column) {
     return field != NULL ? field : json_object_iter_key(json_object_iter(fields));
 }
 
+/* A definition's key is also its `processDefinitionKey`, but only `key` explains the column for the
+ * other types of records too. */
+static const char *most_general(json_t *fields, const char *column) {
+    const char *best = most_similar(fields, column), *field;
+    json_t *sources;
+    json_object_foreach(fields, field, sources) {
+        if (json_integer_value(sources) > json_integer_value(json_object_get(fields, best))) {
+            best = field;
+        }
+    }
+    return best;
+}
+
 const char *sim_copied_field(const struct sim_table *table, const char *column) {
     json_t *fields = json_object_get(table->copies, column);
     const char *named = namesake(fields, column);
-    return named != NULL ? named : most_similar(fields, column);
+    return named != NULL ? named : most_general(fields, column);
 }
 
 static const struct sim_seen_row *example_of(const struct sim_table *table, const char *column) {

@@ -4,17 +4,21 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+/* The run to which a relation applies. With USUAL, a violation must occur in both such runs. */
+enum values { USUAL, UNUSUAL, LARGE_COUNTERS };
+
 static const struct relation {
     sim_relation *check;
     enum sim_model_violation kind;
-    bool uses_unusual_values; /* otherwise a violation must occur in both usual runs */
+    enum values values;
 } relations[] = {
-    {sim_check_completeness, SIM_MODEL_INCOMPLETE, false},
-    {sim_check_counters, SIM_MODEL_INCOMPLETE, false},
-    {sim_check_swaps, SIM_MODEL_SWAPPED, false},
-    {sim_check_commands, SIM_MODEL_CHANGED_BY_COMMAND, false},
-    {sim_check_copies, SIM_MODEL_WRONG_COPY, true},
-    {sim_check_same_rows, SIM_MODEL_INCOMPLETE, true},
+    {sim_check_cut_keys, SIM_MODEL_WRONG_COPY, LARGE_COUNTERS},
+    {sim_check_completeness, SIM_MODEL_INCOMPLETE, USUAL},
+    {sim_check_counters, SIM_MODEL_INCOMPLETE, USUAL},
+    {sim_check_swaps, SIM_MODEL_SWAPPED, USUAL},
+    {sim_check_commands, SIM_MODEL_CHANGED_BY_COMMAND, USUAL},
+    {sim_check_copies, SIM_MODEL_WRONG_COPY, UNUSUAL},
+    {sim_check_same_rows, SIM_MODEL_INCOMPLETE, UNUSUAL},
 };
 
 enum { DEFINITIONS = 4 }; /* in the sample log */
@@ -23,7 +27,7 @@ struct learner {
     const struct sim_model_input *input;
     json_t *tables, *lines, *violations, *unchecked;
     json_int_t checked, entities, filled, listed, queues;
-    bool removes, has_dates;
+    bool removes, has_dates, has_low_bits;
 };
 
 void sim_add_violation(json_t *found, const char *name, struct text *evidence, wg_key key,
@@ -111,17 +115,17 @@ static bool apply(struct learner *learner, const struct relation *relation,
     const struct sim_model_input *input = learner->input;
     const char *table_name = table->runs[0].table->name, *name;
     json_t *found = sim_must(json_object()), *again = sim_must(json_object()), *evidence;
-    if (!relation->uses_unusual_values) {
-        relation->check(table, table->runs[0], found);
-    } else if (input->unusual != NULL) {
-        relation->check(table, run_of(input->unusual, table_name), found);
+    const struct sim_observation *seen[] = {input->first, input->unusual, input->large};
+    bool is_usual = relation->values == USUAL;
+    if (seen[relation->values] != NULL) {
+        relation->check(table, run_of(seen[relation->values], table_name), found);
     }
-    if (!relation->uses_unusual_values && json_object_size(found) > 0) {
+    if (is_usual && json_object_size(found) > 0) {
         relation->check(table, table->runs[1], again);
     }
     json_object_foreach(found, name, evidence) {
-        bool is_field = relation->uses_unusual_values || relation->kind == SIM_MODEL_SWAPPED;
-        if ((relation->uses_unusual_values || sim_set_has(again, name)) &&
+        bool is_field = !is_usual || relation->kind == SIM_MODEL_SWAPPED;
+        if ((!is_usual || sim_set_has(again, name)) &&
             !(is_field && input->may_change(input->ctx, name))) {
             json_object_set_new(evidence, "kind", json_integer(relation->kind));
             json_object_set_new(evidence, "table", json_string(table_name));
@@ -221,6 +225,7 @@ static void finish_table(struct learner *learner, struct sim_table *table,
     table->lists_records &= !sim_is_archived(table, all, input->first->count);
     if (!is_exempt) {
         check(learner, table, may_omit);
+        learner->has_low_bits |= input->unusual != NULL && sim_may_cut_keys(table);
         const char *name = table->runs[0].table->name;
         sim_list_unchecked_columns(
             table, input->unusual != NULL ? run_of(input->unusual, name).table : NULL,
@@ -264,9 +269,9 @@ json_t *sim_model_learn(const struct sim_model_input *input) {
     free(all);
     sim_log_done(&log);
     return sim_must(json_pack(
-        "{so so so so sI sI sI sb sb sb}", "tables", learner.tables, "lines", learner.lines,
+        "{so so so so sI sI sI sb sb sb sb}", "tables", learner.tables, "lines", learner.lines,
         "violations", learner.violations, "unchecked", learner.unchecked, "checked",
         learner.checked, "entities", learner.entities, "filled", learner.filled, "removes",
         learner.removes, "queues", learner.listed > 0 && learner.queues == learner.listed,
-        "dates", learner.has_dates));
+        "dates", learner.has_dates, "lowBits", learner.has_low_bits));
 }

@@ -28,6 +28,7 @@ struct sim_model_input {
     bool (*is_exempt)(const void *ctx, const char *table); /* from all relations */
     const void *ctx;
     const struct sim_observation *dated; /* of a sample with SIM_SAMPLE_DISTANT; may be NULL */
+    const struct sim_observation *large; /* of a sample with `has_large_counters`; may be NULL */
 };
 
 /* The result has these members:
@@ -39,6 +40,7 @@ struct sim_model_input {
  *   entities    the number of those with a row for each entity of their kinds
  *   filled      the number of tables with more than definitions or the position
  *   dates       whether some column needs `dated`
+ *   lowBits     whether some column needs `large`
  *   removes     whether some table loses its rows again
  *   queues      whether records are listed, and only in queues */
 json_t *sim_model_learn(const struct sim_model_input *input);

@@ -134,7 +134,8 @@ static struct sim_repetition repetition_of(const struct builder *b, uint32_t ins
         .key_offset = (int64_t)instance * ((int64_t)b->options->count * KEYS_APART + instance / 2),
         .time_offset = b->start_ms - SIM_EPOCH_MS + instance,
         .process_id = b->options->process_id,
-        .is_unusual = b->options->is_unusual};
+        .is_unusual = b->options->is_unusual,
+        .has_large_counters = b->options->has_large_counters};
 }
 
 static bool changes_entity(const struct wg_record *record) {

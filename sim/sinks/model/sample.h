@@ -59,6 +59,7 @@ struct sim_sample_options {
     const char *process_id; /* replaces those of the originals; may be NULL */
     int64_t present_ms;     /* of the scenario's cluster */
     enum sim_sample_date date; /* only an unusual sample has the turn of a year */
+    bool has_large_counters;   /* in its keys: they need more than 32 bits */
 };
 
 /* That of SIM_SAMPLE_DISTANT: a future Wednesday in the middle of April, at 10:20:20 UTC. */

@@ -13,6 +13,7 @@
 
 #define FIRST_KEY (INT64_C(1) << 51)
 #define UNUSED_KEYS INT64_C(700000000) /* so that no earlier export has the same */
+#define BEYOND_32_BITS (INT64_C(3) << 31) /* the low ones are then negative as a signed number */
 #define ODD_ABOVE_DOUBLES INT64_C(12345678900000001)
 enum { TEXT_BYTES = 32 };
 
@@ -24,7 +25,8 @@ int64_t sim_repeat_number(const struct sim_repetition *repetition, int64_t numbe
         return number + repetition->time_offset;
     }
     int64_t offset = FIRST_KEY * (repetition->partition - 1) + repetition->key_offset;
-    return number + UNUSED_KEYS + (number > repetition->last_deployed ? offset : 0);
+    int64_t skipped = UNUSED_KEYS + (repetition->has_large_counters ? BEYOND_32_BITS : 0);
+    return number + skipped + (number > repetition->last_deployed ? offset : 0);
 }
 
 static int64_t unique_number(const struct sim_repetition *repetition, struct wg_bytes original) {

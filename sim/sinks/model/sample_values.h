@@ -11,7 +11,7 @@ struct sim_repetition {
     wg_partition_id partition;
     wg_key last_deployed; /* keys up to this one are the same in all repetitions */
     int64_t key_offset, time_offset;
-    bool is_unusual;
+    bool is_unusual, has_large_counters;
     const char *process_id; /* NULL = unchanged */
 };
 

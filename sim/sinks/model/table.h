@@ -31,7 +31,7 @@ struct sim_table {
     json_t *bookkeeping; /* for each ID, foreign key and version, which of these it is */
     json_t *highest;     /* for the other small numbers of entities */
     json_t *sources;     /* see rules.h */
-    json_t *copies;      /* for each such column, the set of the fields that it may copy */
+    json_t *copies;      /* for each such column and field that it may copy, how many sources do */
     const struct sim_table *next_alike; /* the next queue that has the same line for users */
     bool has_earlier_alike;
 };
@@ -100,6 +100,9 @@ typedef void sim_relation(const struct sim_table *table, struct sim_table_run ru
 sim_relation sim_check_completeness, sim_check_counters, sim_check_swaps, sim_check_commands;
 /* For the run with unusual values. The names are those of fields, or empty. */
 sim_relation sim_check_copies, sim_check_same_rows;
+/* For the run with large counters, which is needed only if the table may cut keys. */
+sim_relation sim_check_cut_keys;
+bool sim_may_cut_keys(const struct sim_table *table);
 /* Appends a sample's records. */
 void sim_log_of_sample(const struct sim_sample *sample, struct sim_log *log);
 /* Takes `evidence` over. `key` may be 0, and `column` NULL. */

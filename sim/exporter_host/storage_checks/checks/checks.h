@@ -18,6 +18,7 @@ struct sim_study {
     const struct sim_reference *plain;
     struct sim_difference difference; /* from that run, if it is a violation */
     const char *error;                /* in the scenario, or NULL */
+    bool has_whole_history;           /* an input: the exporter has missed no record */
 };
 
 typedef enum sim_outcome sim_check(struct sim_study *study);
@@ -77,7 +78,7 @@ enum sim_outcome sim_compare_listings(struct sim_subject *subject, const struct 
 /* --- The files that are named after these checks --- */
 
 sim_check sim_check_timestamp_order, sim_check_empty_messages, sim_check_entities;
-sim_check sim_check_early_acks, sim_check_parents, sim_check_predictions;
+sim_check sim_check_early_acks, sim_check_orphans, sim_check_parents, sim_check_predictions;
 /* Includes sim_compare_state if both builds store the same. */
 enum sim_outcome sim_check_upgrade(struct sim_study *study, struct sim_subject *old_build);
 /* As sim_check_result, for the run with rising timestamps. */

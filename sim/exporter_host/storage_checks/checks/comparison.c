@@ -157,6 +157,9 @@ static enum sim_outcome compare_settled(struct sim_study *study, bool is_match) 
         return report_difference(study);
     }
     outcome = sim_worse(outcome, report_match(study));
+    if (!is_concurrent && sim_check_orphans(study) == SIM_VIOLATED) {
+        return SIM_VIOLATED; /* the other checks would only report its consequences */
+    }
     for (size_t i = 0; !is_concurrent && against_log[i] != NULL; i++) {
         outcome = sim_worse(outcome, against_log[i](study));
     }

@@ -69,14 +69,16 @@ static enum sim_outcome examine(struct check *check, const struct sim_row *row,
 
 /* A parent that many instances share may mention the first or the last of them. */
 static bool identifies_rows(const json_t *model, const char *cell) {
-    const char *table;
+    const char *table, *column = cell;
     json_t *unused;
     bool is_found = false;
+    while (strstr(column, SIM_ARROW) != NULL) {
+        column = strstr(column, SIM_ARROW) + strlen(SIM_ARROW);
+    }
     json_object_foreach(json_object_get(model, "tables"), table, unused) {
         struct sim_table_model parent = sim_model_table(model, table, NULL, 0);
         is_found |= parent.key.column != NULL &&
-                    strcmp(cell + sim_foreign_key(cell).len + strlen(SIM_ARROW),
-                           parent.key.column) == 0;
+                    strcmp(column, parent.key.column) == 0;
     }
     return is_found;
 }

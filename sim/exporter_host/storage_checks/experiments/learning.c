@@ -143,29 +143,65 @@ static void set_text(json_t *model, const char *name, text_view text) {
     text_free(&valid);
 }
 
-/* If that run fails, as with tables that have partitions only for today, no date has a rule. */
-static json_t *learn_with_dates(const struct learning *l, struct sim_model_input input) {
-    json_t *model = sim_model_learn(&input);
-    if (!json_is_true(json_object_get(model, "dates")) || l->rejects_distant_dates) {
-        return model;
-    }
-    struct sim_sample_options options = l->options;
+/* A run of the sample log that only some sinks need. All-zero if it was not made. */
+struct further_run {
     struct sim_sample sample;
-    struct sim_sample_run dated = {l->subject, .seen.sample = &sample,
+    struct sim_sample_run run;
+    bool has_failed; /* it has then seen nothing */
+};
+
+static const struct sim_observation *run_further(const struct learning *l,
+                                                 struct sim_sample_options options,
+                                                 struct further_run *further) {
+    struct sim_sample_run *run = &further->run;
+    *run = (struct sim_sample_run){l->subject, .seen.sample = &further->sample,
                                    .is_impatient = l->second.is_impatient};
-    options.date = SIM_SAMPLE_DISTANT;
-    sim_sample_make(&sample, &options);
-    bool has_worked =
-        sim_run_sample(&dated) || (!dated.outcome.is_blamed && sim_run_sample(&dated));
-    if (!has_worked) {
-        sim_observation_done(&dated.seen);
+    sim_sample_make(&further->sample, &options);
+    further->has_failed = !sim_run_sample(run) && (run->outcome.is_blamed || !sim_run_sample(run));
+    if (further->has_failed) {
+        sim_observation_done(&run->seen);
     }
-    json_decref(model);
-    input.dated = &dated.seen;
-    model = sim_model_learn(&input);
-    json_object_set_new(model, "undated", json_boolean(!has_worked));
-    sim_observation_done(&dated.seen);
-    sim_sample_done(&sample);
+    return &run->seen;
+}
+
+static void further_run_done(struct further_run *further) {
+    sim_observation_done(&further->run.seen);
+    sim_sample_done(&further->sample);
+}
+
+static void note_failure(json_t *model, const struct sim_reference *outcome) {
+    set_text(model, outcome->is_misconfigured ? "error" : "problem", text_of(outcome->problem));
+    json_object_set_new(model, "failure", json_boolean(outcome->is_blamed));
+    if (outcome->evidence[0] != '\0') {
+        json_object_set_new(model, "evidence", json_string(outcome->evidence));
+    }
+}
+
+/* If the run on a distant date fails, as with tables that have partitions only for today, no date
+ * has a rule. */
+static json_t *learn_with_further_runs(const struct learning *l, struct sim_model_input input) {
+    json_t *model = sim_model_learn(&input);
+    struct further_run dated = {0}, large = {0};
+    if (json_is_true(json_object_get(model, "dates")) && !l->rejects_distant_dates) {
+        struct sim_sample_options options = l->options;
+        options.date = SIM_SAMPLE_DISTANT;
+        input.dated = run_further(l, options, &dated);
+    }
+    if (json_is_true(json_object_get(model, "lowBits"))) {
+        struct sim_sample_options options = l->options;
+        options.has_large_counters = true;
+        input.large = run_further(l, options, &large);
+    }
+    if (input.dated != NULL || input.large != NULL) {
+        json_decref(model);
+        model = sim_model_learn(&input);
+        json_object_set_new(model, "undated", json_boolean(dated.has_failed));
+    }
+    if (large.has_failed) {
+        note_failure(model, &large.run.outcome);
+    }
+    further_run_done(&dated);
+    further_run_done(&large);
     return model;
 }
 
@@ -180,16 +216,11 @@ static json_t *conclude(const struct learning *l, const struct sim_sample_run *f
         .may_change = may_change,
         .is_exempt = is_exempt,
         .ctx = subject};
-    json_t *model = failed == NULL || failed == &l->unusual ? learn_with_dates(l, input)
+    json_t *model = failed == NULL || failed == &l->unusual ? learn_with_further_runs(l, input)
                                                             : sim_must(json_object());
     struct text error = {0};
     if (failed != NULL) {
-        const struct sim_reference *outcome = &failed->outcome;
-        set_text(model, outcome->is_misconfigured ? "error" : "problem", text_of(outcome->problem));
-        json_object_set_new(model, "failure", json_boolean(outcome->is_blamed));
-        if (outcome->evidence[0] != '\0') {
-            json_object_set_new(model, "evidence", json_string(outcome->evidence));
-        }
+        note_failure(model, &failed->outcome);
     }
     if (sim_set_has(model, "tables") && !sim_has_no_earlier_export(subject, model, &error)) {
         set_text(model, "error", text_all(&error));
@@ -209,7 +240,7 @@ static json_t *learn(const struct sim_subject *subject, const struct sim_feed *l
     int64_t present_ms = subject->scenario->cluster.present_ms;
     struct learning l = {.subject = subject,
                          .options = {records, log->count, 2, false, process_id, present_ms,
-                                     SIM_SAMPLE_TURN_OF_YEAR}};
+                                     SIM_SAMPLE_TURN_OF_YEAR, false}};
     for (size_t i = 0; i < log->count; i++) {
         records[i] = &log->records[i]->record;
     }

@@ -80,7 +80,8 @@ static const char *const words[SIM_MISMATCH_COUNT][4] = {
     {"left-open", "misses the end of an entity in"},
     {"wrong-parent", "refers to the wrong row in"},
     {"shared-row", "keeps only one of two entities in"},
-    {"erased-value", "erases a value in"}};
+    {"erased-value", "erases a value in"},
+    {"missing-parent", "refers to a missing row in"}};
 
 const char *sim_mismatch_reason(enum sim_mismatch how) { return words[how][0]; }
 

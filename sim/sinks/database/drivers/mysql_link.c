@@ -273,3 +273,14 @@ bool sim_mysql_foreign_keys(struct sim_mysql_link *link, const char *database,
         "GROUP BY table_name, constraint_name HAVING count(*) = 1 ORDER BY 1, 2, 3",
         database, database);
 }
+
+bool sim_mysql_foreign_key_parts(struct sim_mysql_link *link, const char *database,
+                                 struct sim_mysql_rows *ret_parts, struct text *error) {
+    return sim_mysql_select(
+        link, ret_parts, error,
+        "SELECT table_name, column_name, referenced_table_name, referenced_column_name, "
+        "ordinal_position FROM information_schema.key_column_usage "
+        "WHERE table_schema = $t AND referenced_table_schema = $t "
+        "ORDER BY BINARY table_name, constraint_name, ordinal_position",
+        database, database);
+}

@@ -58,6 +58,10 @@ enum { SIM_MYSQL_CHILD, SIM_MYSQL_FOREIGN_KEY, SIM_MYSQL_PARENT, SIM_MYSQL_PAREN
 /* Those of one column, within the database. */
 bool sim_mysql_foreign_keys(struct sim_mysql_link *link, const char *database,
                             struct sim_mysql_rows *ret_keys, struct text *error);
+enum { SIM_MYSQL_PART = SIM_MYSQL_PARENT_KEY + 1 }; /* from 1 in each key */
+/* The columns of all foreign keys within the database, key by key. */
+bool sim_mysql_foreign_key_parts(struct sim_mysql_link *link, const char *database,
+                                 struct sim_mysql_rows *ret_parts, struct text *error);
 
 /* --- mysql_rows.c --- */
 

@@ -2,6 +2,8 @@
  * attached once they have their constraints and indexes. */
 #include "sim/sinks/database/drivers/postgresql_catalog.h"
 
+#include "sim/sinks/model/cell.h"
+
 #include <stddef.h>
 
 /* Objects that the user has created have numbers from 16384. */
@@ -38,8 +40,27 @@
     " has_table_privilege(r.oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')"
 #define IS_SUPERUSER "current_setting('is_superuser') = 'on'"
 
+#define QUOTED(number) #number
+#define TEXT_OF(number) QUOTED(number)
+/* For each foreign key, the label of the parent's table if that lacks the row. Constraints can be
+ * NOT VALID, and their triggers disabled. Policies could hide the parent. */
+#define ORPHANS                                                                                    \
+    " SELECT r.name, r.label, '" SIM_ORPHAN "' || columns, false, NULL, false, true,"              \
+    "  format('CASE WHEN %s AND NOT EXISTS (SELECT FROM %s p WHERE %s) THEN %L END', is_set,"      \
+    "   parent.name, is_equal, parent.label), r.oid, conkey, 32767, false, false"                  \
+    " FROM r JOIN pg_constraint k ON conrelid = r.oid AND contype = 'f'"                           \
+    " JOIN (SELECT * FROM r WHERE NOT relispartition AND NOT relrowsecurity AND" IS_READABLE ")"   \
+    "  parent ON parent.oid = confrelid, LATERAL (SELECT string_agg(a.attname, ', ') AS columns,"  \
+    "   string_agg(format('t.%I IS NOT NULL', a.attname), ' AND ') AS is_set,"                     \
+    "   string_agg(format('p.%I = t.%I%s', b.attname, a.attname, ' COLLATE ' ||"                   \
+    "    nullif(b.attcollation, 0)::regcollation), ' AND ') AS is_equal"                           \
+    "  FROM unnest(conkey, confkey) n (own, id)"                                                   \
+    "  JOIN pg_attribute a ON a.attrelid = conrelid AND a.attnum = n.own"                          \
+    "  JOIN pg_attribute b ON b.attrelid = confrelid AND b.attnum = n.id) x WHERE r.relkind = 'r'"
+
 /* `g`: columns whose values the server chooses, and the columns that refer to those.
- * `f`: foreign keys. `p`: the other unique columns of their parents, or else the `bigint` ones. */
+ * `f`: foreign keys. `p`: the other unique columns of their parents, or else the `bigint` ones,
+ * and the parents' unique foreign keys. `q`: the same, also behind those foreign keys. */
 const char sim_pg_columns[] = ALL_RELATIONS
     ", chosen AS (SELECT attrelid, attnum, CASE"
     "  WHEN attidentity <> '' OR e ~* 'nextval\\(' THEN 'a sequence'"
@@ -56,12 +77,27 @@ const char sim_pg_columns[] = ALL_RELATIONS
     "  FROM pg_constraint k WHERE contype = 'f' AND cardinality(conkey) = 1"
     "  AND confrelid IN (SELECT oid FROM r WHERE NOT relispartition AND" IS_READABLE ")"
     "  ORDER BY 1, 2, k.oid),"
-    " p AS (SELECT f.*, attname, attnum, atttypid = 'bigint'::regtype AS is_big,"
-    "  rank() OVER (PARTITION BY conrelid, own ORDER BY NOT u)"
-    "  FROM f JOIN pg_attribute a ON attrelid = confrelid AND attnum <> id AND" LIVE_COLUMN ","
-    "  LATERAL (SELECT" IS_UNIQUE " AS u) x WHERE (u OR atttypid = 'bigint'::regtype)"
-    "  AND (attrelid, attnum) NOT IN (SELECT attrelid, attnum FROM g)"
-    "  AND (attrelid, attnum) NOT IN (SELECT conrelid, own FROM f))"
+    " c AS (SELECT f.*, attname, attnum, u, is_link, is_chosen,"
+    "  CASE WHEN is_link THEN is_chosen OR typcategory = 'N'"
+    "   ELSE atttypid = 'bigint'::regtype END AS only_if_key"
+    "  FROM f JOIN pg_attribute a ON attrelid = confrelid AND" LIVE_COLUMN
+    "  JOIN pg_type y ON y.oid = atttypid, LATERAL (SELECT" IS_UNIQUE " AS u,"
+    "   (attrelid, attnum) IN (SELECT attrelid, attnum FROM g) AS is_chosen,"
+    "   (attrelid, attnum) IN (SELECT conrelid, own FROM f) AS is_link) x),"
+    " p AS (SELECT c.*, format('(SELECT p.%I FROM %s p WHERE p.%I = ', c.attname,"
+    "   confrelid::regclass, i.attname) AS head"
+    "  FROM (SELECT *, rank() OVER (PARTITION BY conrelid, own ORDER BY NOT u) FROM c"
+    "   WHERE NOT is_link AND NOT is_chosen AND attnum <> id AND (u OR only_if_key)"
+    "   UNION ALL SELECT *, 1 FROM c WHERE is_link AND u) c"
+    "  JOIN pg_attribute i ON i.attrelid = confrelid AND i.attnum = id WHERE rank = 1),"
+    " q AS (SELECT conrelid, own, confrelid, p.attnum, is_link, only_if_key,"
+    "   ARRAY[p.attnum] AS path, (a.attname || '->' || p.attname) COLLATE \"C\" AS cell,"
+    "   (head || format('t.%I LIMIT 1)', a.attname)) COLLATE \"C\" AS value"
+    "  FROM p JOIN pg_attribute a ON a.attrelid = conrelid AND a.attnum = own UNION ALL"
+    "  SELECT q.conrelid, q.own, p.confrelid, p.attnum, p.is_link, p.only_if_key, path || p.attnum,"
+    "   (cell || '->' || p.attname) COLLATE \"C\", (head || value || ' LIMIT 1)') COLLATE \"C\""
+    "  FROM q JOIN p ON p.conrelid = q.confrelid AND p.own = q.attnum"
+    "  WHERE q.is_link AND cardinality(path) < " TEXT_OF(SIM_DB_ANCESTORS_MAX) ")"
     " SELECT name, label, attname::text," IS_UNIQUE ","
     "  (SELECT min(kind) FROM g WHERE g.attnum = a.attnum AND g.attrelid = r.oid),"
     "  atttypid IN ('bytea'::regtype, 'oid'::regtype),"
@@ -69,14 +105,12 @@ const char sim_pg_columns[] = ALL_RELATIONS
     "  format(CASE atttypid WHEN 'oid'::regtype THEN 'coalesce((SELECT lo_get(l.oid)"
     "   FROM pg_largeobject_metadata l WHERE l.oid = t.%1$I"
     "   AND pg_has_role(lomowner, ''USAGE'')), t.%1$I::text::bytea)'"
-    "   ELSE 't.%I' END, attname), r.oid, attnum, 0, false"
+    "   ELSE 't.%I' END, attname), r.oid, ARRAY[attnum], 0, false, false"
     " FROM r JOIN pg_attribute a ON attrelid = r.oid WHERE relkind = 'r' AND" LIVE_COLUMN
-    " UNION ALL SELECT name, label, a.attname || '->' || p.attname," IS_UNIQUE ","
-    "  NULL, false, true, format('(SELECT p.%I FROM %s p WHERE p.%I = t.%I LIMIT 1)', p.attname,"
-    "   confrelid::regclass, i.attname, a.attname), r.oid, p.attnum, own, is_big"
-    " FROM p JOIN r ON r.oid = conrelid JOIN pg_attribute a ON a.attrelid = r.oid"
-    "  AND a.attnum = own JOIN pg_attribute i ON i.attrelid = confrelid AND i.attnum = id"
-    " WHERE relkind = 'r' AND rank = 1 ORDER BY 9, 11, 10";
+    " UNION ALL SELECT name, label, cell," IS_UNIQUE ", NULL, false, true, value, r.oid, path, own,"
+    "  only_if_key, is_link OR cardinality(path) > 1"
+    " FROM q JOIN r ON r.oid = conrelid JOIN pg_attribute a ON a.attrelid = r.oid"
+    "  AND a.attnum = own WHERE relkind = 'r' UNION ALL" ORPHANS " ORDER BY 9, 11, 10";
 
 const char sim_pg_tables[] = ALL_RELATIONS
     ", chosen AS (SELECT oid FROM r WHERE label = ANY (string_to_array($1, chr(10))) UNION"

@@ -7,7 +7,17 @@
 
 /* Of sim_pg_columns. */
 enum { NAME, LABEL, COLUMN, IS_KEY, GENERATED, IS_BINARY, IS_READABLE, SELECTION };
-enum { FOREIGN_KEY = 10, IS_BIGINT }; /* for a column of a parent; otherwise 0 and false */
+enum { FOREIGN_KEY = 10, ONLY_IF_KEY, OF_LINK }; /* of a parent's column; otherwise 0 and false */
+#define OF_ORPHAN "32767" /* in place of a foreign key, for the mark of a missing parent */
+
+static uint32_t flags_of(const char *const *column) {
+    if (strcmp(column[FOREIGN_KEY], OF_ORPHAN) == 0) {
+        return SIM_ORPHAN_FLAGS;
+    }
+    return (column[FOREIGN_KEY][0] != '0' ? SIM_CELL_OF_PARENT : 0u) |
+           (column[ONLY_IF_KEY][0] == 't' ? SIM_CELL_ONLY_IF_KEY : 0u) |
+           (column[OF_LINK][0] == 't' ? SIM_CELL_OF_LINK : 0u);
+}
 
 /* From `\x` and pairs of digits. */
 static text_view decode_bytes(const char *hex, struct text *out) {
@@ -30,9 +40,8 @@ static void pass_rows(const struct sim_pg_rows *rows, const struct sim_pg_rows *
             const char *value = sim_pg_row(rows, i)[k];
             cells[k] = (struct sim_db_cell){.name = column[COLUMN],
                                             .is_key = column[IS_KEY][0] == 't',
-                                            .generated = column[GENERATED]};
-            cells[k].flags = column[FOREIGN_KEY][0] != '0' ? SIM_CELL_OF_PARENT : 0;
-            cells[k].flags |= column[IS_BIGINT][0] == 't' ? SIM_CELL_ONLY_IF_KEY : 0;
+                                            .generated = column[GENERATED],
+                                            .flags = flags_of(column)};
             if (value != NULL) {
                 cells[k].value = column[IS_BINARY][0] == 't' ? decode_bytes(value, &decoded[k])
                                                              : text_of(value);

@@ -18,15 +18,16 @@ static const char tables_query[] =
     "    'node', 'parent', 'rowid', 'segdir', 'segments', 'stat')) ORDER BY name";
 
 /* The cells of a table's rows: its columns, and then those that identify its parents. These are a
- * parent's other unique columns, or else its integers. A primary key without an index is the rowid,
- * which SQLite chooses unless the exporter does. A computed column counts only as a key. */
+ * parent's other unique columns, or else its integers, and its unique foreign keys. A primary key
+ * without an index is the rowid, which SQLite chooses unless the exporter does. A computed column
+ * counts only as a key. */
 static const char cells_query[] =
     "WITH this(name) AS (SELECT %Q), "
     "links AS (SELECT f.\"from\" AS child, f.\"table\" AS parent, coalesce(f.\"to\", "
     "    (SELECT name FROM pragma_table_info(f.\"table\") WHERE pk = 1)) AS target "
     "  FROM this, pragma_foreign_key_list(this.name) f GROUP BY f.id HAVING count(*) = 1), "
     "described AS (SELECT t.name AS owner, c.cid, c.name, c.type LIKE '%%INT%%' AS is_integer, "
-    "  c.hidden AS is_computed, "
+    "  c.type LIKE '%%CHAR%%' OR c.type LIKE '%%TEXT%%' AS is_text, c.hidden AS is_computed, "
     "  c.pk > 0 OR EXISTS (SELECT 1 FROM pragma_index_list(t.name) i, pragma_index_info(i.name) k "
     "    WHERE i.\"unique\" AND k.name = c.name) AS is_key, "
     "  CASE WHEN c.pk > 0 AND NOT EXISTS "
@@ -39,18 +40,35 @@ static const char cells_query[] =
     "own AS (SELECT d.* FROM described d, this "
     "  WHERE d.owner = this.name AND (d.is_key OR NOT d.is_computed)), "
     "candidates AS (SELECT l.*, p.*, c.is_key AS child_is_key, "
-    "    max(p.is_key) OVER (PARTITION BY l.child, l.parent) AS has_key "
+    "    p.name IN (SELECT \"from\" FROM pragma_foreign_key_list(l.parent)) AS is_link, "
+    "    p.name = l.target COLLATE NOCASE AS is_target "
     "  FROM links l JOIN described p ON p.owner = l.parent JOIN own c ON c.name = l.child "
-    "  WHERE p.name <> l.target COLLATE NOCASE AND p.generator = 0 AND NOT p.is_computed "
-    "    AND l.target COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo(l.parent)) "
-    "    AND p.name NOT IN (SELECT \"from\" FROM pragma_foreign_key_list(l.parent))) "
-    "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0 AS flags, '' AS child, cid "
+    "  WHERE NOT p.is_computed "
+    "    AND l.target COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo(l.parent))), "
+    "ranked AS (SELECT *, max(is_key AND NOT is_link) OVER (PARTITION BY child, parent) AS has_key "
+    "  FROM candidates WHERE is_link OR (generator = 0 AND NOT is_target)) "
+    "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0, 0, '' AS child, '', cid "
     "  FROM own UNION ALL "
-    "SELECT child || '" SIM_ARROW "' || name, "
-    "  printf('(SELECT min(p.\"%%w\") FROM \"%%w\" p WHERE p.\"%%w\" = t.\"%%w\")', "
-    "    name, parent, target, child), child_is_key, 0, %d + is_integer * %d, child, cid "
-    "  FROM candidates WHERE is_key OR (is_integer AND NOT has_key) ORDER BY child, cid";
-enum { NAME, EXPRESSION, IS_KEY, GENERATOR, FLAGS };
+    "SELECT name, printf('(SELECT min(p.\"%%w\") FROM \"%%w\" p WHERE p.\"%%w\" = ', "
+    "    name, parent, target), child_is_key, 0, is_integer OR (is_link AND NOT is_text), is_link, "
+    "  child, parent, cid FROM ranked "
+    "  WHERE is_key OR (is_integer AND NOT has_key AND NOT is_link) ORDER BY child, cid";
+/* For a parent's column, EXPRESSION must be completed with the foreign key's value and `)`. */
+enum { NAME, EXPRESSION, IS_KEY, GENERATOR, ONLY_IF_KEY, IS_LINK, CHILD, PARENT };
+
+/* For each foreign key, its columns and an expression that names the parent's table if that lacks
+ * the row. As in SQLite's own check, a key with a null needs no parent, and the parent's affinity
+ * and collation apply. */
+static const char orphans_query[] =
+    "WITH parts AS (SELECT id, \"table\" AS parent, \"from\" AS child, "
+    "  (SELECT name FROM pragma_table_xinfo(f.\"table\") WHERE CASE WHEN f.\"to\" IS NULL "
+    "    THEN pk = f.seq + 1 ELSE name = f.\"to\" COLLATE NOCASE END) AS target "
+    "  FROM pragma_foreign_key_list(%Q) f ORDER BY id, seq) "
+    "SELECT '" SIM_ORPHAN "' || group_concat(child, ', '), "
+    "  printf('CASE WHEN %%s AND NOT EXISTS (SELECT 1 FROM \"%%w\" p WHERE %%s) THEN %%Q END', "
+    "    group_concat(printf('t.\"%%w\" IS NOT NULL', child), ' AND '), parent, "
+    "    group_concat(printf('p.\"%%w\" = +t.\"%%w\"', target, child), ' AND '), parent) "
+    "FROM parts GROUP BY id HAVING count(target) = count(*)";
 static const char *const generators[] = {NULL, SIM_A_ROW_NUMBER, "a random ID", "a clock"};
 
 struct selection {
@@ -72,20 +90,98 @@ static const char *text_at(sqlite3_stmt *row, int column) {
     return (const char *)sim_sqlite.sqlite3_column_text(row, column);
 }
 
-static bool describe(sqlite3 *db, const char *table, struct selection *s, struct text *error) {
-    sqlite3_stmt *about = sim_sqlite_prepare(db, error, cells_query, table, SIM_CELL_OF_PARENT,
-                                             SIM_CELL_ONLY_IF_KEY);
+static void add_cell(struct selection *s, struct sim_db_cell cell, const char *expression) {
+    size_t name = sim_db_names_add(&s->names, cell.name);
+    cell.name = s->names.items[name];
+    text_format(&s->expressions, "%s%s", s->count > 0 ? ", " : "", expression);
+    s->cells = sim_must_realloc(s->cells, (s->count + 1) * sizeof *s->cells);
+    s->cells[s->count++] = cell;
+}
+
+static int int_at(sqlite3_stmt *row, int column) {
+    return sim_sqlite.sqlite3_column_int(row, column);
+}
+
+/* A foreign key of the table that is being read, or of one of its ancestors. */
+struct link {
+    const char *column;
+    const char *name, *expression; /* of its cell */
+    bool is_key;
+    uint32_t depth; /* 0 in the table itself */
+};
+
+static bool describe_ancestors(sqlite3 *db, const char *table, struct link link,
+                               struct selection *s, struct text *error);
+
+/* NOLINTNEXTLINE(misc-no-recursion): limited by SIM_DB_ANCESTORS_MAX */
+static bool add_parent_cell(sqlite3 *db, sqlite3_stmt *about, struct link link, struct selection *s,
+                            struct text *error) {
+    struct text name = {0}, expression = {0};
+    bool is_link = int_at(about, IS_LINK) != 0;
+    text_format(&name, "%s" SIM_ARROW "%s", link.name, text_at(about, NAME));
+    text_format(&expression, "%s%s)", text_at(about, EXPRESSION), link.expression);
+    struct sim_db_cell cell = {.name = text_terminate(&name), .is_key = link.is_key};
+    cell.flags = SIM_CELL_OF_PARENT | (int_at(about, ONLY_IF_KEY) ? SIM_CELL_ONLY_IF_KEY : 0u) |
+                 (is_link || link.depth > 0 ? SIM_CELL_OF_LINK : 0u);
+    add_cell(s, cell, text_terminate(&expression));
+    struct link next = {text_at(about, NAME), name.ptr, expression.ptr, link.is_key,
+                        link.depth + 1};
+    bool good = !is_link || next.depth == SIM_DB_ANCESTORS_MAX ||
+                describe_ancestors(db, text_at(about, PARENT), next, s, error);
+    text_free(&name);
+    text_free(&expression);
+    return good;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): limited by SIM_DB_ANCESTORS_MAX */
+static bool describe_ancestors(sqlite3 *db, const char *table, struct link link,
+                               struct selection *s, struct text *error) {
+    sqlite3_stmt *about = sim_sqlite_prepare(db, error, cells_query, table);
+    bool good = true;
+    while (good && has_row(about)) {
+        good = strcmp(text_at(about, CHILD), link.column) != 0 ||
+               add_parent_cell(db, about, link, s, error);
+    }
+    return sim_sqlite_finish(db, about, error) && good;
+}
+
+static bool describe_orphans(sqlite3 *db, const char *table, struct selection *s,
+                             struct text *error) {
+    sqlite3_stmt *about = sim_sqlite_prepare(db, error, orphans_query, table);
     while (has_row(about)) {
-        size_t name = sim_db_names_add(&s->names, text_at(about, NAME));
-        text_format(&s->expressions, "%s%s", s->count > 0 ? ", " : "", text_at(about, EXPRESSION));
-        s->cells = sim_must_realloc(s->cells, (s->count + 1) * sizeof *s->cells);
-        s->cells[s->count++] = (struct sim_db_cell){
-            .name = s->names.items[name],
-            .is_key = sim_sqlite.sqlite3_column_int(about, IS_KEY) != 0,
-            .generated = generators[sim_sqlite.sqlite3_column_int(about, GENERATOR)],
-            .flags = (uint32_t)sim_sqlite.sqlite3_column_int(about, FLAGS)};
+        add_cell(s, (struct sim_db_cell){.name = text_at(about, NAME), .flags = SIM_ORPHAN_FLAGS},
+                 text_at(about, EXPRESSION));
     }
     return sim_sqlite_finish(db, about, error);
+}
+
+static const char *expression_of(const char *column, struct text *out) {
+    text_add(out, "t.\"");
+    for (; *column != '\0'; column++) {
+        text_put(out, *column == '"' ? text_of("\"\"") : (text_view){column, 1});
+    }
+    text_add(out, "\"");
+    return text_terminate(out);
+}
+
+static bool describe(sqlite3 *db, const char *table, struct selection *s, struct text *error) {
+    sqlite3_stmt *about = sim_sqlite_prepare(db, error, cells_query, table);
+    bool good = true;
+    while (good && has_row(about)) {
+        const char *child = text_at(about, CHILD);
+        struct sim_db_cell cell = {.name = text_at(about, NAME),
+                                   .is_key = int_at(about, IS_KEY) != 0,
+                                   .generated = generators[int_at(about, GENERATOR)]};
+        if (child[0] == '\0') {
+            add_cell(s, cell, text_at(about, EXPRESSION));
+        } else {
+            struct text own = {0};
+            struct link link = {child, child, expression_of(child, &own), cell.is_key, 0};
+            good = add_parent_cell(db, about, link, s, error);
+            text_free(&own);
+        }
+    }
+    return sim_sqlite_finish(db, about, error) && good && describe_orphans(db, table, s, error);
 }
 
 /* SQLite's own conversion keeps only 15 digits, and a record's key has at least 16. */

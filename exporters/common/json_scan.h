@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 
-#define SCAN_MAX_DEPTH 200u
+#define SCAN_MAX_DEPTH 2048u
 
 static inline const char *scan_space(const char *at, const char *end) {
     while (at < end && *at <= ' ' && (*at == ' ' || *at == '\n' || *at == '\t' || *at == '\r')) {

@@ -7,7 +7,7 @@
 #include "sim/base/memory.h"
 
 #define WINDOW (64u << 10)
-#define DEEPEST 1000u
+#define DEEPEST 2048u
 #define LONGEST_TEXT (32u << 20)
 #define LONGEST_KEPT (1u << 30)
 #define EACH_BYTE UINT64_C(0x0101010101010101)
@@ -364,7 +364,7 @@ static bool skip_nested(struct wg_cursor *cursor, uint32_t depth) {
         return c == '"' ? skip_string(cursor) : skip_scalar(cursor);
     }
     if (depth == DEEPEST) {
-        return wg_cursor_fail(cursor, "values are nested more than 1,000 deep");
+        return wg_cursor_fail(cursor, "values are nested more than 2,048 deep");
     }
     char close = c == '{' ? '}' : ']';
     cursor->at++;

@@ -13,6 +13,8 @@
 
 #include <stdio.h>
 
+enum { RECORDS_DEEP_MAX = 16 };
+
 static bool put_map(struct wg_import_value *import, const struct wg_layout *layout,
                     uint8_t value_type, const json_t *object);
 
@@ -144,8 +146,8 @@ static bool put_json_text(struct wg_import_value *import, const char *name, cons
 }
 
 bool wg_import_variable(struct wg_writer *out, const json_t *value) {
-    enum { ENCLOSING_LEVELS = 8 };
-    return put_any(&(struct wg_import_value){.out = out}, value, ENCLOSING_LEVELS);
+    enum { LEVELS = 56 }; /* the engine's expressions can read no deeper ones */
+    return put_any(&(struct wg_import_value){.out = out}, value, WG_MP_MAX_DEPTH - LEVELS);
 }
 
 bool wg_import_holds_json(const char *name) {
@@ -424,7 +426,7 @@ static bool put_map(struct wg_import_value *import, const struct wg_layout *layo
         return fail(import, "", "must be an object");
     }
     /* Commands can be distributed inside of one another, as far as their text goes. */
-    if (++import->depth > WG_MP_MAX_DEPTH / 4) {
+    if (++import->depth > RECORDS_DEEP_MAX) {
         return fail(import, "", "nested too deeply");
     }
     bool good = import->raw ? put_as_it_stands(import, layout, value_type, object)

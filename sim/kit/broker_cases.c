@@ -1,5 +1,6 @@
 /* Test cases about load, brokers, operators and records. Most have one broker and little load,
  * because each start of a broker may start a JVM. */
+#include "sim/exporter_host/stand_ins.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/hostile.h"
@@ -49,6 +50,13 @@ static json_t *steady_keys(const struct kit_case *test, const struct kit_target 
         KIT_SET(kit_entry(keys, "workload", 0), "failures: 50%%");
     }
     return keys;
+}
+
+/* --- deep-variables --------------------------------------------------------------------------- */
+
+static struct kit_fit if_variables_are_accepted(const struct kit_target *target) {
+    return kit_require(sim_filter_takes(&target->traits.filter, WG_EVENT, WG_VT_VARIABLE),
+                       KIT_UNRELATED, "the exporter's filter accepts no events of variables");
 }
 
 /* --- concurrency ------------------------------------------------------------------------------ */
@@ -155,8 +163,7 @@ static const struct kit_case rows[] = {
              "  - { at: 10300ms, fault: broker.stop, target: { leaderOf: 1 }, for: 2s }\n",
      .conditions = {CLOSED, KIT_CONTINUED}},
     {.name = "kill",
-     .is_slow_with_jar = true,
-     .needs_new_processes = true,
+     .needs_new_processes = true, /* the quick card's only real kill of a JVM */
      .rank = 20,
      .expected = "loses nothing when its broker is killed",
      BUSY,
@@ -383,7 +390,9 @@ static const struct kit_case rows[] = {
      .claim = KIT_CLAIM_CALLS},
     {.name = "long-texts",
      .rank = 230,
-     .expected = "accepts 5,000 characters in names and IDs, and 70,000 in variables and errors",
+     .expected = "accepts 5,000 characters in names and IDs, and 70,000 in variables",
+     .limits = "An error message has 10,000 characters in the events of jobs and incidents, to "
+               "which a broker cuts it, and 70,000 in other records.",
      .records = kit_records_with_long_texts,
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
@@ -393,6 +402,15 @@ static const struct kit_case rows[] = {
      .limits = "The names include `a` together with `a.b`, `A` and `$id`. The values include "
                "`null`, empty lists and objects, and 48 levels of nesting.",
      .records = kit_records_with_odd_keys,
+     .conditions = {STOOD_IN},
+     .claim = KIT_CLAIM_CALLS},
+    {.name = "deep-variables",
+     .expected = "accepts variables with 130, 1,000 and 1,100 levels of nesting",
+     .limits = "Brokers have written such variables, which many JSON parsers and databases reject. "
+               "Store the text if you cannot parse it.",
+     .records = kit_records_with_deep_variables,
+     .applies = if_variables_are_accepted,
+     .needs = "a filter that accepts the events of variables",
      .conditions = {STOOD_IN},
      .claim = KIT_CLAIM_CALLS},
     {.name = "odd-numbers",

@@ -17,6 +17,7 @@
 #define LARGE_BYTES 70000u    /* more than an index term or a column with a 16-bit length takes */
 #define LARGE_RECORDS_MAX 32u /* so that they fit into a scenario */
 #define DEEPEST 48u
+#define LONGEST_NAME_FROM_8_9 32768 /* also of IDs; Camunda's issue 46672 */
 #define DRAWN_EDGES 6u
 #define NO_EDGE UINT32_MAX
 #define UNKNOWN_VALUE_TYPE 199
@@ -182,7 +183,11 @@ json_t *kit_odd_variable(struct kit_input *input) {
 }
 
 /* A text or a number, or NULL. */
-static json_t *make_within(struct maker *maker, const struct sim_domain *domain, uint8_t kind) {
+static json_t *make_within(struct maker *maker, const struct sim_domain *given, uint8_t kind) {
+    struct sim_domain limited = *given, *domain = &limited;
+    if (maker->protocol >= WG_ZEEBE_8_9 && given->ordinary != NULL && given->max == 0) {
+        limited.max = LONGEST_NAME_FROM_8_9;
+    }
     json_t *odd =
         kind == WG_P_STR ? make_text(maker) : integer_for(kind, make_number(maker->input));
     bool needs_edge = kind == WG_P_STR && !sim_domain_has(domain, odd);
@@ -345,6 +350,9 @@ static json_t *name_or_number(const char *name, uint8_t number) {
 static void add_record(json_t *list, const struct kit_target *target, uint8_t record_type,
                        uint8_t value_type, uint8_t intent, json_t *value) {
     const char *intent_name = wg_intent_name_in(protocol_of(target), value_type, intent);
+    if (record_type == WG_EVENT && wg_value_type_name(value_type) != NULL) {
+        sim_domain_cut_event(wg_value_type_name(value_type), value);
+    }
     json_t *record =
         json_pack("{sssososo}", "recordType", wg_record_type_name(record_type), "valueType",
                   name_or_number(wg_value_type_name(value_type), value_type), "intent",
@@ -517,6 +525,16 @@ static bool may_be_huge(const struct wg_property *property) {
            strcmp(property->name, "errorMessage") == 0;
 }
 
+/* Only the command that brings an error has its whole text. Takes `text` over. */
+static void add_failing_command(json_t *list, const struct kit_target *target, json_t *text) {
+    struct choices record_types = record_types_of(target, WG_VT_JOB, WG_JOB_FAIL);
+    if (record_types.count > 0) {
+        add_record(list, target, record_types.numbers[0], WG_VT_JOB, WG_JOB_FAIL,
+                   json_pack("{sO}", "errorMessage", text));
+    }
+    json_decref(text);
+}
+
 /* One record for each such property, up to `most`. Takes `text` over. */
 static void add_each_huge(json_t *list, const struct kit_target *target, json_t *text,
                           size_t most) {
@@ -526,7 +544,11 @@ static void add_each_huge(json_t *list, const struct kit_target *target, json_t 
         struct wg_layout layout = layout_of(target, type);
         for (uint32_t k = 0; k < layout.count && most > 0; k++) {
             const struct wg_property *property = layout.properties[k];
-            json_t *made = may_be_huge(property) ? fitted(type, property, text, NO_EDGE) : NULL;
+            bool is_cut = domain_of(type, property).max_in_events > 0;
+            json_t *made =
+                may_be_huge(property) && (!is_cut || json_string_length(text) < HUGE_BYTES)
+                    ? fitted(type, property, text, NO_EDGE)
+                    : NULL;
             if (made != NULL) {
                 add_typical(list, target, type, json_pack("{so}", property->name, made));
                 most--;
@@ -541,6 +563,7 @@ json_t *kit_records_with_long_texts(const struct kit_target *target) {
     add_each_type(list, target, kit_repeated_text("x", 300), NO_EDGE);
     add_each_type(list, target, kit_repeated_text("y", 5000), NO_EDGE);
     add_each_huge(list, target, kit_repeated_text("x", LARGE_BYTES), LARGE_RECORDS_MAX);
+    add_failing_command(list, target, kit_repeated_text("x", LARGE_BYTES));
     return list;
 }
 
@@ -554,11 +577,24 @@ static void add_variables(json_t *list, const struct kit_target *target, json_t 
     json_decref(values);
 }
 
-static json_t *odd_structures(void) {
+static json_t *nested(uint32_t levels) {
     json_t *deep = json_integer(1);
-    for (uint32_t depth = 0; depth < DEEPEST; depth++) {
+    for (uint32_t depth = 0; depth < levels; depth++) {
         deep = depth % 2 == 0 ? json_pack("[o]", deep) : json_pack("{so}", "a", deep);
     }
+    return deep;
+}
+
+/* Common parsers and databases stop at 100, 128 or 1,000 levels. Brokers have written more than
+ * that (Camunda's issues 54335 and 58165). */
+json_t *kit_records_with_deep_variables(const struct kit_target *target) {
+    json_t *list = json_array();
+    add_variables(list, target, json_pack("[ooo]", nested(130), nested(1000), nested(1100)));
+    return list;
+}
+
+static json_t *odd_structures(void) {
+    json_t *deep = nested(DEEPEST);
     return json_pack("[n b [] {} [i s n {}] {si si si si} o]", false, 1, "two", "", 1, "a", 2,
                      "a.b", 3, "$id", 4, deep);
 }

@@ -21,6 +21,7 @@ json_t *kit_records_of_all_types(const struct kit_target *target);
 json_t *kit_records_unknown(const struct kit_target *target);
 json_t *kit_records_with_odd_texts(const struct kit_target *target);
 json_t *kit_records_with_long_texts(const struct kit_target *target);
+json_t *kit_records_with_deep_variables(const struct kit_target *target);
 json_t *kit_records_with_odd_keys(const struct kit_target *target);
 json_t *kit_records_with_odd_numbers(const struct kit_target *target);
 /* Nothing that a database may reject: only non-ASCII text, and keys that a double cannot hold. */

@@ -21,6 +21,9 @@ wg_suite(sqlite_card sqlite_suite.py ${waggle} quick_card PART card ONLY extende
 wg_suite(own_data own_data_suite.py ${waggle} ONLY extended full)
 wg_suite(schema_notes schema_notes_suite.py ${waggle} -mariadb PART postgresql ONLY extended full)
 wg_suite(schema_notes_mysql schema_notes_suite.py ${waggle} mariadb PART mysql ONLY full)
+wg_suite(sink_keys keys_suite.py ${waggle} -postgresql -mariadb ONLY extended full)
+wg_suite(sink_keys_postgresql keys_suite.py ${waggle} postgresql PART postgresql ONLY extended full)
+wg_suite(sink_keys_mariadb keys_suite.py ${waggle} mariadb PART mysql ONLY full)
 
 set(basics postgres_gets redis_gets misses_the_proxy)
 wg_suite(database_basics database_suite.py ${waggle} ${basics} PART postgresql ONLY default)

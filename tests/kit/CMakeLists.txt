@@ -26,3 +26,4 @@ wg_suite(kit_storage_card storage_card_suite.py PART card-table ONLY full SHARDS
 wg_suite(kit_table table_suite.py PART card-table SHARDS 5 ${card})
 wg_suite(kit_examples examples_suite.py PART card-table ONLY full SHARDS 3 ${card})
 wg_suite(kit_code_coverage code_coverage_suite.py ${waggle} PART languages ONLY full ${card})
+wg_suite(kit_library_counter library_counter_suite.py ${waggle} PART redis ONLY extended full)

@@ -202,7 +202,7 @@ class Audit(Case):
             ("", 4, "no record was found"),
             ("a,b\n1,2\n", 2, "dump:1: it contains no records"),
             (lines([{"position": 4, "metadata": {}}]), 2, "no partitionId"),
-            ('{"a":' + "[" * 9999, 2, "1,000 deep"),
+            ('{"a":' + "[" * 9999, 2, "2,048 deep"),
             (b"\x28\xb5\x2f\xfd", 2, "compressed with zstd"),
         ):
             self.waggle("audit", self.write("dump", content), codes=(code,))

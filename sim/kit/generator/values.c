@@ -79,8 +79,12 @@ json_t *kit_find_change(const json_t *rewrite, enum sim_rewrite_kind kind, const
     return NULL;
 }
 
+/* A rewrite also changes events, and the error messages that it finds are those of jobs. */
 static struct sim_domain domain_of(const char *field) {
-    return sim_domain_of("", wg_phrase("value.%s", field).text);
+    struct sim_domain domain = sim_domain_of("", wg_phrase("value.%s", field).text);
+    int64_t in_events = sim_domain_of_member("JOB", text_of(field)).max_in_events;
+    domain.max = in_events > 0 ? in_events : domain.max;
+    return domain;
 }
 
 /* A rewrite also changes the deployed model, which contains all texts but the clients' payload. */

@@ -154,6 +154,25 @@ json_t *sim_domain_fit(const struct sim_domain *domain, json_t *value) {
     return cut.len > 0 && sim_domain_has_text(domain, cut) ? json_stringn(cut.ptr, cut.len) : NULL;
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): a job holds no jobs */
+void sim_domain_cut_event(const char *value_type, json_t *value) {
+    const json_t *jobs =
+        strcmp(value_type, "JOB_BATCH") == 0 ? json_object_get(value, "jobs") : NULL;
+    const char *name;
+    json_t *member;
+    for (size_t i = 0; i < json_array_size(jobs); i++) {
+        sim_domain_cut_event("JOB", json_array_get(jobs, i));
+    }
+    json_object_foreach(value, name, member) {
+        struct sim_domain domain = sim_domain_of_member(value_type, text_of(name));
+        domain.max = domain.max_in_events;
+        text_view text = view_of(member), cut = cut_to_length(&domain, text);
+        if (cut.len < text.len) {
+            json_object_set_new(value, name, json_stringn(cut.ptr, cut.len));
+        }
+    }
+}
+
 /* --- records ---------------------------------------------------------------------------------- */
 
 static bool check_field(const char *type, bool is_event, const json_t *value, struct text *path) {

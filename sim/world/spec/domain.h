@@ -33,6 +33,7 @@ struct sim_domain {
     enum sim_syntax syntax;
     enum sim_mutability mutability;
     int64_t min, max;     /* of a number. For a text, `max` counts characters, and 0 = no limit */
+    int64_t max_in_events; /* the broker cuts a command's text to this length; 0 = it does not */
     bool is_required;     /* in events; otherwise -1 or "" can stand for no value */
     bool is_payload;      /* clients choose it freely, and no deployed model contains it */
     bool is_cluster_wide; /* a key that all partitions share, such as that of a definition */
@@ -57,6 +58,8 @@ bool sim_domain_is_free(const struct sim_domain *domain);
 /* Returns a new reference to `value`, to the nearest number in range, or to the text cut to the
  * maximum length. NULL if none of them is in the domain, or if that is not free. */
 json_t *sim_domain_fit(const struct sim_domain *domain, json_t *value);
+/* Cuts the texts in the value of an event as a broker does. */
+void sim_domain_cut_event(const char *value_type, json_t *value);
 /* Unusual texts of a restricted syntax, the mildest first; NULL after the last one. */
 const char *sim_domain_edge(const struct sim_domain *domain, uint32_t index);
 

@@ -124,6 +124,9 @@ static const struct row {
     {"correlationKey", {.syntax = SIM_SYNTAX_TEXT}, NULL},
     {"businessId", {.syntax = SIM_SYNTAX_TEXT, .max = 256}, NULL},
     {"worker errorMessage", {.syntax = SIM_SYNTAX_TEXT, .is_payload = true}, NULL},
+    /* Camunda's issue 11460, and its pull requests 12066 and 13414. */
+    {"JOB.errorMessage INCIDENT.errorMessage",
+     {.syntax = SIM_SYNTAX_TEXT, .is_payload = true, .max_in_events = 10000}, NULL},
     {"tags", {NAME(TAG), .max = 100}, NULL},
     {"username roleId mappingRuleId", {NAME(IDENTITY_ID), .max = 256, FIXED}, ALL},
     {"groupId", {NAME(NOT_BLANK), .max = 256, FIXED}, ALL}, /* an identity provider may set it */

@@ -1,5 +1,6 @@
 """Keeps each record, the latest position of each key, and a count for each intent in SQLite."""
 
+import copy
 import datetime
 import json
 import os
@@ -154,6 +155,8 @@ class Database(Batching):
         if self.defect == "needs-own-definition" and kind == "PROCESS_INSTANCE":
             find = "SELECT position FROM latest WHERE part = ? AND key = ?"
             (_,) = self.db.execute(find, (self.partition, value["processDefinitionKey"])).fetchone()
+        if self.defect == "parses-variables" and kind == "VARIABLE":
+            copy.deepcopy(json.loads(value["value"] or "null"))  # recursive in every Python
         if kind == "JOB":
             self.interpret_job(value)
 

@@ -192,7 +192,7 @@ static void read_alike(struct wg_reader *r, const msgpack_object *object, uint64
 }
 
 /* Bytes that are damaged or random: what ours accepts theirs accepts, with the same meaning. Ours
- * may refuse more: numbers and lengths beyond Java's, and what is nested deeper than 64. */
+ * may refuse more: numbers and lengths beyond Java's, and what is nested too deeply. */
 static void damaged_alike(void **state) {
     (void)state;
     uint8_t *memory = malloc(ROOM);

@@ -175,7 +175,7 @@ static void skipping(void **state) {
 
 static void depth_is_bounded(void **state) {
     (void)state;
-    uint8_t nested[200];
+    uint8_t nested[WG_MP_MAX_DEPTH + 100];
     memset(nested, 0x91, sizeof nested);
     struct wg_bytes raw;
     nested[WG_MP_MAX_DEPTH] = 0xc0;

@@ -4,7 +4,7 @@
 
 #include "waggle/base/bytes.h"
 
-#define WG_MP_MAX_DEPTH 64
+#define WG_MP_MAX_DEPTH 2000
 
 void wg_mp_write_int(struct wg_writer *w, int64_t number);
 void wg_mp_write_str(struct wg_writer *w, struct wg_bytes text);

@@ -1,0 +1,97 @@
+"""Runs SQL for each event, in any relational database. `on` maps a value type, or `TYPE.INTENT`, to
+statements with members of the record and of its value in braces. `first` begins each batch.
+It stores 50 records in one transaction, and acknowledges them afterwards."""
+
+import ctypes
+import sqlite3
+import sys
+from pathlib import Path
+
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("kit", "drawn")]
+import drawn_clients  # type: ignore
+import host  # type: ignore
+
+
+class SQLite(drawn_clients.SQLite):
+    def __init__(self, args):
+        self.error = sqlite3.Error
+        self.database = sqlite3.connect(args["database"], isolation_level=None)
+        self.database.executescript(f"PRAGMA synchronous = EXTRA; {args.get('pragma', '')}")
+
+
+class PostgreSQL:
+    """Through libpq, because a private server asks for a password."""
+
+    def __init__(self, args):
+        self.pq = ctypes.CDLL("libpq.so.5")
+        self.pq.PQconnectdb.restype = self.pq.PQexec.restype = ctypes.c_void_p
+        self.pq.PQerrorMessage.restype = ctypes.c_char_p
+        url = "postgresql://{user}:{password}@{host}:{port}/{database}".format_map(args)
+        self.link = ctypes.c_void_p(self.pq.PQconnectdb(url.encode()))
+
+    def run(self, statements):
+        result = ctypes.c_void_p(self.pq.PQexec(self.link, ";".join(statements).encode()))
+        has_failed = self.pq.PQresultStatus(result) > 2  # PGRES_TUPLES_OK
+        self.pq.PQclear(result)
+        if has_failed:
+            raise OSError(self.pq.PQerrorMessage(self.link).decode())
+
+    def close(self):
+        self.pq.PQfinish(self.link)
+
+
+CLIENTS = {"sqlite": SQLite, "postgresql": PostgreSQL, "mariadb": drawn_clients.MariaDB}
+
+
+def literal(value):
+    return value if isinstance(value, int) else "'" + str(value).replace("'", "''") + "'"
+
+
+class Exporter:
+    def configure(self, call):
+        self.args, self.pending, self.client = call.given["args"], {}, None
+        types = sorted({name.partition(".")[0] for name in self.args["on"]})
+        call.do("filter", recordTypes=self.args.get("recordTypes", ["EVENT"]), valueTypes=types)
+
+    def open(self, call):
+        call.do("schedule", timer=1, delayNs=host.SECOND)
+
+    def statements(self, record):
+        kind, on = record["valueType"], self.args["on"]
+        values = {name: literal(value) for name, value in (record | record["value"]).items()}
+        templates = [*on.get(kind, []), *on.get(f"{kind}.{record['intent']}", [])]
+        return [each.format_map(values) for each in templates]
+
+    def flush(self, call):
+        if not self.pending:
+            return
+        statements = [sql for each in self.pending.values() for sql in self.statements(each)]
+        try:
+            self.client = self.client or CLIENTS[self.args["server"]](self.args)
+            self.client.run([*self.args.get("first", []), *statements])
+        except OSError:
+            self.disconnect()
+            raise
+        call.do("ack", position=max(self.pending))
+        self.pending.clear()
+
+    def disconnect(self):
+        client, self.client = self.client, None
+        if client:
+            client.close()
+
+    def export(self, call):
+        self.pending[call.given["record"]["position"]] = call.given["record"]
+        if len(self.pending) >= 50:
+            self.flush(call)
+
+    def timer(self, call):
+        self.open(call)
+        self.flush(call)
+
+    def close(self, call):
+        self.flush(call)
+        self.disconnect()
+
+
+host.serve(Exporter)

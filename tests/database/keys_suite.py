@@ -1,0 +1,264 @@
+#!/usr/bin/env python3
+"""Foreign keys, keys that are cut to 32 bits, and the limits of error messages and variables."""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+from harness import (  # type: ignore
+    ONE_BROKER,
+    WAGGLE,
+    Run,
+    case,
+    execute,
+    main,
+    new_folder,
+    scenario,
+)
+
+# isort: split
+import private_servers  # type: ignore
+
+EXPORTER = Path(__file__).resolve().parent / "each_event.py"
+KILL = {"at": "4s", "fault": "broker.kill", "target": "all", "for": "1s"}
+IDS = {
+    "sqlite": "id INTEGER PRIMARY KEY AUTOINCREMENT",
+    "postgresql": "id bigserial PRIMARY KEY",
+    "mariadb": "id bigint PRIMARY KEY AUTO_INCREMENT",
+}
+INSTANCES = "CREATE TABLE instances (ID, zeebe_key bigint UNIQUE);"
+ADD_INSTANCE = "ADD instances (zeebe_key) VALUES ({processInstanceKey})"
+INSTANCE = "(SELECT id FROM instances WHERE zeebe_key = {processInstanceKey})"
+
+
+def in_dialect(server, sql):
+    """`ADD` inserts a row unless it exists."""
+    if not sql.startswith("ADD "):
+        return sql
+    if server == "mariadb":
+        return f"INSERT IGNORE INTO {sql[4:]}"
+    return f"INSERT INTO {sql[4:]} ON CONFLICT DO NOTHING"
+
+
+def design(schema, on, server="sqlite", *, faults=(), cluster=None, sink=None, **args):
+    folder = new_folder()
+    (folder / "schema.sql").write_text(schema.replace("(ID,", f"({IDS[server]},"))
+    names = ["database"] if server == "sqlite" else ["host", "port", "user", "password", "database"]
+    args |= {name: f"${{sink.{name}}}" for name in names} | {"server": server}
+    args["on"] = {kind: [in_dialect(server, sql) for sql in each] for kind, each in on.items()}
+    mine = {"id": "mine", "type": "stdio", "command": [sys.executable, "-BS", str(EXPORTER)]}
+    sink = {"database": private_servers.named(server), "schema": "schema.sql", **(sink or {})}
+    return scenario(
+        {**mine, "args": args, "sink": sink},
+        folder=folder,
+        cluster=ONE_BROKER | (cluster or {}),
+        workload=[{"process": "one-task", "rate": "3/s", "until": "5s"}],
+        faults=faults,
+        verify="brief",
+    )
+
+
+def run(path):
+    return Run(path, "--shrink", "off", "--repeat", 0)
+
+
+def card(code, path, only, *words):
+    options = ["--only", only, "--shrink", "off", "-j", 1, "--out", new_folder() / "card"]
+    done = execute(WAGGLE, "plugin", "test", path, *options, *words)
+    assert done.returncode == code, done
+    return " ".join(done.stdout.split())
+
+
+# --- a parent's whole key ---
+
+
+def steps(server, condition):
+    """A job refers to a step, which its instance and its element identify."""
+    schema = f"""{INSTANCES}
+        CREATE TABLE steps (ID, instance bigint, element varchar(99), UNIQUE (instance, element),
+            FOREIGN KEY (instance) REFERENCES instances (id));
+        CREATE TABLE jobs (job bigint PRIMARY KEY, step_id bigint,
+            FOREIGN KEY (step_id) REFERENCES steps (id))"""
+    created = [
+        ADD_INSTANCE,
+        f"ADD steps (instance, element) VALUES ({INSTANCE}, {{elementId}})",
+        "DELETE FROM jobs WHERE job = {key}",
+        f"ADD jobs VALUES ({{key}}, (SELECT max(id) FROM steps WHERE {condition}))",
+    ]
+    return run(design(schema, {"JOB.CREATED": created}, server, faults=[KILL]))
+
+
+def compares_the_grandparent(server):
+    steps(server, f"element = {{elementId}} AND instance = {INSTANCE}").passes()
+    steps(server, "element = {elementId}").finds("sink-state", "step_id->instance->zeebe_key")
+
+
+@case
+def a_grandparent_counts_in_sqlite():
+    compares_the_grandparent("sqlite")
+
+
+@case
+def a_grandparent_counts_in_postgresql():
+    compares_the_grandparent("postgresql")
+
+
+@case
+def a_grandparent_counts_in_mariadb():
+    compares_the_grandparent("mariadb")
+
+
+# --- missing parents ---
+
+
+def jobs(server, parent, link="", statements=(), **more):
+    schema = f"""{INSTANCES} CREATE TABLE jobs (job bigint PRIMARY KEY, instance_id bigint,
+        FOREIGN KEY (instance_id) REFERENCES instances (id) {link})"""
+    on = {"JOB": [parent], "JOB.CREATED": [f"ADD jobs VALUES ({{key}}, {INSTANCE})"]}
+    return design(schema, on | {"JOB.COMPLETED": statements}, server, **more)
+
+
+def lacks_parent(path, columns="instance_id"):
+    done = run(path).finds("sink-state", f"`{columns}` has no parent", "even without faults")
+    assert done.violations[0]["reason"] == "missing-parent", done
+
+
+REPLACE = "REPLACE INTO instances (zeebe_key) VALUES ({processInstanceKey})"
+DELETE = ["DELETE FROM instances WHERE zeebe_key = {processInstanceKey}"]
+
+
+@case
+def a_replaced_parent_is_missing_in_sqlite():
+    run(jobs("sqlite", ADD_INSTANCE)).passes()
+    lacks_parent(jobs("sqlite", REPLACE))
+    lacks_parent(jobs("sqlite", REPLACE, sink={"stateIgnore": ["685"]}))
+    assert "a foreign key without its parent" in card(1, jobs("sqlite", REPLACE), "steady")
+
+
+@case
+def delete_actions_pass_only_if_sqlite_enforces_them():
+    for action in "CASCADE", "SET NULL":
+        link = f"ON DELETE {action}"
+        run(jobs("sqlite", ADD_INSTANCE, link, DELETE, pragma="PRAGMA foreign_keys = ON")).passes()
+    lacks_parent(jobs("sqlite", ADD_INSTANCE, "ON DELETE CASCADE", DELETE))
+
+
+@case
+def disabled_checks_leave_missing_parents_in_postgresql():
+    run(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
+    first = ["SET session_replication_role = replica"]
+    lacks_parent(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE, first=first))
+
+
+@case
+def disabled_checks_leave_missing_parents_in_mariadb():
+    run(jobs("mariadb", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
+    lacks_parent(jobs("mariadb", REPLACE, first=["SET foreign_key_checks = 0"]))
+
+
+def late_parents(element, **more):
+    """The parent comes with a later event, and has a key of two columns, one of them untyped."""
+    schema = """CREATE TABLE done (instance INTEGER, element TEXT COLLATE NOCASE,
+            PRIMARY KEY (instance, element));
+        CREATE TABLE jobs (job INTEGER PRIMARY KEY, instance, element,
+            FOREIGN KEY (instance, element) REFERENCES done DEFERRABLE INITIALLY DEFERRED)"""
+    on = {
+        "JOB.CREATED": [f"ADD jobs VALUES ({{key}}, '{{processInstanceKey}}', {element})"],
+        "JOB.COMPLETED": ["ADD done VALUES ({processInstanceKey}, {elementId})"],
+    }
+    return design(schema, on, **more)
+
+
+@case
+def sqlite_keys_of_two_columns_may_be_null_or_get_their_parent_later():
+    run(late_parents("upper({elementId})")).passes()
+    run(late_parents("NULL")).passes()
+    lacks_parent(late_parents("{type}"), "instance, element")
+
+
+@case
+def skipped_records_excuse_a_missing_parent_in_sqlite():
+    run(late_parents("{type}", cluster={"skipRecords": [1]})).passes()
+
+
+# --- the low bits of keys ---
+
+
+def events(key):
+    schema = """CREATE TABLE events (part INT, position INT, record_key INT,
+        PRIMARY KEY (part, position))"""
+    insert = [f"ADD events VALUES ({{partitionId}}, {{position}}, {key})"]
+    return design(schema, dict.fromkeys(["PROCESS", "PROCESS_INSTANCE", "JOB"], insert))
+
+
+@case
+def a_key_that_is_cut_to_32_bits_fails():
+    for cut in "{key} << 32 >> 32", "{key} & 4294967295":
+        assert "`record_key` keeps only the low 32 bits" in card(1, events(cut), "sample-log")
+
+
+@case
+def a_whole_key_or_its_whole_counter_passes():
+    assert re.search(r"record_key <- key\b", card(0, events("{key}"), "sample-log"))
+    card(0, events(f"{{key}} & {2**51 - 1}"), "sample-log")
+
+
+# --- field domains ---
+
+
+def errors(most, kind="JOB", **args):
+    check = f"CHECK (length(error) <= {most})"
+    schema = f"CREATE TABLE errors (position INTEGER, part INTEGER, error TEXT {check}, "
+    schema += "PRIMARY KEY (position, part))"
+    insert = "ADD errors VALUES ({position}, {partitionId}, {errorMessage})"
+    return design(schema, {kind: [insert]}, **args)
+
+
+@case
+def only_commands_have_error_messages_above_10000_characters():
+    impatient = "--run-timeout", "5s"
+    card(0, errors(10000), "long-texts", "--require-complete")
+    assert "CHECK constraint" in card(1, errors(9999), "long-texts", *impatient)
+    commands = errors(65535, recordTypes=["EVENT", "COMMAND"])
+    assert "CHECK constraint" in card(1, commands, "long-texts", *impatient)
+
+
+def variables(check=""):
+    schema = f"CREATE TABLE variables (id INTEGER PRIMARY KEY, value TEXT {check})"
+    return design(schema, {"VARIABLE": ["REPLACE INTO variables VALUES ({key}, {value})"]})
+
+
+@case
+def deep_variables_are_generated():
+    card(0, variables(), "deep-variables", "--require-complete")
+    levels = "length(value) - length(replace(replace(value, '[', ''), '{', ''))"
+    limited = variables(f"CHECK ({levels} <= 1000)")
+    assert "CHECK constraint" in card(1, limited, "deep-variables", "--run-timeout", "5s")
+
+
+def history(levels):
+    nested, path = "[" * levels + "]" * levels, new_folder() / "history.ndjson"
+    head = {"partitionId": 1, "key": 2251799813685262, "timestamp": 1790000000000}
+    kinds = [
+        ("VARIABLE", "CREATED", {"name": "a", "value": nested}),
+        ("JOB", "COMPLETED", {"type": "work", "variables": {"a": "NESTED"}}),
+    ]
+    lines = [
+        head | {"position": at, "recordType": "EVENT", "valueType": kind, "intent": how, "value": v}
+        for at, (kind, how, v) in enumerate(kinds, 1)
+    ]
+    path.write_text("\n".join(map(json.dumps, lines)).replace('"NESTED"', nested) + "\n")
+    return path
+
+
+@case
+def deep_variables_are_imported():
+    for levels in 120, 1990:
+        card(0, variables(), "history", "--history", history(levels), "--require-complete")
+    for levels in 2010, 100000:
+        card(2, variables(), "history", "--history", history(levels))
+
+
+main()

@@ -5,6 +5,7 @@
 #include "reports/availability.h"
 #include "reports/figures.h"
 #include "reports/step_times.h"
+#include "reports/steps.h"
 #include "reports/usage.h"
 
 #include <stdio.h>
@@ -83,7 +84,7 @@ static struct wg_figure read_restarts(const struct wg_run_result *run, const cha
 
 static struct wg_figure read_steps(const struct wg_run_result *run, const char *exporter,
                                    uint32_t which) {
-    struct wg_figure most = run->step_time_count > 0 ? zero : unknown;
+    struct wg_figure most = run->step_time_count > 0 && !wg_step_has_failed(run) ? zero : unknown;
     (void)exporter, (void)which;
     for (uint32_t i = 0; i < run->step_time_count; i++) {
         most = wg_figure_max(most, wg_time_figure(run->step_times[i].duration_ns));
@@ -220,7 +221,8 @@ static struct wg_figure read_discards(const struct wg_run_result *run, const cha
     }
     const struct sim_discards *all = &run->accounting->discards;
     const uint64_t values[] = {all->records, all->instances, (uint64_t)all->span_ns};
-    return (struct wg_figure){values[which], which == DISCARDED_RECORDS || !all->is_partial};
+    bool is_whole = which == DISCARDED_RECORDS || !all->is_partial;
+    return (struct wg_figure){values[which], is_whole && !wg_restore_has_failed(run)};
 }
 
 static struct wg_figure read_counter(const struct wg_run_result *run, const char *name) {
@@ -260,14 +262,14 @@ static const struct wg_figure_source
     exporting = {read_exporting, false,
                  "there was no fault or nothing to export, or an exporter did not catch up"},
     restarts = {read_restarts, false, "no broker restarted, or one did not catch up"},
-    steps = {read_steps, false, "no step was carried out, or one did not finish"},
+    steps = {read_steps, false, "no step was carried out, or one failed or did not finish"},
     incidents = {read_incidents, true,
                  "the exporter is not `camunda`, there was no incident, or one was not marked"},
     totals = {read_total, false, NULL},
     deliveries = {read_records, true, NULL},
     contents = {read_records, true, "Waggle cannot count the sink's records"},
     fates = {read_fate, true, "Waggle cannot count the sink's records"},
-    discards = {read_discards, false, NULL},
+    discards = {read_discards, false, "a restore failed, or the discarded records were not seen"},
     expiries = {read_expiry, true, "no document reached a simulated sink"},
     ages = {read_expiry, true, "no document expired"},
     queues = {read_order, true, "no stream, list or topic shows the positions of records"},
@@ -377,6 +379,17 @@ struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter) {
     bool is_complete = run->availability != NULL && run->usage != NULL;
     return is_complete ? figure->source->read(run, exporter, figure->which) : unknown;
+}
+
+bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
+                            const char *exporter) {
+    bool is_size = figure->source == &steady_sizes && run->usage != NULL;
+    for (uint32_t i = 0; is_size && i < run->usage->sink_count; i++) {
+        if (strcmp(run->usage->sinks[i].exporter, exporter) == 0) {
+            return wg_growth_steady(&run->usage->sinks[i]) == WG_STEADY_UNBOUNDED;
+        }
+    }
+    return false;
 }
 
 static const struct {

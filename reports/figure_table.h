@@ -34,6 +34,9 @@ const struct wg_named_figure *wg_figure_named(const char *name);
 const char *wg_record_figure_name(enum wg_figure_kind kind);
 struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter);
+/* Whether it is unknown because it grows without a limit. */
+bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
+                            const char *exporter);
 
 /* In results: "ns". For people: "duration". */
 const char *wg_unit_key(enum wg_unit unit);

@@ -50,6 +50,7 @@ void wg_limit_add(struct wg_run_result *run, struct wg_limit limit) {
     }
     limit.name = sim_must_copy(limit.name);
     limit.exporter = limit.exporter == NULL ? NULL : sim_must_copy(limit.exporter);
+    limit.detail = limit.detail == NULL ? NULL : sim_must_copy(limit.detail);
     run->limits = sim_must_realloc(run->limits, (run->limit_count + 1) * sizeof limit);
     run->limits[run->limit_count++] = limit;
 }
@@ -71,6 +72,9 @@ json_t *wg_limits_to_json(const struct wg_run_result *run) {
                             number(limit->min, true), "max",
                             number(limit->max, limit->max != WG_NO_MAXIMUM), "held",
                             wg_limit_held(limit)));
+        if (limit->detail != NULL) {
+            json_object_set_new(json_array_get(list, i), "detail", wg_json_text(limit->detail));
+        }
     }
     return list;
 }
@@ -106,10 +110,12 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
         const json_t *object = json_array_get(list, i);
         struct wg_phrase name = wg_phrase("%s", wg_text_field(object, "name"));
         struct wg_phrase exporter = wg_phrase("%s", wg_text_field(object, "exporter"));
+        struct wg_phrase detail = wg_phrase("%s", wg_text_field(object, "detail"));
         bool has_max = json_is_integer(json_object_get(object, "max"));
         wg_limit_add(run, (struct wg_limit){
                               .name = name.text,
                               .exporter = exporter.text[0] == '\0' ? NULL : exporter.text,
+                              .detail = detail.text[0] == '\0' ? NULL : detail.text,
                               .line = (uint32_t)wg_count_field(object, "line"),
                               .unit = unit_with_key(wg_text_field(object, "unit")),
                               .counts_events =
@@ -125,6 +131,7 @@ void wg_limits_free(struct wg_run_result *run) {
     for (uint32_t i = 0; i < run->limit_count; i++) {
         free(run->limits[i].name);
         free(run->limits[i].exporter);
+        free(run->limits[i].detail);
     }
     free(run->limits);
 }

@@ -16,6 +16,7 @@ struct wg_limit {
     bool counts_events; /* it checks that something happened, and is not a figure of the run */
     struct wg_figure value;
     uint64_t min, max;
+    char *detail; /* why it was not met, if the value does not tell; or NULL */
 };
 
 /* An unknown value is outside of all bounds. */

@@ -155,8 +155,7 @@ bool wg_any_excused(const struct wg_run_result *runs, uint32_t count) {
     return false;
 }
 
-/* One that the broker's version lacks leaves no invariant unchecked. */
-static bool is_capability(const char *check) {
+bool wg_check_is_capability(const char *check) {
     bool found = false;
     for (uint32_t i = 0; i < SIM_CAPABILITY_COUNT; i++) {
         found = found || is_same_text(check, sim_capability_names[i]);
@@ -169,7 +168,7 @@ struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_
     for (uint32_t r = 0; r < count; r++) {
         for (uint32_t i = 0; i < runs[r].not_checked_count; i++) {
             const char *check = runs[r].not_checked[i].check;
-            if (is_capability(check)) {
+            if (wg_check_is_capability(check)) {
                 continue;
             }
             if (only != NULL && strcmp(only, check) != 0) {

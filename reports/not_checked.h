@@ -15,6 +15,8 @@ void wg_not_checked_lines(const struct wg_run_result *runs, uint32_t count,
                           void (*put)(const char *line, FILE *out), FILE *out);
 /* The sums as a list, a new reference. */
 struct json_t *wg_not_checked_json(const struct wg_run_result *runs, uint32_t count);
+/* One that the broker's version lacks leaves no invariant unchecked. */
+bool wg_check_is_capability(const char *check);
 /* For a headline: "record-sequence was not fully checked"; empty if every check was made. */
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count);
 

@@ -1,10 +1,7 @@
-/* The rows of a summary about what a pass does not claim. */
+/* The rows of a summary about violations and losses that a scenario accepts. */
 #include "reports/overview_parts.h"
 
 #include "reports/figures.h"
-#include "reports/not_checked.h"
-#include "reports/steps.h"
-#include "reports/summary.h"
 #include "reports/wording.h"
 
 #include <inttypes.h>
@@ -21,10 +18,6 @@ static void add_once(struct wg_overview *overview, enum wg_row_kind kind, const 
         }
     }
     wg_overview_add(overview, kind, label, "%s", text.text);
-}
-
-static struct wg_phrase about(const char *check, const char *exporter) {
-    return exporter == NULL ? wg_phrase("%s", check) : wg_phrase("%s for %s", check, exporter);
 }
 
 /* An accepted violation of an exporter that lost records; preferably one that reports a loss. */
@@ -116,66 +109,6 @@ void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part)
     }
 }
 
-void wg_add_model_limits(struct wg_overview *overview, const struct wg_report *part) {
-    const struct wg_run_result *run = wg_first_completed(part);
-    for (uint32_t i = 0; i < run->caveat_count && !wg_scenarios_vary(part); i++) {
-        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "caveat", "%s", run->caveats[i]);
-    }
-}
-
-static void add_unseen_sinks(struct wg_overview *overview, const struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        if (run->exports[i].sink == WG_SINK_UNSEEN) {
-            add_once(overview, WG_ROW_NOT_CHECKED, "not checked",
-                     wg_phrase("what %s stored: its sink was not seen; set `sink.database` or "
-                               "`sink.contents`",
-                               run->exports[i].exporter));
-        }
-    }
-}
-
-/* Returns whether it has left out an entry that does not concern the user's exporters. */
-static bool add_entries(struct wg_overview *overview, const struct wg_report *part,
-                        const struct wg_run_result *run) {
-    bool are_own = !wg_scenarios_vary(part) || !wg_has_drawn_exporters(run), left_out = false;
-    for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        const struct wg_result_not_checked *each = &run->not_checked[i];
-        if (!wg_scenarios_vary(part) || (are_own && each->exporter != NULL)) {
-            add_once(overview, WG_ROW_NOT_CHECKED, "not checked",
-                     wg_phrase("%s: %s", about(each->check, each->exporter).text, each->reason));
-        } else {
-            left_out = true;
-        }
-    }
-    for (uint32_t i = 0; are_own && i < run->excused_count; i++) {
-        const struct wg_result_not_checked *each = &run->excused[i];
-        if (each->exporter != NULL) {
-            add_once(overview, WG_ROW_NOT_CHECKED, "excused",
-                     wg_phrase("%s: %s", about(each->check, each->exporter).text, each->reason));
-        }
-    }
-    if (are_own) {
-        add_unseen_sinks(overview, run);
-    }
-    return left_out;
-}
-
-void wg_add_not_checked(struct wg_overview *overview, const struct wg_report *part) {
-    uint32_t incomplete = 0;
-    for (const struct wg_run_result *run = part->runs; run < part->runs + part->run_count; run++) {
-        incomplete += add_entries(overview, part, run);
-        if (run->stopped != NULL) {
-            wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
-                            "the rest of the run, and `expect`: stopped %s", run->stopped);
-        }
-    }
-    if (incomplete > 0) {
-        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
-                        "some checks could not be made in %s; --list-limits lists them",
-                        wg_counted(incomplete, "run").text);
-    }
-}
-
 /* --- many scenarios --------------------------------------------------------------------------- */
 
 static bool accepts_violation(const struct wg_run_result *run) {
@@ -183,22 +116,13 @@ static bool accepts_violation(const struct wg_run_result *run) {
            (run->violation_count > 0 || wg_run_figures(run, NULL).of[WG_FIGURE_LOST].value > 0);
 }
 
-static bool lacks_check(const struct wg_run_result *run) {
-    bool found = wg_not_checked_phrase(run, 1).text[0] != '\0';
-    for (uint32_t i = 0; i < run->export_count; i++) {
-        found = found || run->exports[i].sink == WG_SINK_UNSEEN;
-    }
-    return found || wg_steps_phrase(run, 1, WG_STEP_NOT_SIMULATED).text[0] != '\0';
-}
-
-/* "a and 11 other scenarios"; empty if no run has the property. */
-static struct wg_phrase scenarios_where(const struct wg_report *report,
-                                        bool (*holds)(const struct wg_run_result *run)) {
+/* "a and 11 other scenarios"; empty if there is none. */
+static struct wg_phrase accepting_scenarios(const struct wg_report *report) {
     const char *names[SCENARIOS_NAMED], *last = NULL;
     uint32_t count = 0;
     for (const struct wg_run_result *run = report->runs; run < report->runs + report->run_count;
          run++) {
-        if ((last == NULL || strcmp(last, run->scenario) != 0) && holds(run)) {
+        if ((last == NULL || strcmp(last, run->scenario) != 0) && accepts_violation(run)) {
             last = run->scenario;
             if (count++ < SCENARIOS_NAMED) {
                 names[count - 1] = last;
@@ -212,15 +136,10 @@ static struct wg_phrase scenarios_where(const struct wg_report *report,
                                     wg_count(count - 1).text);
 }
 
-void wg_add_caveat_counts(struct wg_overview *overview, const struct wg_report *report) {
-    struct wg_phrase accepting = scenarios_where(report, accepts_violation);
-    struct wg_phrase incomplete = scenarios_where(report, lacks_check);
+void wg_add_accepting_scenarios(struct wg_overview *overview, const struct wg_report *report) {
+    struct wg_phrase accepting = accepting_scenarios(report);
     if (accepting.text[0] != '\0') {
         wg_overview_add(overview, WG_ROW_NOT_CHECKED, "accepted",
                         "violations or losses that are allowed in %s", accepting.text);
-    }
-    if (incomplete.text[0] != '\0') {
-        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not checked",
-                        "parts of %s; --list-limits lists them", incomplete.text);
     }
 }

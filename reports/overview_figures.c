@@ -3,7 +3,6 @@
 
 #include "reports/cluster_changes.h"
 #include "reports/replay_line.h"
-#include "reports/steps.h"
 #include "reports/summary.h"
 
 #include <stdlib.h>
@@ -331,31 +330,12 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part) 
     wg_summary_done(&summary);
 }
 
-static void add_step_issue(void *overview, enum wg_step_outcome outcome, const char *line) {
-    if (outcome == WG_STEP_NOT_SIMULATED) {
-        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not tested", "%s", line);
-    } else {
-        add(overview, outcome == WG_STEP_FAILED ? WARNING : OUTAGE, "step", wg_phrase("%s", line));
-    }
-}
-
-void wg_add_warnings(struct wg_overview *overview, const struct wg_report *part) {
+void wg_add_rejected_load(struct wg_overview *overview, const struct wg_report *part) {
     struct wg_summary summary = wg_summary_of(part->runs, part->run_count);
-    wg_each_unexpected_step(part->runs, part->run_count, add_step_issue, overview);
-    if (summary.refusal != NULL) {
-        add(overview, WARNING, "step", wg_refusal_phrase(&summary));
-    }
-    if (summary.usage.full_runs > 0) {
-        add(overview, WARNING, "warning", wg_usage_full_line(&summary.usage));
-    }
     if (wg_usage_rejects_load(&summary.usage)) {
         struct wg_range rejected = wg_named_range(part, "rejectedRequests");
         add(overview, OUTAGE, "requests",
             wg_phrase("%s rejected%s", wg_range_phrase(rejected).text, wg_per_run(rejected)));
-    }
-    if (wg_growth_first_behind(&summary.growth) != NULL) {
-        add(overview, WARNING, "warning",
-            wg_task_pace_line(wg_growth_first_behind(&summary.growth)));
     }
     wg_summary_done(&summary);
 }

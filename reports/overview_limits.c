@@ -178,9 +178,8 @@ static void add_row(struct wg_overview *overview, const struct outcome *outcome)
     }
     if (violation != NULL && violation->message != NULL &&
         (!limit->value.known || limit->counts_events)) {
-        const char *colon = strstr(violation->message, ": "); /* after the line number */
         wg_overview_add(overview, WG_ROW_STEP, "", "%s",
-                        colon != NULL ? colon + 2 : violation->message);
+                        limit->detail != NULL ? limit->detail : violation->message);
     } else if (violation != NULL && limit->unit != WG_UNIT_COUNT) { /* a count's name is clear */
         add_definition(overview, limit);
     }

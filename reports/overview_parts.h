@@ -69,8 +69,7 @@ void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
 
 /* --- overview_figures.c */
 
-/* What an operator would not expect of a pass: a full disk, a failed step, and the like. */
-void wg_add_warnings(struct wg_overview *overview, const struct wg_report *part);
+void wg_add_rejected_load(struct wg_overview *overview, const struct wg_report *part);
 void wg_add_figures(struct wg_overview *overview, const struct wg_report *part);
 
 /* --- overview_removals.c */
@@ -78,6 +77,8 @@ void wg_add_figures(struct wg_overview *overview, const struct wg_report *part);
 /* For the headline: discarded records and premature expiry. Empty if there was neither. */
 struct wg_phrase wg_removals_answer(const struct wg_report *part);
 void wg_add_removals(struct wg_overview *overview, const struct wg_report *part);
+/* The exporter's sink in the run that kept a document shortest; NULL after the last exporter. */
+const struct wg_growth *wg_worst_expiry(const struct wg_report *part, uint32_t exporter);
 
 /* --- overview_times.c */
 
@@ -86,12 +87,9 @@ void wg_add_times(struct wg_overview *overview, const struct wg_report *part);
 
 /* --- overview_caveats.c */
 
-/* Where the scenario's figures are known to mislead. */
-void wg_add_model_limits(struct wg_overview *overview, const struct wg_report *part);
 /* Why runs that lost records have passed, and violations that were expected or tolerated. */
 void wg_add_accepted(struct wg_overview *overview, const struct wg_report *part);
-void wg_add_not_checked(struct wg_overview *overview, const struct wg_report *part);
-/* Both of the above as counts of scenarios; `report` holds any number of them. */
-void wg_add_caveat_counts(struct wg_overview *overview, const struct wg_report *report);
+/* The same as a list of names; `report` holds any number of scenarios. */
+void wg_add_accepting_scenarios(struct wg_overview *overview, const struct wg_report *report);
 
 #endif

@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-#define WARNING_PRIORITY WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED)
-
 static const char *at_worst(const struct wg_report *part) {
     return part->run_count > 1 ? " with the worst seed" : "";
 }
@@ -88,8 +86,7 @@ static bool expires_sooner(const struct wg_expiry *a, const struct wg_expiry *b)
     return a->documents > 0 && (b->documents == 0 || a->shortest_ns < b->shortest_ns);
 }
 
-/* The exporter's sink in the run that kept a document shortest; NULL after the last exporter. */
-static const struct wg_growth *worst_sink(const struct wg_report *part, uint32_t exporter) {
+const struct wg_growth *wg_worst_expiry(const struct wg_report *part, uint32_t exporter) {
     const struct wg_growth *worst = NULL;
     for (uint32_t i = 0; i < part->run_count; i++) {
         const struct wg_usage *usage = part->runs[i].usage;
@@ -103,14 +100,6 @@ static const struct wg_growth *worst_sink(const struct wg_report *part, uint32_t
 
 static void add_expiry(struct wg_overview *overview, const struct wg_report *part,
                        const struct wg_growth *sink) {
-    struct wg_phrase warning = wg_expiry_warning(sink);
-    if (warning.text[0] == '\0' && wg_expiry_was_premature(&sink->expiry)) {
-        warning = wg_phrase("an index's age counts from its creation; start new ones more often");
-    }
-    if (warning.text[0] != '\0') {
-        wg_overview_add(overview, WG_ROW_FIGURE, "warning", "%s: %s", sink->exporter, warning.text)
-            ->priority = WARNING_PRIORITY;
-    }
     if (sink->expiry.documents > 0) {
         wg_overview_add(overview, WG_ROW_FIGURE, "expired", "%s: %s%s", sink->exporter,
                         wg_expired_phrase(sink).text, at_worst(part));
@@ -126,7 +115,7 @@ struct wg_phrase wg_removals_answer(const struct wg_report *part) {
     const struct wg_growth *sink;
     uint64_t early = 0;
     int64_t shortest_ns = INT64_MAX;
-    for (uint32_t e = 0; (sink = worst_sink(part, e)) != NULL; e++) {
+    for (uint32_t e = 0; (sink = wg_worst_expiry(part, e)) != NULL; e++) {
         const struct wg_expiry *own = &sink->expiry;
         if (wg_expiry_was_premature(own)) {
             early += own->early;
@@ -147,7 +136,7 @@ void wg_add_removals(struct wg_overview *overview, const struct wg_report *part)
     }
     add_discards(overview, part);
     const struct wg_growth *sink;
-    for (uint32_t e = 0; (sink = worst_sink(part, e)) != NULL; e++) {
+    for (uint32_t e = 0; (sink = wg_worst_expiry(part, e)) != NULL; e++) {
         add_expiry(overview, part, sink);
     }
 }

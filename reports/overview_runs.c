@@ -4,11 +4,11 @@
 #include "reports/cluster_changes.h"
 #include "reports/failure.h"
 #include "reports/figures.h"
-#include "reports/headline.h"
 #include "reports/not_checked.h"
 #include "reports/report_table.h"
+#include "reports/run_notices.h"
 #include "reports/text.h"
-#include "reports/warnings.h"
+#include "reports/verdict.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -80,9 +80,6 @@ static struct wg_phrase records_answer(const struct wg_report *part, bool has_qu
         add_count(&text, part, WG_FIGURE_DELIVERED_AGAIN, "nothing delivered again");
     }
     add_count(&text, part, WG_FIGURE_LOST, no_loss_phrase(is_certain, has_removals));
-    if (lost.most == 0 && lost.unknown_runs > 0) {
-        add_clause(&text, ", ", "the number of lost records is unknown");
-    }
     if (!is_joined) {
         add_count(&text, part, WG_FIGURE_STORED_TWICE, "nothing stored twice");
     }
@@ -151,7 +148,6 @@ static struct wg_phrase answer_of_pass(const struct wg_report *part) {
                          has_violations ? "no violation, except those that were allowed"
                                         : "no invariant was violated");
     }
-    add_clause(&text, "; ", wg_headline_warnings(part->runs, part->run_count).text);
     return text;
 }
 
@@ -239,7 +235,8 @@ static void add_failures(struct wg_overview *overview, const struct wg_report *p
 
 /* --- one scenario, and many ------------------------------------------------------------------- */
 
-static void describe_scenario(struct wg_overview *overview, const struct wg_report *part) {
+/* These two return the place for the rows about steps, faults and warnings. */
+static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_report *part) {
     struct wg_report_totals totals = wg_report_count(part);
     uint32_t failed = totals.failed + totals.errors, stories = 0;
     wg_overview_set_subject(overview, "%s", subject_of(part, failed).text);
@@ -248,10 +245,10 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
     } else {
         wg_overview_set_answer(overview, "%s", answer_of_pass(part).text);
     }
-    wg_add_warning_rows(overview, part->runs, part->run_count);
     wg_add_held_limits(overview, part);
     wg_add_removals(overview, part);
-    wg_add_warnings(overview, part);
+    uint32_t first_notice = overview->row_count;
+    wg_add_rejected_load(overview, part);
     if (stories == 0) { /* the figures also explain a broken limit */
         wg_add_figures(overview, part);
     }
@@ -259,19 +256,22 @@ static void describe_scenario(struct wg_overview *overview, const struct wg_repo
         wg_overview_add(overview, WG_ROW_FIGURE, "run", "hash %016" PRIx64 ", %s of virtual time",
                         part->runs->hash, wg_span(part->runs->sim_ns).text);
     }
-    wg_add_model_limits(overview, part);
     wg_add_accepted(overview, part);
-    wg_add_not_checked(overview, part);
+    return first_notice;
 }
 
 static void add_passed_scenario(struct wg_overview *overview, const struct wg_report *part) {
+    struct wg_notices notices = wg_notices_of_scenario(part);
+    struct wg_phrase answer = answer_of_pass(part);
+    add_clause(&answer, "; ", wg_notices_clauses(&notices, NULL).text);
     wg_overview_add(overview, WG_ROW_LIMIT_HELD, "passed", "%s: %s", subject_of(part, 0).text,
-                    answer_of_pass(part).text)
+                    answer.text)
         ->priority++;
+    wg_notices_done(&notices);
     wg_add_held_limits(overview, part);
 }
 
-static void describe_scenarios(struct wg_overview *overview, const struct wg_report *report) {
+static uint32_t describe_scenarios(struct wg_overview *overview, const struct wg_report *report) {
     uint32_t scenarios = 0, failed = 0, stories = 0;
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
         struct wg_report part = wg_report_part(report, i);
@@ -299,20 +299,9 @@ static void describe_scenarios(struct wg_overview *overview, const struct wg_rep
         wg_overview_set_subject(overview, "%s", wg_counted(scenarios, "scenario").text);
         wg_overview_set_answer(overview, "%s met all expectations", runs.text);
     }
-    wg_add_warning_rows(overview, report->runs, report->run_count);
-    wg_add_caveat_counts(overview, report);
-}
-
-/* Options can fail a command although every run has passed. */
-static void add_unmet_requirements(struct wg_overview *overview, const struct wg_report *report) {
-    struct wg_unmet_list unmet = wg_unmet_list_of(report->unmet);
-    for (uint32_t i = 0; i < unmet.count; i++) {
-        add_finding(overview, wg_phrase("%s", unmet.items[i].option), unmet.items[i].reason);
-    }
-    if (unmet.count > 0 && overview->verdict == WG_OVERVIEW_PASSED) {
-        overview->verdict = WG_OVERVIEW_FAILED;
-        wg_overview_set_answer(overview, "a requirement was not met; %s", overview->answer);
-    }
+    uint32_t first_notice = overview->row_count;
+    wg_add_accepting_scenarios(overview, report);
+    return first_notice;
 }
 
 static void add_page(struct wg_overview *overview, const struct wg_report *report) {
@@ -327,32 +316,37 @@ static void add_page(struct wg_overview *overview, const struct wg_report *repor
     overview->rows[overview->row_count - 1].priority = WG_ROW_PRIORITY(WG_ROW_KINDS);
 }
 
-struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
-    struct wg_report_totals totals = wg_report_count(report);
-    struct wg_overview overview = {.verdict = totals.errors > 0   ? WG_OVERVIEW_ERROR
-                                              : totals.failed > 0 ? WG_OVERVIEW_FAILED
-                                              : totals.passed > 0 ? WG_OVERVIEW_PASSED
-                                                                  : WG_OVERVIEW_NOT_TESTED};
-    if (overview.verdict == WG_OVERVIEW_NOT_TESTED) {
-        wg_overview_set_answer(&overview, "%s", totals.skipped > 0 ? "no run was completed"
-                                                                   : "there was nothing to run");
-    } else if (wg_table_part(report, 0) == report->run_count) {
-        describe_scenario(&overview, report);
-    } else {
-        describe_scenarios(&overview, report);
-    }
-    add_unmet_requirements(&overview, report);
-    if (totals.skipped > 0) {
-        wg_overview_add(&overview, WG_ROW_NOT_CHECKED, "not run", "%s of %s skipped%s%s",
-                        wg_count(totals.skipped).text,
-                        wg_counted(totals.skipped + completed_runs(report), "run").text,
+void wg_conclude_runs(struct wg_overview *overview, const struct wg_report *report,
+                      const struct wg_notices *notices, uint32_t first_row) {
+    uint32_t completed = completed_runs(report), skipped = wg_report_count(report).skipped;
+    overview->verdict = completed > 0 ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
+    wg_conclude(overview, notices, report->unmet, first_row);
+    if (skipped > 0) {
+        wg_overview_add(overview, WG_ROW_NOT_CHECKED, "not run", "%s of %s skipped%s%s",
+                        wg_count(skipped).text, wg_counted(skipped + completed, "run").text,
                         report->stopped_by == NULL ? "" : " because of ",
                         report->stopped_by == NULL ? "" : report->stopped_by)
             ->priority = WG_ROW_PRIORITY(WG_ROW_KINDS);
     }
-    if (report->run_dir != NULL && overview.verdict != WG_OVERVIEW_NOT_TESTED) {
-        add_page(&overview, report);
+    if (report->run_dir != NULL && completed > 0) {
+        add_page(overview, report);
     }
+}
+
+struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
+    struct wg_overview overview = {0};
+    struct wg_notices notices = wg_notices_of_report(report);
+    uint32_t first_notice = 0;
+    if (completed_runs(report) == 0) {
+        wg_overview_set_answer(&overview, "%s", report->run_count > 0 ? "no run was completed"
+                                                                      : "there was nothing to run");
+    } else if (wg_table_part(report, 0) == report->run_count) {
+        first_notice = describe_scenario(&overview, report);
+    } else {
+        first_notice = describe_scenarios(&overview, report);
+    }
+    wg_conclude_runs(&overview, report, &notices, first_notice);
+    wg_notices_done(&notices);
     return overview;
 }
 

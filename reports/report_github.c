@@ -4,10 +4,8 @@
 #include "reports/failure_groups.h"
 #include "reports/overview_runs.h"
 #include "reports/report.h"
-#include "reports/sinks.h"
-#include "reports/steps.h"
+#include "reports/run_notices.h"
 #include "reports/text.h"
-#include "reports/warnings.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -53,29 +51,36 @@ static void annotate(const struct wg_report *report, const struct wg_failure_gro
     free(path);
 }
 
-static void note_unseen(const char *scenario, const char *exporter, FILE *out) {
-    fputs("::notice title=", out);
-    put_escaped(scenario, true, out);
-    fputs("::exporter ", out);
-    put_escaped(exporter, false, out);
-    fputs(": " WG_SINK_NOT_SEEN "\n", out);
-}
-
-static void note_step(const char *line, FILE *out) {
-    fputs("::notice title=waggle::", out);
-    put_escaped(line, false, out);
+static void put_command(const char *level, const char *label, const char *text, FILE *out) {
+    fprintf(out, "::%s title=waggle::%s: ", level, label);
+    put_escaped(text, false, out);
     fputc('\n', out);
 }
 
-void wg_report_github(const struct wg_report *report, FILE *out) {
-    wg_unseen_sinks(report, note_unseen, out);
-    wg_warning_lines(report->runs, report->run_count, note_step, out);
-    wg_step_lines(report->runs, report->run_count, note_step, out);
-    struct wg_phrase steps =
-        wg_steps_phrase(report->runs, report->run_count, WG_STEP_NOT_SIMULATED);
-    if (steps.text[0] != '\0') {
-        fprintf(out, "::warning title=waggle::%s\n", steps.text);
+/* Failures have their own annotations. */
+static void put_notices(const struct wg_report *report, FILE *out) {
+    struct wg_notices notices = wg_notices_of_report(report);
+    struct wg_unmet_list unmet = wg_unmet_list_of(report->unmet, &notices);
+    for (uint32_t kind = WG_NOTICE_NOT_RUN; kind < WG_NOTICE_KINDS; kind++) {
+        for (uint32_t i = 0, shown = 0; i < notices.count && shown < ANNOTATIONS_MAX; i++) {
+            const struct wg_notice *notice = &notices.all[i];
+            char *text = notice->kind == kind ? wg_notice_sentence(&notices, notice) : NULL;
+            bool is_grave = wg_notice_is_gap(notice) || kind == WG_NOTICE_WARNING;
+            if (text != NULL && text[0] != '\0') {
+                put_command(is_grave ? "warning" : "notice", notice->label, text, out);
+                shown++;
+            }
+            free(text);
+        }
     }
+    for (uint32_t i = 0; i < unmet.count; i++) {
+        put_command("error", unmet.items[i].option, unmet.items[i].reason.text, out);
+    }
+    wg_notices_done(&notices);
+}
+
+void wg_report_github(const struct wg_report *report, FILE *out) {
+    put_notices(report, out);
     struct wg_failure_groups groups = wg_failure_groups_of(report->runs, report->run_count);
     uint32_t kinds = groups.count;
     for (uint32_t i = 0; i < kinds && i + 1 < ANNOTATIONS_MAX; i++) {

@@ -5,6 +5,7 @@
 #include "reports/report_table.h"
 #include "reports/result_file.h"
 #include "reports/result_json.h"
+#include "reports/run_notices.h"
 #include "reports/summary.h"
 #include "sim/base/memory.h"
 
@@ -42,6 +43,20 @@ static json_t *reached(const struct wg_reached *all) {
     return object;
 }
 
+static void add_notices(json_t *object, const struct wg_report *part) {
+    struct wg_notices notices = wg_notices_of_scenario(part);
+    if (notices.count > 0) {
+        json_object_set_new(object, "notices", wg_notices_json(&notices));
+    }
+    wg_notices_done(&notices);
+}
+
+static json_t *run_json(const struct wg_run_result *run) {
+    json_t *object = wg_run_result_to_json(run);
+    add_notices(object, &(struct wg_report){.runs = run, .run_count = 1});
+    return object;
+}
+
 static json_t *summaries(const struct wg_report *report) {
     json_t *list = sim_must(json_array());
     for (uint32_t i = 0; i < report->run_count; i += wg_table_part(report, i)) {
@@ -57,6 +72,8 @@ static json_t *summaries(const struct wg_report *report) {
             json_object_set_new(object, "excused",
                                 wg_excused_json(&report->runs[i], wg_table_part(report, i)));
         }
+        struct wg_report part = wg_report_part(report, i);
+        add_notices(object, &part);
         json_array_append_new(list, object);
         wg_summary_done(&summary);
     }
@@ -75,7 +92,7 @@ void wg_report_json(const struct wg_report *report, bool with_timing, FILE *out)
                                     wg_json_text(report->version), "runs", sim_must(json_array())));
     json_t *runs = json_object_get(object, "runs");
     for (uint32_t i = 0; i < report->run_count; i++) {
-        json_array_append_new(runs, wg_run_result_to_json(&report->runs[i]));
+        json_array_append_new(runs, run_json(&report->runs[i]));
     }
     json_object_set_new(object, "summary", summaries(report));
     if (report->variation != NULL) {
@@ -102,8 +119,10 @@ void wg_report_timing(const struct wg_report *report, FILE *out) {
 
 void wg_report_ndjson(const struct wg_report *report, FILE *out) {
     for (uint32_t i = 0; i < report->run_count; i++) {
-        char *line = wg_run_result_to_line(&report->runs[i]);
-        fprintf(out, "%s\n", line);
-        free(line);
+        json_t *object = run_json(&report->runs[i]);
+        if (json_dumpf(object, out, JSON_COMPACT) == 0) {
+            fputc('\n', out);
+        }
+        json_decref(object);
     }
 }

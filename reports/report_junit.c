@@ -5,6 +5,7 @@
 #include "reports/not_checked.h"
 #include "reports/overview_runs.h"
 #include "reports/report.h"
+#include "reports/run_notices.h"
 #include "reports/sinks.h"
 #include "reports/steps.h"
 #include "reports/summary.h"
@@ -174,15 +175,18 @@ static void print_unmet(const struct wg_unmet_list *unmet, FILE *out) {
         const char *option = unmet->items[i].option, *reason = unmet->items[i].reason.text;
         fprintf(out,
                 "    <testcase classname=\"requirements\" name=\"%s\" time=\"0.000\">\n"
-                "      <failure type=\"requirement\" message=\"%s\">%s: %s</failure>\n"
-                "    </testcase>\n",
-                option, reason, option, reason);
+                "      <failure type=\"requirement\" message=\"",
+                option);
+        print_escaped(reason, out);
+        fprintf(out, "\">%s: ", option);
+        print_escaped(reason, out);
+        fputs("</failure>\n    </testcase>\n", out);
     }
     fputs("  </testsuite>\n", out);
 }
 
 void wg_report_junit(const struct wg_report *report, FILE *out) {
-    struct wg_unmet_list unmet = wg_unmet_list_of(report->unmet);
+    struct wg_unmet_list unmet = wg_unmet_of_report(report);
     struct wg_report_totals totals = wg_report_count(report);
     totals.failed += unmet.count;
     fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);

@@ -91,15 +91,34 @@ void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
 }
 
 void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
-                             void (*each)(void *ctx, enum wg_step_outcome, const char *line),
+                             void (*each)(void *ctx, const struct wg_step_issue *issue,
+                                          const char *line),
                              void *ctx) {
     struct groups groups = groups_of(runs, count);
     for (uint32_t i = 0; i < groups.count; i++) {
         if (!groups.all[i].issue->expected) {
-            each(ctx, groups.all[i].issue->outcome, line_of(&groups.all[i], count > 1).text);
+            each(ctx, groups.all[i].issue, line_of(&groups.all[i], count > 1).text);
         }
     }
     free(groups.all);
+}
+
+/* `name` may be NULL. */
+static bool has_failed(const struct wg_run_result *run, const char *name) {
+    for (uint32_t i = 0; i < run->step_issue_count; i++) {
+        const struct wg_step_issue *issue = &run->step_issues[i];
+        if (issue->outcome == WG_STEP_FAILED && !issue->expected &&
+            (name == NULL || strcmp(issue->name, name) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool wg_step_has_failed(const struct wg_run_result *run) { return has_failed(run, NULL); }
+
+bool wg_restore_has_failed(const struct wg_run_result *run) {
+    return has_failed(run, "restoreBackup");
 }
 
 bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count) {

@@ -36,8 +36,12 @@ void wg_step_lines(const struct wg_run_result *runs, uint32_t count,
                    void (*put)(const char *line, FILE *out), FILE *out);
 /* The same lines about steps, without those whose outcome the scenario expects. */
 void wg_each_unexpected_step(const struct wg_run_result *runs, uint32_t count,
-                             void (*each)(void *ctx, enum wg_step_outcome, const char *line),
+                             void (*each)(void *ctx, const struct wg_step_issue *issue,
+                                          const char *line),
                              void *ctx);
+/* Whether any step, or a restore, has failed although the scenario does not expect that. */
+bool wg_step_has_failed(const struct wg_run_result *run);
+bool wg_restore_has_failed(const struct wg_run_result *run);
 bool wg_any_step_issue(const struct wg_run_result *runs, uint32_t count);
 /* "1 step was not simulated", "2 steps failed"; empty if there are only expected ones, or none. */
 struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,

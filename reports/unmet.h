@@ -1,18 +1,23 @@
-/* The --require-* options that fail a sweep, even if each of its runs has passed. */
+/* The options that fail a command, even if each of its runs has passed. */
 #ifndef WG_REPORTS_UNMET_H
 #define WG_REPORTS_UNMET_H
 
-#include "reports/phrase.h"
+#include "reports/notices.h"
 
 #define WG_UNMET_KEY "unmet_requirements" /* in results.json */
-#define WG_REQUIREMENTS 2
+#define WG_REQUIREMENTS 3
 
-struct json_t;
+struct wg_requirements {
+    bool is_complete;    /* --require-complete */
+    bool has_no_warning; /* --fail-on-warning */
+};
 
 /* A count is zero unless its option was given. */
 struct wg_unmet {
     uint32_t skipped_runs;    /* --require-complete */
-    uint32_t unreached_items; /* --require-reached */
+    uint32_t other_gaps;      /* likewise: failed steps, idle faults and so on */
+    uint32_t warnings;        /* --fail-on-warning */
+    uint32_t unreached_items; /* --require-reached, which is not about notices */
 };
 
 struct wg_unmet_list {
@@ -23,7 +28,10 @@ struct wg_unmet_list {
     } items[WG_REQUIREMENTS];
 };
 
-struct wg_unmet_list wg_unmet_list_of(struct wg_unmet unmet);
+struct wg_unmet wg_unmet_of(const struct wg_notices *notices, struct wg_requirements requirements);
+bool wg_is_any_unmet(struct wg_unmet unmet);
+/* The notices give the reasons. */
+struct wg_unmet_list wg_unmet_list_of(struct wg_unmet unmet, const struct wg_notices *notices);
 /* A new object, or NULL if all requirements are met. */
 struct json_t *wg_unmet_to_json(struct wg_unmet unmet);
 /* Accepts NULL. */

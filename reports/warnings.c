@@ -1,8 +1,7 @@
-/* Keeps the warnings of a run, and gives them in words and as JSON. */
+/* Keeps the warnings of a run, and converts them to and from JSON. */
 #include "reports/warnings.h"
 
 #include "reports/fields.h"
-#include "reports/phrase.h"
 #include "reports/result_json.h"
 #include "sim/base/memory.h"
 
@@ -32,39 +31,9 @@ void wg_warnings_done(struct wg_warnings *warnings) {
     *warnings = (struct wg_warnings){0};
 }
 
-/* The caller releases them. */
-static struct wg_warnings distinct_warnings(const struct wg_run_result *runs, uint32_t count) {
-    struct wg_warnings distinct = {0};
-    bool has_names = count > 1 && strcmp(runs[0].scenario, runs[count - 1].scenario) != 0;
-    for (const struct wg_run_result *run = runs; run < runs + count; run++) {
-        for (uint32_t i = 0; i < run->warnings.count && (count == 1 || !run->drawn); i++) {
-            const struct wg_warning *own = &run->warnings.all[i];
-            wg_warnings_add(&distinct, own->kind,
-                            wg_phrase("%s of %s", own->subject, run->scenario).text,
-                            has_names ? wg_phrase("%s: %s", run->scenario, own->message).text
-                                      : own->message);
-        }
-    }
-    return distinct;
-}
-
-void wg_warning_lines(const struct wg_run_result *runs, uint32_t count,
-                      void (*put)(const char *line, FILE *out), FILE *out) {
-    struct wg_warnings distinct = distinct_warnings(runs, count);
-    for (uint32_t i = 0; i < distinct.count; i++) {
-        put(wg_phrase("warning: %s", distinct.all[i].message).text, out);
-    }
-    wg_warnings_done(&distinct);
-}
-
-void wg_add_warning_rows(struct wg_overview *overview, const struct wg_run_result *runs,
-                         uint32_t count) {
-    struct wg_warnings distinct = distinct_warnings(runs, count);
-    for (uint32_t i = 0; i < distinct.count; i++) {
-        wg_overview_add(overview, WG_ROW_FIGURE, "warning", "%s", distinct.all[i].message)
-            ->priority = WG_ROW_PRIORITY(WG_ROW_NOT_CHECKED);
-    }
-    wg_warnings_done(&distinct);
+bool wg_warning_is_about_cluster(const struct wg_warning *warning) {
+    return strcmp(warning->kind, WG_WARNING_UNSAFE_REMOVAL) == 0 ||
+           strcmp(warning->kind, WG_WARNING_KNOWN_DEFECT) == 0;
 }
 
 json_t *wg_warnings_to_json(const struct wg_warnings *warnings) {

@@ -4,6 +4,7 @@
 #include "reports/compare/significance.h"
 #include "reports/finding.h"
 #include "reports/report_table.h"
+#include "reports/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -29,6 +30,8 @@ static void add_pair(struct wg_comparison *comparison, struct wg_report before,
                      struct wg_report after) {
     struct wg_scenario_pair pair = {.name = (after.run_count > 0 ? after : before).runs->scenario,
                                     .sides = {before, after}};
+    pair.notices[0] = wg_notices_of_scenario(&before);
+    pair.notices[1] = wg_notices_of_scenario(&after);
     if (wg_group_completed(&before) > 0 && wg_group_completed(&after) > 0) {
         pair.series = wg_series_of(pair.sides, 2);
         count_verdicts(&pair);
@@ -140,6 +143,8 @@ struct wg_comparison wg_comparison_of(const struct wg_report *before,
 void wg_comparison_done(struct wg_comparison *comparison) {
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
         wg_series_done(&comparison->pairs[i].series);
+        wg_notices_done(&comparison->pairs[i].notices[0]);
+        wg_notices_done(&comparison->pairs[i].notices[1]);
         json_decref(comparison->pairs[i].settings);
     }
     free(comparison->pairs);
@@ -162,8 +167,9 @@ struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change) 
                                    : wg_phrase("+%s", whole.text);
     }
     return wg_phrase("%s%s%s%s", shift->is_of_means ? "mean " : "", amount.text,
-                     worsening > 0   ? ", worse"
-                     : worsening < 0 ? ", better"
-                                     : "",
+                     worsening > 0                   ? ", worse"
+                     : worsening == 0                ? ""
+                     : wg_pair_has_gap(change->pair) ? ", not comparable"
+                                                     : ", better",
                      change->kind == WG_CHANGE_UNCONFIRMED ? "?" : "");
 }

@@ -3,6 +3,7 @@
 #define WG_REPORTS_COMPARE_COMPARISON_H
 
 #include "reports/compare/grid.h"
+#include "reports/notices.h"
 
 enum wg_change_kind {
     WG_CHANGE_NONE,
@@ -14,6 +15,7 @@ enum wg_change_kind {
 struct wg_scenario_pair {
     const char *name;
     struct wg_report sides[2];
+    struct wg_notices notices[2];
     struct wg_series_set series;
     uint32_t newly_failed, newly_passed; /* of the seeds that both sides have */
     bool has_changed_verdicts;           /* any of those, or significantly more or fewer failures */
@@ -43,6 +45,7 @@ struct wg_comparison {
     uint32_t pair_count, figure_count;
     bool has_too_few_seeds;
     struct wg_overview gates; /* a row for each, and their verdict */
+    struct wg_unmet unmet;    /* by the second sweep; set by wg_comparison_require */
     char *provenance;         /* lines on versions and files, set by the caller; may be NULL */
 };
 
@@ -50,8 +53,20 @@ struct wg_comparison {
 struct wg_comparison wg_comparison_of(const struct wg_report *before,
                                       const struct wg_report *after);
 void wg_comparison_done(struct wg_comparison *comparison);
+/* Whether a step failed in the second sweep, or it has another gap, so that its figures may be
+ * better only because something did not happen. */
+bool wg_pair_has_gap(const struct wg_scenario_pair *pair);
 /* "+310%, worse" */
 struct wg_phrase wg_figure_change_phrase(const struct wg_figure_change *change);
+
+/* comparison_notices.c: those of both sweeps, each with the side that has it. */
+struct wg_notices wg_comparison_notices(const struct wg_comparison *comparison);
+/* The first gap that only the second sweep has, or NULL. */
+const struct wg_notice *wg_pair_new_gap(const struct wg_scenario_pair *pair);
+/* "step 1 (restoreBackup) now fails" */
+struct wg_phrase wg_new_notice_phrase(const struct wg_notice *notice);
+/* false if the second sweep does not meet them. */
+bool wg_comparison_require(struct wg_comparison *comparison, struct wg_requirements requirements);
 
 /* gates.c: false if any of them fails. */
 bool wg_comparison_check(struct wg_comparison *comparison, const struct wg_gate *gates,

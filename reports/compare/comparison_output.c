@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/result_json.h"
+#include "reports/verdict.h"
 #include "sim/base/text.h"
 
 #define BRIEF_ROWS 13u    /* of the table */
@@ -14,6 +15,7 @@ struct table {
     const struct wg_comparison *comparison;
     struct wg_grid grid;
     bool is_brief;
+    bool has_gap, has_new_gap; /* in any scenario of the second sweep */
     uint32_t settings, verdicts, figures, worse, unconfirmed; /* including hidden ones */
     uint32_t rows, hidden;
     const struct wg_figure_change *main; /* the first that got worse, or else the first */
@@ -71,9 +73,13 @@ static void add_verdicts(struct table *table, const struct wg_scenario_pair *pai
         shares[i] = (double)failed / all;
         wg_grid_add(&table->grid, wg_phrase("%u of %u", failed, all).text, "", WG_TONE_PLAIN);
     }
-    bool is_worse = shares[1] > shares[0], is_better = shares[1] < shares[0];
-    wg_grid_add(&table->grid, is_worse ? "worse" : is_better ? "better" : "other seeds", "",
-                is_better ? WG_TONE_GOOD : WG_TONE_BAD);
+    bool is_better = shares[1] < shares[0] && !wg_pair_has_gap(pair);
+    wg_grid_add(&table->grid,
+                shares[1] > shares[0]    ? "worse"
+                : shares[1] == shares[0] ? "other seeds"
+                : is_better              ? "better"
+                                         : "not comparable",
+                "", is_better ? WG_TONE_GOOD : WG_TONE_BAD);
 }
 
 static void add_figure(struct table *table, const struct wg_figure_change *change) {
@@ -89,9 +95,9 @@ static void add_figure(struct table *table, const struct wg_figure_change *chang
         wg_grid_add_sample(&table->grid, series, &series->samples[0]);
         wg_grid_add_sample(&table->grid, series, &series->samples[1]);
         wg_grid_add(&table->grid, wg_figure_change_phrase(change).text, "",
-                    worsening > 0   ? WG_TONE_BAD
-                    : worsening < 0 ? WG_TONE_GOOD
-                                    : WG_TONE_PLAIN);
+                    worsening > 0                                     ? WG_TONE_BAD
+                    : worsening < 0 && !wg_pair_has_gap(change->pair) ? WG_TONE_GOOD
+                                                                      : WG_TONE_PLAIN);
     }
 }
 
@@ -102,9 +108,12 @@ static struct wg_phrase describe_changes(const struct table *table) {
     if (strcmp(before.text, after.text) != 0) {
         text = wg_phrase("%s went from %s to %s; ", series->label.text, before.text, after.text);
     }
-    wg_phrase_add(&text, "%s %s, %s for the worse", wg_counted(table->figures, "figure").text,
-                  table->unconfirmed == table->figures ? "may have changed" : "changed",
-                  table->worse == 0 ? "none" : wg_count(table->worse).text);
+    wg_phrase_add(&text, "%s %s", wg_counted(table->figures, "figure").text,
+                  table->unconfirmed == table->figures ? "may have changed" : "changed");
+    if (table->worse > 0 || !table->has_gap) {
+        wg_phrase_add(&text, ", %s for the worse",
+                      table->worse == 0 ? "none" : wg_count(table->worse).text);
+    }
     return text;
 }
 
@@ -127,8 +136,13 @@ static void set_headline(struct table *table) {
                            : wg_phrase("no figure changed significantly");
     wg_overview_set_answer(notes, "%s%s", table->verdicts > 0 ? "verdicts differ; " : "",
                            figures.text);
-    bool has_changes = table->figures + table->verdicts > 0;
-    bool has_failed = comparison->gates.verdict == WG_OVERVIEW_FAILED;
+    bool has_changes = table->figures + table->verdicts > 0 || table->has_new_gap;
+    struct wg_notices notices = wg_comparison_notices(comparison);
+    notices.rows_per_kind = section_size(table);
+    wg_conclude(notes, &notices, comparison->unmet, 0);
+    wg_notices_done(&notices);
+    bool has_failed =
+        notes->verdict != WG_OVERVIEW_PASSED || comparison->gates.verdict == WG_OVERVIEW_FAILED;
     notes->verdict = has_failed               ? WG_OVERVIEW_FAILED
                      : has_changes || is_open ? WG_OVERVIEW_NOT_TESTED
                                               : WG_OVERVIEW_PASSED;
@@ -195,6 +209,8 @@ struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool i
     struct table table = {
         .comparison = comparison, .grid = {.columns = 4, .key_columns = 3}, .is_brief = is_brief};
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
+        table.has_gap |= wg_pair_has_gap(&comparison->pairs[i]);
+        table.has_new_gap |= wg_pair_new_gap(&comparison->pairs[i]) != NULL;
         add_settings(&table, &comparison->pairs[i]);
     }
     for (uint32_t i = 0; i < comparison->pair_count; i++) {
@@ -217,9 +233,10 @@ struct wg_grid wg_comparison_grid(const struct wg_comparison *comparison, bool i
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
-static json_t *side_json(const struct wg_report *side) {
-    return json_pack("{s:i, s:i}", "runs", (int)wg_group_completed(side), "failed_runs",
-                     (int)wg_group_failed(side));
+static json_t *side_json(const struct wg_scenario_pair *pair, uint32_t index) {
+    const struct wg_report *side = &pair->sides[index];
+    return json_pack("{s:i, s:i, s:o}", "runs", (int)wg_group_completed(side), "failed_runs",
+                     (int)wg_group_failed(side), "notices", wg_notices_json(&pair->notices[index]));
 }
 
 static json_t *figure_json(const struct wg_figure_change *change) {
@@ -241,8 +258,8 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
         json_array_append_new(
             scenarios,
             json_pack("{s:o, s:O?, s:o, s:o, s:i, s:i, s:[]}", "scenario", wg_json_text(pair->name),
-                      "settings", pair->settings, "before", side_json(&pair->sides[0]), "after",
-                      side_json(&pair->sides[1]), "newly_failed", (int)pair->newly_failed,
+                      "settings", pair->settings, "before", side_json(pair, 0), "after",
+                      side_json(pair, 1), "newly_failed", (int)pair->newly_failed,
                       "newly_passed", (int)pair->newly_passed, "figures"));
     }
     for (uint32_t i = 0; i < comparison->figure_count; i++) {
@@ -250,8 +267,8 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
         json_t *scenario = json_array_get(scenarios, (size_t)(change->pair - comparison->pairs));
         json_array_append_new(json_object_get(scenario, "figures"), figure_json(change));
     }
-    return sim_must(json_pack("{s:s, s:b, s:b, s:o}", "schema", "waggle.diff/1", "too_few_seeds",
+    return sim_must(json_pack("{s:s, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1", "too_few_seeds",
                               comparison->has_too_few_seeds, "within_tolerances",
-                              comparison->gates.verdict == WG_OVERVIEW_PASSED, "scenarios",
-                              scenarios));
+                              comparison->gates.verdict == WG_OVERVIEW_PASSED, WG_UNMET_KEY,
+                              wg_unmet_to_json(comparison->unmet), "scenarios", scenarios));
 }

@@ -73,6 +73,14 @@ static void check(struct wg_comparison *comparison, const struct wg_gate *gate, 
     if (failed > 1) {
         wg_phrase_add(&reason, ", and %u more", failed - 1);
     }
+    for (uint32_t i = 0; i < comparison->pair_count && failed == 0; i++) {
+        const struct wg_notice *gap = wg_pair_new_gap(&comparison->pairs[i]);
+        if (gap != NULL && comparison->pairs[i].series.count > 0) {
+            reason = wg_phrase("the figures of %s cannot be compared, because %s",
+                               comparison->pairs[i].name, wg_new_notice_phrase(gap).text);
+            failed++;
+        }
+    }
     if (compared > 0 && failed == 0) {
         wg_overview_add(&comparison->gates, WG_ROW_LIMIT_HELD, "ok", "%s", gate->text);
         return;

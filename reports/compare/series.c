@@ -78,6 +78,7 @@ static void add_run(struct wg_series *series, struct wg_sample *sample,
     struct wg_figure value = worst != NULL ? worst->value : (struct wg_figure){0};
     if (series->figure != NULL && has_exporter(run, series->exporter)) {
         value = wg_figure_read(series->figure, run, series->exporter);
+        sample->unbounded += wg_figure_is_unbounded(series->figure, run, series->exporter);
     }
     if (value.known) {
         sample->by_seed[sample->count] = (struct wg_seed_value){run->seed, value.value};
@@ -255,8 +256,13 @@ struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value
     return wg_short_amount(series->unit, (struct wg_figure){value, true});
 }
 
+static const char *word_for_unknown(const struct wg_sample *sample) {
+    return sample->unbounded > 0 && sample->unbounded == sample->unknown ? "unbounded" : "unknown";
+}
+
 struct wg_phrase wg_median_phrase(const struct wg_series *series, const struct wg_sample *sample) {
-    return sample->count > 0 ? wg_series_amount(series, sample->median) : wg_phrase("unknown");
+    return sample->count > 0 ? wg_series_amount(series, sample->median)
+                             : wg_phrase("%s", word_for_unknown(sample));
 }
 
 struct wg_phrase wg_spread_phrase(const struct wg_series *series, const struct wg_sample *sample) {
@@ -270,7 +276,8 @@ struct wg_phrase wg_spread_phrase(const struct wg_series *series, const struct w
         text = wg_phrase("%s to %s", min.text, max.text);
     }
     if (sample->count > 0 && sample->unknown > 0) {
-        wg_phrase_add(&text, "%s%u unknown", text.text[0] == '\0' ? "" : "; ", sample->unknown);
+        wg_phrase_add(&text, "%s%u %s", text.text[0] == '\0' ? "" : "; ", sample->unknown,
+                      word_for_unknown(sample));
     }
     return text;
 }

@@ -15,6 +15,7 @@ struct wg_sample {
         uint64_t seed, value;
     } *by_seed;
     uint32_t count, unknown;
+    uint32_t unbounded;        /* of the unknown ones */
     uint64_t min, median, max; /* 0 without values */
     double mean;
     uint64_t limit_min, limit_max; /* of all its limits together; 0 and WG_NO_MAXIMUM if none */
@@ -55,7 +56,7 @@ void wg_series_done(struct wg_series_set *set);
 struct wg_shift wg_shift_of(const struct wg_sample *from, const struct wg_sample *to);
 
 struct wg_phrase wg_series_amount(const struct wg_series *series, uint64_t value);
-/* "1,652" or "unknown" */
+/* "1,652", "unknown" or "unbounded" */
 struct wg_phrase wg_median_phrase(const struct wg_series *series, const struct wg_sample *sample);
 /* "1,197 to 2,549; 2 unknown"; empty if all seeds agree. */
 struct wg_phrase wg_spread_phrase(const struct wg_series *series, const struct wg_sample *sample);

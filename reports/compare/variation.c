@@ -4,6 +4,8 @@
 #include "reports/fields.h"
 #include "reports/report_table.h"
 #include "reports/result_json.h"
+#include "reports/run_notices.h"
+#include "reports/verdict.h"
 #include "sim/base/memory.h"
 #include "sim/base/sort.h"
 
@@ -29,16 +31,17 @@ static json_t *plan_of(const struct wg_report *report) {
 /* Between the lowest and the highest row; 0 if the seeds can explain the difference. */
 static double size_of_change(const struct wg_series *series, uint32_t rows) {
     const struct wg_sample *low = NULL, *high = NULL;
-    bool is_ever_unknown = false;
+    bool is_ever_unknown = false, is_ever_unbounded = false;
     for (const struct wg_sample *one = series->samples; one < series->samples + rows; one++) {
         is_ever_unknown |= one->count == 0 && one->unknown > 0;
+        is_ever_unbounded |= one->unbounded > 0;
         if (one->count > 0) {
             low = low == NULL || one->mean < low->mean ? one : low;
             high = high == NULL || one->mean > high->mean ? one : high;
         }
     }
-    if (low == NULL) {
-        return 0;
+    if (low == NULL || is_ever_unbounded) {
+        return low == NULL ? 0 : 1;
     }
     struct wg_shift shift = wg_shift_of(low, high);
     double threshold = WG_FALSE_CHANGE_RATE / rows;
@@ -98,9 +101,11 @@ struct wg_variation wg_variation_of(const struct wg_report *report) {
     variation.key_count = (uint32_t)json_array_size(variation.keys);
     variation.row_count = (uint32_t)json_array_size(variation.rows);
     variation.groups = sim_must_zeros(variation.row_count * sizeof *variation.groups);
+    variation.notices = sim_must_zeros(variation.row_count * sizeof *variation.notices);
     for (uint32_t i = 0; i < variation.row_count; i++) {
         variation.groups[i] =
             wg_group_named(report, wg_text_field(json_array_get(variation.rows, i), "scenario"));
+        variation.notices[i] = wg_notices_of_scenario(&variation.groups[i]);
     }
     variation.series = wg_series_of(variation.groups, variation.row_count);
     select_columns(&variation);
@@ -109,6 +114,10 @@ struct wg_variation wg_variation_of(const struct wg_report *report) {
 
 void wg_variation_done(struct wg_variation *variation) {
     wg_series_done(&variation->series);
+    for (uint32_t i = 0; i < variation->row_count; i++) {
+        wg_notices_done(&variation->notices[i]);
+    }
+    free(variation->notices);
     free(variation->columns);
     free(variation->groups);
     json_decref(variation->plan);
@@ -132,12 +141,19 @@ struct wg_phrase wg_variation_label(const struct wg_variation *variation, uint32
     return variation->key_count > 1 ? wg_phrase("(%s)", text.text) : text;
 }
 
+bool wg_variation_lacks_runs(const struct wg_variation *variation, uint32_t row) {
+    const struct wg_report *group = &variation->groups[row];
+    return wg_report_count(group).skipped > 0 ||
+           wg_group_completed(group) < wg_count_field(variation->plan, "seeds");
+}
+
 enum wg_row_result wg_variation_result(const struct wg_variation *variation, uint32_t row) {
-    struct wg_report_totals totals = wg_report_count(&variation->groups[row]);
-    if (totals.failed + totals.errors > 0) {
+    const struct wg_notices *notices = &variation->notices[row];
+    struct wg_requirements requirements = {.has_no_warning = variation->report->unmet.warnings > 0};
+    if (wg_verdict_of(notices, wg_unmet_of(notices, requirements)) != WG_OVERVIEW_PASSED) {
         return WG_VALUE_FAILED;
     }
-    return totals.skipped > 0 || totals.passed < wg_count_field(variation->plan, "seeds")
+    return wg_variation_lacks_runs(variation, row) || wg_notices_first_gap(notices) != NULL
                ? WG_VALUE_INCOMPLETE
                : WG_VALUE_PASSED;
 }

@@ -8,14 +8,18 @@
 #define WG_REPORTS_COMPARE_VARIATION_H
 
 #include "reports/compare/grid.h"
+#include "reports/notices.h"
 
+/* Only a row that has passed is recommended. An incomplete one lacks runs, or has another gap
+ * (notices.h). */
 enum wg_row_result { WG_VALUE_PASSED, WG_VALUE_FAILED, WG_VALUE_INCOMPLETE };
 
 struct wg_variation {
     const struct wg_report *report;
     struct json_t *plan, *keys, *rows; /* the last two are members of the first */
     uint32_t key_count, row_count;
-    struct wg_report *groups; /* the runs of each row */
+    struct wg_report *groups;   /* the runs of each row */
+    struct wg_notices *notices; /* of each row */
     struct wg_series_set series;
     /* The figures with limits, then those that changed, by the size of the change. */
     struct wg_column {
@@ -32,6 +36,7 @@ const char *wg_variation_value(const struct wg_variation *variation, uint32_t ro
 /* "5s", or "(5s, 3)" with several keys. */
 struct wg_phrase wg_variation_label(const struct wg_variation *variation, uint32_t row);
 enum wg_row_result wg_variation_result(const struct wg_variation *variation, uint32_t row);
+bool wg_variation_lacks_runs(const struct wg_variation *variation, uint32_t row);
 
 /* variation_grid.c: all limits, and the changed figures that fit into `width` characters. `hint`
  * says where to find the others. */

@@ -3,6 +3,7 @@
 
 #include "reports/fields.h"
 #include "reports/text.h"
+#include "sim/base/text.h"
 
 #include <stdlib.h>
 
@@ -20,9 +21,11 @@ static json_t *results_of(const struct wg_variation *variation, uint32_t row) {
         json_object_update_new(figure, wg_sample_json(&series->samples[row]));
         json_array_append_new(figures, figure);
     }
-    return json_pack("{s:s, s:i, s:i, s:o}", "result", names[wg_variation_result(variation, row)],
-                     "runs", (int)wg_group_completed(&variation->groups[row]), "failed_runs",
-                     (int)wg_group_failed(&variation->groups[row]), "figures", figures);
+    return json_pack("{s:s, s:i, s:i, s:o, s:o}", "result",
+                     names[wg_variation_result(variation, row)], "runs",
+                     (int)wg_group_completed(&variation->groups[row]), "failed_runs",
+                     (int)wg_group_failed(&variation->groups[row]), "figures", figures, "notices",
+                     wg_notices_json(&variation->notices[row]));
 }
 
 json_t *wg_variation_json(const struct wg_report *report) {
@@ -64,6 +67,18 @@ static void put_fields(const json_t *object, const char *const *fields, FILE *ou
     }
 }
 
+/* One cell, which every line of the row repeats. To be freed. */
+static char *notices_cell(const json_t *results) {
+    const json_t *list = json_object_get(results, "notices");
+    struct text text = {0};
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *notice = json_array_get(list, i);
+        text_format(&text, "%s%s: %s", i > 0 ? " | " : "", wg_text_field(notice, "kind"),
+                    wg_text_field(notice, "text"));
+    }
+    return text_terminate(&text);
+}
+
 /* The headings if `results` is NULL. */
 static void put_line(const struct wg_variation *variation, uint32_t row, const json_t *results,
                      const json_t *figure, FILE *out) {
@@ -77,6 +92,12 @@ static void put_line(const struct wg_variation *variation, uint32_t row, const j
     }
     put_fields(results, row_fields, out);
     put_fields(figure, figure_fields, out);
+    char *notices = notices_cell(results);
+    fputs(results == NULL ? ",notices" : ",", out);
+    if (notices[0] != '\0') {
+        put_text(notices, out);
+    }
+    free(notices);
     fputs("\r\n", out);
 }
 

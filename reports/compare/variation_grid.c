@@ -1,16 +1,15 @@
 /* The answer of --vary for people: which values pass, the table, and what to bear in mind. */
 #include "reports/compare/variation.h"
 
-#include "reports/expiry.h"
 #include "reports/fields.h"
 #include "reports/overview_parts.h"
-#include "reports/usage.h"
-#include "reports/warnings.h"
+#include "reports/run_notices.h"
 #include "sim/base/verbose.h"
 
 #define VALUES_NAMED 6u
 #define FIGURES_NAMED 6u
 #define FAILURES_NAMED 2u
+#define ROWS_PER_KIND 3u
 
 static uint32_t count_rows(const struct wg_variation *variation, enum wg_row_result result) {
     uint32_t count = 0;
@@ -27,15 +26,30 @@ static const char *short_key(const struct wg_variation *variation, uint32_t inde
     return key + (strncmp(key, "cluster.", strlen("cluster.")) == 0 ? strlen("cluster.") : 0);
 }
 
+/* The notes below the table have the details. */
+static struct wg_phrase notice_in_cell(const struct wg_notices *notices) {
+    const struct wg_notice *gap = wg_notices_first_gap(notices);
+    uint32_t warnings = wg_notices_count(notices, WG_NOTICE_WARNING);
+    if (gap != NULL && gap->kind != WG_NOTICE_NOT_RUN) {
+        return wg_notice_count_phrase(gap->kind, wg_notices_count(notices, gap->kind));
+    }
+    return warnings > 0 ? wg_counted(warnings, "warning") : (struct wg_phrase){""};
+}
+
 static void add_result(struct wg_grid *grid, const struct wg_variation *variation, uint32_t row) {
     const struct wg_report *group = &variation->groups[row];
     enum wg_row_result result = wg_variation_result(variation, row);
+    struct wg_phrase detail = notice_in_cell(&variation->notices[row]);
+    uint32_t failed = wg_group_failed(group);
     if (result == WG_VALUE_FAILED) {
-        wg_grid_add(grid, wg_phrase("%u failed", wg_group_failed(group)).text, "", WG_TONE_BAD);
+        wg_grid_add(grid, failed > 0 ? wg_phrase("%u failed", failed).text : "failed", detail.text,
+                    WG_TONE_BAD);
     } else if (result == WG_VALUE_PASSED) {
-        wg_grid_add(grid, "ok", "", WG_TONE_GOOD);
+        wg_grid_add(grid, "ok", detail.text, WG_TONE_GOOD);
     } else {
-        wg_grid_add(grid, "incomplete", wg_counted(wg_group_completed(group), "run").text,
+        bool lacks_runs = wg_variation_lacks_runs(variation, row);
+        wg_grid_add(grid, "incomplete",
+                    (lacks_runs ? wg_counted(wg_group_completed(group), "run") : detail).text,
                     WG_TONE_PLAIN);
     }
 }
@@ -100,11 +114,20 @@ static struct wg_phrase main_change(const struct wg_variation *variation) {
                      wg_variation_label(variation, high).text);
 }
 
+static uint32_t count_rows_without_runs(const struct wg_variation *variation) {
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < variation->row_count; row++) {
+        count += wg_variation_result(variation, row) == WG_VALUE_INCOMPLETE &&
+                 wg_variation_lacks_runs(variation, row);
+    }
+    return count;
+}
+
 static struct wg_phrase answer_of(const struct wg_variation *variation) {
     static const char *const verbs[2][2] = {{"passes", "pass"},
                                             {"meets every limit", "meet every limit"}};
     uint32_t passed = count_rows(variation, WG_VALUE_PASSED), rows = variation->row_count;
-    uint32_t open = count_rows(variation, WG_VALUE_INCOMPLETE);
+    uint32_t open = count_rows_without_runs(variation);
     const char *noun = variation->key_count > 1 ? "combination" : "value";
     const char *verb = verbs[variation->limit_count > 0][passed > 1];
     if (passed == 0 && open > 0) {
@@ -112,7 +135,9 @@ static struct wg_phrase answer_of(const struct wg_variation *variation) {
                          wg_counted(open, noun).text);
     }
     if (passed == 0) {
-        return wg_phrase("no %s %s", noun, verb);
+        return wg_phrase("no %s %s", noun,
+                         count_rows(variation, WG_VALUE_INCOMPLETE) > 0 ? "can be recommended"
+                                                                        : verb);
     }
     if (passed == rows && rows > 1) {
         return wg_phrase("all %u %ss %s%s", rows, noun, verb, main_change(variation).text);
@@ -238,7 +263,6 @@ static void add_examples(struct wg_overview *notes, const struct wg_variation *v
         }
         copy_rows(notes, &own, WG_ROW_FINDING, "FAIL", is_other);
         copy_rows(notes, &own, WG_ROW_COMMAND, NULL, 1);
-        copy_rows(notes, &own, WG_ROW_NOT_CHECKED, "caveat", UINT32_MAX);
         wg_overview_done(&own);
     }
     if (others > FAILURES_NAMED) {
@@ -247,56 +271,35 @@ static void add_examples(struct wg_overview *notes, const struct wg_variation *v
     }
 }
 
-/* No figure shows this if the runs are shorter than the minimum age. */
-static void add_expiry_warnings(struct wg_overview *notes, const struct wg_variation *variation) {
-    struct wg_phrase labels = {""}, first = {""};
-    uint32_t count = 0;
+static struct wg_notices notices_of_rows(const struct wg_variation *variation) {
+    struct wg_notices all = {.preposition = "with",
+                             .places_named = VALUES_NAMED,
+                             .rows_per_kind = sim_is_verbose() ? 0 : ROWS_PER_KIND,
+                             .has_several_results = true};
     for (uint32_t row = 0; row < variation->row_count; row++) {
-        const struct wg_report *group = &variation->groups[row];
-        const struct wg_usage *usage =
-            wg_group_completed(group) > 0 ? wg_first_completed(group)->usage : NULL;
-        struct wg_phrase warning = {""}, label = wg_variation_label(variation, row);
-        for (uint32_t e = 0; usage != NULL && e < usage->sink_count && !warning.text[0]; e++) {
-            warning = wg_expiry_warning(&usage->sinks[e]);
-        }
-        if (warning.text[0] != '\0' && count++ == 0) {
-            first = wg_phrase("with %s: %s", label.text, warning.text);
-        } else if (warning.text[0] != '\0' && count <= VALUES_NAMED) {
-            wg_phrase_add(&labels, "%s%s", count == 2 ? ". Indices also expire early with " : ", ",
-                          label.text);
-        }
+        wg_notices_merge(&all, wg_notices_of_scenario(&variation->groups[row]),
+                         wg_variation_label(variation, row).text);
     }
-    if (count > VALUES_NAMED) {
-        wg_phrase_add(&labels, " and %u more", count - VALUES_NAMED);
-    }
-    if (count > 0) {
-        wg_overview_add(notes, WG_ROW_NOT_CHECKED, "warning", "%s%s", first.text, labels.text);
-    }
+    return all;
 }
 
 struct wg_grid wg_variation_grid(const struct wg_variation *variation, size_t width,
                                  const char *hint) {
     uint32_t shown = figures_that_fit(variation, width);
     struct wg_grid grid = table_with(variation, shown);
-    struct wg_overview usual = wg_overview_of_runs(variation->report), *notes = &grid.notes;
-    struct wg_unmet_list unmet = wg_unmet_list_of(variation->report->unmet);
-    notes->verdict = usual.verdict;
-    grid.label = wg_overview_verdict_label(usual.verdict);
+    struct wg_overview *notes = &grid.notes;
+    struct wg_notices notices = notices_of_rows(variation);
     wg_overview_set_subject(notes, "%s, %s each", wg_text_field(variation->plan, "scenario"),
                             wg_counted(wg_count_field(variation->plan, "seeds"), "seed").text);
     wg_overview_set_answer(notes, "%s", answer_of(variation).text);
     add_figure_notes(notes, variation, shown, hint);
     add_key_notes(notes, variation);
     add_examples(notes, variation);
-    add_expiry_warnings(notes, variation);
-    for (uint32_t i = 0; i < unmet.count; i++) {
-        wg_overview_add(notes, WG_ROW_FINDING, "FAIL", "%s: %s", unmet.items[i].option,
-                        unmet.items[i].reason.text);
-    }
-    wg_add_warning_rows(notes, variation->report->runs, variation->report->run_count);
-    copy_rows(notes, &usual, WG_ROW_NOT_CHECKED, NULL, UINT32_MAX);
-    copy_rows(notes, &usual, WG_ROW_PAGE, "page", 1);
-    wg_overview_done(&usual);
+    uint32_t first_notice = notes->row_count;
+    wg_add_accepting_scenarios(notes, variation->report);
+    wg_conclude_runs(notes, variation->report, &notices, first_notice);
+    grid.label = wg_overview_verdict_label(notes->verdict);
+    wg_notices_done(&notices);
     return grid;
 }
 

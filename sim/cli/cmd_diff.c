@@ -16,6 +16,7 @@ struct arguments {
     const char *paths[2];
     uint32_t count, gate_count;
     struct wg_gate gates[GATES_MAX];
+    struct wg_requirements requirements;
     bool is_json, is_markdown;
 };
 
@@ -24,6 +25,10 @@ static const struct cli_option options[] = {
      "Exit with code 1 if the figure got worse by more than this, such as storedTwice=10% or "
      "timeWithoutLeader=2s; repeatable",
      CLI_ON_VERDICT},
+    {"require-complete", 0, NULL,
+     "Fail if the second sweep skipped a run, failed a step, or its nemesis injected nothing",
+     CLI_ON_VERDICT},
+    {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},
     CLI_VERBOSE_OPTION,
 };
@@ -86,6 +91,12 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
         }
         return is_known;
     }
+    if (option != NULL && strcmp(option->name, "require-complete") == 0) {
+        return arguments->requirements.is_complete = true;
+    }
+    if (option != NULL && strcmp(option->name, "fail-on-warning") == 0) {
+        return arguments->requirements.has_no_warning = true;
+    }
     if (option != NULL) {
         return add_gate(arguments, value) == CLI_OK;
     }
@@ -108,7 +119,14 @@ static void print_json(const struct wg_comparison *comparison, struct wg_result_
     json_decref(object);
 }
 
-/* Identical sweeps need only the closing line. */
+static bool has_notices(const struct wg_comparison *comparison) {
+    struct wg_notices notices = wg_comparison_notices(comparison);
+    bool has_any = notices.count > 0;
+    wg_notices_done(&notices);
+    return has_any;
+}
+
+/* Identical sweeps without notices need only the closing line. */
 static void print_text(const struct arguments *arguments, const struct wg_comparison *comparison,
                        struct wg_result_diff diff) {
     struct wg_grid grid =
@@ -122,7 +140,8 @@ static void print_text(const struct arguments *arguments, const struct wg_compar
         wg_grid_markdown(&grid, stdout);
         putchar('\n');
     } else if (diff.changed + diff.gone + diff.added + arguments->gate_count > 0 ||
-               grid.cell_count > 0 || comparison->provenance[0] != '\0') {
+               grid.cell_count > 0 || comparison->provenance[0] != '\0' ||
+               has_notices(comparison)) {
         wg_grid_print(&grid, stdout);
     }
     wg_grid_done(&grid);
@@ -145,6 +164,7 @@ static int compare(const struct arguments *arguments, const struct wg_result_fil
     fclose(out);
     struct wg_comparison comparison = cli_compare_sweeps(arguments->paths, files, NULL);
     bool is_tolerated = wg_comparison_check(&comparison, arguments->gates, arguments->gate_count);
+    is_tolerated &= wg_comparison_require(&comparison, arguments->requirements);
     if (arguments->is_json) {
         print_json(&comparison, diff);
     } else {

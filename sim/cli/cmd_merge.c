@@ -30,7 +30,9 @@ static const struct cli_option options[] = {
     CLI_VERBOSE_OPTION,
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
      CLI_ON_VERDICT},
-    {"require-complete", 0, NULL, "Fail if any run was skipped", CLI_ON_VERDICT},
+    {"require-complete", 0, NULL,
+     "Fail if a run was skipped, a step failed, or the nemesis injected nothing", CLI_ON_VERDICT},
+    {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     {"list-limits", 0, NULL, "List everything that was tolerated, not checked or excused",
      CLI_ON_OUTPUT},
     {"list-unreached", 0, NULL,
@@ -232,7 +234,8 @@ static int merge_card(const struct cli *cli, struct merge *merge) {
                               .out = arguments->out,
                               .json = arguments->format == CLI_JSON,
                               .ndjson = arguments->format == CLI_NDJSON,
-                              .requires_complete = arguments->require_complete};
+                              .requires_complete = arguments->require_complete,
+                              .fails_on_warning = arguments->fail_on_warning};
     if (cli_shards_exist(&cli_sweep_format, arguments->paths, arguments->path_count)) {
         return cli_usage_error("these are shards of a card and of a sweep; merge them separately");
     }

@@ -68,6 +68,7 @@ enum option {
     SHARD,
     FAIL_FAST,
     REQUIRE_COMPLETE,
+    FAIL_ON_WARNING,
     CODE_COVERAGE,
     NO_CODE_COVERAGE,
     OWN_CODE,
@@ -209,6 +210,8 @@ static const struct cli_option options[] = {
                    "test"},
     [REQUIRE_COMPLETE] = {"require-complete", 0, NULL, "Fail if a case was not tested",
                           CLI_ON_VERDICT, "test"},
+    [FAIL_ON_WARNING] = {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT,
+                         "test, fuzz"},
     [CODE_COVERAGE] = {"code-coverage", 0, NULL,
                        "Report the exporter's code that never ran (default for Java)",
                        CLI_ON_OUTPUT, "test"},
@@ -378,6 +381,8 @@ static bool take_value(struct cli_bench *bench, enum option option, const char *
         return bench->fails_fast = true;
     case REQUIRE_COMPLETE:
         return bench->requires_complete = true;
+    case FAIL_ON_WARNING:
+        return bench->fails_on_warning = true;
     case REQUIRE_HANDLERS:
         return bench->requires_handlers = true;
     case CODE_COVERAGE:

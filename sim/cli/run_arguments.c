@@ -85,7 +85,8 @@ const struct cli_option cli_run_options[] = {
      "Fail if a fault, coverage point or invariant was never exercised (see `waggle list "
      "--situations`)", CLI_ON_WAGGLE},
     {"require-complete", 0, NULL,
-     "Fail if any run was skipped, for example because the time budget ran out", CLI_ON_VERDICT},
+     "Fail if a run was skipped, a step failed, or the nemesis injected nothing", CLI_ON_VERDICT},
+    {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     CLI_VERBOSE_OPTION,
     {"quiet", 0, NULL, "Do not print progress", CLI_ON_OUTPUT},
     {"assertions", 0, "stop|report",
@@ -320,6 +321,7 @@ static bool take_flag(struct cli_run_arguments *arguments, const struct cli_opti
     arguments->keep_storage = arguments->keep_storage || is(option, "keep-storage");
     arguments->require_reached = arguments->require_reached || is(option, "require-reached");
     arguments->require_complete = arguments->require_complete || is(option, "require-complete");
+    arguments->fail_on_warning = arguments->fail_on_warning || is(option, "fail-on-warning");
     arguments->list_unreached = arguments->list_unreached || is(option, "list-unreached");
     arguments->list_limits = arguments->list_limits || is(option, "list-limits");
     arguments->resume = arguments->resume || is(option, "resume");

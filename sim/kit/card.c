@@ -6,6 +6,7 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/kit/advice.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/fault_points.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
@@ -53,7 +54,7 @@ bool kit_marks_read_alike(const struct kit_mark *a, const struct kit_mark *b) {
 static bool is_effect_of_leak(const struct kit_mark *first, const struct kit_mark *later) {
     return first->name == kit_case_at(0)->name && first->verdict == WG_FAILED &&
            strcmp(kit_mark_violation(first)->invariant, "plugin-memory") == 0 &&
-           later->verdict == WG_ERROR && strstr(later->happened, "its memory limit") != NULL;
+           later->verdict == WG_ERROR && later->job.has_reached_limit;
 }
 
 static bool has_same_cause(const struct kit_mark *first, const struct kit_mark *later) {
@@ -102,11 +103,6 @@ static char *describe_unchecked_sink(const struct kit_card *card, const struct k
     char *worded = kit_word_options(line, card->is_scenario);
     free(line);
     return worded;
-}
-
-bool kit_card_is_too_incomplete(const struct kit_card *card) {
-    return card->requires_complete &&
-           (kit_card_totals(card).not_tested > 0 || card->has_reduced_load);
 }
 
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
@@ -364,10 +360,13 @@ json_t *kit_card_json(const struct kit_card *card) {
     for (uint32_t i = 0; i < card->count; i++) {
         json_array_append_new(list, kit_mark_json(card, &card->marks[i]));
     }
-    bool is_complete = kit_card_totals(card).not_tested == 0 && card->left_out.len == 0 &&
-                       card->unchecked_sink == NULL && card->shard.text[0] == '\0' &&
-                       !card->has_reduced_load;
-    return json_pack("{sssosssbsbso?soso*sosO*so*sbsO*}", "schema", "waggle.plugin-test/1",
+    struct wg_notices notices = kit_card_notices(card);
+    bool is_complete = wg_notices_first_gap(&notices) == NULL && card->left_out.len == 0 &&
+                       card->unchecked_sink == NULL && card->shard.text[0] == '\0';
+    json_t *listed = wg_notices_json(&notices);
+    wg_notices_done(&notices);
+    return json_pack("{sssososssbsbso?soso*sosO*so*sbsO*}", "schema", "waggle.plugin-test/1",
+                     "notices", listed,
                      "unchecked_sink", wg_json_text(card->unchecked_sink),
                      "zeebe_version", card->zeebe_version,
                      "sink_seen", kit_card_sees_sink(card), "complete", is_complete, "fault_points",

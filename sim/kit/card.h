@@ -2,7 +2,7 @@
 #ifndef SIM_KIT_CARD_H
 #define SIM_KIT_CARD_H
 
-#include "reports/phrase.h"
+#include "reports/unmet.h"
 #include "sim/kit/coverage/coverage.h"
 #include "sim/kit/known_failures.h"
 #include "sim/kit/marks.h"
@@ -30,7 +30,8 @@ struct kit_card {
     char *unchecked_sink;      /* why `steady` did not confirm the sink that was named, or NULL */
     char *sink_model;          /* that of `steady`, or NULL */
     bool has_reduced_load;     /* because the target is slow */
-    bool is_exhaustive, requires_complete, is_interrupted;
+    bool is_exhaustive, is_interrupted;
+    struct wg_requirements requirements;
     const char *unwritten;       /* the path of a report that could not be written, or NULL */
     const char *missed_handlers; /* why --require-handlers fails the card, or NULL */
     struct text left_out; /* by --quick: names, each after ", " */
@@ -56,8 +57,6 @@ struct kit_card_totals {
     uint32_t not_tested, not_applicable, known; /* together, the skipped ones */
 };
 struct kit_card_totals kit_card_totals(const struct kit_card *card);
-/* Whether --require-complete fails it. Shards that ran without that may have a reduced load. */
-bool kit_card_is_too_incomplete(const struct kit_card *card);
 void kit_card_note_steady(struct kit_card *card, const struct kit_mark *steady,
                           const struct kit_target *target);
 /* Whether `steady` is on the card, and this other run fails in the same way. */

@@ -2,6 +2,7 @@
  * summary as its output. */
 #include "reports/xml.h"
 #include "sim/base/text.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/summary/card_summary.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
@@ -101,16 +102,18 @@ static void put_suite(const struct kit_card *card, const struct kit_mark *mark, 
 }
 
 void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
-    bool is_incomplete = kit_card_is_too_incomplete(card);
-    const char *lack = card->has_reduced_load ? "the load was reduced" : "a case was not tested";
-    struct kit_mark own[] = { /* tests of the whole card, which are listed only if they fail */
+    struct wg_unmet_list unmet = kit_card_unmet(card);
+    /* Tests of the whole card, which are listed only if they fail. */
+    struct kit_mark own[2 + WG_REQUIREMENTS] = {
         {.name = "unchecked-sink", .verdict = WG_ERROR, .happened = card->unchecked_sink},
-        {.name = "--require-complete",
-         .verdict = WG_FAILED,
-         .happened = is_incomplete ? (char *)lack : NULL},
         {.name = "--require-handlers",
          .verdict = WG_FAILED,
          .happened = (char *)card->missed_handlers}};
+    for (uint32_t i = 0; i < unmet.count; i++) {
+        own[2 + i] = (struct kit_mark){.name = unmet.items[i].option,
+                                       .verdict = WG_FAILED,
+                                       .happened = unmet.items[i].reason.text};
+    }
     const size_t own_count = sizeof own / sizeof *own;
     struct counts counts = {0};
     for (size_t i = 0; i < own_count; i++) {

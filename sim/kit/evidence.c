@@ -105,6 +105,7 @@ void kit_mark_explain(struct kit_mark *mark, const struct kit_card *card,
         mark->remedy = sim_must_copy(mark->option);
     }
     reword(&mark->happened, card);
+    reword(&mark->message, card);
     reword(&mark->remedy, card);
     mark->option = mark->option == NULL ? NULL : mark->remedy;
 }

@@ -26,6 +26,7 @@ static const struct wording {
     {"--history PATH", "history(path)"},
     {"--previous FILE", "previous(jar)"},
     {"--known-failure", "knownFailure(failure, reason)"},
+    {"--fail-on-warning", "failOnWarning()"},
     {"--order any", "anyOrder()"},
     {"--smoke", "smoke()"},
     {"--vary-settings", "varySettings()"},

@@ -57,13 +57,18 @@ void kit_mark_not_applicable(struct kit_mark *mark, const char *reason) {
     mark->does_not_apply = true;
 }
 
-static char *describe_violation(const struct wg_run_result *run) {
+static void fail(struct kit_mark *mark) {
+    const struct wg_run_result *run = &mark->job.result;
     const struct wg_result_violation *violation = kit_main_violation(run);
     bool lacks_place = violation->partition != 0 && run->export_count > 1 &&
                        strstr(violation->message, "partition") == NULL;
-    return cli_text("%s (blame: %s): %s%s", violation->invariant, violation->blame,
-                    violation->message,
-                    lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
+    free(mark->message);
+    mark->message =
+        cli_text("%s%s", violation->message,
+                 lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
+    set_verdict(mark, WG_FAILED,
+                cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
+                         mark->message));
 }
 
 bool kit_mark_outcome(struct kit_mark *mark) {
@@ -78,7 +83,7 @@ bool kit_mark_outcome(struct kit_mark *mark) {
         set_verdict(mark, WG_ERROR, sim_must_copy(run->error == NULL ? "error" : run->error));
         break;
     case KIT_FAILED:
-        set_verdict(mark, WG_FAILED, describe_violation(run));
+        fail(mark);
         break;
     }
     if (mark->variant != NULL) {
@@ -106,7 +111,9 @@ bool kit_mark_take(struct kit_mark *mark, struct cli_job *job) {
 void kit_mark_done(struct kit_mark *mark) {
     cli_bench_job_done(&mark->job, true);
     wg_run_result_done(&mark->repetition);
+    wg_notices_done(&mark->notices);
     free(mark->happened);
+    free(mark->message);
     free(mark->failure);
     free(mark->printed);
     free(mark->remedy);

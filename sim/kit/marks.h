@@ -4,6 +4,7 @@
 
 #include "reports/evidence.h"
 #include "reports/failure.h"
+#include "reports/notices.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/findings/steps.h"
 #include "sim/sweep/sweep.h"
@@ -41,12 +42,15 @@ struct kit_mark {
     bool is_partial;         /* a mixed case ended before all its inputs were used */
     bool is_unconfirmed;     /* FAILED: the card ended before the run could be repeated */
     bool claims_no_storage;  /* so what its run could not check about the sink is no limit */
+    bool runs_own_scenario;  /* of the user */
     bool saw_only_documents; /* in place of the sink's whole state */
     const char *option;      /* SKIPPED: what would test it, or NULL */
     const json_t *variant;   /* of the args in the run that failed, or NULL */
     const char *known_failure; /* SKIPPED: why the user accepts that it fails, or NULL */
     char *failure;             /* FAILED: its name for --known-failure */
+    struct wg_notices notices; /* of all its runs, if it has several (card_notices.h) */
     char *happened;
+    char *message;          /* FAILED: the part of `happened` that describes the violation */
     char *printed;          /* an exception, or the last words of a process; NULL = none */
     char *remedy;           /* the advice or the option, as the card shows it; NULL = none */
     char *repeat;           /* the command that reproduces the run, or NULL */

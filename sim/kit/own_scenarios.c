@@ -2,6 +2,7 @@
 #include "sim/kit/own_scenarios.h"
 
 #include "reports/failure.h"
+#include "reports/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
@@ -151,6 +152,7 @@ static bool take_run(struct kit_test *test, const struct kit_trials *trials,
 static void end_runs(struct kit_test *test, const struct kit_trials *trials) {
     const struct kit_own_scenario *own = trials->ctx;
     (void)test;
+    wg_notices_weigh_idle_faults(&trials->mark->notices, (uint32_t)trials->count);
     if (!own->is_decided && own->checked > 0) {
         kit_mark_passed(trials->mark, cli_text("%" PRIu64 " of %" PRIu64 " seeds checked%s",
                                                own->checked, trials->count,
@@ -179,6 +181,7 @@ void kit_own_scenarios_run(struct kit_test *test, const struct kit_own_scenarios
                                     .take = take_run,
                                     .end = end_runs,
                                     .ctx = own};
+            list[count].mark->runs_own_scenario = true;
             list[count++].mark->place = i + 1;
             test->progress.total += seeds;
         }

@@ -2,6 +2,7 @@
 #ifndef SIM_CLI_CMD_PLUGIN_H
 #define SIM_CLI_CMD_PLUGIN_H
 
+#include "reports/unmet.h"
 #include "sim/base/exit_codes.h"
 #include "sim/kit/coverage/coverage.h"
 #include "sim/kit/known_failures.h"
@@ -31,7 +32,7 @@ struct cli_bench {
     const char *own_code;
     const char **vary, **scenarios; /* each ends with NULL */
     const char *save;
-    bool requires_handlers, varies_settings;
+    bool fails_on_warning, requires_handlers, varies_settings;
     struct cli_shard shard;   /* all-zero without --shard */
     json_t *deciding_options; /* the values, by option, that all shards must share */
     bool is_scratch; /* its folder is a temporary one */
@@ -49,6 +50,9 @@ struct cli_bench {
 /* Loads and checks the target, and makes the folder. An exit code. */
 int cli_bench_open(struct cli_bench *bench);
 uint64_t cli_bench_processors(void);
+static inline struct wg_requirements cli_bench_requirements(const struct cli_bench *bench) {
+    return (struct wg_requirements){bench->requires_complete, bench->fails_on_warning};
+}
 void cli_bench_path(const struct cli_bench *bench, const char *name, char path[PATH_MAX]);
 /* Writes the plan as NAME.yaml and loads it. false: it is no valid scenario (said on stderr if
  * `complain`), or the bench has stopped. */

@@ -353,7 +353,8 @@ static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
         (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
 }
 
-static void report(const struct fuzz *fuzz, int status) {
+/* Returns the exit code, which a requirement may worsen. */
+static int report(const struct fuzz *fuzz, int status) {
     json_t *finding = fuzz->found ? describe_finding(fuzz) : NULL;
     struct text details = {0};
     FILE *out = sim_must(open_memstream(&details.ptr, &details.len));
@@ -370,13 +371,19 @@ static void report(const struct fuzz *fuzz, int status) {
         .screened_runs = fuzz->guided.screened,
         .asserted_runs = fuzz->asserted_runs,
         .unchecked_runs = fuzz->unchecked_runs,
+        .notices = &fuzz->test.notices,
         .why_unchecked = fuzz->why_unchecked};
     struct wg_overview summary = kit_fuzz_summary(fuzz->bench, &outcome);
-    kit_output_overview(fuzz->bench, &summary, search_json(fuzz, finding), details.ptr,
-                        closing_line_of(fuzz).text);
+    struct wg_notices notices = kit_search_notices(fuzz->bench, &outcome);
+    json_t *fields = search_json(fuzz, finding);
+    json_object_set_new(fields, "notices", wg_notices_json(&notices));
+    kit_output_overview(fuzz->bench, &summary, fields, details.ptr, closing_line_of(fuzz).text);
+    status = status == CLI_OK && summary.verdict == WG_OVERVIEW_FAILED ? CLI_FAILED : status;
+    wg_notices_done(&notices);
     wg_overview_done(&summary);
     text_free(&details);
     json_decref(finding);
+    return status;
 }
 
 static int exit_of(const struct fuzz *fuzz) {
@@ -424,8 +431,8 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
         fprintf(stderr, "waggle: %s\n", fuzz.why_unchecked);
     }
     fuzz.sink_unseen &= !fuzz.sink_seen;
-    int status = exit_of(&fuzz);
-    report(&fuzz, status);
+    int status = report(&fuzz, exit_of(&fuzz));
+    wg_notices_done(&fuzz.test.notices);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
     kit_mark_done(&fuzz.finding);

@@ -8,6 +8,7 @@
 #include "sim/base/verbose.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/early_runs.h"
 #include "sim/kit/enumeration.h"
 #include "sim/kit/generator/variants.h"
@@ -363,8 +364,8 @@ static int exit_of(const struct kit_test *test) {
     for (uint32_t i = 0; i < test->card.count; i++) {
         status = cli_worse(status, exit_of_case(&test->card.marks[i]));
     }
-    bool is_incomplete = kit_card_is_too_incomplete(&test->card);
-    return is_incomplete && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
+    bool is_unmet = kit_card_unmet(&test->card).count > 0;
+    return is_unmet && status != CLI_USAGE ? cli_worse(status, CLI_FAILED) : status;
 }
 
 static int write_card(struct kit_test *test) {
@@ -473,7 +474,7 @@ int cli_plugin_test(struct cli_bench *bench) {
                                     (unsigned)bench->shard.count);
     }
     test.card.skip = bench->skip;
-    test.card.requires_complete = bench->requires_complete;
+    test.card.requirements = cli_bench_requirements(bench);
     test.card.zeebe_version = kit_target_version(&bench->target);
     test.card.is_exhaustive = bench->is_exhaustive;
     test.card.known = &bench->known;

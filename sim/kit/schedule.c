@@ -4,6 +4,7 @@
 #include "sim/kit/trials.h"
 
 #include "sim/base/memory.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/unconfirmed.h"
 #include "sim/os/real_time.h"
 #include "sim/run/run.h"
@@ -137,12 +138,23 @@ static struct kit_trial *due_trial(struct queue *queue) {
     return NULL;
 }
 
+/* A case with several runs, or a search, keeps at most one of them. */
+static void keep_notices(struct kit_test *test, const struct kit_trials *trials,
+                         const struct wg_run_result *run) {
+    if (test->is_search) {
+        kit_notices_add_run(&test->notices, run, false);
+    } else if (trials->mark != NULL && trials->count > 1) {
+        kit_notices_add_run(&trials->mark->notices, run, trials->mark->runs_own_scenario);
+    }
+}
+
 static void take(struct kit_test *test, struct queue *queue) {
     const struct kit_trials *trials = queue->trials;
     struct kit_trial *trial = &queue->oldest->trial;
     if (!trials->is_early) {
         test->bad_inputs = trial->job.status == SIM_RUN_BAD_INPUT ? test->bad_inputs + 1 : 0;
     }
+    keep_notices(test, trials, &trial->job.result);
     queue->is_decided = !trials->take(test, trials, trial);
     queue->taken++;
     drop_oldest(queue);

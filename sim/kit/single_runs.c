@@ -95,6 +95,7 @@ static bool was_too_light(const struct kit_target *target, const struct kit_case
     struct kit_mark probe = {.job = *job};
     kit_mark_case(&probe, single, target);
     free(probe.happened);
+    free(probe.message);
     uint64_t placed = kit_counter(&job->result, KIT_GENERATED_RECORDS);
     bool lacked_room = 4 * placed > 3 * job->result.exported;
     bool is_decided =

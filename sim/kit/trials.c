@@ -2,6 +2,7 @@
 #include "sim/kit/trials.h"
 
 #include "sim/base/verbose.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/confirmation.h"
 #include "sim/kit/early_runs.h"
 #include "sim/kit/evidence.h"
@@ -113,6 +114,7 @@ static void show(struct kit_test *test, struct kit_mark *mark) {
         kit_take_unconfirmed(test, mark, &early);
         cli_bench_job_done(&early, false);
     }
+    kit_mark_if_budget_spent(mark);
     kit_known_mark(&test->bench->known, mark);
     if (has_failed_fast(test) && strcmp(mark->happened, NOT_RUN) == 0) {
         kit_mark_not_tested(mark, NOT_RUN ", because of --fail-fast", NULL);

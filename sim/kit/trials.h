@@ -15,6 +15,7 @@ struct kit_test {
     const struct kit_case *early_case; /* that has had its turn right after `steady`, or NULL */
     struct kit_early_run *early_runs;  /* see early_runs.h */
     bool is_search;               /* the fuzzer's, which has time to shrink its one finding */
+    struct wg_notices notices;    /* of the runs of that search */
     uint32_t printed; /* marks so far */
     uint32_t hangs;
     uint32_t announcements, confirmations, shrink_runs;

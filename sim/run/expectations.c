@@ -22,6 +22,15 @@ static char *copy_text(const char *text) {
     return memcpy(sim_must_alloc(len), text, len);
 }
 
+/* The limit that was added last, if it is the one that has just failed. */
+static void explain_limit(struct wg_run_result *r, uint32_t line, const char *detail) {
+    struct wg_limit *limit = r->limit_count > 0 ? &r->limits[r->limit_count - 1] : NULL;
+    if (limit != NULL && limit->line == line && limit->detail == NULL && !wg_limit_held(limit) &&
+        (!limit->value.known || limit->counts_events)) {
+        limit->detail = copy_text(detail);
+    }
+}
+
 static void add_expectation(struct wg_run_result *r, const char *reason, uint32_t line,
                             const char *what, const char *format,
                             ...) __attribute__((format(printf, 5, 6)));
@@ -29,11 +38,13 @@ static void add_expectation(struct wg_run_result *r, const char *reason, uint32_
 static void add_expectation(struct wg_run_result *r, const char *reason, uint32_t line,
                             const char *what, const char *format, ...) {
     char text[400];
-    int used = snprintf(text, sizeof text, "expectation in line %u not met: %s: ", line, what);
+    int start = snprintf(text, sizeof text, "expectation in line %u not met: ", line);
+    int used = start + snprintf(text + start, sizeof text - (size_t)start, "%s: ", what);
     va_list args;
     va_start(args, format);
     vsnprintf(text + used, sizeof text - (size_t)used, format, args);
     va_end(args);
+    explain_limit(r, line, text + start);
     size_t bytes = (r->violation_count + 1) * sizeof *r->violations;
     r->violations = sim_must_realloc(r->violations, bytes);
     r->violations[r->violation_count++] =

@@ -4,6 +4,7 @@
 
 #include "reports/accounting.h"
 #include "reports/incident_causes.h"
+#include "reports/run_notices.h"
 #include "sim/base/counter_names.h"
 #include "sim/base/pages.h"
 #include "sim/base/scratch.h"
@@ -489,7 +490,17 @@ static void fill_protocol_counters(uint32_t protocols, struct wg_run_result *r) 
     }
 }
 
-static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
+/* A scenario that tolerates `fault-target` expects that faults may not be injected. */
+static bool is_nemesis_idle(const struct sim_cluster *c) {
+    bool is_idle = c->scenario->nemesis.on && c->phase == SIM_PHASE_END &&
+                   sim_fault_plan_counters(c->faults)->drawn == 0;
+    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
+        is_idle = is_idle && strcmp(c->scenario->tolerates[i].invariant, "fault-target") != 0;
+    }
+    return is_idle;
+}
+
+static void fill_fault_counters(struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_fault_counters *f = sim_fault_plan_counters(c->faults);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
         const struct sim_fault_row *row = sim_fault_row(kind);
@@ -501,6 +512,13 @@ static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
                     row->felt != NULL ? row->felt(c) : f->effect[kind]);
         add_counter(r, "fault.skipped.", row->name, f->skipped[kind]);
     }
+    if (is_nemesis_idle(c)) {
+        add_counter(r, "", WG_IDLE_NEMESIS_COUNTER, 1);
+    }
+}
+
+static void fill_counters(struct sim_cluster *c, struct wg_run_result *r) {
+    fill_fault_counters(c, r);
     for (uint32_t event = 0; event < SIM_TRIGGER_COUNT; event++) {
         if (c->triggers.reached[event] > 0) {
             add_counter(r, "reached.", sim_trigger_row(event)->name, c->triggers.reached[event]);

@@ -418,6 +418,7 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
         snprintf(when, sizeof when, "stopped after %" PRId64 " s of virtual time:",
                  box->sim_ns / WG_SECOND);
         set_error(job, SIM_RUN_INTERNAL, when, box->limit);
+        job->has_reached_limit = true;
     } else if (box->own_assertion[0] != '\0') {
         set_error(job, SIM_RUN_INTERNAL, "internal error:", box->own_assertion);
     } else if (box->stop_reason[0] != '\0' && box->in_call != 0) {

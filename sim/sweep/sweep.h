@@ -31,6 +31,7 @@ struct cli_job {
     const struct wg_run_result *baseline; /* for `revise`: a run whose failures are no news */
     int64_t pace_limit_ns; /* a run that makes progress is stopped after it; 0 = none */
     bool was_stopped_for_pace;
+    bool has_reached_limit; /* of memory or scratch space, which is its error */
     enum cli_time_verdict time_verdict;
     int status;       /* enum sim_run_status */
     struct wg_run_result result; /* SKIPPED until done */

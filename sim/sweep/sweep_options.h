@@ -44,7 +44,7 @@ struct cli_run_arguments {
     bool history;       /* of all runs; else only of failed ones */
     bool keep_storage; /* of exporters, also of runs that passed */
     bool coverage;
-    bool require_reached, require_complete, list_unreached, list_limits;
+    bool require_reached, require_complete, fail_on_warning, list_unreached, list_limits;
     bool resume;
     bool debug;
     uint32_t retries;        /* of each red run */

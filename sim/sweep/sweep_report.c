@@ -2,6 +2,7 @@
 #include "sim/sweep/sweep_report.h"
 
 #include "reports/replay_line.h"
+#include "reports/run_notices.h"
 #include "sim/base/memory.h"
 #include "sim/base/verbose.h"
 #include "sim/judges/invariants.h"
@@ -92,18 +93,15 @@ static int write_reports(const struct cli_run_arguments *arguments,
 }
 
 /* For --require-reached: names them all, the report may not. */
-static int check_reached(const struct wg_reached *reached) {
-    int status = CLI_OK;
+static void name_unreached(const struct wg_reached *reached) {
     for (uint32_t kind = 0; kind < WG_REACHED_KINDS; kind++) {
         for (uint32_t i = 0; i < reached->counts[kind]; i++) {
             if (reached->rows[kind][i].count == 0) {
                 fprintf(stderr, "waggle: never reached (%s): %s\n", wg_reached_kind_label(kind),
                         reached->rows[kind][i].name);
-                status = CLI_FAILED;
             }
         }
     }
-    return status;
 }
 
 /* A sweep that completed no run has checked nothing. An empty shard had nothing to check. */
@@ -123,17 +121,28 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
     if (completed == 0) {
         fputs("waggle: no run was completed, so nothing was tested\n", stderr);
     }
-    return completed == 0 || arguments->require_complete ? CLI_FAILED : CLI_OK;
+    return completed == 0 ? CLI_FAILED : CLI_OK;
 }
 
 static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
                                 const struct cli_sweep *sweep, const struct wg_report *report) {
-    struct wg_unmet unmet = {
-        .skipped_runs = arguments->require_complete ? wg_report_count(report).skipped : 0};
+    struct wg_notices notices = wg_notices_of_report(report);
+    struct wg_unmet unmet = wg_unmet_of(
+        &notices, (struct wg_requirements){arguments->require_complete, arguments->fail_on_warning});
+    wg_notices_done(&notices);
     for (uint32_t kind = 0; arguments->require_reached && kind < WG_REACHED_KINDS; kind++) {
         unmet.unreached_items += wg_reached_zeros(&sweep->reached, kind);
     }
     return unmet;
+}
+
+static int check_requirements(const struct cli_run_arguments *arguments,
+                              const struct wg_report *report) {
+    struct wg_unmet_list unmet = wg_unmet_of_report(report);
+    for (uint32_t i = 0; arguments->format != CLI_HUMAN && i < unmet.count; i++) {
+        fprintf(stderr, "waggle: %s: %s\n", unmet.items[i].option, unmet.items[i].reason.text);
+    }
+    return unmet.count > 0 ? CLI_FAILED : CLI_OK;
 }
 
 int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli_sweep *sweep,
@@ -143,9 +152,10 @@ int cli_sweep_report(const struct cli_run_arguments *arguments, const struct cli
     whole.variation = variation;
     whole.unmet = unmet_of(arguments, sweep, report);
     int status = cli_worse(write_reports(arguments, &whole), cli_sweep_exit(sweep));
+    status = cli_worse(status, check_requirements(arguments, &whole));
     json_decref(variation);
     if (arguments->require_reached) {
-        status = cli_worse(status, check_reached(&sweep->reached));
+        name_unreached(&sweep->reached);
     }
     return cli_worse(status, check_skipped(arguments, sweep, report));
 }

@@ -131,8 +131,11 @@ bool sim_contents_read(const struct sim_contents_options *options, struct sim_st
     struct text out = {0};
     struct listing listing = {.options = options};
     listing.records = sim_must_grow(NULL, &listing.capacity, 1, sizeof *listing.records);
-    bool good = sim_sink_command_run(&options->command, &out, message, size);
-    if (!good && options->flaws != NULL && strstr(message, "` ended with code") != NULL) {
+    bool is_command = options->command.command != NULL;
+    int code = is_command ? sim_sink_command_exit(&options->command, NULL, &out, message, size) : 0;
+    bool good =
+        is_command ? code == 0 : sim_sink_command_run(&options->command, &out, message, size);
+    if (code > 0 && options->flaws != NULL) {
         good = options->flaws->has_failed = true;
     }
     if (good) {

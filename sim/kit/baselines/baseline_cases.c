@@ -63,6 +63,9 @@ static void name_file(struct kit_test *test, const struct kit_case *failed, stru
         char *happened = cli_text("%s; see %s", mark->happened, path);
         free(mark->happened);
         mark->happened = happened;
+        char *message = cli_text("%s; see %s", mark->message, path);
+        free(mark->message);
+        mark->message = message;
     }
     free(path);
     free(folder);

@@ -45,7 +45,8 @@ static bool read_settings(struct merge *merge, json_t *settings) {
     card->has_state = flag(settings, "has_state");
     card->is_exhaustive = flag(settings, "is_exhaustive");
     bench->requires_complete |= flag(settings, "requires_complete");
-    card->requires_complete = bench->requires_complete;
+    bench->fails_on_warning |= flag(settings, "fails_on_warning");
+    card->requirements = cli_bench_requirements(bench);
     bench->requires_handlers = flag(settings, "requires_handlers");
     merge->exporter.isolated = flag(settings, "is_isolated");
     return true;

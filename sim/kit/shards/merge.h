@@ -4,7 +4,7 @@
 
 #include "sim/kit/shards/shard.h"
 
-/* `bench` has only the options for the output, and `requires_complete`. Returns an exit code. */
+/* `bench` has only the options for the output, and its requirements. Returns an exit code. */
 int kit_merge_card(struct cli_bench *bench, const struct cli_shards *shards);
 
 /* merged_files.c. These return false after a message. */

@@ -90,6 +90,8 @@ void kit_shard_note_failure(struct kit_test *test, const struct kit_mark *mark) 
     }
     struct kit_mark copy = *mark;
     copy.happened = sim_must_copy(mark->happened);
+    copy.message = sim_must_copy(mark->message);
+    copy.notices = (struct wg_notices){0};
     copy.failure = sim_must_copy(mark->failure);
     copy.repetition = (struct wg_run_result){0};
     kit_describe_cause(test->bench, &copy);
@@ -113,13 +115,15 @@ static json_t *known_failures_of(const struct kit_known_failures *known) {
 
 static json_t *settings_of(const struct kit_test *test) {
     const struct kit_card *card = &test->card;
-    return json_pack("{ss so ss so ss sI sb sb sb sb sb sb}", "id", card->naming.id, "name",
+    return json_pack("{ss so ss so ss sI sb sb sb sb sb sb sb}", "id", card->naming.id, "name",
                      wg_json_text(card->naming.name), "extent", card->extent, "skip",
                      wg_json_text(card->skip), "zeebe_version", card->zeebe_version, "seed",
                      (json_int_t)card->seed, "is_scenario", card->is_scenario, "has_state",
                      card->has_state, "is_exhaustive", card->is_exhaustive, "is_isolated",
                      test->bench->target.exporter->isolated != 0, "requires_complete",
-                     card->requires_complete, "requires_handlers", test->bench->requires_handlers);
+                     card->requirements.is_complete, "fails_on_warning",
+                     card->requirements.has_no_warning, "requires_handlers",
+                     test->bench->requires_handlers);
 }
 
 static json_t *observations_of(struct kit_test *test) {

@@ -24,12 +24,14 @@ static const struct field {
     {"known_failure", AT(known_failure), BORROWED_STRING},
     {"failure", AT(failure), OWNED_STRING},
     {"happened", AT(happened), OWNED_STRING},
+    {"message", AT(message), OWNED_STRING},
     {"printed", AT(printed), OWNED_STRING},
     {"remedy", AT(remedy), OWNED_STRING},
     {"does_not_apply", AT(does_not_apply), FLAG},
     {"partial", AT(is_partial), FLAG},
     {"unconfirmed", AT(is_unconfirmed), FLAG},
     {"claims_no_storage", AT(claims_no_storage), FLAG},
+    {"runs_own_scenario", AT(runs_own_scenario), FLAG},
     {"saw_only_documents", AT(saw_only_documents), FLAG},
     {"place", AT(place), NUMBER},
     {"points", AT(points), NUMBER},
@@ -37,6 +39,7 @@ static const struct field {
     {"seed", AT(job.seed), NUMBER},
     {"wall_ns", AT(job.result.wall_ns), NUMBER},
     {"done", AT(job.done), FLAG},
+    {"reached_limit", AT(job.has_reached_limit), FLAG},
     {"has_sequence", AT(job.has_sequence), FLAG},
     {"needs", AT(cause.needs), OWNED_STRING},
     {"is_minimal", AT(cause.is_minimal), FLAG},
@@ -64,6 +67,7 @@ json_t *kit_case_store(const struct kit_mark *mark) {
         json_object_set_new(stored, each->key,
                             store_field((const char *)mark + each->offset, each->type));
     }
+    json_object_set_new(stored, "notices", wg_notices_store(&mark->notices));
     free(line);
     return stored;
 }
@@ -83,7 +87,7 @@ static bool load_field(void *member, enum type type, const json_t *value) {
     } else {
         *(const char **)member = text;
     }
-    return text != NULL || json_is_null(value);
+    return text != NULL || value == NULL || json_is_null(value);
 }
 
 /* Whether it has all that reports expect with its verdict. */
@@ -118,5 +122,6 @@ bool kit_case_load(json_t *stored, struct kit_mark *ret_mark, const char **ret_f
     if (ret_mark->name != NULL && strcmp(ret_mark->name, kit_case_at(0)->name) == 0) {
         ret_mark->name = kit_case_at(0)->name; /* it is recognised by its address */
     }
-    return is_complete(ret_mark);
+    return wg_notices_load(json_object_get(stored, "notices"), &ret_mark->notices) &&
+           is_complete(ret_mark);
 }

@@ -37,10 +37,6 @@ void kit_add_known_failures(struct wg_overview *overview, const struct kit_known
     }
 }
 
-void kit_add_unseen_sink(struct wg_overview *overview, bool has_state, bool is_scenario) {
-    add_limit(overview, "not checked", kit_describe_unseen_sink(has_state, is_scenario), GRAVE);
-}
-
 void kit_add_unvaried(struct wg_overview *overview, const json_t *names) {
     struct text list = {0};
     for (size_t i = 0; i < json_array_size(names); i++) {
@@ -113,65 +109,6 @@ static void add_left_out(struct wg_overview *overview, const struct kit_card *ca
 
 /* --- checks that were not made ---------------------------------------------------------------- */
 
-/* A warning begins with its table and column, and has the details of a run after them. */
-static bool is_same_topic(const struct wg_result_not_checked *one,
-                          const struct wg_result_not_checked *other) {
-    size_t names = strcspn(other->reason, ":");
-    names += strspn(other->reason + names, ": ");
-    names += strcspn(other->reason + names, " ");
-    return strcmp(one->check, other->check) == 0 &&
-           (strcmp(one->check, "sink-prediction") != 0 ||
-            strncmp(one->reason, other->reason, names) == 0);
-}
-
-/* Whether the entry is the first of its check among the runs that passed. */
-static bool is_first_of_check(const struct kit_card *card,
-                              const struct wg_result_not_checked *entry) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        const struct wg_run_result *run = &mark->job.result;
-        bool counts = mark->verdict == WG_PASSED && !mark->claims_no_storage;
-        for (uint32_t i = 0; counts && i < run->not_checked_count; i++) {
-            if (is_same_topic(&run->not_checked[i], entry)) {
-                return &run->not_checked[i] == entry;
-            }
-        }
-    }
-    return false;
-}
-
-static void add_unchecked(struct wg_overview *overview, const struct kit_card *card,
-                          const struct kit_mark *mark) {
-    const struct wg_run_result *run = &mark->job.result;
-    for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        const struct wg_result_not_checked *entry = &run->not_checked[i];
-        if (is_first_of_check(card, entry)) {
-            char *worded = kit_word_options(entry->reason, card->is_scenario);
-            char *reason = kit_with_name(&card->naming, worded);
-            if (strcmp(entry->check, "sink-prediction") == 0) {
-                add_limit(overview, "warning", cli_text("%s (in %s)", reason, mark->name), GRAVE);
-            } else {
-                add_limit(overview, "not checked",
-                          cli_text("%s in %s: %s", entry->check, mark->name, reason), USUAL);
-            }
-            free(reason);
-            free(worded);
-        }
-    }
-}
-
-static void add_documents_only(struct wg_overview *overview, const struct kit_card *card) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        if (mark->verdict == WG_PASSED && mark->saw_only_documents) {
-            add_limit(overview, "not checked",
-                      kit_word_options("counters or other state besides the listed documents; use "
-                                       "--state COMMAND",
-                                       card->is_scenario),
-                      USUAL);
-            return;
-        }
-    }
-}
-
 /* On the whole card, the specific cases make up for it. */
 static void add_partial_cases(struct wg_overview *overview, const struct kit_card *card) {
     bool is_whole = strcmp(card->extent, KIT_WHOLE_EXTENT) == 0;
@@ -183,29 +120,6 @@ static void add_partial_cases(struct wg_overview *overview, const struct kit_car
     }
     add_names(overview, "not checked", "some faults or records of ", &names,
               sim_must_copy(", which did not reach the exporter"), MINOR);
-}
-
-/* Those of the set-up, which every run repeats. */
-static void add_caveats(struct wg_overview *overview, const struct kit_card *card) {
-    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
-        const struct wg_run_result *run = &mark->job.result;
-        for (uint32_t i = 0; i < run->caveat_count; i++) {
-            add_limit(overview, "caveat", sim_must_copy(run->caveats[i]), GRAVE);
-        }
-        if (run->counter_count > 0) {
-            return;
-        }
-    }
-}
-
-static void add_reduced_load(struct wg_overview *overview, const struct kit_card *card) {
-    if (card->has_reduced_load) {
-        add_limit(overview, "load",
-                  kit_word_options("reduced, because steady was slow, so it did not check "
-                                   "compaction; a higher --case-timeout D keeps the full load",
-                                   false),
-                  GRAVE);
-    }
 }
 
 static void add_fault_points(struct wg_overview *overview, const struct kit_card *card) {
@@ -245,24 +159,17 @@ static void add_coverage(struct wg_overview *overview, const struct kit_coverage
     add_names(overview, "not measured", "code coverage of ", &classes, sim_must_copy(""), USUAL);
 }
 
-void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *card) {
-    const struct kit_mark *end = card->marks + card->count;
-    if (!kit_card_sees_sink(card)) {
-        kit_add_unseen_sink(overview, card->has_state, card->is_scenario);
-    }
-    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
+void kit_add_untested_cases(struct wg_overview *overview, const struct kit_card *card) {
+    for (const struct kit_mark *mark = card->marks; mark < card->marks + card->count; mark++) {
         if (kit_mark_is_not_tested(mark)) {
             add_untested(overview, card, mark);
         }
     }
-    add_documents_only(overview, card);
-    for (const struct kit_mark *mark = card->marks; mark < end; mark++) {
-        add_unchecked(overview, card, mark);
-    }
+}
+
+void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *card) {
     kit_add_known_failures(overview, card->known);
     add_left_out(overview, card);
-    add_caveats(overview, card);
-    add_reduced_load(overview, card);
     add_partial_cases(overview, card);
     add_fault_points(overview, card);
     kit_add_unvaried(overview, card->unvaried);

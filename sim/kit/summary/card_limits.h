@@ -5,11 +5,12 @@
 #include "reports/overview.h"
 #include "sim/kit/card.h"
 
+void kit_add_untested_cases(struct wg_overview *overview, const struct kit_card *card);
+/* What the card has left out by design. */
 void kit_add_card_limits(struct wg_overview *overview, const struct kit_card *card);
 
 /* These also serve the fuzzer. */
 void kit_add_known_failures(struct wg_overview *overview, const struct kit_known_failures *known);
-void kit_add_unseen_sink(struct wg_overview *overview, bool has_state, bool is_scenario);
 /* `names` is an array of settings. */
 void kit_add_unvaried(struct wg_overview *overview, const json_t *names);
 

@@ -3,7 +3,9 @@
 
 #include "reports/figure_table.h"
 #include "reports/figures.h"
+#include "reports/verdict.h"
 #include "sim/base/junit_caller.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/summary/story.h"
 #include "sim/os/files.h"
@@ -114,36 +116,33 @@ static struct wg_phrase describe_pass(struct kit_card_totals totals) {
     if (totals.known > 0) {
         wg_phrase_add(&text, ", but a known one in %u", totals.known);
     }
-    if (totals.not_tested > 0) {
-        wg_phrase_add(&text, "; %u more %s not tested", totals.not_tested,
-                      totals.not_tested == 1 ? "was" : "were");
-    }
     return text;
 }
 
 /* In the order in which they decide the exit code. */
 static void describe_outcome(struct wg_overview *summary, const struct kit_card *card,
-                             struct kit_card_totals totals) {
+                             struct kit_card_totals totals, bool is_unmet) {
     struct wg_phrase answer = describe_pass(totals);
-    summary->verdict = WG_OVERVIEW_NOT_TESTED;
+    bool is_tested = false;
     if (card->is_interrupted) {
         answer = wg_phrase("interrupted; %s", answer.text);
-    } else if (kit_card_is_too_incomplete(card)) {
-        summary->verdict = WG_OVERVIEW_FAILED;
-        wg_phrase_add(&answer, "; --require-complete fails the card");
     } else if (card->missed_handlers != NULL) {
         summary->verdict = WG_OVERVIEW_FAILED;
-        answer = wg_phrase("%s; --require-handlers fails the card", card->missed_handlers);
+        wg_overview_set_answer(summary, "%s; --require-handlers fails the card",
+                               card->missed_handlers);
+        return;
     } else if (card->unchecked_sink != NULL) {
         answer = wg_phrase("the sink was not checked");
     } else if (totals.passed + totals.known == 0) {
         answer = wg_phrase("no case was tested");
     } else {
-        summary->verdict = WG_OVERVIEW_PASSED;
+        is_tested = true;
         if (kit_card_missed_all_writes(card)) {
             answer = wg_phrase("only in part, because no fault hit a write; %s", answer.text);
         }
     }
+    bool has_verdict = is_tested || (is_unmet && !card->is_interrupted);
+    summary->verdict = has_verdict ? WG_OVERVIEW_PASSED : WG_OVERVIEW_NOT_TESTED;
     wg_overview_set_answer(summary, "%s", answer.text);
 }
 
@@ -219,6 +218,8 @@ static void add_skipped(struct wg_overview *summary, struct kit_card_totals tota
 
 struct wg_overview kit_card_summary(const struct kit_card *card, const char *page) {
     struct kit_card_totals totals = kit_card_totals(card);
+    struct wg_notices notices = kit_card_notices(card);
+    struct wg_unmet unmet = wg_unmet_of(&notices, card->requirements);
     struct wg_overview summary = {0};
     kit_set_verbose_hint(&summary);
     wg_overview_set_subject(&summary, "%s, Zeebe %s, %s%s", card->naming.name, card->zeebe_version,
@@ -226,7 +227,7 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     if (totals.findings > 0) {
         describe_findings(&summary, card, totals);
     } else {
-        describe_outcome(&summary, card, totals);
+        describe_outcome(&summary, card, totals, wg_is_any_unmet(unmet));
         add_stored_twice(&summary, card);
         add_order(&summary, card, "outOfOrder", "record", "out of order in one run");
         add_order(&summary, card, "splitInstances", "instance", "in several partitions of a topic");
@@ -235,6 +236,10 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     if (card->unchecked_sink != NULL) {
         wg_overview_add(&summary, WG_ROW_NOT_CHECKED, "cannot pass", "%s", card->unchecked_sink);
     }
+    uint32_t first_notice = summary.row_count;
+    kit_add_untested_cases(&summary, card);
+    wg_conclude(&summary, &notices, unmet, first_notice);
+    wg_notices_done(&notices);
     kit_add_card_limits(&summary, card);
     add_skipped(&summary, totals);
     if (card->unwritten != NULL) {

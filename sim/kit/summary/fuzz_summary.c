@@ -1,8 +1,9 @@
 /* Builds the summary of a search: its finding, or what it has not tried. */
 #include "sim/kit/summary/fuzz_summary.h"
 
+#include "reports/verdict.h"
 #include "sim/base/junit_caller.h"
-#include "sim/kit/advice.h"
+#include "sim/kit/card_notices.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/summary/card_limits.h"
 #include "sim/kit/summary/story.h"
@@ -61,20 +62,37 @@ static void describe_search(struct wg_overview *summary, const struct cli_bench 
     }
 }
 
-static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
-                       const struct kit_naming *naming, const struct kit_search_outcome *outcome) {
+struct wg_notices kit_search_notices(const struct cli_bench *bench,
+                                     const struct kit_search_outcome *outcome) {
+    struct kit_naming naming = kit_naming_of(&bench->given, &bench->target);
     bool is_scenario = kit_target_is_scenario(&bench->given);
-    if (outcome->is_sink_unseen) {
-        kit_add_unseen_sink(summary, bench->target.exporter->sink.has_state, is_scenario);
+    struct wg_notices own = {0}, notices = {0};
+    if (outcome->finding != NULL) {
+        bool has_failed = outcome->finding->verdict == WG_FAILED;
+        wg_notices_add(&own, (struct wg_notice){.kind = has_failed ? WG_NOTICE_VIOLATION
+                                                                   : WG_NOTICE_ERROR});
     }
     if (outcome->unchecked_runs > 0) {
-        char *worded = kit_word_options(outcome->why_unchecked, is_scenario);
-        char *reason = kit_with_name(naming, worded);
-        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not checked", "parts of %s; in the first, %s",
-                        wg_counted(outcome->unchecked_runs, "run").text, reason);
-        free(reason);
-        free(worded);
+        struct wg_phrase runs = wg_counted(outcome->unchecked_runs, "run");
+        struct wg_phrase brief = wg_phrase("parts of %s were not checked", runs.text);
+        struct wg_phrase text =
+            wg_phrase("parts of %s; in the first, %s", runs.text, outcome->why_unchecked);
+        wg_notices_add(&own, (struct wg_notice){.kind = WG_NOTICE_NOT_RUN,
+                                                .label = "not checked",
+                                                .text = text.text,
+                                                .brief = brief.text});
     }
+    if (outcome->is_sink_unseen) {
+        kit_notices_add_unseen_sink(&notices, bench->target.exporter->sink.has_state, is_scenario);
+    }
+    kit_notices_add_worded(&notices, &own, &naming, is_scenario, NULL);
+    kit_notices_add_worded(&notices, outcome->notices, &naming, is_scenario, NULL);
+    wg_notices_done(&own);
+    return notices;
+}
+
+static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
+                       const struct kit_search_outcome *outcome) {
     if (outcome->screened_runs > 0) {
         wg_overview_add(summary, WG_ROW_NOT_CHECKED, "screened",
                         "%s of the libFuzzer runs had no cluster and no faults",
@@ -98,7 +116,11 @@ struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
     } else {
         describe_search(&summary, bench, &naming, outcome);
     }
-    add_limits(&summary, bench, &naming, outcome);
+    struct wg_notices notices = kit_search_notices(bench, outcome);
+    wg_conclude(&summary, &notices, wg_unmet_of(&notices, cli_bench_requirements(bench)),
+                summary.row_count);
+    wg_notices_done(&notices);
+    add_limits(&summary, bench, outcome);
     if (outcome->finding == NULL) {
         wg_overview_add(&summary, WG_ROW_ADVICE, "next", "run the report card too: %s",
                         sim_caller_is_junit() ? "a test that returns tests() in place of fuzz()"

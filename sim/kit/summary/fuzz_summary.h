@@ -12,9 +12,12 @@ struct kit_search_outcome {
     bool has_checked;               /* any run */
     bool is_sink_unseen;
     uint64_t runs, screened_runs, asserted_runs, unchecked_runs;
+    const struct wg_notices *notices; /* of its runs */
     const char *why_unchecked; /* of the first such run */
 };
 
+struct wg_notices kit_search_notices(const struct cli_bench *bench,
+                                     const struct kit_search_outcome *outcome);
 struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
                                     const struct kit_search_outcome *outcome);
 

@@ -122,24 +122,22 @@ static void add_step(const struct story *story, int64_t at_ns, struct wg_phrase 
     free(named);
 }
 
-/* A case may add to the violation's message, for example the path of a file. */
+/* A case may add to the violation's message, for example the path of a file. Shards of earlier
+ * versions lack the result. */
 static const char *message_of(const struct story *story) {
-    struct wg_phrase blame = wg_phrase("(blame: %s): ", story->violation->blame);
-    const char *found = strstr(story->mark->happened, blame.text);
-    return found != NULL ? found + strlen(blame.text) : story->mark->happened;
+    return story->mark->message != NULL ? story->mark->message : story->violation->message;
 }
 
 /* The step that is itself the violation, if the message says nothing more; otherwise NULL. */
 static const struct kit_step *early_acknowledgement(const struct story *story) {
     const struct kit_steps *steps = &story->mark->cause.steps;
-    for (size_t i = 0; story->violation != NULL && i < steps->count; i++) {
+    const struct wg_result_violation *violation = story->violation;
+    bool is_early = violation != NULL && strcmp(violation->reason, "ack-before-durable") == 0 &&
+                    strcmp(message_of(story), violation->message) == 0;
+    for (size_t i = 0; is_early && i < steps->count; i++) {
         const struct kit_step *step = &steps->items[i];
         if (step->is_in_story && step->kind == SIM_SEQUENCE_ACKNOWLEDGEMENT) {
-            struct wg_phrase words = wg_phrase("acknowledged position %" PRId64 " while record "
-                                               "%" PRId64 " was not durable in its sink",
-                                               step->position, story->violation->position);
-            const char *found = strstr(message_of(story), words.text);
-            return found != NULL && strcmp(found, words.text) == 0 ? step : NULL;
+            return step->position >= violation->position ? step : NULL;
         }
     }
     return NULL;

@@ -296,7 +296,10 @@ static bool begin_drawn(struct sim_fault_plan *plan, struct sim_fault_options *f
         fault->at = now - plan->t0;
         plan->ports->drawn(plan->ports->ctx, fault);
     }
-    return fault_begin(plan, fault, &plan->nemesis_draw, (struct fault_moment){now, WG_NODE_NONE});
+    bool has_begun =
+        fault_begin(plan, fault, &plan->nemesis_draw, (struct fault_moment){now, WG_NODE_NONE});
+    plan->counters.drawn += has_begun;
+    return has_begun;
 }
 
 static void inject(struct sim_fault_plan *plan, wg_time now) {

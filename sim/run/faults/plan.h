@@ -62,6 +62,7 @@ struct sim_fault_counters {
     uint64_t fired[SIM_FAULT_KINDS_MAX];
     uint64_t skipped[SIM_FAULT_KINDS_MAX]; /* nemesis: no target, or beyond the budget */
     uint64_t effect[SIM_FAULT_KINDS_MAX];  /* sim_fault_felt */
+    uint64_t drawn;                        /* faults that the nemesis has injected */
 };
 
 struct sim_fault_plan;

@@ -153,6 +153,11 @@ public final class Card {
     return add(ofChecks, "--known-failure", failure + " because " + reason);
   }
 
+  /** Makes the test {@code summary}, or a search, fail if there is a warning. */
+  public Card failOnWarning() {
+    return add(ofChecks, "--fail-on-warning");
+  }
+
   /** Further options of {@code waggle plugin}, with each word as an argument. */
   public Card options(String... words) {
     return add(options, words);

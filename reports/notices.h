@@ -1,0 +1,103 @@
+/* What the reader of a result must know, as a typed list.
+ *
+ *   runs --run_notices.h--> notices --verdict.h--> verdict, headline and rows of any summary
+ *
+ * A command may add notices of its own, and merge the lists of its scenarios, cases or values. It
+ * never selects among them. */
+#ifndef WG_REPORTS_NOTICES_H
+#define WG_REPORTS_NOTICES_H
+
+#include "reports/phrase.h"
+
+#include <stdbool.h>
+
+struct json_t;
+
+/* In the order of the headline. tests/reports/notices_suite.py needs an example of each. */
+enum wg_notice_kind {
+    WG_NOTICE_ERROR,
+    WG_NOTICE_VIOLATION,
+    WG_NOTICE_NOT_RUN, /* a skipped run, or a case that was not tested */
+    WG_NOTICE_UNSIMULATED_STEP,
+    WG_NOTICE_FAILED_STEP,
+    WG_NOTICE_IDLE_FAULT,
+    WG_NOTICE_SPENT_BUDGET,
+    WG_NOTICE_REMARK, /* such as a delayed step or a limit of the model; no option fails on it */
+    WG_NOTICE_WARNING,
+    WG_NOTICE_SKIPPED_CHECK,
+    WG_NOTICE_UNKNOWN_FIGURE,
+    WG_NOTICE_KINDS
+};
+
+enum wg_notice_effect {
+    WG_EFFECT_VERDICT,  /* as its kind implies; it is in the headline and has a row */
+    WG_EFFECT_HEADLINE, /* and a row */
+    WG_EFFECT_ROW,
+    WG_EFFECTS
+};
+
+/* In a list, only `brief` may be NULL. No string is escaped. */
+struct wg_notice {
+    enum wg_notice_kind kind;
+    enum wg_notice_effect effect;
+    const char *topic;   /* notices of one kind and topic are merged; the default is `text` */
+    const char *label;   /* of its row; the default is that of the kind */
+    const char *subject; /* begins the row, or is empty */
+    const char *text;    /* empty if the command describes it in rows of its own */
+    const char *brief;   /* for the headline, which otherwise counts the notices of the kind */
+    uint32_t runs;       /* or cases, that have it; the default is 1 */
+    const char **places; /* the scenarios, cases or values, after wg_notices_merge */
+    uint32_t place_count;
+};
+
+/* All-zero is empty. Owns its notices and their strings. */
+struct wg_notices {
+    struct wg_notice *all;
+    uint32_t count;
+    const char *preposition; /* before places; NULL = "in" */
+    uint32_t places_named;   /* further ones are counted; 0 = only the first, without a count */
+    uint32_t rows_per_kind;  /* further ones are counted; 0 = no limit */
+    bool has_several_results; /* as in a table: one failure does not make the others irrelevant */
+};
+
+/* Copies the notice, without its places. */
+void wg_notices_add(struct wg_notices *notices, struct wg_notice notice);
+/* The same for a notice of that scenario, case or value. `place` may be NULL. */
+void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, const char *place);
+/* Adds all of `from`, and frees it. Their `brief` holds only for one place, so it is left out. */
+void wg_notices_merge(struct wg_notices *notices, struct wg_notices from, const char *place);
+void wg_notices_done(struct wg_notices *notices);
+
+/* For the files of shards, without places. `list` may be NULL; false if it is damaged. */
+struct json_t *wg_notices_store(const struct wg_notices *notices);
+bool wg_notices_load(struct json_t *list, struct wg_notices *notices);
+
+/* NULL if there is none. */
+const struct wg_notice *wg_notices_find(const struct wg_notices *notices, enum wg_notice_kind kind,
+                                        const char *topic);
+/* Those of that kind which can affect the verdict. */
+uint32_t wg_notices_count(const struct wg_notices *notices, enum wg_notice_kind kind);
+/* Whether it shows that something was not tested, so that --require-complete fails. */
+bool wg_notice_is_gap(const struct wg_notice *notice);
+/* The first such notice, or NULL. */
+const struct wg_notice *wg_notices_first_gap(const struct wg_notices *notices);
+
+/* In JSON: "failed_step". */
+const char *wg_notice_kind_key(enum wg_notice_kind kind);
+/* The default label of its rows. */
+const char *wg_notice_kind_label(enum wg_notice_kind kind);
+
+/* --- notice_text.c ---------------------------------------------------------------------------- */
+
+/* "2 steps failed" */
+struct wg_phrase wg_notice_count_phrase(enum wg_notice_kind kind, uint32_t count);
+/* For a headline: "1 step failed and there are 2 warnings". `is_wanted` may be NULL. Errors and
+ * violations that affect the verdict are left to the command, which describes its findings. */
+struct wg_phrase wg_notices_clauses(const struct wg_notices *notices,
+                                    bool (*is_wanted)(const struct wg_notice *notice));
+/* Its subject, places and text. To be freed. */
+char *wg_notice_sentence(const struct wg_notices *notices, const struct wg_notice *notice);
+/* [{ kind, text }] for reports; a new reference. */
+struct json_t *wg_notices_json(const struct wg_notices *notices);
+
+#endif

@@ -22,7 +22,8 @@ static const struct {
     [WG_NOTICE_FAILED_STEP] = {"1 step failed", "", " steps failed", false},
     [WG_NOTICE_IDLE_FAULT] = {"faults were not injected", "faults were not injected in ", " runs",
                               true},
-    [WG_NOTICE_SPENT_BUDGET] = {"1 check ran out of budget", "", " checks ran out of budget", false},
+    [WG_NOTICE_SPENT_BUDGET] = {"1 check ran out of budget", "", " checks ran out of budget",
+                                false},
     [WG_NOTICE_WARNING] = {"there is 1 warning", "there are ", " warnings", false},
     [WG_NOTICE_SKIPPED_CHECK] = {"1 check was incomplete", "", " checks were incomplete", false},
     [WG_NOTICE_UNKNOWN_FIGURE] = {"1 figure is unknown", "", " figures are unknown", false}};
@@ -126,7 +127,13 @@ struct wg_phrase wg_notices_clauses(const struct wg_notices *notices,
 
 char *wg_notice_sentence(const struct wg_notices *notices, const struct wg_notice *notice) {
     struct text text = {0};
-    struct wg_phrase places = places_of(notices, notice);
+    struct wg_notice first = *notice, others = {0};
+    if (notice->has_other_texts && notice->place_count > 1 && notices->places_named > 0) {
+        first.place_count = 1;
+        others = (struct wg_notice){.places = notice->places + 1,
+                                    .place_count = notice->place_count - 1};
+    }
+    struct wg_phrase places = places_of(notices, &first);
     struct wg_phrase count = wg_notice_count_phrase(notice->kind, notice->runs);
     const char *own = notice->text[0] != '\0' ? notice->text
                       : notice->brief != NULL ? notice->brief
@@ -140,6 +147,9 @@ char *wg_notice_sentence(const struct wg_notices *notices, const struct wg_notic
         text_format(&text, "%s (%s)", own, places.text);
     } else {
         text_add(&text, own);
+    }
+    if (others.place_count > 0) {
+        text_format(&text, ". Similar %s", places_of(notices, &others).text);
     }
     return text_terminate(&text);
 }

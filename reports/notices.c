@@ -73,6 +73,7 @@ void wg_notices_add_at(struct wg_notices *notices, struct wg_notice notice, cons
     struct wg_notice *kept = &notices->all[at];
     kept->effect = notice.effect < kept->effect ? notice.effect : kept->effect;
     kept->runs += notice.runs > 0 ? notice.runs : 1;
+    kept->has_other_texts |= strcmp(kept->text, text) != 0;
     add_place(kept, place);
 }
 

@@ -48,6 +48,7 @@ struct wg_notice {
     uint32_t runs;       /* or cases, that have it; the default is 1 */
     const char **places; /* the scenarios, cases or values, after wg_notices_merge */
     uint32_t place_count;
+    bool has_other_texts; /* `text` is that of the first place only */
 };
 
 /* All-zero is empty. Owns its notices and their strings. */

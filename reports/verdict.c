@@ -83,7 +83,7 @@ static bool has_failed(const struct wg_overview *overview) {
     return overview->verdict == WG_OVERVIEW_FAILED || overview->verdict == WG_OVERVIEW_ERROR;
 }
 
-/* The headline of a failure stays with its finding, and with what may have caused it. */
+/* Unless it is a pass, a headline stays with its finding, and with what may have caused it. */
 static bool may_explain_failure(const struct wg_notice *notice) {
     return is_step(notice) || notice->kind == WG_NOTICE_IDLE_FAULT;
 }
@@ -125,7 +125,7 @@ void wg_conclude(struct wg_overview *overview, const struct wg_notices *notices,
     bool has_finding =
         has_failed(overview) || wg_verdict_of(notices, (struct wg_unmet){0}) != WG_OVERVIEW_PASSED;
     bool is_open = overview->verdict == WG_OVERVIEW_PASSED;
-    bool names_all = !has_finding || notices->has_several_results;
+    bool names_all = (is_open && !has_finding) || notices->has_several_results;
     continue_answer(overview, "",
                     wg_notices_clauses(notices, names_all ? NULL : may_explain_failure).text);
     for (uint32_t kind = 0; kind < WG_NOTICE_KINDS; kind++) {

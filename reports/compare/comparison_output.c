@@ -267,8 +267,8 @@ json_t *wg_comparison_json(const struct wg_comparison *comparison) {
         json_t *scenario = json_array_get(scenarios, (size_t)(change->pair - comparison->pairs));
         json_array_append_new(json_object_get(scenario, "figures"), figure_json(change));
     }
-    return sim_must(json_pack("{s:s, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1", "too_few_seeds",
-                              comparison->has_too_few_seeds, "within_tolerances",
+    return sim_must(json_pack("{s:s, s:b, s:b, s:o*, s:o}", "schema", "waggle.diff/1",
+                              "too_few_seeds", comparison->has_too_few_seeds, "within_tolerances",
                               comparison->gates.verdict == WG_OVERVIEW_PASSED, WG_UNMET_KEY,
                               wg_unmet_to_json(comparison->unmet), "scenarios", scenarios));
 }

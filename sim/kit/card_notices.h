@@ -9,7 +9,7 @@ void kit_notices_add_run(struct wg_notices *notices, const struct wg_run_result 
                          bool is_own_scenario);
 /* For a sink that no run has seen. */
 void kit_notices_add_unseen_sink(struct wg_notices *notices, bool has_state, bool is_scenario);
-/* Adds copies that name the exporter and the options as its user knows them. `place` may be NULL. */
+/* Adds copies that name the exporter and the options as users know them. `place` may be NULL. */
 void kit_notices_add_worded(struct wg_notices *notices, const struct wg_notices *from,
                             const struct kit_naming *naming, bool is_scenario, const char *place);
 

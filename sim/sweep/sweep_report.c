@@ -127,8 +127,9 @@ static int check_skipped(const struct cli_run_arguments *arguments, const struct
 static struct wg_unmet unmet_of(const struct cli_run_arguments *arguments,
                                 const struct cli_sweep *sweep, const struct wg_report *report) {
     struct wg_notices notices = wg_notices_of_report(report);
-    struct wg_unmet unmet = wg_unmet_of(
-        &notices, (struct wg_requirements){arguments->require_complete, arguments->fail_on_warning});
+    struct wg_unmet unmet =
+        wg_unmet_of(&notices, (struct wg_requirements){arguments->require_complete,
+                                                       arguments->fail_on_warning});
     wg_notices_done(&notices);
     for (uint32_t kind = 0; arguments->require_reached && kind < WG_REACHED_KINDS; kind++) {
         unmet.unreached_items += wg_reached_zeros(&sweep->reached, kind);

@@ -24,6 +24,7 @@ wg_suite(schema_notes_mysql schema_notes_suite.py ${waggle} mariadb PART mysql O
 wg_suite(sink_keys keys_suite.py ${waggle} -postgresql -mariadb ONLY extended full)
 wg_suite(sink_keys_postgresql keys_suite.py ${waggle} postgresql PART postgresql ONLY extended full)
 wg_suite(sink_keys_mariadb keys_suite.py ${waggle} mariadb PART mysql ONLY full)
+wg_suite(sink_warnings warnings_suite.py ${waggle} PART card ONLY extended full)
 
 set(basics postgres_gets redis_gets misses_the_proxy)
 wg_suite(database_basics database_suite.py ${waggle} ${basics} PART postgresql ONLY default)

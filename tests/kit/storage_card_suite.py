@@ -127,7 +127,7 @@ class Honesty(Card):
         self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")
         self.assertFalse(card["complete"])
         self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//skipped")), 1)
-        self.assertIn("1 more was not tested", (self.folder / "out/card.html").read_text())
+        self.assertIn("1 case could not be tested", (self.folder / "out/card.html").read_text())
         said = self.waggle(1, "plugin", "test", "--require-complete", *words, *PROGRAM).stdout
         self.assertRegex(said, r"(?s)\nFAILED .*not tested +re-delivery: .*--state\s+COMMAND")
         self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 1 skipped")

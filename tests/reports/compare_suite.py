@@ -92,7 +92,7 @@ class Vary(Comparing):
     def test_values_with_which_indices_expire_early(self) -> None:
         self.write("e.yaml", EXPIRING)
         said = " ".join(self.command(f"run e.yaml --seed 1 --vary {AGE}=30d,1d,2d").split())
-        self.assertRegex(said, "warning with 1d: the current index.* expire early with 2d ")
+        self.assertRegex(said, "warning with 1d: archive: the current index.* Similar with 2d ")
 
     def test_capacity_is_advised_for_the_changed_scenario(self) -> None:
         said = self.command("run s.yaml --seed 1 --out v --set faults.for=3s --reporter md=v.md")

@@ -49,7 +49,9 @@ class IdleNemesis(Case):
         self.run_scenario(LOAD + KILLS + TWO_BROKERS + fault, *COMPLETE, code=1)
 
     def test_a_scenario_can_expect_it(self):
-        tolerate = "tolerate: [{ invariant: fault-target, blame: configuration, max: 1, reason: r }]"
+        tolerate = (
+            "tolerate: [{ invariant: fault-target, blame: configuration, max: 1, reason: r }]"
+        )
         self.run_scenario(LOAD + KILLS + TWO_BROKERS + tolerate, *COMPLETE)
 
     def test_a_few_quiet_seeds_are_named_but_complete(self):
@@ -58,7 +60,7 @@ class IdleNemesis(Case):
         self.assertRegex(text, r"the nemesis injected no fault in \d+ of 30 runs")
 
     def test_a_kind_that_is_always_skipped_is_named(self):
-        mixed = KILLS.replace("broker.kill: 1", "broker.kill: 1, disk.slow: 1")
+        mixed = KILLS.replace("broker.kill: 1", "broker.kill: 1, network.latency: 1")
         text = flat(self.run_scenario(LOAD + mixed + TWO_BROKERS, *COMPLETE))
         self.assertIn("not injected broker.kill: drawn by the nemesis", text)
 
@@ -89,7 +91,9 @@ class RejectedRestore(Case):
             row = self.read_json("out/results.json")["variation"]["rows"][1]
             figures = {each["figure"]: each["median"] for each in row["figures"]}
             self.assertEqual(row["result"], result)
-            self.assertEqual([figures[f"discarded{name}"] for name in ("Time", "Records")], [None] * 2)
+            self.assertEqual(
+                [figures[f"discarded{name}"] for name in ("Time", "Records")], [None] * 2
+            )
 
     def test_diff_says_that_it_now_fails_and_calls_nothing_better(self):
         self.sweeps(BACKUPS, code=0)

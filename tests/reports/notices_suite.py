@@ -87,7 +87,9 @@ EXAMPLES = {
     "remark": Example({"caveats": ["marker"]}, "marker", "^PASSED|^UNCHANGED"),
     "warning": Example(unchecked("sink-prediction"), "marker", "1 warning", "--fail-on-warning"),
     "skipped_check": Example(unchecked("record-sequence"), "marker", "1 check was incomplete"),
-    "unknown_figure": Example({"limits": [UNKNOWN]}, "marker.{0,30}unknown|figure is unk", "unknown"),
+    "unknown_figure": Example(
+        {"limits": [UNKNOWN]}, "marker.{0,30}unknown|figure is unk", "unknown"
+    ),
 }
 
 

@@ -177,7 +177,7 @@ class Summary(Case):
         for name in "ab":
             self.write(f"two/{name}.yaml", f"apiVersion: waggle/v1alpha1\nname: {name}\n{GOOD}")
         words = ("run", "two", "--seed", 1, "--require-reached", "--junit", "r.xml")
-        self.assertIn("FAILED  2 scenarios: a requirement was", self.waggle(*words, codes=(1,)))
+        self.assertIn("FAILED  2 scenarios: --require-reached was", self.waggle(*words, codes=(1,)))
         outputs = ElementTree.parse(self.folder / "r.xml").iter("system-out")
         self.assertEqual([output.text.split()[0] for output in outputs], ["PASSED"] * 2)
 

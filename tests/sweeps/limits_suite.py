@@ -31,7 +31,7 @@ class EarlyEnd(Case):
         self.waggle("run scenarios --seeds 1000 -j 1 --out o --max-fail 1", 1)
         completed = sum(run["verdict"] != "skipped" for run in self.runs("o"))
         said = self.waggle("diff o o")
-        self.assertRegex(said, f"^{completed} same, 0 changed.*\n.*skipped were not compared")
+        self.assertRegex(said, f"(?m)^{completed} same, 0 changed.*\n.*skipped were not compared")
 
     def test_an_empty_shard_passes(self):
         self.scenario("good")

@@ -276,7 +276,7 @@ static void github_escapes_data_and_properties(void **state) {
                                  "Exporter mine is at fault: the invariant at-least-once was "
                                  "violated%0A"));
     assert_non_null(strstr(text, "<b>&\"'?[31m ?  ]]> (at-least-once, blame: plugin)%0A"));
-    const char *error = strchr(text, '\n') + 1; /* behind the notice of a sink that was not seen */
+    const char *error = strstr(text, "\n::error ") + 1; /* after the notices */
     assert_memory_equal(text, "::notice ", 9);
     assert_int_equal(strcspn(error, "\n"), strlen(error) - 1); /* one line */
     free(text);

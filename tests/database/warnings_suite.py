@@ -1,0 +1,83 @@
+#!/usr/bin/env python3
+"""What the storage checks doubt, or cannot finish, reaches the verdict of the card."""
+
+import json
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+from harness import WAGGLE, case, execute, main, must, new_folder  # type: ignore
+
+# Only the last event of each job in a batch is counted.
+COUNT = """
+def project(database, event, batch):
+    if {is_correct} or event is [each for each in batch if each["key"] == event["key"]][-1]:
+        database.execute(
+            "INSERT INTO jobs VALUES (?1, ?2, 1, ?3) ON CONFLICT (id) DO UPDATE"
+            " SET state = ?2, events = events + 1, position = ?3 WHERE ?3 > position",
+            (event["key"], event["intent"], event["position"]))
+"""
+# `retries` is cut to one byte, and other columns differ on purpose if it is negative.
+MARKED = """
+def project(database, event, batch):
+    value = event["value"]
+    names = "type", "elementId", "bpmnProcessId", "type"
+    cells = ["invalid" if value["retries"] < 0 and at < {marked} else value[name]
+             for at, name in enumerate(names)]
+    database.execute("INSERT OR REPLACE INTO jobs VALUES (?, ?, ?, ?, ?, ?)",
+                     (event["key"], *cells, value["retries"] % 256))
+"""
+
+
+def project_with(function, columns):
+    folder = new_folder()
+    must(WAGGLE, "init", "--language", "python", "--sink", "sqlite", folder)
+    (folder / "schema.sql").write_text(f"CREATE TABLE jobs (id INTEGER PRIMARY KEY, {columns});")
+    source = (folder / "exporter.py").read_text()
+    source = source.replace("project(database, event)", "project(database, event, batch)")
+    source = source.replace("if self.pending:\n", "if batch := list(self.pending.values()):\n")
+    (folder / "exporter.py").write_text(source.replace("class Call:", f"{function}\nclass Call:"))
+    return folder
+
+
+def card(folder, cases, *options):
+    words = ("test", "scenario.yaml", "--only", cases, "-j", 1, "--shrink", "off", *options)
+    done = execute(WAGGLE, *words, "--format", "json", cwd=folder)
+    return done.returncode, json.loads(done.stdout)
+
+
+def counting(is_correct):
+    return project_with(COUNT.format(is_correct=is_correct), "state, events INTEGER, position")
+
+
+@case
+def a_lost_count_fails_with_fail_on_warning_until_it_is_declared():
+    folder = counting(is_correct=False)
+    code, result = card(folder, "sample-log,batch-ends", "--fail-on-warning")
+    assert result["failed"] == 0 and "there is 1 warning" in result["headline"], result["headline"]
+    assert code == 1 and "`events` differs" in json.dumps(result["notices"]), result["summary"]
+    scenario = folder / "scenario.yaml"
+    declared = "schema.sql, stateIgnore: ['events=[^ ]*']"
+    scenario.write_text(scenario.read_text().replace("schema.sql", declared))
+    code, result = card(folder, "sample-log,batch-ends", "--fail-on-warning")
+    assert code == 0, result["summary"]
+
+
+@case
+def a_correct_count_has_no_warning():
+    code, result = card(counting(is_correct=True), "sample-log,batch-ends", "--fail-on-warning")
+    assert code == 0, result["summary"]
+
+
+@case
+def a_case_whose_budget_is_spent_is_not_tested():
+    columns = "type, element, process, queue, retries"
+    folder = project_with(MARKED.format(marked=4), columns)
+    code, result = card(folder, "steady,odd-numbers", "--require-complete")
+    odd = result["situations"][-1]
+    assert code == 1 and odd["verdict"] == "skipped" and "experiments" in odd["happened"], odd
+    code, result = card(project_with(MARKED.format(marked=3), columns), "odd-numbers")
+    assert code == 1 and "retries" in result["situations"][-1]["happened"], result["summary"]
+
+
+main()

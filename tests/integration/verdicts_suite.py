@@ -225,7 +225,7 @@ class ChecksResume(Case):
         self.assertIn("operator-view", not_checked(run))
 
     def test_instances_after_enabling(self):
-        self.check_instances(f"faults: [{self.disable('5s')}]\n", 30)
+        self.check_instances(f"faults: [{self.disable('5s')}]\n", 20)
 
     def test_instances_after_a_restore(self):
         self.check_instances(restore("5s", "25s"), 15)

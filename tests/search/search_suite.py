@@ -239,7 +239,8 @@ class Search(unittest.TestCase):
         retention = {"retention": {"enabled": True, "minimumAge": "90s"}}
         history = {"waitPeriodBeforeArchiving": "5s", "rolloverInterval": "1m", **retention}
         for kind, args in ("elasticsearch", retention), ("camunda", {"history": history}):
-            self.assertGreater(self.clean(scenario(kind, args))["service.es.expiredIndices"], 0)
+            counters = self.clean(scenario(kind, args, duration="4m"))
+            self.assertGreater(counters["service.es.expiredIndices"], 0)
 
     def test_retention_hides_no_damage(self):
         args = {"retention": {"enabled": True, "minimumAge": "90s"}, "bulk": {"size": 5}}

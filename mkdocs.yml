@@ -39,6 +39,7 @@ nav:
       - reference/code-coverage.md
       - reference/histories.md
       - reference/generator.md
+      - reference/fuzzing.md
       - reference/database-faults.md
       - reference/tcp-faults.md
       - reference/file-faults.md

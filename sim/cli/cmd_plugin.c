@@ -81,7 +81,8 @@ enum option {
     RUNS,
     SAVE,
     SHRINK,
-    CORPUS
+    CORPUS,
+    REPLAY
 };
 
 static const struct cli_option options[] = {
@@ -135,7 +136,7 @@ static const struct cli_option options[] = {
     [APPROVED] = {"approved", 0, "DIR", "Folder with a history and its approved state",
                   CLI_ON_VERDICT, "test, approve"},
     [HISTORY] = {"history", 0, "PATH", "A real journal or dump to export; repeatable",
-                 CLI_ON_SELECTION, "test, approve"},
+                 CLI_ON_SELECTION, "test, fuzz, approve"},
     [PREVIOUS] =
         {"previous", 0, "FILE",
          "The previous release's JAR, class path, shared object or script, to upgrade from",
@@ -227,18 +228,23 @@ static const struct cli_option options[] = {
                      CLI_ON_VERDICT, "test"},
     [DEBUG] = {"debug", 0, NULL,
                "Make each JVM that exports wait for a debugger (port 5005); no time limits",
-               CLI_ON_EXECUTION, "test"},
+               CLI_ON_EXECUTION, "test, fuzz"},
     [HTML] = {"html", 0, "FILE", "File for the HTML report (default: card.html in --out)",
               CLI_ON_OUTPUT, "test"},
-    [JUNIT] = {"junit", 0, "FILE", "Also write JUnit XML", CLI_ON_OUTPUT, "test"},
+    [JUNIT] = {"junit", 0, "FILE", "Also write JUnit XML", CLI_ON_OUTPUT, "test, fuzz"},
     [TIME] = {"time", 0, "D", "How long to search (default: 1m)", CLI_ON_SELECTION, "fuzz"},
     [RUNS] = {"runs", 0, "N", "Stop after this many runs", CLI_ON_SELECTION, "fuzz"},
-    [SAVE] = {"save", 0, "DIR", "Save a finding there, as a regression test for --scenario",
+    [SAVE] = {"save", 0, "DIR",
+              "Save a finding there, as a regression test for --scenario or --replay",
               CLI_ON_OUTPUT, "fuzz"},
     [SHRINK] = {"shrink", 0, "D|off", "Time limit for shrinking a finding (default: 20s)",
                 CLI_ON_VERDICT, "test, fuzz, approve"},
     [CORPUS] = {"corpus", 0, "DIR", "Folder in which libFuzzer keeps its inputs", CLI_ON_SELECTION,
                 "fuzz"},
+    [REPLAY] = {"replay", 0, "PATH",
+                "Run this input or folder of inputs on a shared object, without fuzzing; --debug "
+                "runs them in gdb",
+                CLI_ON_SELECTION, "fuzz"},
 };
 
 static const struct verb {
@@ -292,7 +298,8 @@ static bool take_text(struct cli_bench *bench, enum option option, const char *v
                             [OUT] = &bench->out,
                             [ONLY] = &bench->only,
                             [JUNIT] = &bench->junit,
-                            [CORPUS] = &bench->corpus};
+                            [CORPUS] = &bench->corpus,
+                            [REPLAY] = &bench->replay};
     *texts[option] = value;
     return value[0] != '\0';
 }
@@ -532,6 +539,10 @@ static int run_verb(struct arguments *arguments) {
     }
     if (arguments->bench.is_smoke && arguments->bench.is_exhaustive) {
         return cli_usage_error("--smoke tries no fault points, so it contradicts --exhaustive");
+    }
+    if (verb->run == cli_plugin_fuzz) {
+        arguments->bench.debugs_replay = arguments->bench.debug;
+        arguments->bench.debug = false;
     }
     if (choose_coverage(arguments) != CLI_OK || !kit_known_are_cases(&arguments->bench.known)) {
         return CLI_USAGE;

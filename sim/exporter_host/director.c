@@ -143,6 +143,8 @@ static void apply(struct sim_director *d, wg_partition_id p,
         instance->filter = action->filter;
     } else if (action->kind == WG_PLUGIN_REJECT_INTENTS) {
         instance->rejected_intents[action->value_type] = action->intents;
+    } else if (action->kind == WG_PLUGIN_REOPEN) {
+        d->must_reopen = true;
     } else if (action->kind == WG_PLUGIN_COMPLETE) {
         instance->result = action->result;
     } else if (action->kind == WG_PLUGIN_SCHEDULE || action->kind == WG_PLUGIN_CANCEL_TIMER) {
@@ -163,7 +165,7 @@ enum wg_plugin_result sim_director_call(struct sim_director *d, struct wg_plugin
     request.metadata = (struct wg_bytes){(const uint8_t *)instance->metadata.ptr,
                                          (uint32_t)instance->metadata.len};
     before_call(d);
-    d->is_woken = false;
+    d->is_woken = d->must_reopen = false;
     sim_plugin_port_call(d->port, 0, &request, d->now, sim_director_wall_ms(d), &outcome);
     while (outcome.waits) { /* for an HTTP response */
         if (d->is_woken) {
@@ -203,6 +205,33 @@ bool sim_director_fire_timer(struct sim_director *d, wg_time limit) {
     return true;
 }
 
+enum wg_plugin_result sim_director_try_export(struct sim_director *d, wg_partition_id partition,
+                                              const struct wg_record *record) {
+    struct sim_director_instance *instance = &d->instances[partition];
+    struct wg_plugin_call request = {
+        .kind = WG_PLUGIN_EXPORT, .partition = partition, .record = record};
+    instance->result = sim_director_call(d, request);
+    wg_time limit = d->now + PATIENCE;
+    while (instance->result == WG_PLUGIN_PENDING && sim_director_fire_timer(d, limit)) {
+    }
+    d->has_failed |= instance->result == WG_PLUGIN_PENDING; /* no other record may follow */
+    return instance->result == WG_PLUGIN_PENDING ? WG_PLUGIN_FAILED : instance->result;
+}
+
+void sim_director_note_close(struct sim_director *d, wg_partition_id partition) {
+    for (size_t i = d->timer_count; i > 0; i--) {
+        if (d->timers[i - 1].partition == partition) {
+            remove_timer(d, i - 1);
+        }
+    }
+    d->has_failed = false;
+}
+
+void sim_director_forget_position(struct sim_director *d, wg_partition_id partition) {
+    d->instances[partition].acknowledged = WG_POSITION_NONE;
+    d->instances[partition].metadata.len = 0;
+}
+
 /* --- sequences -------------------------------------------------------------------------------- */
 
 void sim_director_pause(struct sim_director *d, wg_time duration) {
@@ -227,17 +256,11 @@ static bool has_advanced(struct sim_director *d, wg_partition_id partition, wg_p
 enum wg_plugin_result sim_director_export(struct sim_director *d, wg_partition_id partition,
                                           const struct wg_record *record) {
     struct sim_director_instance *instance = &d->instances[partition];
-    struct wg_plugin_call request = {
-        .kind = WG_PLUGIN_EXPORT, .partition = partition, .record = record};
     wg_position seen = instance->acknowledged;
     for (int attempt = 0; attempt < ATTEMPTS && !d->has_failed; attempt++) {
-        instance->result = sim_director_call(d, request);
-        wg_time limit = d->now + PATIENCE;
-        while (instance->result == WG_PLUGIN_PENDING && sim_director_fire_timer(d, limit)) {
-        }
-        d->has_failed |= instance->result == WG_PLUGIN_PENDING; /* no other record may follow */
+        enum wg_plugin_result result = sim_director_try_export(d, partition, record);
         if (instance->result != WG_PLUGIN_FAILED) {
-            return instance->result == WG_PLUGIN_PENDING ? WG_PLUGIN_FAILED : instance->result;
+            return result;
         }
         sim_proxies_grant_time(d->port);
         /* Perhaps only a slow timer empties its full buffer. */

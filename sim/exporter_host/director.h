@@ -19,6 +19,7 @@ struct sim_director {
     /* A call never returned or a timer failed; no more timers fire and nothing is retried. The
      * caller may set it too. */
     bool has_failed;
+    bool must_reopen; /* the latest call has asked for that, which is up to the caller */
 
     /* Private. */
     struct sim_director_instance *instances;
@@ -48,6 +49,13 @@ enum wg_plugin_result sim_director_call(struct sim_director *d, struct wg_plugin
 /* Fires the earliest timer, and among equal ones the first that was set. False if none is due by
  * `limit`. */
 bool sim_director_fire_timer(struct sim_director *d, wg_time limit);
+/* Offers a record once, and waits for a pending result. Returns OK, FILTERED or FAILED. */
+enum wg_plugin_result sim_director_try_export(struct sim_director *d, wg_partition_id partition,
+                                              const struct wg_record *record);
+/* After the caller has closed the instance: ends its timers and any failure. */
+void sim_director_note_close(struct sim_director *d, wg_partition_id partition);
+/* The next instance starts as on a broker without a snapshot. */
+void sim_director_forget_position(struct sim_director *d, wg_partition_id partition);
 
 /* --- sequences of steps, with a bounded number of retries ------------------------------------- */
 

@@ -135,3 +135,32 @@ void kit_card_junit(const struct kit_card *card, const char *page, FILE *out) {
     }
     fputs("</testsuites>\n", out);
 }
+
+void kit_search_junit(const struct wg_overview *summary, const char *name, uint64_t seed,
+                      const char *type, FILE *out) {
+    static const char *const elements[] = {[WG_OVERVIEW_PASSED] = NULL,
+                                           [WG_OVERVIEW_FAILED] = "failure",
+                                           [WG_OVERVIEW_ERROR] = "error",
+                                           [WG_OVERVIEW_NOT_TESTED] = "skipped"};
+    const char *element = elements[summary->verdict];
+    char *headline = wg_overview_headline(summary), *rows = wg_overview_plain(summary);
+    struct counts counts = {1, summary->verdict == WG_OVERVIEW_FAILED,
+                            summary->verdict == WG_OVERVIEW_ERROR, 0};
+    fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"waggle\"", out);
+    put_counts(counts, out);
+    fprintf(out, ">\n  <testsuite name=\"%s\"", name);
+    put_counts(counts, out);
+    fprintf(out, " skipped=\"%d\">\n    <testcase classname=\"%s\" name=\"seed %" PRIu64 "\">\n",
+            summary->verdict == WG_OVERVIEW_NOT_TESTED, name, seed);
+    fprintf(out, "      <%s", element != NULL ? element : "system-out");
+    if (element != NULL) {
+        put_attribute("type", type != NULL ? type : element, out);
+        put_attribute("message", headline, out);
+    }
+    fputc('>', out);
+    wg_xml_text(rows, out);
+    fprintf(out, "</%s>\n    </testcase>\n  </testsuite>\n</testsuites>\n",
+            element != NULL ? element : "system-out");
+    free(rows);
+    free(headline);
+}

@@ -108,8 +108,7 @@ json_t *kit_repeated_text(const char *unit, size_t len) {
     return text;
 }
 
-/* The input's own bytes, up to the first that is not printable: libFuzzer writes there what it has
- * seen the plugin compare. */
+/* The input's own bytes, up to the first that is not printable. */
 static json_t *verbatim_text(struct kit_input *input) {
     const char *start = input->left == 0 ? "" : (const char *)input->bytes;
     size_t len = 0;

@@ -31,7 +31,8 @@ struct cli_bench {
     enum { CLI_COVERAGE_OFF, CLI_COVERAGE_OF_JAVA, CLI_COVERAGE_ON } measures;
     const char *own_code;
     const char **vary, **scenarios; /* each ends with NULL */
-    const char *save;
+    const char *save, *replay;
+    bool debugs_replay; /* --debug of `fuzz`, which leaves the runs of the cluster alone */
     bool fails_on_warning, requires_handlers, varies_settings;
     struct cli_shard shard;   /* all-zero without --shard */
     json_t *deciding_options; /* the values, by option, that all shards must share */
@@ -82,13 +83,6 @@ int cli_plugin_info(struct cli_bench *bench);
 int cli_plugin_test(struct cli_bench *bench);
 int cli_plugin_fuzz(struct cli_bench *bench);
 int cli_plugin_approve(struct cli_bench *bench);
-struct cli_guided_runs {
-    uint64_t all;
-    uint64_t screened; /* those without a cluster and faults */
-};
-/* Lets libFuzzer search for that long. true: *ret_plan is what it has stopped at. */
-bool cli_plugin_libfuzzer(struct cli_bench *bench, int64_t ns, struct cli_guided_runs *ret_runs,
-                          struct kit_plan *ret_plan);
 
 /* The internal command in whose process libFuzzer runs. */
 #define CLI_LIBFUZZER_COMMAND "__libfuzzer"

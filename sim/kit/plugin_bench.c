@@ -249,7 +249,7 @@ static int bring_sanitizer(struct cli_bench *bench) {
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
     target->ignores_leaks = bench->ignores_leaks;
     target->checks_leaks = leaks && cli_can_find_leaks();
-    bench->has_libfuzzer = !target->log_only && kit_target_is_in_process(target) &&
+    bench->has_libfuzzer = kit_target_is_shared_object(target) &&
                            cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
     return status;
 }

@@ -1,7 +1,7 @@
 /* `waggle plugin fuzz`: searches until the first finding, shrinks it, and leaves it as a scenario.
  *
- * A plugin with libFuzzer in it is first searched in one process, guided by coverage; what stops
- * that counts only if it fails as an ordinary run too. The generator's plans follow. */
+ * Without libFuzzer, it runs the generator's plans. With it, these alternate with rounds of guided
+ * fuzzing (guided/guided.h), and with runs of the inputs that have reached new code. */
 #include "sim/kit/plugin.h"
 
 #include "reports/logs.h"
@@ -16,29 +16,40 @@
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/series.h"
 #include "sim/kit/generator/variants.h"
+#include "sim/kit/guided/corpus.h"
 #include "sim/kit/output.h"
 #include "sim/kit/summary/fuzz_summary.h"
 #include "sim/kit/trials.h"
 #include "sim/kit/unused_sink.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
+#include "sim/os/whole_file.h"
 #include "sim/run/run.h"
 #include "sim/scenario/load_rewrite.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #define RUNS_AHEAD 512u /* of the oldest one that has not ended */
 #define PRINTED_SHOWN 12u
 #define LOGS_SHOWN 3u
 #define NEWS_EVERY (10 * WG_SECOND)
+#define FIRST_ROUND (4 * WG_SECOND)
+#define FIRST_ROUND_INPUTS UINT64_C(4000) /* in its place, with --runs */
+#define MOST_DOUBLINGS 3u
+#define INPUTS_OF_RUN 1000u /* with --runs: how many inputs earn the cluster one run */
 
 struct fuzz {
     struct cli_bench *bench;
     struct kit_test test;
-    struct cli_guided_runs guided;
+    struct kit_guided guided;
+    const char *why_unguided;
+    uint64_t queued_runs;      /* of inputs with new coverage */
+    int64_t cluster_credit_ns; /* that the rounds of libFuzzer have earned it */
     struct kit_series *series;
     uint64_t started_runs, seeded_runs, unfit_runs, asserted_runs, records;
     uint64_t unchecked_runs; /* see reason_if_unchecked */
@@ -70,35 +81,6 @@ static bool take_finding(struct fuzz *fuzz, struct cli_job *job) {
     return !fuzz->found && fuzz->bench->stopped == 0;
 }
 
-static bool make_guided(struct kit_test *test, const struct kit_trials *trials,
-                        struct kit_trial *trial) {
-    const struct fuzz *fuzz = trials->ctx;
-    return cli_bench_job(test->bench, &fuzz->plan, "libfuzzer", false, &trial->job);
-}
-
-static bool take_guided(struct kit_test *test, const struct kit_trials *trials,
-                        struct kit_trial *trial) {
-    (void)test;
-    return take_finding(trials->ctx, &trial->job);
-}
-
-static void search_guided(struct fuzz *fuzz) {
-    struct cli_bench *bench = fuzz->bench;
-    struct kit_trials trials = {.count = 1, .make = make_guided, .take = take_guided, .ctx = fuzz};
-    if (!cli_plugin_libfuzzer(bench, bench->time_ns / 4 * 3, &fuzz->guided, &fuzz->plan)) {
-        return;
-    }
-    kit_run_trials(&fuzz->test, &trials, 1);
-    if (!fuzz->found) {
-        fprintf(
-            stderr,
-            "waggle: libFuzzer stopped at an input that passes in a fresh process (global state "
-            "persists between its runs); see %s/libfuzzer.txt. Continuing with random seeds.\n",
-            bench->folder);
-        kit_plan_done(&fuzz->plan);
-    }
-}
-
 static const char *reason_if_unchecked(const struct kit_target *target, const struct cli_job *job) {
     static const enum sim_unchecked codes[] = {
         SIM_UNCHECKED_LOSS_WITHOUT_REFERENCE, SIM_UNCHECKED_STATE_WITHOUT_REFERENCE,
@@ -124,7 +106,8 @@ static void note_if_unchecked(struct fuzz *fuzz, const struct cli_job *job) {
 }
 
 static void show_progress(struct fuzz *fuzz) {
-    struct wg_phrase line = wg_phrase("%" PRIu64 " seeded runs so far", fuzz->seeded_runs);
+    struct wg_phrase line =
+        wg_phrase("%" PRIu64 " seeded runs so far", fuzz->seeded_runs + fuzz->queued_runs);
     if (fuzz->has_status_line) {
         cli_progress_status(line.text);
     } else if (cli_monotonic_ns() - fuzz->told_ns >= NEWS_EVERY) {
@@ -147,15 +130,8 @@ static bool make_seeded(struct kit_test *test, const struct kit_trials *trials,
     return kit_series_next(fuzz->series, &trial->job);
 }
 
-static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
-                        struct kit_trial *trial) {
-    struct fuzz *fuzz = trials->ctx;
-    struct cli_job *job = &trial->job;
-    kit_plan_done(&fuzz->plan);
-    fuzz->plan = kit_series_take(fuzz->series, &job->result);
-    if (fuzz->seeded_runs++ == 0 && job->result.exported > 0) {
-        kit_target_note_sink(&test->bench->target, &job->result);
-    }
+/* Every run of the cluster passes through here. Returns whether the search continues. */
+static bool take_run(struct fuzz *fuzz, struct cli_job *job) {
     fuzz->asserted_runs += kit_counter(&job->result, "sink.assertionsRun");
     fuzz->records += job->result.exported;
     fuzz->sink_unseen = fuzz->sink_unseen || kit_sink_is_unseen(&job->result);
@@ -177,18 +153,144 @@ static void stop_early_if_sink_is_unused(struct fuzz *fuzz) {
     }
 }
 
-static void search_by_seeds(struct fuzz *fuzz, int64_t deadline_ns) {
-    uint64_t most = fuzz->bench->runs == 0 ? UINT64_MAX : fuzz->bench->runs;
-    struct kit_trials trials = {.count = most > fuzz->guided.all ? most - fuzz->guided.all : 0,
-                                .deadline_ns = deadline_ns,
-                                .must_wait = must_wait,
-                                .make = make_seeded,
-                                .take = take_seeded,
-                                .ctx = fuzz};
-    fuzz->has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
-    fuzz->told_ns = cli_monotonic_ns();
-    kit_run_trials(&fuzz->test, &trials, 1);
-    cli_progress_clear();
+/* An exporter that has missed its sink may be writing to the user's own data. */
+static const char *reason_not_to_guide(const struct fuzz *fuzz, const struct cli_job *first) {
+    return fuzz->is_sink_unused ? "the exporter has not used the given sink"
+           : kit_outcome_of(first) != KIT_NOTHING_SEEN
+               ? "the first run, which has no faults, did not pass"
+               : NULL;
+}
+
+static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct fuzz *fuzz = trials->ctx;
+    struct cli_bench *bench = test->bench;
+    struct cli_job *job = &trial->job;
+    kit_plan_done(&fuzz->plan);
+    fuzz->plan = kit_series_take(fuzz->series, &job->result);
+    if (fuzz->seeded_runs == 0 && (bench->has_libfuzzer || bench->replay != NULL)) {
+        fuzz->why_unguided = reason_not_to_guide(fuzz, job);
+    }
+    if (fuzz->seeded_runs++ == 0 && job->result.exported > 0) {
+        kit_target_note_sink(&bench->target, &job->result);
+    }
+    return take_run(fuzz, job);
+}
+
+static bool is_over(const struct fuzz *fuzz) {
+    return fuzz->found || fuzz->bench->stopped != 0;
+}
+
+/* Returns how long they took. A deadline of 0 is none. */
+static int64_t run_cluster(struct fuzz *fuzz, struct kit_trials trials, uint64_t count,
+                           int64_t deadline_ns) {
+    int64_t start = cli_monotonic_ns();
+    trials.count = is_over(fuzz) ? 0 : count;
+    trials.deadline_ns = deadline_ns;
+    trials.ctx = fuzz;
+    if (trials.count > 0 && (deadline_ns == 0 || start < deadline_ns)) {
+        kit_run_trials(&fuzz->test, &trials, 1);
+        cli_progress_clear();
+    }
+    return cli_monotonic_ns() - start;
+}
+
+static int64_t run_seeded(struct fuzz *fuzz, uint64_t count, int64_t deadline_ns) {
+    struct kit_trials trials = {.must_wait = must_wait, .make = make_seeded, .take = take_seeded};
+    return run_cluster(fuzz, trials, count, deadline_ns);
+}
+
+static uint64_t cluster_runs(const struct fuzz *fuzz) {
+    return fuzz->seeded_runs + fuzz->queued_runs;
+}
+
+static uint64_t runs_left(const struct fuzz *fuzz) {
+    uint64_t done = cluster_runs(fuzz) + fuzz->guided.inputs, most = fuzz->bench->runs;
+    return most == 0 ? UINT64_MAX : most - MIN(done, most);
+}
+
+/* --- guided fuzzing --------------------------------------------------------------------------- */
+
+static bool make_queued(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct fuzz *fuzz = trials->ctx;
+    struct kit_plan plan;
+    if (!kit_guided_next_plan(&fuzz->guided, &plan)) {
+        return false;
+    }
+    struct wg_phrase name = wg_phrase("new-coverage-%" PRIu64, plan.seed);
+    bool is_made = cli_bench_job(test->bench, &plan, name.text, false, &trial->job);
+    kit_plan_done(&plan);
+    return is_made;
+}
+
+static bool take_queued(struct kit_test *test, const struct kit_trials *trials,
+                        struct kit_trial *trial) {
+    struct fuzz *fuzz = trials->ctx;
+    (void)test;
+    kit_plan_done(&fuzz->plan); /* it has no variant */
+    fuzz->queued_runs++;
+    return take_run(fuzz, &trial->job);
+}
+
+/* libFuzzer cannot continue past an input that ends its process. */
+static void take_life_finding(struct fuzz *fuzz) {
+    struct kit_life_finding *found = &fuzz->guided.finding;
+    kit_known_accept(&fuzz->bench->known, &found->job.result);
+    fuzz->found = kit_mark_take(&fuzz->finding, &found->job);
+    if (!fuzz->found) {
+        fuzz->why_unguided = "the remaining inputs, after a known failure had ended the process";
+        kit_life_finding_done(found);
+    }
+}
+
+/* The cluster gets a quarter of the time, and half while libFuzzer reaches nothing new. */
+static void run_round(struct fuzz *fuzz, uint32_t doublings, int64_t deadline_ns) {
+    struct kit_guided *guided = &fuzz->guided;
+    bool is_counted = fuzz->bench->runs != 0;
+    uint64_t inputs =
+        MIN(runs_left(fuzz), is_counted ? FIRST_ROUND_INPUTS << doublings : UINT64_MAX);
+    uint64_t runs = !is_counted ? UINT64_MAX : inputs < 4 ? 0 : MAX(2, inputs / INPUTS_OF_RUN);
+    uint32_t queued = guided->keepers.board->queued;
+    int64_t start = cli_monotonic_ns(),
+            span = MIN(FIRST_ROUND << doublings, (deadline_ns - start) * 3 / 4);
+    if (kit_guided_fuzz(guided, is_counted ? INT64_MAX : span, deadline_ns,
+                        inputs - (is_counted ? runs : 0))) {
+        take_life_finding(fuzz);
+    }
+    int64_t now = cli_monotonic_ns();
+    fuzz->cluster_credit_ns += (now - start) / (guided->keepers.board->queued > queued ? 3 : 1);
+    int64_t credit =
+        is_counted ? deadline_ns - now : MIN(fuzz->cluster_credit_ns, deadline_ns - now);
+    uint64_t before = fuzz->queued_runs;
+    struct kit_trials trials = {.make = make_queued, .take = take_queued};
+    fuzz->cluster_credit_ns -=
+        run_cluster(fuzz, trials, MIN(runs / 2, guided->keepers.board->queued),
+                    now + (is_counted ? credit : credit * 2 / 3));
+    fuzz->cluster_credit_ns -= run_seeded(fuzz, runs - (fuzz->queued_runs - before), now + credit);
+}
+
+/* The first run has no faults, and shows that the exporter works with this sink. */
+static void search_guided(struct fuzz *fuzz, int64_t deadline_ns) {
+    struct cli_bench *bench = fuzz->bench;
+    run_seeded(fuzz, 1, 0);
+    if (is_over(fuzz) || fuzz->why_unguided != NULL) {
+        return;
+    }
+    if (!kit_guided_open(&fuzz->guided, bench)) {
+        bench->stopped = CLI_USAGE;
+    } else if (bench->replay != NULL && kit_guided_replay(&fuzz->guided)) {
+        take_life_finding(fuzz);
+    }
+    for (uint32_t round = 0;
+         bench->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
+         runs_left(fuzz) > 0 && (round == 0 || cli_monotonic_ns() + WG_SECOND < deadline_ns);
+         round++) {
+        run_round(fuzz, MIN(round, MOST_DOUBLINGS), deadline_ns);
+    }
+    if (!fuzz->found) {
+        kit_guided_measure(&fuzz->guided);
+    }
 }
 
 /* --- the finding ------------------------------------------------------------------------------ */
@@ -238,8 +340,32 @@ static void try_without_variant(struct fuzz *fuzz) {
     cli_bench_job_done(&job, false);
 }
 
+/* It has no scenario. The target's file has the exporter's args and sink. */
+static void explain_life_finding(struct fuzz *fuzz) {
+    const struct cli_bench *bench = fuzz->bench;
+    struct kit_mark *mark = &fuzz->finding;
+    char target[PATH_MAX];
+    if (mark->verdict != WG_FAILED) {
+        mark->remedy = sim_must_copy("");
+        return;
+    }
+    cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", target);
+    char *words[] = {wg_shell_word(bench->cli->program), wg_shell_word(target),
+                     wg_shell_word(fuzz->guided.finding.path)};
+    mark->repeat = cli_text("%s fuzz %s --replay %s", words[0], words[1], words[2]);
+    mark->failure = kit_known_entry_for(mark->name, &mark->job.result);
+    mark->remedy = sim_must_copy("");
+    for (uint32_t i = 0; i < KIT_COUNT(words); i++) {
+        free(words[i]);
+    }
+}
+
 static void explain_finding(struct fuzz *fuzz) {
     struct kit_mark *mark = &fuzz->finding;
+    if (mark->job.scenario == NULL) {
+        explain_life_finding(fuzz);
+        return;
+    }
     mark->variant = fuzz->plan.variant;
     if (!wg_is_flaky(&mark->job.result)) { /* else the last run was one that passed */
         keep_printed(fuzz);
@@ -262,20 +388,38 @@ static void explain_finding(struct fuzz *fuzz) {
     }
 }
 
+static char *save_finding(const struct fuzz *fuzz, const char *invariant) {
+    const char *folder = fuzz->bench->save;
+    if (fuzz->finding.job.scenario != NULL) {
+        return kit_save_finding(fuzz->bench, &fuzz->finding.job, invariant);
+    }
+    char *path = kit_store_life(folder, invariant, &fuzz->guided.finding.life);
+    if (path == NULL) {
+        fprintf(stderr, "waggle: cannot save the finding in %s: %s\n", folder, strerror(errno));
+    }
+    return path;
+}
+
+static json_t *text_or_null(const char *text) {
+    return text != NULL ? wg_json_text(text) : json_null();
+}
+
 static json_t *describe_finding(const struct fuzz *fuzz) {
     const struct kit_mark *mark = &fuzz->finding;
     const struct wg_result_violation *v = kit_mark_violation(mark);
+    const char *scenario = mark->job.scenario != NULL ? mark->job.scenario->path : NULL;
     json_t *finding = json_pack(
         "{sssssosssosIsoso*soso*}", "invariant", v == NULL ? "error" : v->invariant, "blame",
         v == NULL ? "unknown" : v->blame, "happened",
         wg_json_text(v == NULL ? mark->job.result.error : v->message), "advice", mark->remedy,
-        "scenario", wg_json_text(mark->job.scenario->path), "seed", (json_int_t)mark->job.seed,
-        "repeat", wg_json_text(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
+        "scenario", text_or_null(scenario), "seed", (json_int_t)mark->job.seed, "repeat",
+        text_or_null(mark->repeat), "args", json_deep_copy(mark->variant), "failure",
         wg_json_text(mark->failure), "flaky", kit_flaky_json(mark));
     json_object_set_new(finding, "evidence", wg_evidence_to_json(kit_mark_evidence(mark)));
+    json_object_set_new(finding, "input", text_or_null(fuzz->guided.finding.path));
     if (v != NULL && fuzz->bench->save != NULL) {
-        char *path = kit_save_finding(fuzz->bench, &mark->job, v->invariant);
-        json_object_set_new(finding, "saved", path != NULL ? wg_json_text(path) : json_null());
+        char *path = save_finding(fuzz, v->invariant);
+        json_object_set_new(finding, "saved", text_or_null(path));
         free(path);
     }
     return finding;
@@ -288,7 +432,8 @@ static void print_line(const char *label, const char *text, FILE *out) {
 }
 
 static void print_changes(const struct kit_mark *mark, FILE *out) {
-    const struct sim_rewrites *rewrites = mark->job.scenario->rewrites;
+    const struct sim_rewrites *rewrites =
+        mark->job.scenario != NULL ? mark->job.scenario->rewrites : NULL;
     if (mark->variant != NULL) {
         char *args = kit_variant_text(mark->variant);
         print_line("  with: ", args, out);
@@ -320,7 +465,9 @@ static void print_finding(const struct fuzz *fuzz, const json_t *finding, FILE *
     if (mark->remedy[0] != '\0') {
         fprintf(out, "  advice: %s\n", mark->remedy);
     }
-    fprintf(out, "  repeat: %s\n", mark->repeat);
+    if (mark->repeat != NULL) {
+        fprintf(out, "  repeat: %s\n", mark->repeat);
+    }
     if (json_is_string(json_object_get(finding, "saved"))) {
         fprintf(out, "  saved: %s\n", kit_text_in(finding, "saved"));
     }
@@ -329,10 +476,11 @@ static void print_finding(const struct fuzz *fuzz, const json_t *finding, FILE *
 static struct wg_phrase closing_line_of(const struct fuzz *fuzz) {
     const char *without = fuzz->bench->stopped != 0 ? "stopped after " : "nothing found in ";
     struct wg_phrase line = wg_phrase("%s", fuzz->found ? "found after " : without);
-    if (fuzz->bench->has_libfuzzer) {
-        wg_phrase_add(&line, "%" PRIu64 " libFuzzer runs and ", fuzz->guided.all);
+    if (fuzz->bench->has_libfuzzer || fuzz->bench->replay != NULL) {
+        wg_phrase_add(&line, "%" PRIu64 " %s and ", fuzz->guided.inputs,
+                      fuzz->bench->replay != NULL ? "replayed inputs" : "libFuzzer runs");
     }
-    wg_phrase_add(&line, "%" PRIu64 " seeded runs", fuzz->seeded_runs);
+    wg_phrase_add(&line, "%" PRIu64 " seeded runs", cluster_runs(fuzz));
     if (fuzz->unfit_runs > 0) {
         wg_phrase_add(&line, "; %" PRIu64 " of them failed with blame: configuration",
                       fuzz->unfit_runs);
@@ -343,14 +491,38 @@ static struct wg_phrase closing_line_of(const struct fuzz *fuzz) {
 }
 
 static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
-    return json_pack(
+    const struct kit_guided *guided = &fuzz->guided;
+    json_t *coverage = json_pack("{sisi}", "reached_lines", (int)guided->lines.reached, "lines",
+                                 (int)guided->lines.count);
+    json_t *fields = json_pack(
         "{sssIsIsIsIsIsIsbsbsO?sIso*}", "schema", "waggle.plugin-fuzz/1", "unchecked_runs",
-        (json_int_t)fuzz->unchecked_runs, "libfuzzer_runs", (json_int_t)fuzz->guided.all,
-        "screened_runs", (json_int_t)fuzz->guided.screened, "seeded_runs",
-        (json_int_t)fuzz->seeded_runs, "unfit_runs", (json_int_t)fuzz->unfit_runs, "records",
+        (json_int_t)fuzz->unchecked_runs, "libfuzzer_runs", (json_int_t)guided->inputs,
+        "screened_runs", (json_int_t)(guided->inputs - guided->inputs_in_cluster), "seeded_runs",
+        (json_int_t)cluster_runs(fuzz), "unfit_runs", (json_int_t)fuzz->unfit_runs, "records",
         (json_int_t)fuzz->records, "sink_seen", !fuzz->sink_unseen, "leaks_checked",
         fuzz->bench->target.checks_leaks, "finding", finding, "asserted_runs",
         (json_int_t)fuzz->asserted_runs, "known_failures", kit_known_json(&fuzz->bench->known));
+    json_object_set_new(fields, "inputs_with_failures",
+                        json_integer((json_int_t)guided->inputs_with_failures));
+    json_object_set_new(fields, "libfuzzer_records", json_integer((json_int_t)guided->exports));
+    json_object_set_new(fields, "coverage", coverage);
+    return fields;
+}
+
+/* One test, which has the summary. false after a message. */
+static bool write_junit(const struct fuzz *fuzz, const struct wg_overview *summary) {
+    const char *path = fuzz->bench->junit;
+    FILE *out = fopen(path, "w");
+    if (out != NULL) {
+        const struct wg_result_violation *violation = kit_mark_violation(&fuzz->finding);
+        kit_search_junit(summary, fuzz->bench->replay != NULL ? "replay" : "fuzz",
+                         fuzz->bench->seed, violation != NULL ? violation->invariant : NULL, out);
+    }
+    bool is_written = sim_close_or_remove(out, path);
+    if (!is_written) {
+        fprintf(stderr, "waggle: cannot write %s: %s\n", path, strerror(errno));
+    }
+    return is_written;
 }
 
 /* Returns the exit code, which a requirement may worsen. */
@@ -367,8 +539,9 @@ static int report(const struct fuzz *fuzz, int status) {
         .saved = json_string_value(json_object_get(finding, "saved")),
         .has_checked = status == CLI_OK,
         .is_sink_unseen = fuzz->sink_unseen,
-        .runs = fuzz->guided.all + fuzz->seeded_runs,
-        .screened_runs = fuzz->guided.screened,
+        .runs = fuzz->guided.inputs + cluster_runs(fuzz),
+        .guided = &fuzz->guided,
+        .why_unguided = fuzz->why_unguided,
         .asserted_runs = fuzz->asserted_runs,
         .unchecked_runs = fuzz->unchecked_runs,
         .notices = &fuzz->test.notices,
@@ -379,6 +552,9 @@ static int report(const struct fuzz *fuzz, int status) {
     json_object_set_new(fields, "notices", wg_notices_json(&notices));
     kit_output_overview(fuzz->bench, &summary, fields, details.ptr, closing_line_of(fuzz).text);
     status = status == CLI_OK && summary.verdict == WG_OVERVIEW_FAILED ? CLI_FAILED : status;
+    if (fuzz->bench->junit != NULL && !write_junit(fuzz, &summary)) {
+        status = CLI_INTERNAL;
+    }
     wg_notices_done(&notices);
     wg_overview_done(&summary);
     text_free(&details);
@@ -391,8 +567,10 @@ static int exit_of(const struct fuzz *fuzz) {
         return fuzz->finding.verdict == WG_ERROR ? CLI_INTERNAL : CLI_FAILED;
     }
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
-    bool tried = fuzz->seeded_runs == 0 ? fuzz->guided.all > 0
-                                        : fuzz->records > 0 && wasted < fuzz->seeded_runs;
+    if (fuzz->bench->replay != NULL) {
+        return fuzz->guided.inputs > 0 ? CLI_OK : CLI_NOTHING;
+    }
+    bool tried = fuzz->records > 0 && wasted < cluster_runs(fuzz);
     tried &= fuzz->asserted_runs > 0 || fuzz->bench->target.exporter->assertion == NULL;
     if (!tried && fuzz->bench->stopped == 0) {
         fputs("waggle: no run could check the exporter; `waggle plugin test` shows why\n", stderr);
@@ -400,13 +578,27 @@ static int exit_of(const struct fuzz *fuzz) {
     return tried ? CLI_OK : CLI_NOTHING;
 }
 
+static int check_options(const struct cli_bench *bench) {
+    if (bench->corpus != NULL && bench->replay != NULL) {
+        return cli_usage_error("--replay does not fuzz, so it contradicts --corpus");
+    }
+    if (bench->corpus != NULL && !bench->has_libfuzzer) {
+        return cli_usage_error("--corpus needs a shared object that is built with libFuzzer");
+    }
+    if (bench->replay != NULL && !kit_target_is_shared_object(&bench->target)) {
+        return cli_usage_error("--replay needs a shared object; use `waggle test --scenario`");
+    }
+    if (bench->debugs_replay && bench->replay == NULL) {
+        return cli_usage_error("--debug needs --replay with the input of a finding");
+    }
+    const char *inputs = bench->replay != NULL ? bench->replay : bench->corpus;
+    bool must_exist = bench->replay != NULL || (inputs != NULL && access(inputs, F_OK) == 0);
+    return !must_exist || kit_check_inputs(&bench->target, inputs) ? CLI_OK : CLI_USAGE;
+}
+
 int cli_plugin_fuzz(struct cli_bench *bench) {
     struct fuzz fuzz = {.bench = bench, .finding.name = "chaos"};
-    if (bench->corpus != NULL && !bench->has_libfuzzer) {
-        return cli_usage_error(
-            "--corpus needs a shared object that is built with libFuzzer and is not isolated");
-    }
-    if (!kit_are_cases(bench->skip)) {
+    if (check_options(bench) != CLI_OK || !kit_are_cases(bench->skip)) {
         return CLI_USAGE;
     }
     bench->known.only_case = fuzz.finding.name;
@@ -418,11 +610,13 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     stop_early_if_sink_is_unused(&fuzz);
     int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
     fuzz.series = kit_series_new(bench, "trial", KIT_VARY_SOME);
-    if (bench->has_libfuzzer) {
-        search_guided(&fuzz);
+    fuzz.has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
+    fuzz.told_ns = cli_monotonic_ns();
+    if (bench->has_libfuzzer || bench->replay != NULL) {
+        search_guided(&fuzz, deadline_ns);
     }
-    if (!fuzz.found) {
-        search_by_seeds(&fuzz, deadline_ns);
+    if (bench->replay == NULL) {
+        run_seeded(&fuzz, runs_left(&fuzz), deadline_ns);
     }
     if (fuzz.found) {
         explain_finding(&fuzz);
@@ -433,6 +627,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     fuzz.sink_unseen &= !fuzz.sink_seen;
     int status = report(&fuzz, exit_of(&fuzz));
     wg_notices_done(&fuzz.test.notices);
+    kit_guided_close(&fuzz.guided);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
     kit_mark_done(&fuzz.finding);

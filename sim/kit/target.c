@@ -517,6 +517,10 @@ bool kit_target_is_in_process(const struct kit_target *target) {
     return target->exporter->path != NULL && target->exporter->isolated == 0;
 }
 
+bool kit_target_is_shared_object(const struct kit_target *target) {
+    return target->exporter->path != NULL && target->exporter->program_json == NULL;
+}
+
 bool kit_target_is_jar(const struct kit_target *target) {
     return target->exporter->bound_args_json != NULL;
 }

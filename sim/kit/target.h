@@ -88,6 +88,7 @@ const char *kit_target_version(const struct kit_target *target);
 int64_t kit_target_date(const struct kit_target *target);
 /* Whether it is a shared object in the simulator's own process. */
 bool kit_target_is_in_process(const struct kit_target *target);
+bool kit_target_is_shared_object(const struct kit_target *target);
 bool kit_target_is_jar(const struct kit_target *target);
 /* Whether the user has said where it stores, or how to read that. */
 bool kit_target_names_sink(const struct kit_target *target);

@@ -11,6 +11,8 @@
 #include "sim/exporter_host/storage_checks/offered.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/generator/hints.h"
+#include "sim/kit/guided/cluster_plan.h"
+#include "sim/kit/hostile.h"
 #include "sim/kit/generator/series.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
@@ -204,7 +206,11 @@ static void drawn_plans_stay_in_the_domains(void **state) {
         struct kit_target target = recorder(versions[seed % KIT_COUNT(versions)]);
         uint8_t bytes[KIT_INPUT_MAX];
         struct kit_input input = kit_input_of_seed(seed, bytes, sizeof bytes);
-        check_plan(kit_plan_of_input(&target, input, false), &target);
+        struct kit_input of_records = input;
+        struct kit_plan generated = kit_plan_for_lives(&target, 1);
+        json_decref(generated.records);
+        generated.records = kit_records_of_input(&target, &of_records);
+        check_plan(generated, &target);
         struct kit_draw draw = {.target = &target};
         struct kit_history history = kit_draw_history(&draw, KIT_HISTORY_DRAWN, &input);
         struct kit_plan plan = {.rewrite = json_array()};

@@ -10,6 +10,7 @@
 #include "sim/exporter_host/stand_ins.h"
 #include "sim/kit/cases.h"
 #include "sim/kit/generator/series.h"
+#include "sim/kit/guided/cluster_plan.h"
 #include "sim/kit/hostile.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/world/spec/stand_in.h"
@@ -26,9 +27,16 @@ static struct kit_target recorder(void) {
     return target;
 }
 
+static struct kit_plan plan_of_input(const struct kit_target *target, struct kit_input input) {
+    struct kit_plan plan = kit_plan_for_lives(target, 1);
+    json_decref(plan.records);
+    plan.records = kit_records_of_input(target, &input);
+    return plan;
+}
+
 static struct kit_plan plan_of_seed(const struct kit_target *target, uint64_t seed) {
     uint8_t bytes[KIT_INPUT_MAX];
-    return kit_plan_of_input(target, kit_input_of_seed(seed, bytes, sizeof bytes), false);
+    return plan_of_input(target, kit_input_of_seed(seed, bytes, sizeof bytes));
 }
 
 static uint32_t later_records; /* checked ones of a value type that 8.6 does not have */
@@ -82,7 +90,7 @@ static void so_do_inputs_of_one_byte_and_any_length(void **state) {
     (void)state;
     for (size_t byte = 0; byte < 256; byte += 5) {
         memset(bytes, (int)byte, sizeof bytes);
-        check(kit_plan_of_input(&target, (struct kit_input){bytes, byte * 8}, false), &target);
+        check(plan_of_input(&target, (struct kit_input){bytes, byte * 8}), &target);
     }
     kit_target_done(&target);
 }

@@ -40,6 +40,7 @@ LAYERS = {
     "exporters/template": [API],
     "exporters/stdio": EXPORTER,
     "exporters/clock-hook": [],
+    "exporters/fuzz-hook": [],
     "exporters/loader": None,
     "exporters/process": None,
     "reports": ["sim/base"],
@@ -118,7 +119,8 @@ GROUPS = {
     ],
     "kit": [
         "base/", "os/", "world/spec", "sinks/wire", "exporter_host/", "run/", "scenario/", "sweep/",
-        "sinks/database", "zeebe/formats",
+        "sinks/database", "sinks/services", "sinks/real_sink", "sinks/tcp_proxy", "world/kernel",
+        "zeebe/formats",
     ],
     "cli": [
         "base/", "os/", "judges/", "world/", "sinks/database", "exporter_host/", "run/", "zeebe/",

@@ -30,6 +30,7 @@ BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/
               "sim/zeebe/backup/", "sim/sweep/", "sim/kit/", "sim/cli/", "exporters/faulty/",
               "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
               "sim/sinks/database/", "exporters/clock-hook/", "sim/exporter_host/clock/",
+              "exporters/fuzz-hook/",
               # these read where scratch files go and how much memory a worker gets
               "sim/base/scratch_file.c", "sim/base/limit.c",
               # this reads where observations for tests go

@@ -20,6 +20,8 @@ struct sim_sink {
     struct sim_sink_options options;
     struct sim_stream stream;
     bool down;
+    bool (*gate)(void *ctx);
+    void *gate_ctx;
     wg_time slow;
     struct sim_sink_counters counters;
     wg_position *stored; /* by partition - 1 */
@@ -70,6 +72,15 @@ bool sim_sink_delete_all(struct sim_sink *sink) {
 
 void sim_sink_set_down(struct sim_sink *sink, bool down) { sink->down = down; }
 bool sim_sink_is_down(const struct sim_sink *sink) { return sink->down; }
+void sim_sink_set_gate(struct sim_sink *sink, bool (*fails)(void *ctx), void *ctx) {
+    sink->gate = fails;
+    sink->gate_ctx = ctx;
+}
+
+static bool refuses(const struct sim_sink *sink) {
+    return sink->down || (sink->gate != NULL && sink->gate(sink->gate_ctx));
+}
+
 void sim_sink_set_slow(struct sim_sink *sink, wg_time extra) { sink->slow = extra; }
 
 bool sim_sink_admits(struct sim_sink *sink, wg_time *ret_delay) {
@@ -110,7 +121,7 @@ static void tell(const struct sim_sink_session *session, enum sim_fact_kind kind
 
 bool sim_sink_put(struct sim_sink_session *session, wg_time now, wg_position position,
                   const void *bytes, size_t len) {
-    if (session->sink->down) {
+    if (refuses(session->sink)) {
         session->sink->counters.refusals++;
         return false;
     }
@@ -136,7 +147,7 @@ bool sim_sink_flush(struct sim_sink_session *session, wg_time now, wg_time *spen
         *spent += sim_exponential(&sink->stream, SITE_LATENCY, sink->options.jitter);
     }
     sink->counters.slowed += sink->slow > 0;
-    if (sink->down) {
+    if (refuses(sink)) {
         sink->counters.refusals++;
         return false;
     }

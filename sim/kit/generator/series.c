@@ -11,7 +11,7 @@
 
 enum { SURVEY, BROAD, FIRST_DRAWN }; /* numbers of plans */
 enum { MIX, HISTORY, VALUES, FAULTS, RECORDS, STREAMS };
-enum { STREAM_BYTES = 512, SETTING_BYTES = 32, NAME_BYTES = 64 };
+enum { STREAM_BYTES = 512, NAME_BYTES = 64 };
 enum { LEAST_LAG = 4, NEW_PROCESSES_EVERY = 64 };
 
 struct pending {
@@ -148,30 +148,6 @@ static void draw_next(struct kit_series *series, struct pending *p) {
     } else if (count > 0 && number >= KIT_CARD_PLANS && number % 3 == 0) {
         p->plan.variant = json_array_get(variants, wg_hash_mix(number, 0) % count);
     }
-}
-
-struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_input input,
-                                  bool only_records) {
-    size_t used = input.left < SETTING_BYTES ? input.left : SETTING_BYTES;
-    uint8_t bytes[STREAM_BYTES];
-    struct kit_input head =
-        kit_input_of_seed(wg_hash_bytes(input.bytes, used, 0), bytes, sizeof bytes);
-    struct kit_input rest = {input.bytes + used, input.left - used};
-    struct kit_draw draw = {.target = target};
-    struct kit_history history = kit_draw_history(&draw, KIT_HISTORY_SURVEY, &head);
-    struct kit_plan plan = {.checks_leaks = target->checks_leaks};
-    plan.seed = 1 + kit_choose(&head, 256);
-    plan.records_from = kit_choose(&head, 16);
-    plan.records = target->log_only ? NULL : kit_records_of_input(target, &rest);
-    if (only_records) {
-        return plan;
-    }
-    history.bursts = 3; /* on one broker, because all would share the plugin's globals */
-    history.partitions = kit_one_in(&head, 4) ? 2 : 1;
-    history.has_quirks = kit_one_in(&head, 4);
-    kit_plan_history(target, &history, &plan);
-    kit_draw_faults(&draw, &history, &head, &plan);
-    return plan;
 }
 
 /* --- the series ------------------------------------------------------------------------------- */

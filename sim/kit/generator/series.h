@@ -29,9 +29,4 @@ struct kit_plan kit_series_take(struct kit_series *series, const struct wg_run_r
 /* How many compared values the plans so far have put into records. */
 uint64_t kit_series_hints_used(const struct kit_series *series);
 
-/* For libFuzzer: the first bytes decide the history and the faults, and the rest the records.
- * `only_records` leaves out the `keys`, which screening does not need. */
-struct kit_plan kit_plan_of_input(const struct kit_target *target, struct kit_input input,
-                                  bool only_records);
-
 #endif

@@ -6,6 +6,7 @@
 #include "sim/kit/card_notices.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/summary/card_limits.h"
+#include "sim/kit/summary/guided_summary.h"
 #include "sim/kit/summary/story.h"
 
 #include <stdlib.h>
@@ -15,12 +16,16 @@ static void describe_finding(struct wg_overview *summary, const struct kit_namin
     const struct kit_mark *mark = outcome->finding;
     char *headline = kit_story_headline(naming, mark);
     /* Without a duration, the library's test replays the saved findings. */
-    char *repeat = sim_caller_is_junit() && outcome->saved != NULL
+    char *repeat = mark->repeat == NULL ? NULL
+                   : sim_caller_is_junit() && outcome->saved != NULL
                        ? sim_junit_command(SIM_JUNIT_TEST, "")
                        : sim_must_copy(mark->repeat);
     summary->verdict = mark->verdict == WG_FAILED ? WG_OVERVIEW_FAILED : WG_OVERVIEW_ERROR;
     wg_overview_set_answer(summary, "%s", headline);
-    kit_story_add(summary, naming, mark, repeat, true);
+    kit_story_add(summary, naming, mark, mark->job.scenario != NULL ? repeat : NULL, true);
+    if (outcome->guided->finding.path != NULL) {
+        kit_add_life_story(summary, &outcome->guided->finding, repeat);
+    }
     if (outcome->saved != NULL) {
         wg_overview_add(summary, WG_ROW_PAGE, "saved", "%s",
                         kit_coverage_short_path(outcome->saved));
@@ -49,7 +54,12 @@ static void describe_search(struct wg_overview *summary, const struct cli_bench 
                            has_passed            ? pass
                            : bench->stopped != 0 ? "stopped after"
                                                  : "the exporter could not be checked in",
-                           wg_counted(outcome->runs, "random run").text);
+                           bench->replay != NULL
+                               ? wg_counted(outcome->guided->inputs, "replayed input").text
+                               : wg_counted(outcome->runs, "random run").text);
+    if (bench->replay != NULL) {
+        return;
+    }
     wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not tried", "%s",
                     bench->target.log_only
                         ? "unusual records, and the report card's fault at every kind of operation"
@@ -93,10 +103,8 @@ struct wg_notices kit_search_notices(const struct cli_bench *bench,
 
 static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
                        const struct kit_search_outcome *outcome) {
-    if (outcome->screened_runs > 0) {
-        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "screened",
-                        "%s of the libFuzzer runs had no cluster and no faults",
-                        wg_count(outcome->screened_runs).text);
+    if (outcome->finding == NULL) {
+        kit_add_guidance(summary, bench, outcome->guided, outcome->why_unguided);
     }
     kit_add_known_failures(summary, &bench->known);
     if (bench->target.exporter->assertion != NULL && outcome->finding == NULL) {
@@ -121,7 +129,7 @@ struct wg_overview kit_fuzz_summary(const struct cli_bench *bench,
                 summary.row_count);
     wg_notices_done(&notices);
     add_limits(&summary, bench, outcome);
-    if (outcome->finding == NULL) {
+    if (outcome->finding == NULL && bench->replay == NULL) {
         wg_overview_add(&summary, WG_ROW_ADVICE, "next", "run the report card too: %s",
                         sim_caller_is_junit() ? "a test that returns tests() in place of fuzz()"
                                               : "`waggle plugin test` with the same exporter");

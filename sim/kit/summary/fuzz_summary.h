@@ -3,15 +3,18 @@
 #define SIM_KIT_SUMMARY_FUZZ_SUMMARY_H
 
 #include "reports/overview.h"
+#include "sim/kit/guided/guided.h"
 #include "sim/kit/marks.h"
 #include "sim/kit/plugin.h"
 
 struct kit_search_outcome {
     const struct kit_mark *finding; /* or NULL */
     const char *saved;              /* the file of --save, or NULL */
+    const struct kit_guided *guided;
+    const char *why_unguided;       /* although it is instrumented; or NULL */
     bool has_checked;               /* any run */
     bool is_sink_unseen;
-    uint64_t runs, screened_runs, asserted_runs, unchecked_runs;
+    uint64_t runs, asserted_runs, unchecked_runs;
     const struct wg_notices *notices; /* of its runs */
     const char *why_unchecked; /* of the first such run */
 };

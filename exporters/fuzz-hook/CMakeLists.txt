@@ -1,0 +1,13 @@
+# It is loaded into other programs, so it gets no sanitizer or profiling. The program embeds it.
+foreach(property COMPILE_OPTIONS LINK_OPTIONS)
+  get_directory_property(options ${property})
+  list(FILTER options EXCLUDE REGEX "sanitize|coverage|profile")
+  set_directory_properties(PROPERTIES ${property} "${options}")
+endforeach()
+add_library(wg_fuzz_hook MODULE files.c guidance.c waits.c)
+target_include_directories(wg_fuzz_hook PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_definitions(wg_fuzz_hook PRIVATE _GNU_SOURCE=)
+target_compile_options(wg_fuzz_hook PRIVATE -O2 -fno-omit-frame-pointer -U_FORTIFY_SOURCE -fno-sanitize=all)
+target_link_options(wg_fuzz_hook PRIVATE -s -pthread -fno-sanitize=all)
+target_link_libraries(wg_fuzz_hook PRIVATE ${CMAKE_DL_LIBS})
+wg_link_as_is(wg_fuzz_hook)

@@ -1,0 +1,273 @@
+/* Makes calls on the files of the sink fail, and skips their syncs, since no power is lost. Notes
+ * where descriptors are opened, and keeps connections to a database within its proxy. */
+#include "exporters/fuzz-hook/interpose.h"
+
+#include <errno.h>
+#include <execinfo.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+/* With 64-bit offsets, both names stand for one function. */
+#define ALIAS(name, of)                                                                            \
+    __asm__(".globl " #name "\n.type " #name ", @function\n.set " #name ", " #of);
+
+enum operation { OPEN, WRITE, SYNC, LOCK, RENAME };
+
+/* 0 = this failure spares that operation. A write that is `busy` is only short. */
+static const int errors[WG_OUTAGE_KINDS][RENAME + 1] = {
+    [WG_OUTAGE_DOWN] = {EIO, EIO, EIO, 0, EIO},   [WG_OUTAGE_ERROR] = {EMFILE, EIO, EIO, 0, EIO},
+    [WG_OUTAGE_BUSY] = {0, EAGAIN, 0, EAGAIN, 0}, [WG_OUTAGE_FULL] = {0, ENOSPC, ENOSPC, 0, ENOSPC},
+    [WG_OUTAGE_LOST] = {0, 0, EIO, 0, 0},         [WG_OUTAGE_DENIED] = {EACCES, 0, 0, 0, EACCES},
+    [WG_OUTAGE_GARBLED] = {0, EIO, 0, 0, 0}};
+
+static atomic_bool is_of_sink[WG_HOOK_DESCRIPTORS];
+
+static bool is_sink(int fd) {
+    return fd >= 0 && fd < WG_HOOK_DESCRIPTORS && is_of_sink[fd];
+}
+
+static bool names_sink(int folder, const char *path) {
+    if (!wg_hook.is_active || wg_hook.folder == NULL || path == NULL) {
+        return false;
+    }
+    const char *start = wg_hook.folder, *at = path;
+    while (*start != '\0' && *start == *at) {
+        start++;
+        at++;
+    }
+    return path[0] == '/' ? *start == '\0' : is_sink(folder);
+}
+
+/* Sets errno if it does. */
+static bool fails(enum operation operation) {
+    int error = errors[wg_hook.outage->kind][operation];
+    if (error == 0 || !wg_outage_strikes(wg_hook.outage)) {
+        return false;
+    }
+    errno = error;
+    return true;
+}
+
+static int note_opened(int fd, bool is_in_folder) {
+    if (fd >= 0 && fd < WG_HOOK_DESCRIPTORS) {
+        struct wg_opening *opening = &wg_hook.openings[fd];
+        is_of_sink[fd] = is_in_folder;
+        opening->frame_count =
+            wg_hook.traces_descriptors ? backtrace(opening->frames, WG_HOOK_FRAMES) : 0;
+    }
+    return fd;
+}
+
+/* --- descriptors ------------------------------------------------------------------------------ */
+
+/* A plugin may fall back to the user's own database when the given one fails. */
+static bool is_other_database(int folder, const char *path) {
+    FIND_REAL(openat)
+    static const char magic[] = "SQLite format 3";
+    char head[sizeof magic] = "";
+    struct stat info;
+    bool is_file = fstatat(folder, path, &info, 0) == 0 && S_ISREG(info.st_mode);
+    int fd = is_file ? real(folder, path, O_RDONLY | O_CLOEXEC) : -1;
+    bool is_database = fd >= 0 && read(fd, head, sizeof head) > 0;
+    for (size_t i = 0; i < sizeof magic; i++) {
+        is_database &= head[i] == magic[i];
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return is_database;
+}
+
+static int open_in(int folder, const char *path, int flags, va_list more) {
+    FIND_REAL(openat)
+    bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
+    mode_t mode = has_mode ? va_arg(more, mode_t) : 0;
+    bool is_in_folder = names_sink(folder, path);
+    if (is_in_folder && fails(OPEN)) {
+        return -1;
+    }
+    if (!is_in_folder && wg_hook.guards_databases && (flags & O_ACCMODE) != O_RDONLY &&
+        is_other_database(folder, path)) {
+        errno = EACCES;
+        return -1;
+    }
+    return note_opened(real(folder, path, flags, mode), is_in_folder);
+}
+
+EXPORTED int openat(int folder, const char *path, int flags, ...) {
+    va_list more;
+    va_start(more, flags);
+    int fd = open_in(folder, path, flags, more);
+    va_end(more);
+    return fd;
+}
+ALIAS(openat64, openat)
+
+EXPORTED int open(const char *path, int flags, ...) {
+    va_list more;
+    va_start(more, flags);
+    int fd = open_in(AT_FDCWD, path, flags, more);
+    va_end(more);
+    return fd;
+}
+ALIAS(open64, open)
+
+EXPORTED int close(int fd) {
+    FIND_REAL(close)
+    if (is_sink(fd)) {
+        is_of_sink[fd] = false;
+    }
+    return real(fd);
+}
+
+/* How much of a write takes effect; -1 if it fails. A disk fills up in the middle of one. */
+static ssize_t writable(int fd, size_t len) {
+    if (!is_sink(fd) || !fails(WRITE)) {
+        return (ssize_t)len;
+    }
+    bool is_short = errno == EAGAIN || (errno == ENOSPC && wg_hook.outage->left % 2 == 1);
+    return is_short ? (ssize_t)(len - len / 2) : -1;
+}
+
+EXPORTED ssize_t write(int fd, const void *bytes, size_t len) {
+    FIND_REAL(write)
+    ssize_t part = writable(fd, len);
+    return part == -1 ? -1 : real(fd, bytes, (size_t)part);
+}
+
+EXPORTED ssize_t pwrite(int fd, const void *bytes, size_t len, off_t at) {
+    FIND_REAL(pwrite)
+    ssize_t part = writable(fd, len);
+    return part == -1 ? -1 : real(fd, bytes, (size_t)part, at);
+}
+ALIAS(pwrite64, pwrite)
+
+EXPORTED ssize_t writev(int fd, const struct iovec *parts, int count) {
+    FIND_REAL(writev)
+    return writable(fd, 1) == -1 ? -1 : real(fd, parts, count);
+}
+
+EXPORTED int fsync(int fd) {
+    FIND_REAL(fsync)
+    return is_sink(fd) ? -(int)fails(SYNC) : real(fd);
+}
+
+EXPORTED int fdatasync(int fd) {
+    FIND_REAL(fdatasync)
+    return is_sink(fd) ? -(int)fails(SYNC) : real(fd);
+}
+
+EXPORTED int rename(const char *from, const char *to) {
+    FIND_REAL(rename)
+    return names_sink(AT_FDCWD, to) && fails(RENAME) ? -1 : real(from, to);
+}
+
+EXPORTED int fcntl(int fd, int command, ...) {
+    FIND_REAL(fcntl)
+    va_list more;
+    va_start(more, command);
+    struct flock *argument = va_arg(more, void *);
+    va_end(more);
+    bool locks = (command == F_SETLK || command == F_OFD_SETLK) && argument->l_type == F_WRLCK;
+    return locks && is_sink(fd) && fails(LOCK) ? -1 : real(fd, command, argument);
+}
+ALIAS(fcntl64, fcntl)
+
+/* --- streams ---------------------------------------------------------------------------------- */
+
+EXPORTED FILE *fopen(const char *path, const char *mode) {
+    FIND_REAL(fopen)
+    bool is_in_folder = names_sink(AT_FDCWD, path);
+    FILE *stream = is_in_folder && fails(OPEN) ? NULL : real(path, mode);
+    if (stream != NULL) {
+        note_opened(fileno(stream), is_in_folder);
+    }
+    return stream;
+}
+ALIAS(fopen64, fopen)
+
+/* The C library writes without calling `write` by its name, so a limit on the size of files makes
+ * the kernel fail it. Returns the error to report, or 0. */
+static int begin_failing(FILE *stream, struct rlimit *ret_usual) {
+    if (stream == NULL || !wg_hook.is_active || !is_sink(fileno(stream)) ||
+        wg_hook.outage->kind == WG_OUTAGE_BUSY || !fails(WRITE)) {
+        return 0;
+    }
+    int error = errno;
+    getrlimit(RLIMIT_FSIZE, ret_usual);
+    ret_usual->rlim_cur = ret_usual->rlim_max; /* another thread may have lowered it */
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){0, ret_usual->rlim_max});
+    return error;
+}
+
+static void end_failing(int error, const struct rlimit *usual) {
+    if (error != 0) {
+        setrlimit(RLIMIT_FSIZE, usual);
+        errno = error;
+    }
+}
+
+EXPORTED size_t fwrite(const void *bytes, size_t size, size_t count, FILE *stream) {
+    FIND_REAL(fwrite)
+    struct rlimit usual;
+    int error = begin_failing(stream, &usual);
+    size_t written = real(bytes, size, count, stream);
+    end_failing(error, &usual);
+    return written;
+}
+
+EXPORTED int fflush(FILE *stream) {
+    FIND_REAL(fflush)
+    struct rlimit usual;
+    int error = begin_failing(stream, &usual), result = real(stream);
+    end_failing(error, &usual);
+    return result;
+}
+
+EXPORTED int fclose(FILE *stream) {
+    FIND_REAL(fclose)
+    struct rlimit usual;
+    int error = begin_failing(stream, &usual), fd = fileno(stream);
+    if (is_sink(fd)) {
+        is_of_sink[fd] = false;
+    }
+    int result = real(stream);
+    end_failing(error, &usual);
+    return result;
+}
+
+/* --- sockets ---------------------------------------------------------------------------------- */
+
+EXPORTED int socket(int family, int type, int protocol) {
+    FIND_REAL(socket)
+    return note_opened(real(family, type, protocol), false);
+}
+
+/* Only the proxy leads to the run's database. Directly, the plugin could reach the user's own. */
+EXPORTED int guarded_connect(int fd, const struct sockaddr *address,
+                             socklen_t len) __asm__("connect");
+int guarded_connect(int fd, const struct sockaddr *address, socklen_t len) {
+    static int (*real)(int, const void *, socklen_t);
+    struct sockaddr_in to = {0};
+    *(void **)&real = dlsym(RTLD_NEXT, "connect");
+    memcpy(&to, address, len < sizeof to ? len : sizeof to); /* IPv6 has its port there too */
+    bool is_inet = to.sin_family == AF_INET || to.sin_family == AF_INET6;
+    if (wg_hook.server_port == 0 ||
+        (to.sin_family != AF_UNIX && !(is_inet && ntohs(to.sin_port) == wg_hook.server_port))) {
+        return real(fd, address, len);
+    }
+    if (to.sin_family != AF_INET) {
+        errno = ECONNREFUSED;
+        return -1;
+    }
+    to.sin_port = htons(wg_hook.proxy_port);
+    to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    return real(fd, &to, sizeof to);
+}

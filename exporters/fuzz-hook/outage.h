@@ -1,0 +1,40 @@
+/* A failure of the sink while a plugin is fuzzed. It is in shared memory, because whoever carries
+ * out an operation asks it: the hook, the default sink, or the server in the parent process. */
+#ifndef WG_FUZZ_HOOK_OUTAGE_H
+#define WG_FUZZ_HOOK_OUTAGE_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/* What each means for each kind of sink is in docs/reference/fuzzing.md. */
+enum wg_outage_kind {
+    WG_OUTAGE_DOWN,
+    WG_OUTAGE_ERROR,
+    WG_OUTAGE_BUSY,
+    WG_OUTAGE_FULL,
+    WG_OUTAGE_LOST,
+    WG_OUTAGE_DENIED,
+    WG_OUTAGE_GARBLED,
+    WG_OUTAGE_KINDS
+};
+
+struct wg_outage {
+    atomic_bool is_armed; /* configure and destroy meet no failures */
+    atomic_int kind;      /* enum wg_outage_kind */
+    atomic_int spared;    /* operations that still succeed */
+    atomic_int left;      /* operations that then fail */
+    atomic_uint hits;
+};
+
+/* Counts one operation, and returns whether it fails. */
+static inline bool wg_outage_strikes(struct wg_outage *outage) {
+    if (!outage->is_armed || outage->left <= 0 || outage->spared-- > 0) {
+        return false;
+    }
+    outage->left--;
+    outage->hits++;
+    return true;
+}
+
+#endif

@@ -1,0 +1,18 @@
+/* Changes single fields of a record, within their domains (domain.h). */
+#ifndef SIM_KIT_GUIDED_FIELDS_H
+#define SIM_KIT_GUIDED_FIELDS_H
+
+#include "exporters/fuzz-hook/hook.h"
+#include "sim/kit/input.h"
+
+#include <jansson.h>
+
+/* Both return whether they have changed the record. `protocol` is that of its version's traits. */
+bool kit_edit_any_field(json_t *record, uint32_t protocol, struct kit_input *random);
+/* Puts the value that the plugin has looked for into a field that holds what it got instead. With
+ * `may_guess`, any field of that type will do. */
+bool kit_edit_compared_field(json_t *record, uint32_t protocol,
+                             const struct wg_comparison *compared, bool may_guess,
+                             struct kit_input *random);
+
+#endif

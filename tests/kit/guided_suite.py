@@ -1,0 +1,210 @@
+"""`waggle fuzz` with libFuzzer, on the plugins in tests/native. Each search is bounded by a number
+of inputs, with a fixed seed."""
+
+import functools
+import subprocess
+import tempfile
+import xml.etree.ElementTree as ElementTree
+from pathlib import Path
+
+from bench import ROOT, SCRATCH, WAGGLE, Bench, built, cases, full_tier
+
+NATIVE = ROOT / "tests/native"
+SQLITE = ("--database", "sqlite", "--args", 'path: "${sink.database}"')
+POSTGRESQL = ("--database", "postgresql", "--schema", NATIVE / "with_libpq.sql")
+POSTGRESQL += ("--args", 'url: "${sink.url}"')
+FILES = ("--args", 'folder: "${run.folder}"', "--contents", "cat ${run.folder}/*.ndjson")
+LIBRARIES = {"ledger.c": "sqlite3", "with_libpq.c": "libpq", "with_libcurl.c": "libcurl"}
+
+
+def output_of(*command):
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
+
+
+@functools.cache
+def instrumented(source, bug="none", *more):
+    """With the flags of `pkg-config waggle-fuzz`."""
+    (builtins,) = output_of("clang", "--rtlib=compiler-rt", "-print-libgcc-file-name")
+    libfuzzer = builtins.replace("clang_rt.builtins", "clang_rt.fuzzer_no_main")
+    plugin = Path(tempfile.mkdtemp(prefix="a b", dir=SCRATCH)) / "libmine.so"
+    flags = ["-fsanitize=fuzzer-no-link,address,undefined", "-fno-sanitize-recover=all", "-g", "-w"]
+    flags += ["-fno-omit-frame-pointer", "-shared-libasan", f"-Wl,-rpath,{Path(builtins).parent}"]
+    flags += ["-Wl,-u,LLVMFuzzerRunDriver", libfuzzer, "-lstdc++", "-lm", f"-DBUG={bug}", *more]
+    libraries = {"jansson", LIBRARIES.get(source, "jansson")}
+    flags += output_of("pkg-config", "--cflags", "--libs", *libraries)
+    command = ["clang", "-fPIC", "-shared", f"-I{ROOT}/engine/include", NATIVE / source]
+    subprocess.run([*command, *flags, "-o", plugin], check=True)
+    return plugin
+
+
+def place_of(source, bug):
+    lines = (NATIVE / source).read_text().splitlines()
+    return {f"{source}:{n}" for n, line in enumerate(lines, 1) if f"/* {bug} */" in line}
+
+
+class Guided(Bench):
+    def fuzz(self, code, inputs, *words, shrink="off"):
+        limits = ("--runs", inputs, "--time", "25m", "-j", 1, "--shrink", shrink)
+        return self.json(code, "fuzz", *words, *limits, "--out", "out")
+
+    def passes(self, inputs, *words):
+        result = self.fuzz(0, inputs, *words)
+        self.assertGreater(result["libfuzzer_runs"], inputs * 0.9)
+        self.assertGreater(result["inputs_with_failures"], inputs / 8)
+        self.assertGreater(result["coverage"]["reached_lines"], result["coverage"]["lines"] * 0.7)
+        return result
+
+    def expect_line(self, result, source, bug, error):
+        evidence = result["finding"]["evidence"]
+        self.assertIn(error, evidence["error"])
+        self.assertIn(evidence["place"].split(",")[0], place_of(source, bug))
+
+    def finds(self, inputs, source, bug, error, *words):
+        result = self.fuzz(1, inputs, instrumented(source, bug), *words)
+        self.expect_line(result, source, bug, error)
+        return result
+
+
+class WithSqlite(Guided):
+    def test_a_correct_plugin_is_guided_and_passes(self):
+        plugin = instrumented("ledger.c")
+        self.assertEqual(self.json(0, "plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
+        result = self.passes(600, plugin, *SQLITE)
+        self.assertLess(result["screened_runs"], result["libfuzzer_runs"])
+
+    def test_borrowed(self):
+        self.finds(300, "ledger.c", "borrowed", "heap-use-after-free", *SQLITE)
+
+    def test_leak(self):
+        self.need_leak_sanitizer()
+        self.finds(300, "ledger.c", "leak", "memory leak", *SQLITE)
+
+    def test_closed(self):
+        self.finds(300, "ledger.c", "closed", "heap-use-after-free", *SQLITE)
+
+    def test_overflow(self):
+        self.finds(20000, "ledger.c", "overflow", "stack-buffer-overflow", *SQLITE)
+
+    def test_magic(self):
+        self.finds(20000, "ledger.c", "magic", "stack-buffer-overflow", *SQLITE)
+
+    def test_early(self):
+        finding = self.fuzz(1, 400, instrumented("ledger.c", "early"), *SQLITE)["finding"]
+        self.assertEqual(finding["invariant"], "ack-soundness")
+
+
+class WithDefaultSink(Guided):
+    def ledger(self, bug):
+        return instrumented("ledger.c", bug, "-DHOST_SINK")
+
+    def test_a_crash_is_never_dismissed(self):
+        result = self.fuzz(1, 300, self.ledger("borrowed"))
+        self.expect_line(result, "ledger.c", "borrowed", "heap-use-after-free")
+
+    def test_a_compared_name_is_found_minimised_repeated_and_saved(self):
+        words = ("--save", "kept", "--junit", "fuzz.xml")
+        result = self.fuzz(1, 20000, self.ledger("overflow"), *words, shrink="10m")
+        self.expect_line(result, "ledger.c", "overflow", "stack-buffer-overflow")
+        _, step = (self.folder / result["finding"]["input"]).read_text().splitlines()
+        self.assertIn('"name":"customerIban"', step)
+        failure = ElementTree.parse(self.folder / "fuzz.xml").find(".//failure")
+        self.assertIn("stack-buffer-overflow", failure.text)
+        self.assertIn("stack-buffer-overflow", self.shell(1, result["finding"]["repeat"]).stdout)
+        fixed = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
+        self.assertIn("1 replayed input", self.waggle(0, "fuzz", fixed, "--replay", "kept").stdout)
+
+    def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
+        (self.folder / "kept").mkdir()
+        (self.folder / "kept/first-0").write_bytes(bytes(range(256)))
+        words = ("--corpus", "kept", "--runs", 400, "-j", 2)
+        self.assertGreater(self.json(0, "fuzz", self.ledger("none"), *words)["libfuzzer_runs"], 390)
+        files = sorted(self.folder.glob("kept/*"))
+        result = self.json(0, "fuzz", self.ledger("none"), "--replay", "kept")
+        self.assertEqual(result["libfuzzer_runs"], len(files))
+        self.assertEqual(sorted(self.folder.glob("kept/*")), files)
+        old = self.json(0, "fuzz", self.ledger("none"), "--replay", "kept/first-0")
+        self.assertGreater(old["libfuzzer_records"], 0)
+
+    def test_debug_stops_in_the_plugin(self):
+        life = 'waggle-life 1\nfail down 0 9\nrecord {"valueType":"JOB","intent":"CREATED"}\n'
+        (self.folder / "a.life").write_text(life)
+        line = f"'{WAGGLE}' fuzz '{self.ledger('closed')}' --replay a.life --debug </dev/null"
+        said = self.shell(1, line).stdout
+        if "ptrace" in said:
+            self.skipTest("platform: gdb cannot trace")
+        self.assertRegex(said, r"#\d+ .* in drop_rows \(l=0x")
+
+    def test_the_users_records_seed_the_corpus(self):
+        record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'
+        records = f"records: [{{ json: '{record}' }}]"
+        target = self.scenario(f"path: '{self.ledger('magic')}'", records)
+        self.expect_line(self.fuzz(1, 80, target), "ledger.c", "magic", "stack-buffer-overflow")
+
+    def test_a_plugin_without_instrumentation_gets_the_flags(self):
+        plain = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
+        said = self.waggle(0, "fuzz", plain, "--runs", 2).stdout
+        self.assertRegex(said, "(?s)not guided.*pkg-config --cflags --libs waggle-fuzz")
+
+    def test_an_invalid_input_is_located(self):
+        (self.folder / "a.life").write_text("waggle-life 1\nwait 1\nfail somehow\n")
+        said = self.waggle(2, "fuzz", self.ledger("none"), "--replay", "a.life").stderr
+        self.assertIn("a.life: line 3: expected `fail down|", said)
+
+
+class WithGlobals(Guided):
+    def search(self, code, inputs, bug, *words):
+        args = f"{{ url: {bug}, password: made-up-marker }}"
+        return self.fuzz(code, inputs, instrumented("with_globals.c"), "--args", args, *words)
+
+    def test_a_correct_plugin_passes_and_its_secrets_are_masked(self):
+        self.search(0, 300, "none")
+        self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
+        for path in filter(Path.is_file, self.folder.glob("out/**/*")):
+            self.assertNotIn(b"made-up-marker", path.read_bytes(), path)
+
+    def test_a_crash_that_does_not_recur_is_a_flaky_failure(self):
+        result = self.search(1, 300, "flaky")
+        self.expect_line(result, "with_globals.c", "flaky", "assertion")
+        self.assertIn("flaky: failed 1 of 4", result["headline"])
+
+    def test_a_hang_has_its_line(self):
+        result = self.search(1, 300, "hang", "--run-timeout", "3s")
+        self.assertEqual(result["finding"]["invariant"], "plugin-hang")
+        self.assertIn("in store", result["finding"]["evidence"]["place"])
+
+    def test_the_cluster_finds_a_record_that_is_lost_behind_a_name(self):
+        finding = self.search(1, 20000, "dropped")["finding"]
+        self.assertIn("new-coverage", finding["scenario"])
+        self.assertIn("audit", (self.folder / finding["scenario"]).read_text())
+
+
+class WithLibraries(Guided):
+    def webhook(self, bug):
+        exporter = f"path: '{instrumented('with_libcurl.c', bug)}', isolate: process, "
+        exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"
+        return self.scenario(exporter, "services: [{ id: hook, type: receiver }]")
+
+    def test_libcurl(self):
+        self.passes(150, self.webhook("none"))
+        result = self.fuzz(1, 300, self.webhook("long_response"))
+        self.expect_line(result, "with_libcurl.c", "long_response", "stack-buffer-overflow")
+
+    def test_libpq(self):
+        self.passes(60, instrumented("with_libpq.c"), *POSTGRESQL)
+        self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
+
+    def test_a_thread_and_files(self):
+        self.passes(150, instrumented("with_thread.cpp"), *FILES)
+        self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
+
+    @full_tier
+    def test_leaks_in_libraries_and_a_bug_on_another_thread(self):
+        self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)
+        self.need_leak_sanitizer()
+        self.finds(300, "with_libpq.c", "lost_result", "memory leak", *POSTGRESQL)
+        result = self.fuzz(1, 300, self.webhook("lost_headers"))
+        self.expect_line(result, "with_libcurl.c", "lost_headers", "memory leak")
+
+
+if __name__ == "__main__":
+    cases.main()

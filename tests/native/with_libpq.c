@@ -1,0 +1,53 @@
+/* Stores events in PostgreSQL. -DBUG=NAME plants the bug on the line with that comment. */
+#include "batching.h"
+
+#include <libpq-fe.h>
+
+enum { none, lost_result, stale_message };
+#ifndef BUG
+#define BUG none
+#endif
+
+static void disconnect(struct batch *batch) {
+    PQfinish(batch->client);
+    batch->client = NULL;
+}
+
+static int execute(struct batch *batch, const char *sql, int count, const char *const *values) {
+    PGconn *db = batch->client;
+    PGresult *result = PQexecParams(db, sql, count, NULL, values, NULL, NULL, 0); /* lost_result */
+    int is_done = PQresultStatus(result) == PGRES_COMMAND_OK;
+    if (is_done || BUG != lost_result) {
+        PQclear(result);
+    }
+    return is_done;
+}
+
+static int insert(struct batch *batch, int index) {
+    char partition[16], position[24];
+    snprintf(partition, sizeof partition, "%d", batch->host->partition_id(batch->ctx));
+    snprintf(position, sizeof position, "%lld", (long long)batch->positions[index]);
+    const char *values[] = {partition, position, batch->documents[index]};
+    return execute(batch, "INSERT INTO events VALUES ($1, $2, $3) ON CONFLICT DO NOTHING", 3,
+                   values);
+}
+
+static int store(struct batch *batch) {
+    batch->client = batch->client != NULL ? batch->client : PQconnectdb(batch->url);
+    int is_done = execute(batch, "BEGIN", 0, NULL);
+    for (int i = 0; is_done && i < batch->count; i++) {
+        is_done = insert(batch, i);
+    }
+    if (is_done && execute(batch, "COMMIT", 0, NULL)) {
+        return 1;
+    }
+    char line[200];
+    const char *message = PQerrorMessage(batch->client);
+    if (BUG == stale_message) {
+        disconnect(batch);
+    }
+    snprintf(line, sizeof line, "write failed: %s", message); /* stale_message */
+    warn(batch, line);
+    disconnect(batch);
+    return 0;
+}

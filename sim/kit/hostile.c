@@ -59,6 +59,7 @@ static const double reals[] = {0.1, -0.0, 1.7976931348623157e308, 5e-324, 1e19};
 struct maker {
     struct kit_input *input;
     uint32_t protocol;
+    bool limits_names;
     size_t long_bytes;
 };
 
@@ -184,7 +185,7 @@ json_t *kit_odd_variable(struct kit_input *input) {
 /* A text or a number, or NULL. */
 static json_t *make_within(struct maker *maker, const struct sim_domain *given, uint8_t kind) {
     struct sim_domain limited = *given, *domain = &limited;
-    if (maker->protocol >= WG_ZEEBE_8_9 && given->ordinary != NULL && given->max == 0) {
+    if (maker->limits_names && given->ordinary != NULL && given->max == 0) {
         limited.max = LONGEST_NAME_FROM_8_9;
     }
     json_t *odd =
@@ -403,7 +404,9 @@ static void vary_head(struct maker *maker, json_t *list, uint8_t record_type) {
 
 static json_t *draw_records(const struct kit_target *target, struct kit_input *input,
                             struct choices types, size_t most) {
-    struct maker maker = {.input = input, .protocol = protocol_of(target)};
+    struct maker maker = {.input = input,
+                          .protocol = protocol_of(target),
+                          .limits_names = target->source->cluster.version >= WG_ZEEBE_8_9};
     json_t *list = json_array();
     while (types.count > 0 && input->left > 0 && json_array_size(list) < most) {
         uint8_t type = choose_of(input, types);

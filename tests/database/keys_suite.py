@@ -158,6 +158,26 @@ def disabled_checks_leave_missing_parents_in_mariadb():
     lacks_parent(jobs("mariadb", REPLACE, first=["SET foreign_key_checks = 0"]))
 
 
+@case
+def texts_partitions_and_deferred_keys_pass_in_postgresql():
+    schema = """CREATE TABLE processes (name text COLLATE "C" PRIMARY KEY);
+        CREATE TABLE elements (ID, process text REFERENCES processes, name text,
+            inside bigint REFERENCES elements, UNIQUE (process, name), UNIQUE (inside, name));
+        CREATE TABLE jobs (job bigint PRIMARY KEY, process text COLLATE "POSIX", element text,
+            element_id bigint REFERENCES elements, FOREIGN KEY (process, element)
+            REFERENCES elements (process, name) DEFERRABLE INITIALLY DEFERRED)
+            PARTITION BY HASH (job);
+        CREATE TABLE all_jobs PARTITION OF jobs FOR VALUES WITH (MODULUS 1, REMAINDER 0)"""
+    created = [
+        "ADD jobs VALUES ({key}, {bpmnProcessId}, {elementId})",
+        "ADD processes VALUES ({bpmnProcessId})",
+        "ADD elements (process, name) VALUES ({bpmnProcessId}, {elementId})",
+        "UPDATE jobs SET element_id = id FROM elements WHERE job = {key} AND name = {elementId}",
+    ]
+    done = run(design(schema, {"JOB.CREATED": created}, "postgresql", faults=[KILL])).passes()
+    assert "element_id->process" in done.errors, done
+
+
 def late_parents(element, **more):
     """The parent comes with a later event, and has a key of two columns, one of them untyped."""
     schema = """CREATE TABLE done (instance INTEGER, element TEXT COLLATE NOCASE,

@@ -14,6 +14,7 @@
 #include "sim/kit/guided/cluster_plan.h"
 #include "sim/kit/hostile.h"
 #include "sim/kit/generator/series.h"
+#include "sim/kit/hostile.h"
 #include "sim/run/run.h"
 #include "sim/scenario/scenario_load.h"
 #include "sim/sinks/model/sample.h"
@@ -200,6 +201,31 @@ static void cases_with_their_own_records_stay_in_the_domains(void **state) {
     }
 }
 
+static size_t longest_drawn_process_id(uint32_t version) {
+    struct kit_target target = recorder(version);
+    size_t longest = 0;
+    for (uint64_t seed = 0; seed < 300; seed++) {
+        uint8_t bytes[KIT_INPUT_MAX];
+        struct kit_input input = kit_input_of_seed(seed, bytes, sizeof bytes);
+        json_t *records = kit_records_of_input(&target, &input);
+        for (size_t i = 0; i < json_array_size(records); i++) {
+            const json_t *value = json_object_get(json_array_get(records, i), "value");
+            size_t len = strlen(kit_text_in(value, "bpmnProcessId"));
+            bool is_ascii = kit_text_in(value, "bpmnProcessId")[0] == 'x';
+            longest = is_ascii && len > longest ? len : longest;
+        }
+        json_decref(records);
+    }
+    kit_target_done(&target);
+    return longest;
+}
+
+static void ids_are_limited_from_8_9(void **state) {
+    (void)state;
+    assert_int_equal(longest_drawn_process_id(WG_ZEEBE_8_8), 65537);
+    assert_int_equal(longest_drawn_process_id(WG_ZEEBE_8_9), 32768);
+}
+
 static void drawn_plans_stay_in_the_domains(void **state) {
     (void)state;
     for (uint64_t seed = 0; seed < 24; seed++) {
@@ -325,6 +351,7 @@ static void values_are_fitted_to_the_edges_of_their_domains(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cases_with_their_own_records_stay_in_the_domains),
+        cmocka_unit_test(ids_are_limited_from_8_9),
         cmocka_unit_test(drawn_plans_stay_in_the_domains),
         cmocka_unit_test(values_from_the_exporters_code_stay_in_the_domains),
         cmocka_unit_test(the_sample_log_stays_in_the_domains),

@@ -43,6 +43,7 @@ nav:
       - reference/database-faults.md
       - reference/tcp-faults.md
       - reference/file-faults.md
+      - reference/native-code.md
       - reference/clock-jumps.md
       - reference/outages.md
   - Simulate a cluster:

@@ -146,7 +146,7 @@ static const struct row {
      false},
     {"plugin-crash", ANY, ANY,
      "A crash terminates the broker. For a program or a JAR, read exporters.txt in the run's "
-     "folder. For a shared object, replay the run with a debugger or a sanitizer.",
+     "folder. For a shared object, use --debug, or build it with -g -fsanitize=address.",
      false},
     {"plugin-hang", ANY, ANY,
      "Make sure that every loop in the call ends, and that every wait has a timeout.", false},
@@ -261,8 +261,7 @@ static const struct row {
      "file.",
      true},
     {"sink-state", "not-approved", ANY,
-     "Run `waggle plugin approve`; then review its files and commit them.",
-     true},
+     "Run `waggle plugin approve`; then review its files and commit them.", true},
     {"sink-state", "blocking-record", ANY,
      "A broker would offer this record for ever. Store it, or skip and acknowledge it.", true},
     {"sink-state", "fails-without-faults", ANY,

@@ -34,6 +34,7 @@ static const struct field {
     FIELD(unacknowledged, STRING),
     FIELD(operations, STRING),
     FIELD(stacks, STRING),
+    FIELD(is_native, FLAG),
     FIELD(record, STRING),
     FIELD(field, STRING),
     FIELD(value, STRING),

@@ -26,7 +26,9 @@ enum wg_stall {
     WG_STALL_KINDS
 };
 
-/* As `released`, if no code of the plugin took part. */
+/* How `error` begins for a leak. */
+#define WG_LEAK_ERROR "memory leak of "
+/* As `released`, for memory that a call has borrowed. */
 #define WG_RELEASED_BY_HOST "by the broker, when the call that lent this memory returned"
 
 /* NULL or 0 = not observed. Secrets are masked. */
@@ -47,6 +49,7 @@ struct wg_evidence {
     char *unacknowledged;              /* the records that it has accepted */
     char *operations;                  /* a line for each fault, with the operations around it */
     char *stacks;
+    bool is_native;               /* it is from the report of a sanitizer, or of a fatal signal */
     char *record, *field, *value; /* that cause the failure; the value is JSON */
     bool passes_without_value;    /* shown by a run; otherwise the error only quotes the value */
     /* What the operations around the fault show. */
@@ -88,6 +91,10 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
                      int priority);
 void wg_add_operations(struct wg_overview *overview, const struct wg_evidence *evidence,
                        int priority);
+/* For a native crash: turns the `run` or `replay` command that repeats it into one that stops in
+ * gdb. `repeat` may be NULL. */
+void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence *evidence,
+                          const char *repeat, int priority);
 /* Whether those rows make this line of the exporter's output redundant. */
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line);
 

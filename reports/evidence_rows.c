@@ -2,6 +2,7 @@
 #include "reports/evidence.h"
 
 #include "reports/overview.h"
+#include "reports/replay_line.h"
 #include "sim/base/text.h"
 
 static const char *or_else(const char *text, const char *otherwise) {
@@ -93,6 +94,22 @@ void wg_add_evidence(struct wg_overview *overview, const struct wg_evidence *evi
 void wg_add_operations(struct wg_overview *overview, const struct wg_evidence *evidence,
                        int priority) {
     add(overview, "sequence", evidence->operations, priority);
+}
+
+void wg_add_debug_command(struct wg_overview *overview, const struct wg_evidence *evidence,
+                          const char *repeat, int priority) {
+    const char *run = strstr(or_else(repeat, ""), " run ");
+    const char *replay = strstr(or_else(repeat, ""), " replay ");
+    const char *verb = run != NULL && (replay == NULL || run < replay) ? run : replay;
+    if (!evidence->is_native || verb == NULL ||
+        strncmp(or_else(evidence->error, ""), WG_LEAK_ERROR, strlen(WG_LEAK_ERROR)) == 0) {
+        return;
+    }
+    const char *rest = strchr(verb + 1, ' ');
+    const char *end = or_else(strstr(rest, WG_ANSWERS_OPTION), rest + strlen(rest));
+    wg_overview_add(overview, WG_ROW_COMMAND, "debug", "%.*s run%.*s --debug", (int)(verb - repeat),
+                    repeat, (int)(end - rest), rest)
+        ->priority = priority;
 }
 
 bool wg_evidence_covers(const struct wg_evidence *evidence, const char *line) {

@@ -183,6 +183,13 @@ const char *wg_finding_advice(const struct wg_run_result *run,
     const struct wg_evidence *evidence = wg_evidence_of(run, violation);
     bool is_loss = strcmp(violation->invariant, "ack-soundness") == 0 ||
                    strcmp(violation->invariant, "export-at-least-once") == 0;
+    if (evidence->released != NULL && strcmp(evidence->released, WG_RELEASED_BY_HOST) == 0) {
+        return "Copy what you keep: a record, and whatever a host function returns, is valid only "
+               "until the call returns.";
+    }
+    if (evidence->is_native && evidence->place != NULL) {
+        return "";
+    }
     if (evidence->stall != WG_STALL_NONE) {
         return advice_on_stall(evidence);
     }

@@ -207,6 +207,8 @@ void wg_add_repeat(struct wg_overview *overview, const struct wg_report *part,
         }
     }
     wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", command.ptr);
+    wg_add_debug_command(overview, wg_evidence_of(run, wg_failure_cause(run)), command.ptr,
+                         WG_ROW_PRIORITY(WG_ROW_ADVICE));
     text_free(&command);
 }
 

@@ -59,6 +59,7 @@ add_subdirectory(artifacts)
 add_subdirectory(unit/feel)
 add_subdirectory(inputs)
 add_subdirectory(kit)
+add_subdirectory(native)
 add_subdirectory(search)
 
 set(root ${PROJECT_SOURCE_DIR})

@@ -19,7 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { NAME_BYTES = 32, BLOCK_BYTES = 65536 };
+enum { NAME_BYTES = 32, BLOCK_BYTES = 65536, MOST_ORIGINS = 1024 };
 
 /* With the number of the process and not as /proc/self: a debugger opens the same name to find the
  * exporter's lines and breakpoints. */
@@ -28,6 +28,22 @@ static void copy_name(int fd, char name[NAME_BYTES]) {
     ssize_t len = readlink("/proc/self", self, sizeof self);
     snprintf(name, NAME_BYTES, "/proc/%.*s/fd/%d", len > 0 ? (int)len : 4, len > 0 ? self : "self",
              fd);
+}
+
+/* By descriptor: the absolute path of the file that was last copied there. */
+static char *origins[MOST_ORIGINS];
+
+static void note_origin(int fd, const char *path) {
+    if (fd < MOST_ORIGINS) {
+        free(origins[fd]);
+        origins[fd] = realpath(path, NULL);
+    }
+}
+
+const char *wg_private_copy_origin(const char *name) {
+    const char *number = strncmp(name, "/proc/", strlen("/proc/")) == 0 ? strrchr(name, '/') : NULL;
+    long fd = number != NULL ? strtol(number + 1, NULL, 10) : 0;
+    return fd > 0 && fd < MOST_ORIGINS && origins[fd] != NULL ? origins[fd] : name;
 }
 
 static bool write_all(int fd, const char *bytes, size_t len) {
@@ -155,6 +171,7 @@ enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_cop
     }
     char name[NAME_BYTES];
     copy_name(fd, name);
+    note_origin(fd, path);
     void *handle = dlopen(name, RTLD_NOW | RTLD_LOCAL);
     if (handle == NULL) {
         loader_error(name, reason, size);

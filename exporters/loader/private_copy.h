@@ -20,6 +20,9 @@ struct wg_private_copy {
 enum wg_loader_code wg_private_copy_load(const char *path, struct wg_private_copy *ret_copy,
                                          char *reason, size_t size);
 void *wg_private_copy_symbol(const struct wg_private_copy *copy, const char *name);
+/* The file that a loaded library is a copy of, or else `name`. May be called in a signal handler.
+ */
+const char *wg_private_copy_origin(const char *name);
 void wg_private_copy_unload(struct wg_private_copy *copy);
 
 #endif

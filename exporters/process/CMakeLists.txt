@@ -1,2 +1,3 @@
 # Exporters in a process of their own: what both sides share, and that process.
-wg_library(wg_exporter_process SOURCES channel.c serve.c http_parcel.c DEPS wg_exporter_loader)
+wg_library(wg_exporter_process SOURCES channel.c serve.c http_parcel.c crash_report.c
+                   sanitizer_setup.c signal_stack.c DEPS wg_exporter_loader)

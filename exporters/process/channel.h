@@ -16,6 +16,7 @@ struct wg_channel {
     uint32_t to_exporters_len, to_host_len;
     uint32_t asleep[2]; /* by enum wg_channel_turn: that side waits and does not look */
     uint32_t waits_at_acknowledge; /* the host may kill the process there */
+    uint32_t wants_release;        /* from the tracer, for gdb; set at any time */
     uint8_t to_exporters[WG_CHANNEL_ROOM];
     uint8_t to_host[WG_CHANNEL_ROOM];
 };

@@ -21,7 +21,8 @@ enum wg_call_kind {
     WG_CALL_TIMER,     /* number in `detail` */
     WG_CALL_CLOSE,
     WG_CALL_ACCEPT, /* as EXPORT */
-    WG_CALL_PURGE
+    WG_CALL_PURGE,
+    WG_CALL_FIND_LEAKS /* returns enum wg_leak_outcome; the process is killed afterwards */
 };
 #define WG_OFFERS_SHIFT 32
 

@@ -7,10 +7,14 @@
  * matter. */
 #include "exporters/process/serve.h"
 
+#include "exporters/loader/gdb_request.h"
+#include "exporters/loader/lending.h"
 #include "exporters/loader/loader.h"
 #include "exporters/process/channel.h"
+#include "exporters/process/crash_report.h"
 #include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
+#include "exporters/process/sanitizer_setup.h"
 #include "sim/base/memory.h"
 
 #include <fcntl.h>
@@ -421,7 +425,7 @@ static int64_t create(struct server *server, const struct wg_call_head *head) {
     ctx->id = copy_text(wg_unpack_text(&server->in));
     ctx->args = copy_text(wg_unpack_text(&server->in));
     ctx->phase = CREATE;
-    ctx->self = ctx->plugin->create(&host_table, ctx);
+    ctx->self = wg_lending_create(&ctx->plugin, &host_table, ctx);
     ctx->phase = OFF;
     return ctx->self != NULL;
 }
@@ -505,6 +509,9 @@ static void serve_call(struct server *server) {
     if (head.kind == WG_CALL_LOAD) {
         last = load(server, &head);
         last.kind = WG_ASK_RETURN;
+    } else if (head.kind == WG_CALL_FIND_LEAKS) {
+        wg_crash_reports_suspend(); /* without the tracer, threads cannot write files any more */
+        last.a = wg_sanitizer_find_leaks();
     } else if (head.kind == WG_CALL_CREATE) {
         last.a = create(server, &head);
     } else if (head.kind == WG_CALL_DESTROY) {
@@ -528,7 +535,7 @@ static int take_doorbell(void) {
     return doorbell;
 }
 
-int wg_serve_exporters(int channel_fd) {
+int wg_serve_exporters(int channel_fd, bool is_debugged) {
     struct server server = {.channel = wg_channel_map(channel_fd), .host = getppid()};
     if (server.channel == NULL) {
         return 2;
@@ -536,6 +543,10 @@ int wg_serve_exporters(int channel_fd) {
     close(channel_fd); /* no program that an exporter starts is to have it */
     server.doorbell = take_doorbell();
     serves = true;
+    wg_crash_reports_enable();
+    if (is_debugged) {
+        wg_gdb_requests_enable(&server.channel->wants_release);
+    }
     server.loader = wg_loader_new();
     server.in = (struct wg_parcel){.bytes = server.channel->to_exporters};
     server.out = (struct wg_parcel){.bytes = server.channel->to_host, .room = WG_CHANNEL_ROOM};

@@ -195,7 +195,8 @@ static const struct cli_option options[] = {
                        CLI_ON_SELECTION, "test, fuzz"},
     [SCENARIO] = {"scenario", 0, "PATH",
                   "Run this scenario, BPMN file or folder of scenarios in place of the usual "
-                  "cases; repeatable", CLI_ON_SELECTION, "test"},
+                  "cases; repeatable",
+                  CLI_ON_SELECTION, "test"},
     [ONLY] = {"only", 0, "NAME,...", "Run only these test cases", CLI_ON_SELECTION, "test"},
     [SKIP] = {"skip", 0, "NAME,...", "Leave out these test cases, and do not draw their inputs",
               CLI_ON_SELECTION, "test, fuzz, approve"},
@@ -227,7 +228,8 @@ static const struct cli_option options[] = {
                      "Records that the exporter may buffer during an outage (default: 20000)",
                      CLI_ON_VERDICT, "test"},
     [DEBUG] = {"debug", 0, NULL,
-               "Make each JVM that exports wait for a debugger (port 5005); no time limits",
+               "Stop a shared object in gdb, or make JVMs wait for a debugger (port 5005); no time "
+               "limits",
                CLI_ON_EXECUTION, "test, fuzz"},
     [HTML] = {"html", 0, "FILE", "File for the HTML report (default: card.html in --out)",
               CLI_ON_OUTPUT, "test"},

@@ -18,6 +18,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/sinks/database/database.h"
 #include "sim/sweep/divergence.h"
+#include "sim/sweep/native_worker.h"
 #include "sim/sweep/provenance.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_size.h"
@@ -207,6 +208,7 @@ static bool load(struct worker *worker, const char *path) {
     sim_diagnostics_done(&diagnostics);
     if (good) {
         cli_use_recorded_load(worker->answers_path, worker->scenario);
+        cli_native_prepare_worker(worker->scenario);
     }
     free(worker->choices_header);
     worker->choices_header = good ? cli_choices_header(worker->scenario, worker->run_dir) : NULL;
@@ -421,6 +423,9 @@ static void run_job(struct worker *worker, enum verb verb, uint64_t seed, const 
     again = again || (verb == TWICE && is_comparable(worker, &result));
     if (status == SIM_RUN_OK && again && verb < RETRY) {
         repeat(worker, &run, &result, folder);
+    }
+    if (files && result.verdict == WG_PASSED && cli_has_shared_object(worker->scenario)) {
+        cli_native_pass_on_report(folder);
     }
     if (files && result.verdict == WG_PASSED && !worker->keep_storage) {
         sim_run_folder_discard(folder);

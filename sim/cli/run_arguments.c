@@ -29,7 +29,8 @@ const struct cli_option cli_run_options[] = {
      CLI_ON_SELECTION},
     {"vary", 0, "KEY=A,B,...",
      "Run the scenario with each value, and compare the figures; repeat it for a grid of up to 4 "
-     "keys and 256 combinations", CLI_ON_SELECTION},
+     "keys and 256 combinations",
+     CLI_ON_SELECTION},
     {"args", 0, "YAML", "Change these args of the scenario's exporter", CLI_ON_EXPORTER},
     {"database", 0, "NAME|URL", "Set sink.database of the scenario's exporter", CLI_ON_EXPORTER},
     {"schema", 0, "PATH", "Set sink.schema of the scenario's exporter", CLI_ON_EXPORTER},
@@ -58,7 +59,8 @@ const struct cli_option cli_run_options[] = {
      "Report a hang if virtual time does not advance for this much wall time (default: 30s)",
      CLI_ON_EXECUTION},
     {"debug", 0, NULL,
-     "Make each JVM that exports wait for a debugger (port 5005); no time limits, one worker",
+     "Stop a shared object in gdb, or make JVMs wait for a debugger (port 5005); no time limits, "
+     "one worker",
      CLI_ON_EXECUTION},
     {"format", 0, "human|json|ndjson", "Format of the standard output (default: human)",
      CLI_ON_OUTPUT},
@@ -78,12 +80,14 @@ const struct cli_option cli_run_options[] = {
      CLI_ON_OUTPUT},
     {"coverage", 0, NULL,
      "Count records by type and intent, rejections, and element states, and show what was excused "
-     "in the simulated engine", CLI_ON_WAGGLE},
+     "in the simulated engine",
+     CLI_ON_WAGGLE},
     {"list-unreached", 0, NULL,
      "List the faults, coverage points and invariants that no run reached", CLI_ON_WAGGLE},
     {"require-reached", 0, NULL,
      "Fail if a fault, coverage point or invariant was never exercised (see `waggle list "
-     "--situations`)", CLI_ON_WAGGLE},
+     "--situations`)",
+     CLI_ON_WAGGLE},
     {"require-complete", 0, NULL,
      "Fail if a run was skipped, a step failed, or the nemesis injected nothing", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
@@ -103,7 +107,8 @@ const struct cli_option cli_run_options[] = {
      CLI_ON_SELECTION},
     {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
      "Version of Zeebe with which every cluster starts (default: drawn, or the oldest that has the "
-     "BPMN file's elements)", CLI_ON_SELECTION},
+     "BPMN file's elements)",
+     CLI_ON_SELECTION},
     {"print", 0, NULL,
      "Print the scenario that --seed draws instead of running it; its BPMN files go to --out",
      CLI_ON_SELECTION},

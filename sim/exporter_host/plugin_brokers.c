@@ -146,6 +146,10 @@ void sim_plugin_port_beside(struct sim_plugin_port *port, wg_node_id process, wg
 
 /* A JVM that survives an imitated kill must not reach its sink any more. */
 static void kill_process(struct sim_plugin_port *port, struct sim_plugin_broker *broker) {
+    if (!port->over && port->leak_outcome != WG_LEAKS_FOUND) {
+        uint8_t outcome = (uint8_t)sim_plugin_process_find_leaks(broker->process);
+        port->leak_outcome = outcome > port->leak_outcome ? outcome : port->leak_outcome;
+    }
     sim_plugin_process_kill(broker->process);
     for (uint32_t i = 0; i < port->options.exporter_count; i++) {
         sim_door_stop_listening(&broker->doors[i]);

@@ -1,6 +1,7 @@
 /* The start and end of an exporter's instance (plugin_instance.h). */
 #include "sim/exporter_host/plugin_instance.h"
 
+#include "exporters/loader/lending.h"
 #include "sim/base/limit.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
@@ -56,7 +57,9 @@ void sim_instance_check_memory(const struct wg_exporter_ctx *ctx, int32_t answer
 bool sim_instance_create(struct wg_exporter_ctx *ctx) {
     ctx->phase = SIM_IN_CREATE;
     errno = 0;
-    ctx->self = ctx->plugin->create(sim_plugin_host(), ctx);
+    bool is_loaded_here = ctx->port->exporters[ctx->exporter].spec.path != NULL && !ctx->process;
+    ctx->self = is_loaded_here ? wg_lending_create(&ctx->plugin, sim_plugin_host(), ctx)
+                               : ctx->plugin->create(sim_plugin_host(), ctx);
     sim_instance_check_memory(ctx, ctx->self == NULL ? WG_EXPORTER_RETRY : WG_EXPORTER_OK);
     ctx->phase = SIM_IN_OFF;
     return ctx->self != NULL;

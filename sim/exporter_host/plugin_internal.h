@@ -70,6 +70,7 @@ struct sim_plugin_port {
     uint32_t broker_count;
     uint64_t injected_errors, resources_checked;
     uint64_t acknowledgements; /* of new positions, by the first exporter */
+    uint8_t leak_outcome; /* enum wg_leak_outcome: the highest of all isolated processes */
     bool has_real_clocks;
     struct sim_contract_counters contract;
     struct wg_env json_env; /* memory of `json` */

@@ -6,6 +6,7 @@
 #include "sim/kit/hostile.h"
 #include "sim/kit/single_runs.h"
 #include "sim/os/files.h"
+#include "sim/run/sanitizer.h"
 
 #include <inttypes.h>
 
@@ -111,10 +112,19 @@ static json_t *leaks_keys(const struct kit_case *test, const struct kit_target *
 
 static void decide_leaks(struct kit_mark *mark, const struct kit_case *test,
                          const struct kit_target *target) {
-    const char *checked = target->checks_leaks ? "memory, threads and open files"
-                                               : "threads and open files, but not memory";
+    const struct wg_run_result *run = &mark->job.result;
+    bool has_checked = target->checks_leaks;
+    for (uint32_t i = 0; i < run->not_checked_count; i++) {
+        has_checked &= strcmp(run->not_checked[i].reason, SIM_LEAKS_NOT_CHECKED) != 0;
+    }
     kit_decide(mark, test, target);
-    kit_mark_add_to_pass(mark, cli_text("; checked %s", checked));
+    bool is_native = target->exporter->path != NULL && target->exporter->program_json == NULL;
+    if (mark->verdict == WG_PASSED && is_native && !has_checked) {
+        kit_mark_not_tested(mark, SIM_LEAKS_NOT_CHECKED, NULL);
+    }
+    kit_mark_add_to_pass(
+        mark, cli_text("; checked %s", has_checked ? "memory, threads and open files"
+                                                   : "threads and open files, but not memory"));
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -425,8 +435,9 @@ static const struct kit_case rows[] = {
      .expected = "releases its resources when it is closed, also after failed calls",
      .limits = "Ten instances are closed in one process, most of them after the sink has failed. "
                "Threads and file descriptors leak if their number grows five times and never "
-               "falls, so a pool that is created once passes. Memory is checked only in shared "
-               "objects that are not isolated, with LeakSanitizer (`liblsan0`).",
+               "falls, so a pool that is created once passes. The memory of a shared object is "
+               "checked with LeakSanitizer (`liblsan0`), and that of other exporters by "
+               "`memory-growth`.",
      .yaml = "close: check\n"
              "faults:\n"
              "  - { at: 3s, fault: sink.down, for: 3s }\n"

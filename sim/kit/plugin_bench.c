@@ -238,7 +238,7 @@ static bool make_folder(struct cli_bench *bench) {
 static int bring_sanitizer(struct cli_bench *bench) {
     struct kit_target *target = &bench->target;
     struct sim_exporter_options exporter = *target->exporter;
-    bool leaks = kit_target_is_in_process(target) && !bench->ignores_leaks;
+    bool leaks = kit_target_is_in_process(target) && !bench->ignores_leaks && !bench->debug;
     struct sim_scenario alone = {.path = target->source->path,
                                  .secrets = target->source->secrets,
                                  .exporters = &exporter,
@@ -248,7 +248,9 @@ static int bring_sanitizer(struct cli_bench *bench) {
     int status =
         cli_announce_foreign(&(struct cli_selection){.scenarios = &list, .count = 1}, false);
     target->ignores_leaks = bench->ignores_leaks;
-    target->checks_leaks = leaks && cli_can_find_leaks();
+    bool is_isolated_object = exporter.isolated != 0 && exporter.program_json == NULL;
+    target->checks_leaks = is_isolated_object ? !bench->ignores_leaks /* its runs will tell */
+                                              : leaks && cli_can_find_leaks();
     bench->has_libfuzzer = kit_target_is_shared_object(target) &&
                            cli_plugin_names(exporter.path, "LLVMFuzzerRunDriver");
     return status;

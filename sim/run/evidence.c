@@ -4,6 +4,7 @@
 #include "reports/evidence.h"
 #include "reports/failure.h"
 #include "sim/exporter_host/clock/waiter.h"
+#include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
@@ -94,10 +95,11 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
     const struct wg_result_violation *cause = wg_failure_cause(result);
     const struct sim_run_folder *folder = c->run->folder;
     const struct sim_observer *observer = NULL;
-    const char *of_reference = "";
+    const char *of_reference = "", *path = NULL;
     for (uint32_t i = 0; cause != NULL && i < c->scenario->exporter_count; i++) {
         if (cause->exporter != NULL && strcmp(cause->exporter, c->plugins.exporters[i].id) == 0) {
             observer = c->plugins.exporters[i].observer;
+            path = c->plugins.exporters[i].path;
             of_reference = sim_storage_checks_evidence(c->plugins.storage_checks, i);
         }
     }
@@ -112,6 +114,11 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
     if (folder->printed >= 0) {
         sim_masked_pipe_flush(folder->masked);
         sim_evidence_add_printed(result, c->run->output_dir);
+    }
+    if (folder->printed >= 0 && strcmp(cause->reason, "leak") == 0) { /* for the recording */
+        char *output = sim_read_printed(folder->printed);
+        sim_evidence_add_native(result->evidence, output, path);
+        free(output);
     }
     if (!folder->replays) {
         char *json = wg_evidence_to_text(result->evidence);

@@ -1,25 +1,60 @@
 /* Leaks are looked for at the end of a run, while all that the simulator has is still in use: what
- * nothing points to then, a plugin has lost. */
+ * nothing points to then, a plugin has lost. Isolated ones were checked when their processes ended.
+ */
 #include "sim/run/sanitizer.h"
 
+#include "exporters/loader/debugger.h"
+#include "sim/exporter_host/plugin_internal.h"
 #include "sim/run/cluster/cluster.h"
 
-void sim_sanitizer_judge(struct sim_cluster *c) {
+static enum wg_leak_outcome find_leaks_here(const struct sim_cluster *c) {
+    /* It stops the process as a debugger does, so there cannot be both. */
+    return c->run->until_traps || wg_debugger_is_enabled() ? WG_LEAKS_UNCHECKED
+                                                           : wg_sanitizer_find_leaks();
+}
+
+/* Recordings of earlier releases have no outcome. */
+static enum wg_leak_outcome isolated_leaks(struct sim_plugin_port *port) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    enum sim_tape_kind kind;
+    const uint8_t *bytes;
+    size_t len;
+    if (!sim_plugin_tape_replays(tape)) {
+        sim_plugin_tape_put(tape, SIM_TAPE_LEAK_OUTCOME, &port->leak_outcome, 1);
+    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_LEAK_OUTCOME) &&
+               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == 1) {
+        port->leak_outcome = bytes[0];
+    }
+    return (enum wg_leak_outcome)port->leak_outcome;
+}
+
+/* The shared objects of one process share their heap, so one of several cannot be blamed. */
+static void judge(struct sim_cluster *c, bool is_isolated) {
     struct sim_violation violation = {
         .invariant = "plugin-memory",
         .blame = SIM_BLAME_PLUGIN,
         .at = c->now,
-        .message = "memory leak: an allocation is unreachable and was not freed (LeakSanitizer "
-                   "prints its stack trace on standard error)"};
+        .message = "memory leak: an allocation is unreachable and was not freed"};
     uint32_t plugins = 0;
     for (uint32_t i = 0; i < c->scenario->exporter_count; i++) {
-        if (c->scenario->exporters[i].path != NULL && c->scenario->exporters[i].isolated == 0) {
+        const struct sim_exporter_options *exporter = &c->scenario->exporters[i];
+        if (exporter->path != NULL && exporter->program_json == NULL &&
+            (exporter->isolated != 0) == is_isolated) {
             violation.exporter = plugins++ == 0 ? (int32_t)i : -1;
         }
     }
-    /* It stops the process as a debugger does, so there cannot be both. */
-    bool possible = sim_sanitizer_is_loaded() && !c->run->until_traps;
-    if (plugins > 0 && possible && sim_sanitizer_find_leaks() != 0) {
+    if (plugins == 0) {
+        return;
+    }
+    enum wg_leak_outcome outcome = is_isolated ? isolated_leaks(c->port) : find_leaks_here(c);
+    if (outcome == WG_LEAKS_FOUND) {
         sim_judges_report(c->judges, sim_reason("leak"), &violation);
     }
+    sim_judges_not_checked(c->judges, "plugin-memory", violation.exporter, SIM_LEAKS_NOT_CHECKED,
+                           outcome == WG_LEAKS_UNCHECKED);
+}
+
+void sim_sanitizer_judge(struct sim_cluster *c) {
+    judge(c, false);
+    judge(c, true);
 }

@@ -15,6 +15,10 @@ void sim_address_sanitizer_init(void) __asm__("__asan_init")
 
 static inline bool sim_sanitizer_is_loaded(void) { return sim_sanitizer_find_leaks != NULL; }
 
+#define SIM_LEAKS_NOT_CHECKED                                                                      \
+    "memory was not checked: LeakSanitizer needs liblsan0 and ptrace, and works with neither "     \
+    "ThreadSanitizer nor a debugger"
+
 struct sim_cluster;
 
 /* For `leaks: check`, at the end of the run. */

@@ -111,7 +111,7 @@ static const struct sim_field top_fields[] = {
      "(docs/reference/generator.md); up to 100 entries.",
      NULL, &sim_rewrite_keys, SIM_SHAPE_LIST},
     {"leaks", sim_read_word, SCENARIO(checks_leaks), 0, 0, false, &leak_words,
-     "`check`: use LeakSanitizer to detect memory leaks in shared objects that are not isolated. "
+     "`check`: use LeakSanitizer to detect memory leaks in shared objects. "
      "The memory of programs and JARs must stop growing after `maxBacklog` records, or 20,000 "
      "without that key (docs/reference/plugin.md).",
      "ignore", NULL, 0},

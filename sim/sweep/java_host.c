@@ -3,7 +3,10 @@
 
 #include "exporters/loader/debugger.h"
 #include "exporters/loader/java.h"
+#include "sim/base/exit_codes.h"
 #include "sim/sweep/bundled_api.h"
+#include "sim/sweep/gdb_session.h"
+#include "sim/sweep/preload.h"
 #include "sim/sweep/progress.h"
 
 #include <fcntl.h>
@@ -67,8 +70,16 @@ bool cli_prepare_java_host(const struct cli_selection *selection) {
 }
 
 bool cli_start_debugging(const struct cli_selection *selection, int64_t *ret_run_timeout_ns) {
-    if (!has_java_exporter(selection)) {
-        fputs("waggle: --debug needs a Java exporter\n", stderr);
+    bool has_shared_object = false;
+    for (uint32_t i = 0; i < selection->count; i++) {
+        has_shared_object |= cli_has_shared_object(selection->scenarios[i]);
+    }
+    if (!has_shared_object && !has_java_exporter(selection)) {
+        fputs("waggle: --debug needs a Java exporter or a shared object\n", stderr);
+        return false;
+    }
+    /* A sanitizer restarts the command, which then comes here again. */
+    if (has_shared_object && (cli_preload_sanitizer(selection) != CLI_OK || !cli_gdb_offer())) {
         return false;
     }
     wg_debugger_enable();

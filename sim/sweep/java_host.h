@@ -7,7 +7,7 @@
 /* Call it before any worker starts, so that the build counts towards no time limit. Does nothing
  * unless a scenario has a Java exporter. False after a message on standard error. */
 bool cli_prepare_java_host(const struct cli_selection *selection);
-/* Makes the JVMs of later runs wait for a debugger, and lifts the time limit. The caller has to use
+/* Makes later runs wait for a Java debugger or gdb, and lifts the time limit. The caller has to use
  * one worker. False after a message on standard error if there is no Java exporter. */
 bool cli_start_debugging(const struct cli_selection *selection, int64_t *ret_run_timeout_ns);
 

@@ -17,5 +17,7 @@ bool cli_can_find_leaks(void);
 bool cli_plugin_names(const char *path, const char *symbol);
 /* Puts `value` in front of a list with colons in the environment. */
 void cli_prepend_variable(const char *name, const char *value);
+/* The same at its end, where a sanitizer's option overrides the others. */
+void cli_append_variable(const char *name, const char *value);
 
 #endif

@@ -8,6 +8,7 @@
 #include "sim/scenario/scenario_load.h"
 #include "sim/sweep/exporter_files.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/world/spec/upgrades.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -205,6 +206,16 @@ bool cli_reveals_secret(const struct sim_scenario *scenario, const char *text) {
     bool differs = strcmp(masked, text) != 0;
     free(masked);
     return differs;
+}
+
+bool cli_has_shared_object(const struct sim_scenario *scenario) {
+    const struct sim_exporter_options *build;
+    for (uint32_t i = 0; (build = sim_build_at(scenario, i)) != NULL; i++) {
+        if (build->path != NULL && build->program_json == NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool cli_is_foreign(const struct sim_scenario *scenario) {

@@ -28,6 +28,8 @@ bool cli_reveals_secret(const struct sim_scenario *scenario, const char *text);
 
 /* Has it exporters that are somebody else's native code? */
 bool cli_is_foreign(const struct sim_scenario *scenario);
+/* Whether it has a shared object, even if only after an upgrade. */
+bool cli_has_shared_object(const struct sim_scenario *scenario);
 /* Has it exporters that write to a real address? */
 bool cli_has_real_sink(const struct sim_scenario *scenario);
 /* Is it known that this run has left nothing outside of the simulation, so that more runs than were

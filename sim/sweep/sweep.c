@@ -26,6 +26,9 @@
 #include "sim/run/run.h"
 #include "sim/scenario/overrides.h"
 #include "sim/world/spec/verdict_rules.h"
+#include "sim/os/secrets/masked_pipe.h"
+#include "sim/sweep/gdb_session.h"
+#include "sim/sweep/native_failure.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
@@ -389,10 +392,31 @@ static void note_full_disk(const struct cli_sweep *sweep, struct cli_job *job,
     }
 }
 
+/* To be freed; may be NULL. */
+static struct wg_evidence *native_report(const struct state *state, const struct slot *slot,
+                                         const char *suspect) {
+    const char *run_dir = slot->retried == NULL ? state->sweep->worker.run_dir : NULL;
+    return cli_native_report(slot->job, &slot->process, run_dir, suspect);
+}
+
+/* For a crash that no call has noticed, such as one in the plugin's own thread. */
+static void blame_by_report(struct cli_job *job, const struct sim_black_box *box,
+                            const struct wg_evidence *report) {
+    *only_violation(&job->result) = (struct wg_result_violation){
+        .invariant = sim_must_copy("plugin-crash"),
+        .reason = sim_must_copy("crash-outside-call"),
+        .blame = sim_must_copy("plugin"),
+        .message = cli_text("exporter %s crashed between its calls", report->exporter),
+        .at_ns = box->sim_ns - box->log.t0,
+        .exporter = sim_must_copy(report->exporter)};
+    weigh_expected(job);
+}
+
 static void finish_from_box(struct state *state, struct slot *slot) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
     sim_hit_log_fill(&box->log.hits, box->log.t0, job->scenario, &job->result);
+    bool is_explained = job->result.evidence != NULL;
     if (wg_is_stall(wg_failure_cause(&job->result))) {
         size_t len = strnlen(box->evidence, sizeof box->evidence);
         job->result.evidence = wg_evidence_from_text(box->evidence, len);
@@ -401,7 +425,9 @@ static void finish_from_box(struct state *state, struct slot *slot) {
     if (run_dir != NULL && slot->retried == NULL && job->result.verdict == WG_FAILED) {
         complete_result(state->sweep, job);
         char *folder = cli_run_dir_of_run(run_dir, &job->result);
-        sim_evidence_add_printed(&job->result, folder);
+        if (!is_explained) {
+            sim_evidence_add_printed(&job->result, folder);
+        }
         free(folder);
         cli_run_files_from_box(run_dir, &job->result, box);
     }
@@ -411,6 +437,9 @@ static void finish_from_box(struct state *state, struct slot *slot) {
 static void fail_job(struct state *state, struct slot *slot, bool hangs, const char *what) {
     struct cli_job *job = slot->job;
     const struct sim_black_box *box = slot->process.box;
+    char suspect[sizeof box->exporter];
+    snprintf(suspect, sizeof suspect, "%.*s", (int)sizeof suspect - 1, box->exporter);
+    struct wg_evidence *report = hangs ? NULL : native_report(state, slot, suspect);
     take_black_box(state, slot);
     note_full_disk(state->sweep, job, slot->process.box);
     if (box->limit[0] != '\0') {
@@ -430,7 +459,12 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                      "the stdio protocol was violated");
         weigh_expected(job);
     } else if (job->validate && job->foreign && !calls_program(job->scenario, box)) {
-        set_error(job, SIM_RUN_FOREIGN_CODE, what, "while its shared objects were checked");
+        struct wg_phrase when = wg_phrase("while its shared objects were checked");
+        if (report != NULL) {
+            wg_phrase_add(&when, ": %s%s%s", report->error, report->place != NULL ? " at " : "",
+                          report->place != NULL ? report->place : "");
+        }
+        set_error(job, SIM_RUN_FOREIGN_CODE, what, when.text);
     } else if (box->assertion[0] != '\0') {
         blame_engine(&job->result, box);
     } else if (box->in_call != 0 && box->memory_bytes != 0) {
@@ -446,12 +480,15 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                  call_name(box->call_kind));
         blame_plugin(&job->result, box, hangs ? "plugin-hang" : "plugin-crash", reason, what);
         weigh_expected(job);
+    } else if (cli_native_report_is_crash(report)) {
+        blame_by_report(job, box, report);
     } else {
         char where[100];
         snprintf(where, sizeof where,
                  "at %" PRId64 " ns of virtual time, outside of any exporter call", box->sim_ns);
         set_error(job, SIM_RUN_INTERNAL, what, where);
     }
+    cli_native_explain(job, report);
     finish_from_box(state, slot);
 }
 
@@ -462,6 +499,20 @@ static void describe_end(int status, char *out, size_t size) {
     } else {
         snprintf(out, size, "the process ended with code %d", WEXITSTATUS(status));
     }
+}
+
+/* A process that was killed before anybody called it again may have left a report too. */
+static void take_native_report(const struct state *state, struct slot *slot) {
+    struct cli_job *job = slot->job;
+    const struct wg_result_violation *cause = wg_failure_cause(&job->result);
+    cli_worker_drain(&slot->process);
+    struct wg_evidence *report = native_report(state, slot, cause != NULL ? cause->exporter : NULL);
+    if (job->result.verdict == WG_PASSED && job->result.violation_count == 0 && !job->validate &&
+        cli_native_report_is_crash(report)) {
+        free(job->result.violations);
+        blame_by_report(job, slot->process.box, report);
+    }
+    cli_native_explain(job, report);
 }
 
 static void take_answer(struct state *state, struct slot *slot) {
@@ -483,6 +534,7 @@ static void take_answer(struct state *state, struct slot *slot) {
     if (status != SIM_RUN_OK) {
         job->result.verdict = WG_ERROR;
     }
+    take_native_report(state, slot);
     finish(state, slot);
 }
 
@@ -502,6 +554,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
         slot->process.secrets =
             job->foreign || sim_scenario_is_isolated(job->scenario) ? secrets : NULL;
         slot->process.checks_leaks = checks_leaks;
+        slot->process.has_shared_object = cli_has_shared_object(job->scenario);
         if (!cli_worker_spawn(&slot->process, &state->sweep->worker)) {
             state->sweep->broken = true;
             return false;
@@ -512,6 +565,7 @@ static bool give_job(struct state *state, struct slot *slot, struct cli_job *job
     slot->started_ns = cli_monotonic_ns();
     slot->progress_ns = slot->working_ns = slot->started_ns;
     slot->seen_sim_ns = 0;
+    slot->process.printed.len = 0;
     slot->time_watch = (struct cli_time_watch){0};
     memset(slot->process.box, 0, sizeof *slot->process.box);
     if (job->scenario->overrides != NULL) {
@@ -699,7 +753,7 @@ static void check_time_limit(struct state *state, struct slot *slot) {
 }
 
 static void wait_for_answers(struct state *state) {
-    struct pollfd fds[WORKERS_MAX];
+    struct pollfd fds[2 * WORKERS_MAX]; /* for answers, and then for output */
     struct slot *slots[WORKERS_MAX];
     bool dead[WORKERS_MAX]; /* before the poll: then all that it wrote is there to be read */
     nfds_t count = 0;
@@ -711,7 +765,11 @@ static void wait_for_answers(struct state *state) {
                                            .events = POLLIN};
         }
     }
-    if (poll(fds, count, POLL_MS) < 0 && errno != EINTR) {
+    for (nfds_t i = 0; i < count; i++) {
+        fds[count + i] =
+            (struct pollfd){.fd = sim_masked_pipe_output(slots[i]->process.err), .events = POLLIN};
+    }
+    if (poll(fds, 2 * count, POLL_MS) < 0 && errno != EINTR) {
         state->sweep->broken = true;
         return;
     }
@@ -871,10 +929,12 @@ void cli_sweep_run(struct cli_sweep *sweep) {
         watch_processors(state);
         remind(state, running_of(state));
         wait_for_answers(state);
+        cli_gdb_serve();
         sim_launcher_check();
         dismiss_visitor(state);
         cli_progress_update(&progress, state->done, state->failed, running_of(state));
     }
+    cli_gdb_settle();
     give_up(state);
     sweep->stopped_by = limit_reached(state);
     cli_progress_end(&progress);

@@ -181,6 +181,10 @@ bool cli_worker_spawn(struct cli_worker_process *worker, const struct cli_worker
         worker->out = options->trace ? sim_masked_pipe_new(worker->secrets, STDOUT_FILENO) : NULL;
         worker->err = sim_masked_pipe_new(worker->secrets, STDERR_FILENO);
     }
+    if (worker->has_shared_object && !options->silent) {
+        worker->err = worker->err != NULL ? worker->err : sim_masked_pipe_new(NULL, STDERR_FILENO);
+        sim_masked_pipe_keep_tail(worker->err, &worker->printed);
+    }
     pid_t parent = getpid();
     pid_t pid = box == MAP_FAILED ? -1 : fork();
     if (pid == 0) {
@@ -294,7 +298,7 @@ static struct {
 } kept;
 
 void cli_worker_keep(struct cli_worker_process *worker) {
-    if (worker->pid != 0) {
+    if (worker->pid != 0 && !worker->has_shared_object) {
         cli_worker_drain(worker);
         kept.all = sim_must_grow(kept.all, &kept.capacity, kept.count + 1, sizeof *worker);
         kept.all[kept.count++] = *worker;
@@ -383,5 +387,6 @@ void cli_worker_done(struct cli_worker_process *worker) {
         munmap(worker->box, sizeof *worker->box);
     }
     free(worker->line);
+    text_free(&worker->printed);
     *worker = (struct cli_worker_process){0};
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_CLI_WORKER_PROCESS_H
 #define SIM_CLI_WORKER_PROCESS_H
 
+#include "sim/base/text.h"
 #include "sim/exporter_host/black_box.h"
 #include "sim/os/scratch.h"
 #include "sim/os/secrets/masked_pipe.h"
@@ -52,7 +53,9 @@ struct cli_worker_process {
     size_t line_len, line_room;
     const struct sim_secrets *secrets; /* set before it starts: masked in all that it prints */
     bool checks_leaks;                 /* set before it starts: see cli_prepare_leak_check */
-    struct sim_masked_pipe *out, *err; /* NULL without secrets */
+    bool has_shared_object;            /* set before it starts; such a worker is never kept */
+    struct sim_masked_pipe *out, *err; /* NULL without secrets or a shared object */
+    struct text printed; /* with a shared object: the end of its standard error, masked */
 };
 
 enum cli_worker_read { CLI_WORKER_MORE, CLI_WORKER_LINE, CLI_WORKER_END };

@@ -28,7 +28,8 @@ BANNED = ["time", "clock_gettime", "gettimeofday", "rand", "random", "srand", "g
 # where the outside world is the job: the command itself and what it starts
 BAN_EXEMPT = ["sim/os/", "sim/sinks/real_sink/", "sim/zeebe/store/", "sim/zeebe/formats/",
               "sim/zeebe/backup/", "sim/sweep/", "sim/kit/", "sim/cli/", "exporters/faulty/",
-              "exporters/loader/", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
+              "exporters/loader/", "exporters/process/sanitizer_setup.c",
+              "exporters/process/signal_stack.c", "bench/", "fuzz/", "tests/", "sim/sinks/tcp_proxy/sockets.c",
               "sim/sinks/database/", "exporters/clock-hook/", "sim/exporter_host/clock/",
               "exporters/fuzz-hook/",
               # these read where scratch files go and how much memory a worker gets

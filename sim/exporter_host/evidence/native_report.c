@@ -2,6 +2,7 @@
  * C or C++ library prints its reason, which is a better error than the heading that follows. */
 #include "sim/exporter_host/evidence/native_report.h"
 
+#include "exporters/process/crash_report.h"
 #include "reports/evidence.h"
 #include "sim/exporter_host/evidence/native_frames.h"
 #include "sim/os/files.h"
@@ -174,7 +175,7 @@ static void add_place(struct wg_evidence *evidence, const char *caption, char *p
         if (evidence->place == NULL && (place != NULL || is_first)) {
             const char *amount = after(caption, "leak of ");
             replace(&evidence->error,
-                    cli_text("memory leak of %.*s", (int)(strstr(amount, " allocated") - amount),
+                    cli_text(WG_LEAK_ERROR "%.*s", (int)(strstr(amount, " allocated") - amount),
                              amount));
             evidence->place = place;
             return;
@@ -183,7 +184,7 @@ static void add_place(struct wg_evidence *evidence, const char *caption, char *p
         evidence->place = place;
         return;
     } else if (matches(caption, "freed by thread *")) {
-        replace(&evidence->released, place != NULL ? place : sim_must_copy(WG_RELEASED_BY_HOST));
+        replace(&evidence->released, place);
         return;
     } else if (matches(caption, "*allocated by *thread*") || matches(caption, "* in frame")) {
         replace(&evidence->allocated, place);
@@ -194,6 +195,14 @@ static void add_place(struct wg_evidence *evidence, const char *caption, char *p
     free(place);
 }
 
+/* Whether Waggle's program has called `free`. `callers` begins with the second frame. */
+static bool is_recall_of_loan(const char *caption, text_view callers) {
+    struct sim_frame frame;
+    return matches(caption, "freed by thread *") &&
+           sim_frame_parse(text_cut(&callers, '\n'), &frame) &&
+           (strcmp(frame.function, "wg_loans_recall") == 0 || matches(frame.module, "*/waggle"));
+}
+
 static void add_places(struct wg_evidence *evidence, const char *report, const char *plugin) {
     struct line caption = {""};
     struct sim_frame frame;
@@ -201,7 +210,11 @@ static void add_places(struct wg_evidence *evidence, const char *report, const c
     for (text_view rest = text_of(report); rest.len > 0;) {
         text_view next = rest;
         if (sim_frame_parse(text_cut(&next, '\n'), &frame)) {
+            bool is_recall = is_recall_of_loan(caption.text, next);
             add_place(evidence, caption.text, take_place(&rest, plugin), is_first);
+            if (is_recall) {
+                replace(&evidence->released, sim_must_copy(WG_RELEASED_BY_HOST));
+            }
             is_first = false;
         } else {
             caption = take_line(&rest);
@@ -239,6 +252,10 @@ bool sim_evidence_add_native(struct wg_evidence *evidence, const char *output, c
     replace(&evidence->signature, cli_text("%s at %s", wg_error_signature(evidence->error).text,
                                            evidence->place != NULL ? evidence->place : "?"));
     replace(&evidence->stacks, sim_must(strndup(report, STACK_BYTES)));
+    if (strcmp(evidence->error, WG_BORROWED_ERROR) == 0) {
+        replace(&evidence->released, sim_must_copy(WG_RELEASED_BY_HOST));
+    }
+    evidence->is_native = true;
     free(error);
     free(report);
     return true;

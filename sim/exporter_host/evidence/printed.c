@@ -23,6 +23,12 @@ char *sim_read_tail(const char *path) {
     return tail;
 }
 
+char *sim_read_printed(int fd) {
+    char *path = cli_text("/proc/self/fd/%d", fd), *tail = sim_read_tail(path);
+    free(path);
+    return tail;
+}
+
 static void add_stacks(struct wg_evidence *evidence, const char *output) {
     size_t len = strlen(output);
     const char *start = len > STACK_BYTES ? strchr(output + len - STACK_BYTES, '\n') : output;

@@ -6,6 +6,8 @@
 
 /* The end of a file. To be freed; empty if there is no such file. */
 char *sim_read_tail(const char *path);
+/* The same for the file that `fd` writes to; -1 = none. */
+char *sim_read_printed(int fd);
 /* Finds the place of the evidence's error in the stack traces of `output`, which it truncates.
  * Their times are unknown, so the last one becomes the error only if the exporter `has_ended`. */
 void sim_evidence_add_exception(struct wg_evidence *evidence, char *output, bool has_ended);

@@ -8,10 +8,14 @@
  * from a tape give the same run. */
 #include "sim/exporter_host/isolation/plugin_process.h"
 
+#include "exporters/loader/debugger.h"
 #include "exporters/process/channel.h"
 #include "exporters/process/http_parcel.h"
 #include "exporters/process/messages.h"
+#include "exporters/process/sanitizer_setup.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/evidence/native_report.h"
+#include "sim/exporter_host/evidence/printed.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/child_process.h"
 #include "sim/os/full_disk.h"
@@ -32,6 +36,7 @@ struct sim_plugin_process {
     struct sim_programs *programs;
     pid_t pid; /* 0 = none: replayed, or ended */
     bool over;
+    bool is_called; /* a call has not returned */
     bool is_astray; /* the tape is of another run */
     struct wg_channel *channel;
     int doorbell[2]; /* our end and theirs (wg_channel_give); valid with `channel` */
@@ -63,6 +68,9 @@ static bool serve_door(const struct sim_plugin_process *process) {
 static bool is_gone(void *ctx) {
     const struct sim_plugin_process *process = ctx;
     sim_masked_pipe_drain(process->port->masked); /* also while a library is loaded */
+    if (__atomic_exchange_n(&process->channel->wants_release, 0, __ATOMIC_RELAXED) != 0) {
+        sim_traced_files_detach(process->port->files, process->pid);
+    }
     return !serve_door(process) || sim_child_is_dead(process->pid);
 }
 
@@ -95,10 +103,24 @@ static void go_astray(struct sim_plugin_process *process) {
     process->is_astray = true;
 }
 
+/* A replay prints it again before it dies, so that its finding has the same rows. */
+static void record_report(const struct sim_plugin_port_options *port) {
+    char *output = sim_read_printed(port->printed);
+    const char *report = sim_native_report_in(output);
+    if (report != NULL) {
+        sim_plugin_tape_put(port->tape, SIM_TAPE_EVIDENCE, report, strlen(report));
+    }
+    free(output);
+}
+
 static void take_recorded(struct sim_plugin_process *process) {
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
+    if (sim_plugin_tape_next_is(process->port->tape, SIM_TAPE_EVIDENCE) &&
+        sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len)) {
+        fwrite(bytes, 1, len, stderr);
+    }
     if (process->is_astray ||
         !sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len) ||
         kind > SIM_TAPE_DEATH || len > WG_CHANNEL_ROOM) {
@@ -133,9 +155,10 @@ static struct wg_parcel exchange(struct sim_plugin_process *process) {
         if (!is_back) {
             int status = sim_traced_files_end(process->port->files, process->pid);
             sim_stop_if_disk_full(process->port->folder);
+            sim_masked_pipe_flush(process->port->masked);
+            record_report(process->port);
             sim_plugin_tape_put(tape, SIM_TAPE_DEATH, &status, sizeof status);
             sim_plugin_tape_flush(tape);
-            sim_masked_pipe_flush(process->port->masked);
             sim_child_die_like(status);
         }
         sim_plugin_tape_put(tape, SIM_TAPE_ANSWER, channel->to_host, channel->to_host_len);
@@ -289,11 +312,13 @@ static void pack_answer(struct wg_parcel *out, const struct answer *answer) {
 /* Hands the call over that was packed, and answers until it has returned. */
 static struct wg_ask converse(struct sim_plugin_process *process, struct remote *remote) {
     process->caller = remote == NULL ? NULL : remote->ctx;
+    process->is_called = true;
     for (;;) {
         struct wg_parcel in = exchange(process);
         while (!in.broken) {
             struct wg_ask ask = wg_unpack_ask(&in);
             if (in.broken || ask.kind == WG_ASK_RETURN) {
+                process->is_called = in.broken;
                 return ask;
             }
             if (remote == NULL) { /* nobody asks while a library is loaded */
@@ -394,8 +419,15 @@ static void close_doorbell(const struct sim_plugin_process *process) {
     close(process->doorbell[1]);
 }
 
+/* A reference run has no hooks. */
+static bool checks_leaks(const struct sim_plugin_process *process) {
+    return process->port->checks_growth && process->port->hooks != NULL;
+}
+
 static bool start(struct sim_plugin_process *process) {
-    static const char *const argv[] = {"waggle", "__exporters", NULL};
+    const char *leaks = process->port->printed >= 0 ? WG_SERVE_LEAK_PLACES : WG_SERVE_LEAKS;
+    const char *argv[] = {"waggle", "__exporters", checks_leaks(process) ? leaks : "-",
+                          wg_debugger_is_enabled() ? WG_SERVE_DEBUG : NULL, NULL};
     int fd;
     /* Both ends stay open here, or ours would always be readable once the process has died. */
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, process->doorbell) != 0) {
@@ -433,6 +465,24 @@ struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_o
 
 struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process *process) {
     return process->programs;
+}
+
+/* Outside of the recording, which gets only the outcome of the whole run. */
+enum wg_leak_outcome sim_plugin_process_find_leaks(struct sim_plugin_process *process) {
+    if (!checks_leaks(process) || process->pid == 0 || process->is_called ||
+        wg_debugger_is_enabled() || !sim_traced_files_detach(process->port->files, process->pid)) {
+        return WG_LEAKS_UNCHECKED;
+    }
+    process->caller = NULL;
+    process->is_called = true;
+    begin(process, &(struct wg_call_head){.kind = WG_CALL_FIND_LEAKS});
+    process->channel->to_exporters_len = (uint32_t)process->out.len;
+    wg_channel_give(process->channel, WG_TURN_EXPORTERS, -1);
+    if (!wg_channel_wait(process->channel, WG_TURN_HOST, is_gone, process)) {
+        return WG_LEAKS_UNCHECKED; /* LeakSanitizer exits if it may not use ptrace */
+    }
+    struct wg_parcel in = {.bytes = process->channel->to_host, .room = WG_CHANNEL_ROOM};
+    return (enum wg_leak_outcome)wg_unpack_ask(&in).a;
 }
 
 void sim_plugin_process_kill(struct sim_plugin_process *process) {

@@ -5,6 +5,7 @@
 #ifndef SIM_WORLD_PLUGIN_PROCESS_H
 #define SIM_WORLD_PLUGIN_PROCESS_H
 
+#include "exporters/process/sanitizer_setup.h"
 #include "sim/exporter_host/isolation/plugin_program.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 
@@ -13,6 +14,9 @@ struct sim_plugin_process;
 struct sim_plugin_process *sim_plugin_process_new(const struct sim_plugin_port_options *port);
 /* Those of its exporters that are programs, and have processes of their own. */
 struct sim_programs *sim_plugin_process_programs(const struct sim_plugin_process *process);
+/* With `leaks: check`, and only just before it is killed: LeakSanitizer needs ptrace, so the tracer
+ * releases the process. One that is in a call is not checked. */
+enum wg_leak_outcome sim_plugin_process_find_leaks(struct sim_plugin_process *process);
 /* Ends the process at once. Plugins of its table may still be destroyed, which does nothing there.
  */
 void sim_plugin_process_kill(struct sim_plugin_process *process);

@@ -297,6 +297,18 @@ int sim_traced_files_end(struct sim_traced_files *files, pid_t pid) {
     return status;
 }
 
+bool sim_traced_files_detach(struct sim_traced_files *files, pid_t pid) {
+    enum { LIMIT_MS = 5000 };
+    int64_t end_ms = sim_real_time_ms() + LIMIT_MS;
+    while (files != NULL && files->is_live && !sim_tracer_detach(pid)) {
+        if (sim_real_time_ms() > end_ms || sim_child_is_dead(pid)) {
+            return false;
+        }
+        sim_traced_files_wait(files, 1);
+    }
+    return true;
+}
+
 void sim_traced_files_leave(struct sim_traced_files *files, pid_t pid) {
     if (files != NULL && files->is_live) {
         sim_tracer_set_owner(&files->tracer, pid, NULL);

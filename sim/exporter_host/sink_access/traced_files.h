@@ -40,6 +40,8 @@ pid_t sim_traced_files_start(struct sim_traced_files *files,
                              const struct sim_child_options *options, const void *programs,
                              uint32_t exporter);
 int sim_traced_files_end(struct sim_traced_files *files, pid_t pid);
+/* See sim_tracer_detach; the process should be ended soon. false: it is still traced. */
+bool sim_traced_files_detach(struct sim_traced_files *files, pid_t pid);
 bool sim_traced_files_traces(const struct sim_traced_files *files, uint32_t exporter);
 /* Whether the system has denied ptrace, so that those processes run untraced after all. */
 bool sim_traced_files_is_refused(const struct sim_traced_files *files);

@@ -322,6 +322,8 @@ void kit_story_add(struct wg_overview *overview, const struct kit_naming *naming
         wg_overview_add(overview, WG_ROW_COMMAND, "repeat", "%s", repeat)->priority =
             story.essential;
     }
+    wg_add_debug_command(overview, story.evidence, repeat != NULL ? mark->repeat : NULL,
+                         story.sequence);
     if (mark->replay != NULL) {
         wg_overview_add(overview, WG_ROW_COMMAND, "replay", "%s", mark->replay)->priority =
             story.essential;

@@ -11,13 +11,15 @@
 #include <unistd.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 
 enum { READ_END, WRITE_END };
-enum { CAPACITY = 1 << 20, PIECE_BYTES = 16 << 10, WAIT_MS = 5 };
+enum { CAPACITY = 1 << 20, PIECE_BYTES = 16 << 10, TAIL_BYTES = 128 << 10, WAIT_MS = 5 };
 
 struct sim_masked_pipe {
     const struct sim_secrets *secrets;
     int ends[2], destination;
+    struct text *copy; /* of the end of what was passed on, or NULL */
     char *window; /* the end of the stream */
     size_t len;
     size_t written; /* bytes of `window` that have been copied */
@@ -39,6 +41,25 @@ int sim_masked_pipe_input(const struct sim_masked_pipe *pipe, int otherwise) {
     return pipe == NULL ? otherwise : pipe->ends[WRITE_END];
 }
 
+void sim_masked_pipe_keep_tail(struct sim_masked_pipe *pipe, struct text *tail) {
+    pipe->copy = tail;
+}
+
+int sim_masked_pipe_output(const struct sim_masked_pipe *pipe) {
+    return pipe == NULL ? -1 : pipe->ends[READ_END];
+}
+
+static void add_to_tail(struct text *tail, text_view bytes) {
+    if (tail->len > 2 * (size_t)TAIL_BYTES) {
+        memmove(tail->ptr, tail->ptr + tail->len - TAIL_BYTES, TAIL_BYTES);
+        tail->len = TAIL_BYTES;
+    }
+    while (bytes.len > 0) {
+        text_put(tail, text_cut(&bytes, '\0'));
+    }
+    text_terminate(tail);
+}
+
 /* Copies the window up to `end`, and keeps only what a later secret could overlap. */
 static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
     if (end <= pipe->written) {
@@ -52,6 +73,9 @@ static void copy_out(struct sim_masked_pipe *pipe, size_t end) {
             break;
         }
         at += sent > 0 ? (size_t)sent : 0;
+    }
+    if (pipe->copy != NULL) {
+        add_to_tail(pipe->copy, text_between(masked + pipe->written, masked + end));
     }
     free(masked);
     size_t longest = sim_secrets_longest(pipe->secrets);

@@ -44,6 +44,8 @@ struct sim_task {
     bool has_written;     /* of a root: it or a descendant has changed or mapped a file */
     int32_t peer;         /* of a root: the port that it has connected to; 0 = none, -1 = several */
     bool is_fenced;       /* of a root */
+    bool is_leaving;      /* it is detached at its next SIGSTOP */
+    bool has_left;        /* of a root: its main thread has been detached */
     bool stops_always;    /* at every system call */
     uint64_t waits_at;    /* id of a stop, or 0 */
     struct sim_syscall call;
@@ -170,6 +172,18 @@ pid_t sim_tracer_start(struct sim_tracer *tracer, struct sim_child_options optio
     pid = sim_child_start(&options);
     tracer->is_refused |= pid > 0; /* otherwise the program is at fault */
     return pid;
+}
+
+bool sim_tracer_detach(pid_t pid) {
+    bool has_left = true;
+    for (struct sim_task *task = tasks; task != NULL; task = task->next) {
+        bool is_thread = task->root == pid && syscall(SYS_tgkill, pid, task->tid, 0) == 0;
+        if (is_thread && task->has_started && !task->is_leaving) {
+            task->is_leaving = syscall(SYS_tgkill, pid, task->tid, SIGSTOP) == 0;
+        }
+        has_left = has_left && (!is_thread || task->has_left);
+    }
+    return has_left;
 }
 
 static bool has_ended(const siginfo_t *info) {
@@ -482,6 +496,13 @@ static bool on_stop(struct sim_tracer *tracer, pid_t tid, int status, struct sim
         if (task->root == 0) {
             return false;
         }
+    } else if (task->is_leaving && status == SIGSTOP) {
+        sim_ptrace(PTRACE_DETACH, tid, 0, 0);
+        task->has_left = true;
+        if (tid != task->root) {
+            remove_task(tracer, task);
+        }
+        return false;
     } else if (status == SYSCALL_STOP || event == PTRACE_EVENT_SECCOMP) {
         if (on_syscall(tracer, task, stop)) {
             return true;

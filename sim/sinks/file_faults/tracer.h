@@ -50,6 +50,9 @@ pid_t sim_tracer_start(struct sim_tracer *tracer, struct sim_child_options optio
 /* As sim_child_end, for any child. Also kills traced processes that have left its group.
  * `tracer` may be NULL for a process that has no owner. */
 int sim_tracer_end(struct sim_tracer *tracer, pid_t pid);
+/* Frees the process's threads for another tracer. Repeat it, and sim_tracer_next, until it returns
+ * true. Afterwards, system calls that would have been stopped fail with ENOSYS. */
+bool sim_tracer_detach(pid_t pid);
 /* A process without an owner (NULL) outlives this tracer, and a later one can give it a new one. */
 void sim_tracer_set_owner(struct sim_tracer *tracer, pid_t pid, const void *owner);
 /* Whether the process is traced and, since it got its owner, has changed no file in the folder and

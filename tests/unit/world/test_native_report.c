@@ -30,7 +30,7 @@ static const struct sample {
      "AddressSanitizer: heap-use-after-free (read)", "a.c:11, in flush", "a.c:3, in keep",
      "a.c:5, in drop"},
     {"==7==ERROR: AddressSanitizer: attempting double-free on 0x602000000010 in thread T0:\n"
-     "    #0 0x7f17f21a1a40 in drop <null>" IN_PLUGIN "freed by thread T0 here:\n" IN_HOST,
+     "    #0 0x7f17f21a1a40 in drop <null>" IN_PLUGIN "freed by thread T0 here:\n" IN_LIBC IN_HOST,
      "AddressSanitizer: attempting double-free",
      "5+0x1a40, in drop (compile with -g to see the line)", NULL, WG_RELEASED_BY_HOST},
     {"==7==ERROR: LeakSanitizer: detected memory leaks\n\n"

@@ -58,7 +58,7 @@ def measure(waggle: str, row: Row) -> None:
         ("default card, Python with SQLite", exporters.python_sqlite, [], 25),
     )
     fuzzers = (
-        ("C with libFuzzer, screened inputs included", exporters.c_libfuzzer, 1000),
+        ("C with libFuzzer", exporters.c_libfuzzer, 1000),
         ("Python with SQLite", exporters.python_sqlite, 30),
     )
     with tempfile.TemporaryDirectory() as folder:

@@ -73,13 +73,18 @@ def java_postgres(out: Path) -> list[str]:
     return [str(jar), "--class", "example.JdbcExporter", *database, *args]
 
 
-def c_libfuzzer(out: Path) -> list[str]:
+def libfuzzer_flags() -> list[str]:
     found = subprocess.run(["clang", "-print-resource-dir"], capture_output=True, check=True)
     runtimes = Path(found.stdout.decode().strip()) / "lib/linux"
     libfuzzer = runtimes / f"libclang_rt.fuzzer_no_main-{os.uname().machine}.a"
     flags = ["-fsanitize=fuzzer-no-link,address,undefined", "-shared-libasan"]
     flags += [f"-Wl,-rpath,{runtimes}", "-Wl,-u,LLVMFuzzerRunDriver", str(libfuzzer), "-lstdc++"]
-    return [compile_plugin("clang", "exporters/template/exporter.c", out / "libfuzz.so", *flags)]
+    return flags
+
+
+def c_libfuzzer(out: Path) -> list[str]:
+    source = "exporters/template/exporter.c"
+    return [compile_plugin("clang", source, out / "libfuzz.so", *libfuzzer_flags())]
 
 
 BY_LANGUAGE: dict[str, Callable[[Path], list[str]]] = {

@@ -506,6 +506,12 @@ static json_t *search_json(const struct fuzz *fuzz, json_t *finding) {
                         json_integer((json_int_t)guided->inputs_with_failures));
     json_object_set_new(fields, "libfuzzer_records", json_integer((json_int_t)guided->exports));
     json_object_set_new(fields, "coverage", coverage);
+    if (guided->inputs > 0) {
+        json_object_set_new(fields, "timing",
+                            json_pack("{sIsI}", "libfuzzer_cpu_ms",
+                                      (json_int_t)(guided->keepers.cpu_ns / WG_MS),
+                                      "libfuzzer_peak_bytes", (json_int_t)guided->peak_bytes));
+    }
     return fields;
 }
 

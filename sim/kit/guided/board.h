@@ -46,6 +46,7 @@ struct kit_worker {
     uint16_t server_port, proxy_port;
     int reset_socket; /* a byte on it asks for an empty sink; -1 = it always is */
     int wait_status;
+    uint64_t peak_bytes; /* of its process */
 
     /* From its process. */
     struct wg_outage outage;

@@ -10,6 +10,7 @@
 #include "sim/sweep/progress.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #define STATUS_EVERY (250 * WG_MS)
@@ -81,6 +82,7 @@ static bool run_workers(struct kit_guided *guided, uint32_t count) {
     cli_progress_clear();
     for (uint32_t i = 0; i < count; i++) {
         guided->inputs += keepers->board->workers[i].inputs;
+        guided->peak_bytes = MAX(guided->peak_bytes, keepers->board->workers[i].peak_bytes);
         guided->exports += keepers->board->workers[i].exports;
         guided->inputs_with_failures += keepers->board->workers[i].inputs_with_failures;
     }

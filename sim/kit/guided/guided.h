@@ -10,7 +10,7 @@
 struct kit_guided {
     struct kit_keepers keepers;
     char corpus[PATH_MAX];
-    uint64_t inputs, inputs_with_failures, exports;
+    uint64_t inputs, inputs_with_failures, exports, peak_bytes;
     uint64_t inputs_in_cluster; /* of those with new coverage */
     struct kit_life_finding finding;
     struct kit_lines lines; /* after kit_guided_measure */

@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -157,6 +158,7 @@ static void answer_reset(struct keeper *k) {
 }
 
 static void watch(struct keeper *k) {
+    struct rusage usage = {0};
     for (bool has_ended = false; !has_ended;) {
         struct pollfd ready[] = {{k->resets, POLLIN, 0},
                                  {kit_sink_server_descriptor(k->server), POLLIN, 0}};
@@ -174,9 +176,10 @@ static void watch(struct keeper *k) {
             } else if (!k->keepers->debugs) {
                 check_limits(k, now);
             }
-            has_ended = waitpid(k->child, &k->worker->wait_status, WNOHANG) != 0;
+            has_ended = wait4(k->child, &k->worker->wait_status, WNOHANG, &usage) != 0;
         }
     }
+    k->worker->peak_bytes = (uint64_t)usage.ru_maxrss << 10;
 }
 
 static void start_and_watch(struct keeper *k, uint32_t index) {
@@ -277,12 +280,15 @@ char *kit_keepers_log(const struct kit_keepers *keepers, const struct kit_worker
 }
 
 /* Returns how many keepers still run. Once one has ended badly, the others are told to stop. */
-static uint32_t reap(const struct kit_keepers *keepers, pid_t *pids, uint32_t count,
+static uint32_t reap(struct kit_keepers *keepers, pid_t *pids, uint32_t count,
                      struct kit_worker **failed) {
     uint32_t running = 0;
     for (uint32_t i = 0; i < count; i++) {
         struct kit_worker *worker = &keepers->board->workers[i];
-        if (pids[i] != 0 && (pids[i] < 0 || waitpid(pids[i], NULL, WNOHANG) != 0)) {
+        struct rusage usage = {0};
+        if (pids[i] != 0 && (pids[i] < 0 || wait4(pids[i], NULL, WNOHANG, &usage) != 0)) {
+            keepers->cpu_ns += (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * WG_SECOND +
+                               (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) * WG_US;
             pids[i] = 0;
             *failed = *failed == NULL && worker->ending != KIT_ENDED_WELL ? worker : *failed;
         }

@@ -14,7 +14,8 @@ struct kit_keepers {
     struct kit_board *board;
     size_t board_bytes;
     int board_file, hook_file;
-    bool debugs; /* the plugin's process runs in gdb */
+    bool debugs;    /* the plugin's process runs in gdb */
+    int64_t cpu_ns; /* of all keepers and their processes so far */
     /* Called many times a second while workers run. May be NULL. */
     void (*tick)(void *ctx);
     void *ctx;

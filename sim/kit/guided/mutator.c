@@ -6,10 +6,13 @@
 #include "sim/kit/guided/records.h"
 #include "sim/kit/hostile.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-enum { MOST_CHANGES = 3, ATTEMPTS = 8, RANDOM_BYTES = 384, GENERATING_BYTES = 48 };
+enum { MOST_CHANGES = 3, ATTEMPTS = 8, RANDOM_BYTES = 512, GENERATING_BYTES = 48 };
 enum { MOST_POOLED = 4000, USUAL_BYTES = 2 << 10, USUAL_STEPS = 6, USUAL_REPEATS = 2 };
+enum { EDITED_WEIGHT = 4, LARGEST_CODE = 128, MOST_SEARCHED = 200 };
 
 struct mutation {
     const struct kit_mutator *mutator;
@@ -142,6 +145,10 @@ static void shorten(struct mutation *m) {
 
 /* --- records ---------------------------------------------------------------------------------- */
 
+static bool contains(text_view text, const char *part) {
+    return memmem(text.ptr, text.len, part, strlen(part)) != NULL;
+}
+
 /* Takes `record` over. */
 static bool set_record(struct mutation *m, struct kit_life_step *step, json_t *record) {
     char *line = kit_life_line_of(record);
@@ -182,13 +189,25 @@ static bool add_generated_record(struct mutation *m) {
     return set_record(m, &step, record) && insert(m, step);
 }
 
-static bool edit(struct mutation *m, const struct wg_comparison *compared) {
-    uint32_t protocol = wg_zeebe_traits[m->mutator->target->source->cluster.version].protocol;
-    struct kit_life_step *step = draw_step(m);
-    for (int i = 0; i < ATTEMPTS && step != NULL && step->verb != KIT_LIFE_RECORD; i++) {
-        step = draw_step(m);
+/* An edited record is the more likely reason why the input is in the corpus. */
+static struct kit_life_step *draw_record(struct mutation *m) {
+    struct kit_life_step *drawn = NULL;
+    uint32_t total = 0;
+    for (uint32_t i = 0; i < m->life.count && !m->mutator->target->log_only; i++) {
+        struct kit_life_step *step = &m->life.steps[i];
+        if (step->verb == KIT_LIFE_RECORD) {
+            uint32_t weight = contains(step->json, "\"" KIT_EDITED "\"") ? EDITED_WEIGHT : 1;
+            total += weight;
+            drawn = kit_choose(&m->random, MIN(total, 256)) < weight ? step : drawn;
+        }
     }
-    json_t *record = step != NULL && step->verb == KIT_LIFE_RECORD ? kit_life_json_in(step) : NULL;
+    return drawn;
+}
+
+static bool edit(struct mutation *m, struct kit_life_step *step,
+                 const struct wg_comparison *compared) {
+    uint32_t protocol = wg_zeebe_traits[m->mutator->target->source->cluster.version].protocol;
+    json_t *record = step != NULL ? kit_life_json_in(step) : NULL;
     bool is_changed =
         record != NULL &&
         (compared == NULL ? kit_edit_any_field(record, protocol, &m->random)
@@ -201,13 +220,49 @@ static bool edit(struct mutation *m, const struct wg_comparison *compared) {
 }
 
 static bool edit_field(struct mutation *m) {
-    return edit(m, NULL);
+    return edit(m, draw_record(m), NULL);
+}
+
+/* Small numbers are mostly counters and codes, and a name that was only measured may be anything.
+ */
+static uint32_t promise_of(const struct wg_comparison *compared) {
+    int64_t number = compared->wanted.number;
+    return compared->kind == WG_COMPARED_TEXT     ? 1 + (compared->seen_count > 0)
+           : number > LARGEST_CODE || number < -1 ? 2
+                                                  : 0;
+}
+
+/* A known record that has one of the values which the plugin got in that comparison. */
+static struct kit_life_step *add_record_for(struct mutation *m, struct wg_comparison compared) {
+    const union wg_compared *seen =
+        &compared.seen[kit_choose(&m->random, MIN(compared.seen_count, WG_SEEN_VALUES))];
+    struct wg_phrase part = compared.kind == WG_COMPARED_TEXT
+                                ? wg_phrase("\"%.*s", WG_COMPARED_BYTES - 1, seen->text)
+                                : wg_phrase(":%" PRId64 ",", seen->number);
+    size_t count = m->mutator->pool_count, first = kit_below(&m->random, (uint32_t)count + 1);
+    for (size_t i = 0; i < MIN(count, MOST_SEARCHED) && m->life.count < KIT_LIFE_STEPS; i++) {
+        text_view json = text_of(m->mutator->pool[(first + i) % count]);
+        if (contains(json, part.text)) {
+            uint32_t at = kit_below(&m->random, m->life.count + 1);
+            kit_life_insert(&m->life, at, (struct kit_life_step){KIT_LIFE_RECORD, .json = json});
+            return &m->life.steps[at];
+        }
+    }
+    return NULL;
 }
 
 static bool use_comparison(struct mutation *m) {
     const struct wg_comparisons *all = m->mutator->comparisons;
     uint32_t count = all->used_count < WG_COMPARISONS ? all->used_count : WG_COMPARISONS;
-    return count > 0 && edit(m, &all->slots[all->used[kit_below(&m->random, count)]]);
+    if (count == 0 || m->mutator->target->log_only) {
+        return false;
+    }
+    const struct wg_comparison *one = &all->slots[all->used[kit_below(&m->random, count)]];
+    const struct wg_comparison *other = &all->slots[all->used[kit_below(&m->random, count)]];
+    const struct wg_comparison *compared = promise_of(one) >= promise_of(other) ? one : other;
+    struct kit_life_step *step =
+        compared->seen_count > 0 && kit_one_in(&m->random, 2) ? add_record_for(m, *compared) : NULL;
+    return edit(m, step != NULL ? step : draw_record(m), compared);
 }
 
 void kit_mutate(const struct kit_mutator *mutator, text_view input, uint64_t seed,

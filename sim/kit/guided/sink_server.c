@@ -31,6 +31,7 @@ struct kit_sink_server {
     struct http_door *door;
     struct kit_web *web;
     bool uses_folder;
+    uint64_t emptied_at; /* 1 + the bytes that the proxy had forwarded then; 0 = never */
 };
 
 /* --- opening ---------------------------------------------------------------------------------- */
@@ -102,7 +103,8 @@ static bool open_door(struct kit_sink_server *server, char **args) {
 static bool connect_args(struct kit_sink_server *server) {
     const struct sim_exporter_options *exporter = server->target->exporter;
     char *located = sim_expand_embedded(exporter, exporter->args_json);
-    server->uses_folder = sim_names_run_folder(located) || exporter->sink.is_readable;
+    server->uses_folder =
+        sim_names_run_folder(located) || (exporter->sink.is_readable && !exporter->sink.has_proxy);
     replace(&located, SIM_RUN_ID, server->folder.id);
     replace(&located, SIM_RUN_FOLDER, server->folder.storage);
     char *args = sim_env_expand(located, SIM_ENV_JSON);
@@ -147,7 +149,12 @@ bool kit_sink_server_empty(struct kit_sink_server *server) {
         .scenario = &server->alone, .options = server->alone.exporters, .hosted = &server->hosted};
     struct sim_run_names names = {.folder = server->folder.storage, .id = server->folder.id};
     if (server->proxy != NULL) {
+        uint64_t before = server->emptied_at;
         sim_tcp_proxy_reset_all(server->proxy);
+        server->emptied_at = 1 + sim_tcp_proxy_forwarded(server->proxy);
+        if (server->emptied_at == before && !server->uses_folder) {
+            return true;
+        }
     }
     if (server->door != NULL) {
         kit_web_free(server->web);

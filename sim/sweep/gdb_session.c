@@ -9,6 +9,7 @@
 #include "sim/sweep/preload.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -25,6 +26,7 @@ static struct {
     pid_t command; /* 0 = no session; forks must leave it alone */
     char *folder, *script;
     pid_t gdb; /* 0 = none is running */
+    pid_t debugged;
     bool has_terminal, has_started;
 } session;
 
@@ -51,7 +53,14 @@ static void reap_gdb(int options, bool is_dismissed) {
     }
 }
 
+/* If its process has ended, it is already quitting, and a signal could crash it. */
 static void dismiss_gdb(void) {
+    enum { POLL_MS = 10, QUITTING_MS = 5000 };
+    for (int ms = 0; session.gdb != 0 && kill(session.debugged, 0) != 0 && ms < QUITTING_MS;
+         ms += POLL_MS) {
+        poll(NULL, 0, POLL_MS);
+        reap_gdb(WNOHANG, false);
+    }
     if (session.gdb != 0) {
         kill(session.gdb, SIGTERM);
         reap_gdb(0, true);
@@ -103,6 +112,10 @@ static void become_gdb(void) {
 
 static void start_gdb(pid_t pid, const void *open_function) {
     dismiss_gdb();
+    if (!wg_gdb_is_offered()) {
+        return;
+    }
+    session.debugged = pid;
     if (open_function == NULL) {
         fputs("waggle: the exporter has crashed; `backtrace` shows where\n", stderr);
     } else if (!session.has_started) {
@@ -176,7 +189,7 @@ void cli_gdb_serve(void) {
         return;
     }
     reap_gdb(WNOHANG, false);
-    if (sigtimedwait(&requests, &info, &(struct timespec){0}) > 0 && wg_gdb_is_offered()) {
+    if (sigtimedwait(&requests, &info, &(struct timespec){0}) > 0) {
         start_gdb(info.si_pid, info.si_value.sival_ptr);
     }
 }

@@ -1,4 +1,4 @@
-"""Crashes, sanitizer reports, kept pointers and leaks of shared objects fail, and show their line."""
+"""Crashes, sanitizer reports, kept pointers and leaks of shared objects fail with their line."""
 
 import functools
 import json
@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "kit"))
-from bench import ROOT, SCRATCH, WAGGLE, Bench, cases  # type: ignore
+from bench import FULL, ROOT, SCRATCH, WAGGLE, Bench, cases  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 ASAN, UBSAN, TSAN = "-fsanitize=address", "-fsanitize=undefined", "-fsanitize=thread"
@@ -196,7 +196,7 @@ class Leaks(Native):
         self.assertIn(line("allocation"), self.replayed())
 
     def test_the_card_finds_a_leak_on_an_error_path_with_a_database(self):
-        for flags in ((), (ASAN,)):
+        for flags in ((), (ASAN,)) if FULL else ((),):
             marks = self.json(0, "test", ledger("none", *flags), *SQLITE, "--only", "leaks", *BRIEF)
             self.assertIn("checked memory, threads", json.dumps(marks))
             said = self.rows(1, "test", ledger("leak", *flags), *SQLITE, "--only", "leaks")

@@ -26,6 +26,7 @@
 #include "sim/os/whole_file.h"
 #include "sim/run/run.h"
 #include "sim/scenario/load_rewrite.h"
+#include "sim/sweep/preload.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -146,19 +147,15 @@ static bool take_run(struct fuzz *fuzz, struct cli_job *job) {
 
 /* The first plan has no faults, and gives the search a result to report. */
 static void stop_early_if_sink_is_unused(struct fuzz *fuzz) {
-    fuzz->why_unchecked = kit_find_unused_sink(&fuzz->test, NULL);
-    fuzz->is_sink_unused = fuzz->why_unchecked != NULL;
-    if (fuzz->is_sink_unused) {
+    char *why = kit_find_unused_sink(&fuzz->test, NULL);
+    if (why != NULL) {
+        free(fuzz->why_unchecked);
+        fuzz->why_unchecked = why;
+        fuzz->is_sink_unused = true;
+        fuzz->unchecked_runs = fuzz->seeded_runs;
+        fuzz->why_unguided = fuzz->seeded_runs > 0 ? "the exporter has not used its sink" : NULL;
         fuzz->bench->runs = 1;
     }
-}
-
-/* An exporter that has missed its sink may be writing to the user's own data. */
-static const char *reason_not_to_guide(const struct fuzz *fuzz, const struct cli_job *first) {
-    return fuzz->is_sink_unused ? "the exporter has not used the given sink"
-           : kit_outcome_of(first) != KIT_NOTHING_SEEN
-               ? "the first run, which has no faults, did not pass"
-               : NULL;
 }
 
 static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
@@ -168,8 +165,9 @@ static bool take_seeded(struct kit_test *test, const struct kit_trials *trials,
     struct cli_job *job = &trial->job;
     kit_plan_done(&fuzz->plan);
     fuzz->plan = kit_series_take(fuzz->series, &job->result);
-    if (fuzz->seeded_runs == 0 && (bench->has_libfuzzer || bench->replay != NULL)) {
-        fuzz->why_unguided = reason_not_to_guide(fuzz, job);
+    if (fuzz->seeded_runs == 0 && (bench->has_libfuzzer || bench->replay != NULL) &&
+        kit_outcome_of(job) != KIT_NOTHING_SEEN) {
+        fuzz->why_unguided = "the first run, which has no faults, did not pass";
     }
     if (fuzz->seeded_runs++ == 0 && job->result.exported > 0) {
         kit_target_note_sink(&bench->target, &job->result);
@@ -270,10 +268,14 @@ static void run_round(struct fuzz *fuzz, uint32_t doublings, int64_t deadline_ns
     fuzz->cluster_credit_ns -= run_seeded(fuzz, runs - (fuzz->queued_runs - before), now + credit);
 }
 
-/* The first run has no faults, and shows that the exporter works with this sink. */
+/* The first run has no faults. An exporter that misses its sink there may be writing to the user's
+ * own data, and gets no further input. */
 static void search_guided(struct fuzz *fuzz, int64_t deadline_ns) {
     struct cli_bench *bench = fuzz->bench;
+    /* A larger quarantine costs each short-lived worker more in page faults than it computes. */
+    cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
     run_seeded(fuzz, 1, 0);
+    stop_early_if_sink_is_unused(fuzz);
     if (is_over(fuzz) || fuzz->why_unguided != NULL) {
         return;
     }
@@ -613,12 +615,15 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
         .card = {.marks = &fuzz.finding, .is_scenario = kit_target_is_scenario(&bench->given)},
         .is_search = true,
         .messages = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)};
-    stop_early_if_sink_is_unused(&fuzz);
+    bool is_guided = bench->has_libfuzzer || bench->replay != NULL;
+    if (!is_guided) {
+        stop_early_if_sink_is_unused(&fuzz);
+    }
     int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
     fuzz.series = kit_series_new(bench, "trial", KIT_VARY_SOME);
     fuzz.has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
     fuzz.told_ns = cli_monotonic_ns();
-    if (bench->has_libfuzzer || bench->replay != NULL) {
+    if (is_guided) {
         search_guided(&fuzz, deadline_ns);
     }
     if (bench->replay == NULL) {

@@ -190,30 +190,42 @@ static bool is_idle_poll(const struct sim_offered_record *each) {
     return is_idle;
 }
 
-int kit_simulate_history(const struct cli_bench *bench, const char *path) {
+bool kit_visit_simulated_history(const struct cli_bench *bench, kit_history_visitor *visit,
+                                 void *ctx) {
     struct sim_scenario *scenario = scenario_for(bench);
     struct sim_black_box box = {0};
     struct sim_offered records;
     struct wg_run_result result;
-    struct spool spool;
     if (scenario == NULL) {
-        return CLI_INTERNAL;
+        return false;
     }
     struct sim_run_options options = {
         .scenario = scenario, .seed = bench->seed, .black_box = &box, .exported = &records};
     sim_offered_init(&records, PARTITIONS, true);
     sim_run(&options, &result);
-    int status = open_spool(&spool, path);
-    for (wg_partition_id p = 1; p <= PARTITIONS && status == CLI_OK; p++) {
+    for (wg_partition_id p = 1; p <= PARTITIONS; p++) {
         const struct sim_offered_partition *log = &records.partitions[p - 1];
         for (size_t i = 0, end = length_of(log); i < end; i++) {
             if (!is_idle_poll(log->records[i])) {
-                add_record(&spool, &log->records[i]->record, p);
+                visit(ctx, &log->records[i]->record, p);
             }
         }
     }
     wg_run_result_done(&result);
     sim_offered_done(&records);
     sim_scenario_free(scenario);
+    return true;
+}
+
+static void spool_record(void *spool, const struct wg_record *record, wg_partition_id partition) {
+    add_record(spool, record, partition);
+}
+
+int kit_simulate_history(const struct cli_bench *bench, const char *path) {
+    struct spool spool;
+    int status = open_spool(&spool, path);
+    if (status == CLI_OK && !kit_visit_simulated_history(bench, spool_record, &spool)) {
+        status = CLI_INTERNAL;
+    }
     return close_spool(&spool, status, path);
 }

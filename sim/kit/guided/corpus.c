@@ -7,6 +7,7 @@
 #include "sim/kit/baselines/history.h"
 #include "sim/kit/guided/records.h"
 #include "sim/os/files.h"
+#include "waggle/codec/value_layout.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -123,33 +124,47 @@ static json_t *line_of(json_t *record) {
 }
 
 /* The user's variables and jobs are kinds of their own, as code looks for them by name. */
+static struct wg_phrase kind_of(const struct wg_record *record, bool is_users) {
+    static const char *const fields[] = {"bpmnElementType", "name", "type"};
+    struct wg_phrase kind =
+        wg_phrase("%u %u %u", record->record_type, record->value_type, record->intent);
+    struct wg_draft draft;
+    wg_draft_init(&draft, wg_traits_of_writer(record->broker_version)->protocol,
+                  record->value_type);
+    bool is_valid = wg_draft_take(&draft, record->value);
+    for (uint32_t i = 0; is_valid && i < (is_users ? KIT_COUNT(fields) : 1); i++) {
+        struct wg_bytes text = wg_draft_text(&draft, fields[i]);
+        wg_phrase_add(&kind, " %" PRIx64, wg_hash_bytes(text.ptr, text.len, 0));
+    }
+    return kind;
+}
+
 static void note_record(struct seeder *seeder, const struct wg_record *record, bool is_users) {
     if (!sim_filter_takes(&seeder->target->traits.filter, record->record_type,
                           record->value_type)) {
         return;
     }
-    json_t *json = kit_life_json_of(record), *value = json_object_get(json, "value");
-    struct wg_phrase kind = wg_phrase("%u %u %u %s", record->record_type, record->value_type,
-                                      record->intent, kit_text_in(value, "bpmnElementType"));
-    if (is_users) {
-        wg_phrase_add(&kind, " %.60s/%.60s", kit_text_in(value, "name"),
-                      kit_text_in(value, "type"));
-    }
+    struct wg_phrase kind = kind_of(record, is_users);
     bool is_new = json_object_get(seeder->kinds, kind.text) == NULL &&
                   json_object_size(seeder->kinds) < MOST_KINDS;
     bool is_early = json_array_size(seeder->opening) < FIRST_RECORDS;
-    json_t *line = is_new || is_early ? line_of(json_incref(json)) : NULL;
-    json_object_set_nocheck(seeder->kinds, kind.text, is_new ? line : NULL);
+    json_t *line = is_new || is_early ? line_of(kit_life_json_of(record)) : NULL;
+    json_object_set(seeder->kinds, kind.text, is_new ? line : NULL);
     json_array_append(seeder->opening, is_early ? line : NULL);
     json_decref(line);
-    json_decref(json);
 }
 
-static void read_history(struct seeder *seeder, const char *path, bool is_users) {
+static void note_simulated(void *ctx, const struct wg_record *record, wg_partition_id partition) {
+    struct seeder *seeder = ctx;
+    (void)partition;
+    note_record(seeder, record, seeder->target->workload != NULL);
+}
+
+static void read_history(struct seeder *seeder, const char *path) {
     struct sim_history_file file = {.in = fopen(path, "r")};
     while (file.in != NULL && file.count < MOST_SCANNED && sim_history_next_line(&file) &&
            sim_history_parse_line(&file)) {
-        note_record(seeder, &file.current.record, is_users);
+        note_record(seeder, &file.current.record, true);
     }
     if (file.in != NULL) {
         sim_history_close(&file);
@@ -216,16 +231,12 @@ static void store_openings(struct seeder *seeder) {
 bool kit_seed_corpus(const struct cli_bench *bench, const char *folder) {
     const struct kit_target *target = &bench->target;
     struct seeder seeder = {target, folder, json_object(), json_array(), 0};
-    char simulated[PATH_MAX];
-    cli_bench_path(bench, "simulated-history.ndjson", simulated);
     seeder.error = cli_make_folders(folder) ? 0 : errno;
-    bool has_history = kit_simulate_history(bench, simulated) == CLI_OK;
     add_scenario_records(&seeder);
     if (target->history != NULL) {
-        read_history(&seeder, target->history, true);
+        read_history(&seeder, target->history);
     }
-    read_history(&seeder, simulated, target->workload != NULL);
-    remove(simulated);
+    bool has_history = kit_visit_simulated_history(bench, note_simulated, &seeder);
     if (!target->log_only) {
         store_kinds(&seeder);
     }

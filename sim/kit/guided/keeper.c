@@ -53,7 +53,7 @@ static void set_sanitizer_options(enum kit_task task, bool debugs) {
     const char *stacks = task == KIT_REPLAY ? "malloc_context_size=30:fast_unwind_on_malloc=0"
                                             : "malloc_context_size=4:fast_unwind_on_malloc=1";
     char *common = cli_text("%s:symbolize=%d:abort_on_error=%d", stacks, task != KIT_TRY, debugs);
-    cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16:handle_abort=1:handle_sigill=1:"
+    cli_prepend_variable("ASAN_OPTIONS", "handle_abort=1:handle_sigill=1:"
                                          "detect_stack_use_after_return=1");
     append_options("ASAN_OPTIONS", common);
     append_options("LSAN_OPTIONS", common);

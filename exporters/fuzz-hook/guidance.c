@@ -17,8 +17,9 @@ struct wg_fuzz_hook *wg_fuzz_hook(void) {
     return &wg_hook;
 }
 
-EXPORTED size_t LLVMFuzzerCustomMutator(uint8_t *bytes, size_t len, size_t room, unsigned seed);
-size_t LLVMFuzzerCustomMutator(uint8_t *bytes, size_t len, size_t room, unsigned seed) {
+EXPORTED size_t mutate(uint8_t *bytes, size_t len, size_t room,
+                       unsigned seed) __asm__("LLVMFuzzerCustomMutator");
+size_t mutate(uint8_t *bytes, size_t len, size_t room, unsigned seed) {
     return wg_hook.mutate(bytes, len, room, seed);
 }
 

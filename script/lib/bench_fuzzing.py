@@ -91,7 +91,8 @@ def measure_rate(fuzzers: Fuzzers, seeds: range, row: Row) -> None:
         short = RATE_INPUTS / fuzzers.plain(seed, list(PLAIN_CORPUS), RATE_INPUTS)[0]
         records = result["libfuzzer_records"] / inputs
         figures.append((ours, inputs / seconds, records, alike, short, ours / alike * 100))
-    ours, whole, records, alike, short, share = map(statistics.median, zip(*figures))
+    columns = zip(*figures, strict=True)
+    ours, whole, records, alike, short, share = map(statistics.median, columns)
     row("waggle fuzz: libFuzzer's stage", ours, "inputs/CPU s")
     row("waggle fuzz: with the cluster's stage", whole, "inputs/CPU s")
     row("waggle fuzz: export calls", records, "per input")

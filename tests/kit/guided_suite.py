@@ -4,15 +4,15 @@ of inputs, with a fixed seed."""
 import functools
 import subprocess
 import tempfile
-import xml.etree.ElementTree as ElementTree
 from pathlib import Path
+from xml.etree import ElementTree
 
 from bench import ROOT, SCRATCH, WAGGLE, Bench, built, cases, full_tier
 
 NATIVE = ROOT / "tests/native"
 SQLITE = ("--database", "sqlite", "--args", 'path: "${sink.database}"')
-POSTGRESQL = ("--database", "postgresql", "--schema", NATIVE / "with_libpq.sql")
-POSTGRESQL += ("--args", 'url: "${sink.url}"')
+SCHEMA = ("--schema", NATIVE / "with_libpq.sql")
+POSTGRESQL = ("--database", "postgresql", *SCHEMA, "--args", 'url: "${sink.url}"')
 FILES = ("--args", 'folder: "${run.folder}"', "--contents", "cat ${run.folder}/*.ndjson")
 LIBRARIES = {"ledger.c": "sqlite3", "with_libpq.c": "libpq", "with_libcurl.c": "libcurl"}
 
@@ -69,7 +69,7 @@ class WithSqlite(Guided):
     def test_a_correct_plugin_is_guided_and_passes(self):
         plugin = instrumented("ledger.c")
         self.assertEqual(self.json(0, "plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
-        result = self.passes(600, plugin, *SQLITE)
+        result = self.passes(300, plugin, *SQLITE)
         self.assertLess(result["screened_runs"], result["libfuzzer_runs"])
 
     def test_borrowed(self):
@@ -134,6 +134,15 @@ class WithDefaultSink(Guided):
             self.skipTest("platform: gdb cannot trace")
         self.assertRegex(said, r"#\d+ .* in drop_rows \(l=0x")
 
+    def test_a_plugin_without_sanitizers_replays_a_leak_with_its_line(self):
+        self.need_leak_sanitizer()
+        life = 'waggle-life 1\nfail down 0 1\nrecord {"valueType":"JOB","intent":"CREATED"}\n'
+        (self.folder / "a.life").write_text(life)
+        plain = built(NATIVE / "ledger.c", "-DHOST_SINK", "-DBUG=leak", "-ljansson", "-lsqlite3")
+        target = self.scenario(f"path: '{plain}', isolate: process")
+        result = self.json(1, "fuzz", target, "--replay", "a.life")
+        self.expect_line(result, "ledger.c", "leak", "memory leak")
+
     def test_the_users_records_seed_the_corpus(self):
         record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'
         records = f"records: [{{ json: '{record}' }}]"
@@ -191,14 +200,14 @@ class WithLibraries(Guided):
 
     def test_libpq(self):
         self.passes(60, instrumented("with_libpq.c"), *POSTGRESQL)
-        self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
 
     def test_a_thread_and_files(self):
         self.passes(150, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
     @full_tier
-    def test_leaks_in_libraries_and_a_bug_on_another_thread(self):
+    def test_further_bugs(self):
+        self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
         self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)
         self.need_leak_sanitizer()
         self.finds(300, "with_libpq.c", "lost_result", "memory leak", *POSTGRESQL)

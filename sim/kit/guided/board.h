@@ -62,7 +62,6 @@ struct kit_worker {
 struct kit_board {
     struct wg_record_filter filter;
     bool is_log_only, checks_leaks;
-    bool checks_memory; /* LeakSanitizer works */
     uint32_t worker_count;
     char folder[PATH_MAX];
     atomic_uint queued, edges_reached;

@@ -106,6 +106,14 @@ static bool add_fault(struct kit_plan *plan, const struct kit_draw *draw, enum k
     }
     KIT_ADD(plan->keys, "faults", "after: { event: exporter.export, nth: %zu }, fault: %s, for: 3s",
             nth, fault);
+    /* Only the death of a process shows what it has acknowledged without storing it. */
+    if (verb == KIT_LIFE_FAIL && plan->seed % 2 == 1 && kit_may_draw(draw, "kill") &&
+        kit_entry(plan->keys, "faults", 1) == NULL) {
+        KIT_ADD(plan->keys, "faults",
+                "after: { event: exporter.export, nth: %zu, delay: 2500ms }, fault: broker.kill, "
+                "target: { leaderOf: 1 }, for: 1s",
+                nth);
+    }
     return true;
 }
 

@@ -126,7 +126,7 @@ bool kit_guided_replay(struct kit_guided *guided) {
 bool kit_guided_next_plan(struct kit_guided *guided, struct kit_plan *ret_plan) {
     const struct cli_bench *bench = guided->keepers.bench;
     uint32_t added = 0;
-    *ret_plan = kit_plan_for_lives(&bench->target, 1 + guided->dequeued);
+    *ret_plan = kit_plan_for_lives(&bench->target, ++guided->plans);
     while (added < LIVES_OF_PLAN && guided->dequeued < guided->keepers.board->queued) {
         char *path = cli_text("%s/" KIT_QUEUE_FOLDER "/%u", bench->folder, guided->dequeued++);
         char why[KIT_LIFE_WHY_BYTES];

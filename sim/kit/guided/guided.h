@@ -15,7 +15,7 @@ struct kit_guided {
     struct kit_life_finding finding;
     struct kit_lines lines; /* after kit_guided_measure */
     /* Private. */
-    uint32_t rounds, dequeued;
+    uint32_t rounds, dequeued, plans;
     int64_t round_ns, mutating_since_ns, deadline_ns, told_ns;
 };
 

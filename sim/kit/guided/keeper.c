@@ -3,6 +3,7 @@
 #include "sim/kit/guided/keeper.h"
 
 #include "exporters/loader/private_copy.h"
+#include "exporters/process/sanitizer_setup.h"
 #include "sim/base/fatal.h"
 #include "sim/base/memory.h"
 #include "sim/kit/guided/sink_server.h"
@@ -11,6 +12,7 @@
 #include "sim/os/launcher.h"
 #include "sim/os/real_time.h"
 #include "sim/os/secrets/masked_pipe.h"
+#include "sim/run/sanitizer.h"
 #include "sim/sweep/preload.h"
 
 #include <errno.h>
@@ -41,25 +43,30 @@ static void note_signal(int number) {
 
 /* --- the plugin's process --------------------------------------------------------------------- */
 
-static void append_options(const char *name, const char *options) {
-    char *all = cli_text("%s:%s", getenv(name) != NULL ? getenv(name) : "", options);
-    setenv(name, all, 1);
-    free(all);
-}
-
 /* Complete stacks are for the run that confirms a finding; in the search, they would take most of
  * the time. */
 static void set_sanitizer_options(enum kit_task task, bool debugs) {
-    const char *stacks = task == KIT_REPLAY ? "malloc_context_size=30:fast_unwind_on_malloc=0"
-                                            : "malloc_context_size=4:fast_unwind_on_malloc=1";
+    bool needs_stacks =
+        task == KIT_REPLAY || (task == KIT_TRY && sim_address_sanitizer_init == NULL);
+    const char *stacks = needs_stacks ? "malloc_context_size=30:fast_unwind_on_malloc=0"
+                                      : "malloc_context_size=4:fast_unwind_on_malloc=1";
     char *common = cli_text("%s:symbolize=%d:abort_on_error=%d", stacks, task != KIT_TRY, debugs);
     cli_prepend_variable("ASAN_OPTIONS", "handle_abort=1:handle_sigill=1:"
                                          "detect_stack_use_after_return=1");
-    append_options("ASAN_OPTIONS", common);
-    append_options("LSAN_OPTIONS", common);
-    append_options("UBSAN_OPTIONS", common);
-    append_options("UBSAN_OPTIONS", "halt_on_error=1");
+    cli_append_variable("ASAN_OPTIONS", common);
+    cli_append_variable("LSAN_OPTIONS", common);
+    cli_append_variable("UBSAN_OPTIONS", common);
     free(common);
+}
+
+/* The command itself has only the runtimes that an exporter in its own process would need. */
+static void preload_runtime(const struct kit_board *board) {
+    const char *thread_sanitizer = getenv(WG_THREAD_SANITIZER_VARIABLE);
+    if (thread_sanitizer != NULL) {
+        cli_prepend_variable("LD_PRELOAD", thread_sanitizer);
+    } else if (board->checks_leaks && !sim_sanitizer_is_loaded()) {
+        cli_prepend_variable("LD_PRELOAD", WG_LEAK_SANITIZER);
+    }
 }
 
 static char *path_of_descriptor(int fd) {
@@ -70,6 +77,7 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     const struct kit_worker *worker = &keepers->board->workers[index];
     const char *plugin = keepers->bench->target.exporter->path;
     char scenario[PATH_MAX], *self = sim_must(realpath("/proc/self/exe", NULL));
+    preload_runtime(keepers->board);
     /* LD_PRELOAD has no way to write a space or a colon. */
     cli_prepend_variable("LD_PRELOAD",
                          strpbrk(plugin, " :") == NULL ? plugin : path_of_descriptor(plugin_file));
@@ -249,7 +257,6 @@ void kit_keepers_init(struct kit_keepers *keepers, struct cli_bench *bench) {
     board->filter = bench->target.traits.filter;
     board->is_log_only = bench->target.log_only;
     board->checks_leaks = !bench->ignores_leaks;
-    board->checks_memory = board->checks_leaks && cli_can_find_leaks();
     snprintf(board->folder, sizeof board->folder, "%s", bench->folder);
 }
 

@@ -4,6 +4,7 @@
 #include "exporters/fuzz-hook/hook.h"
 #include "sim/kit/guided/player.h"
 #include "sim/run/sanitizer.h"
+#include "sim/sweep/preload.h"
 
 #include <dlfcn.h>
 #include <poll.h>
@@ -12,6 +13,8 @@
 
 #define OF_SANITIZER(name) __asm__(name) __attribute__((weak, visibility("default")))
 size_t kit_allocated_bytes(void) OF_SANITIZER("__sanitizer_get_current_allocated_bytes");
+void kit_symbolize(const void *address, const char *format, char *out, size_t size)
+    OF_SANITIZER("__sanitizer_symbolize_pc");
 void kit_ignore_allocations(void) OF_SANITIZER("__lsan_disable");
 void kit_watch_allocations(void) OF_SANITIZER("__lsan_enable");
 
@@ -49,7 +52,13 @@ static void print_opening(const struct wg_opening *opening) {
     for (int i = 0; i < opening->frame_count; i++) {
         Dl_info module;
         const char *call = (const char *)opening->frames[i] - 1;
-        if (dladdr(call, &module) != 0) {
+        char frames[2048] = ""; /* one for each inlined function, until an empty one */
+        if (kit_symbolize != NULL) {
+            kit_symbolize(opening->frames[i], "%p %F %S (%m+%o)", frames, sizeof frames - 2);
+            for (const char *frame = frames; *frame != '\0'; frame += strlen(frame) + 1) {
+                fprintf(stderr, "    #%d %s\n", i, frame);
+            }
+        } else if (dladdr(call, &module) != 0) {
             fprintf(stderr, "    #%d %p (%s+0x%tx)\n", i, (const void *)call, module.dli_fname,
                     call - (const char *)module.dli_fbase);
         }
@@ -93,14 +102,15 @@ static void check_memory(struct kit_leak_watch *watch, struct usage before) {
         }
         before = after;
     }
-    if (sim_sanitizer_find_leaks() != 0) {
+    watch->can_search = watch->can_search || cli_can_find_leaks();
+    if (watch->can_search && sim_sanitizer_find_leaks() != 0) {
         kit_worker_end(watch->worker, KIT_ENDED_BY_LEAK, "memory is still allocated after destroy");
     }
     watch->false_leads += watch->false_leads < MOST_FALSE_LEADS;
 }
 
 void kit_play_watched(struct kit_leak_watch *watch) {
-    bool has_sanitizer = watch->checks_memory;
+    bool has_sanitizer = sim_sanitizer_is_loaded();
     struct usage before = measure();
     if (has_sanitizer) { /* the first time on a path includes what libraries set up */
         kit_ignore_allocations();

@@ -9,9 +9,9 @@ struct kit_leak_watch {
     struct kit_worker *worker;
     void (*play)(void *ctx); /* the current life, on an empty sink */
     void *ctx;
-    bool checks_memory;
     /* Private. A heap that grows without a leak is checked less and less often. */
     uint32_t false_leads, skipped;
+    bool can_search; /* LeakSanitizer is known to work here */
 };
 
 /* Plays the life, and repeats it if it has left something. A leak ends the process with a report.

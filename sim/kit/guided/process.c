@@ -1,6 +1,7 @@
 /* The internal command in whose process a plugin is fuzzed or replays inputs (board.h). libFuzzer
  * is linked into the plugin by its author's compiler, so Waggle needs no build of its own for it:
  * the hook and the plugin are preloaded, and only the plugin is instrumented. */
+#include "exporters/process/crash_report.h"
 #include "sim/base/memory.h"
 #include "sim/kit/guided/corpus.h"
 #include "sim/kit/guided/leaks.h"
@@ -9,6 +10,7 @@
 #include "sim/kit/guided/records.h"
 #include "sim/kit/plugin.h"
 #include "sim/os/files.h"
+#include "sim/run/sanitizer.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -237,8 +239,10 @@ int cli_libfuzzer_main(const struct cli *cli, int argc, char **argv) {
     }
     fuzzer.target.traits.filter = fuzzer.board->filter;
     fuzzer.target.log_only = fuzzer.board->is_log_only;
-    fuzzer.leaks =
-        (struct kit_leak_watch){worker, play, .checks_memory = fuzzer.board->checks_memory};
+    fuzzer.leaks = (struct kit_leak_watch){.worker = worker, .play = play};
+    if (sim_address_sanitizer_init == NULL) {
+        wg_crash_reports_enable();
+    }
     signal(SIGXFSZ, SIG_IGN);
     signal(SIGPIPE, SIG_IGN); /* as in a broker */
     connect_hook();

@@ -10,6 +10,9 @@
 
 #include <stdlib.h>
 
+#define AFTER_EXPORT "after: { event: exporter.export, nth: %zu, delay: %zums }"
+#define KILL "broker.kill, target: { leaderOf: 1 }"
+enum { FIRST_FLUSH_MS = 1500, KILL_AFTER_MS = 2500, FAULTS_APART_MS = 2200 };
 enum { MOST_FAULTS = 4, LARGEST_RECORD = 100 << 10, MOST_BYTES = 256 << 10 };
 
 struct kit_plan kit_plan_for_lives(const struct kit_target *target, uint64_t seed) {
@@ -100,19 +103,20 @@ static bool add_fault(struct kit_plan *plan, const struct kit_draw *draw, enum k
                                                   : "kill";
     const char *fault = verb == KIT_LIFE_FAIL      ? "sink.down"
                         : verb == KIT_LIFE_RESTART ? "broker.stop, target: { leaderOf: 1 }"
-                                                   : "broker.kill, target: { leaderOf: 1 }";
+                                                   : KILL;
     if (kit_entry(plan->keys, "faults", MOST_FAULTS - 1) != NULL || !kit_may_draw(draw, name)) {
         return false;
     }
-    KIT_ADD(plan->keys, "faults", "after: { event: exporter.export, nth: %zu }, fault: %s, for: 3s",
-            nth, fault);
-    /* Only the death of a process shows what it has acknowledged without storing it. */
-    if (verb == KIT_LIFE_FAIL && plan->seed % 2 == 1 && kit_may_draw(draw, "kill") &&
-        kit_entry(plan->keys, "faults", 1) == NULL) {
-        KIT_ADD(plan->keys, "faults",
-                "after: { event: exporter.export, nth: %zu, delay: 2500ms }, fault: broker.kill, "
-                "target: { leaderOf: 1 }, for: 1s",
-                nth);
+    /* Only the death of a process shows what it has acknowledged without storing it, and only
+     * after it has stored something. So every other plan begins with such an outage. */
+    size_t earlier = json_array_size(json_object_get(plan->keys, "faults"));
+    bool ends_in_death =
+        verb == KIT_LIFE_FAIL && earlier == 0 && plan->seed % 2 == 1 && kit_may_draw(draw, "kill");
+    size_t delay_ms = ends_in_death ? FIRST_FLUSH_MS : earlier * FAULTS_APART_MS;
+    KIT_ADD(plan->keys, "faults", AFTER_EXPORT ", fault: %s, for: 3s", nth, delay_ms, fault);
+    if (ends_in_death) {
+        KIT_ADD(plan->keys, "faults", AFTER_EXPORT ", fault: " KILL ", for: 1s", nth,
+                delay_ms + KILL_AFTER_MS);
     }
     return true;
 }

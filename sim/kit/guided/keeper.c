@@ -81,7 +81,8 @@ static void become_process(const struct kit_keepers *keepers, uint32_t index, in
     /* LD_PRELOAD has no way to write a space or a colon. */
     cli_prepend_variable("LD_PRELOAD",
                          strpbrk(plugin, " :") == NULL ? plugin : path_of_descriptor(plugin_file));
-    cli_prepend_variable("LD_PRELOAD", path_of_descriptor(keepers->hook_file));
+    /* In a stack trace, a module that begins with /proc is taken for a copy of the plugin. */
+    cli_prepend_variable("LD_PRELOAD", cli_text("/.%s", path_of_descriptor(keepers->hook_file)));
     setenv(WG_COPIES_VARIABLE, WG_COPIES_NONE, 1);
     setenv(SIM_CHILD_FOLDER, worker->folder, 1);
     set_sanitizer_options(worker->task, keepers->debugs);

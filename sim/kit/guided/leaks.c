@@ -47,6 +47,11 @@ static bool has_more_resources(struct usage after, struct usage before, uint32_t
            after.threads >= before.threads + least;
 }
 
+/* Only AddressSanitizer counts the bytes exactly. */
+static bool may_have_grown(struct usage after, struct usage before) {
+    return after.bytes > before.bytes || sim_address_sanitizer_init == NULL;
+}
+
 /* In the form of a sanitizer's report. */
 static void print_opening(const struct wg_opening *opening) {
     for (int i = 0; i < opening->frame_count; i++) {
@@ -97,7 +102,7 @@ static void check_memory(struct kit_leak_watch *watch, struct usage before) {
     for (int i = 0; i < MEMORY_REPEATS; i++) {
         watch->play(watch->ctx);
         struct usage after = measure();
-        if (after.bytes <= before.bytes) {
+        if (!may_have_grown(after, before)) {
             return;
         }
         before = after;
@@ -123,7 +128,7 @@ void kit_play_watched(struct kit_leak_watch *watch) {
     if (has_more_resources(after, before, 1)) {
         check_resources(watch, after);
     }
-    if (has_sanitizer && after.bytes > before.bytes) {
+    if (has_sanitizer && may_have_grown(after, before)) {
         check_memory(watch, measure());
     }
 }

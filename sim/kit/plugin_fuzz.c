@@ -269,15 +269,16 @@ static void run_round(struct fuzz *fuzz, uint32_t doublings, int64_t deadline_ns
 }
 
 /* The first run has no faults. An exporter that misses its sink there may be writing to the user's
- * own data, and gets no further input. */
-static void search_guided(struct fuzz *fuzz, int64_t deadline_ns) {
+ * own data, and gets no further input. The time counts from there; returns its deadline. */
+static int64_t search_guided(struct fuzz *fuzz) {
     struct cli_bench *bench = fuzz->bench;
     /* A larger quarantine costs each short-lived worker more in page faults than it computes. */
     cli_prepend_variable("ASAN_OPTIONS", "quarantine_size_mb=16");
     run_seeded(fuzz, 1, 0);
     stop_early_if_sink_is_unused(fuzz);
+    int64_t deadline_ns = cli_monotonic_ns() + bench->time_ns;
     if (is_over(fuzz) || fuzz->why_unguided != NULL) {
-        return;
+        return deadline_ns;
     }
     if (!kit_guided_open(&fuzz->guided, bench)) {
         bench->stopped = CLI_USAGE;
@@ -293,6 +294,7 @@ static void search_guided(struct fuzz *fuzz, int64_t deadline_ns) {
     if (!fuzz->found) {
         kit_guided_measure(&fuzz->guided);
     }
+    return deadline_ns;
 }
 
 /* --- the finding ------------------------------------------------------------------------------ */
@@ -624,7 +626,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     fuzz.has_status_line = isatty(STDERR_FILENO) == 1 && !sim_is_verbose();
     fuzz.told_ns = cli_monotonic_ns();
     if (is_guided) {
-        search_guided(&fuzz, deadline_ns);
+        deadline_ns = search_guided(&fuzz);
     }
     if (bench->replay == NULL) {
         run_seeded(&fuzz, runs_left(&fuzz), deadline_ns);

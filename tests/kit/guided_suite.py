@@ -72,6 +72,12 @@ class WithSqlite(Guided):
         result = self.passes(300, plugin, *SQLITE)
         self.assertLess(result["screened_runs"], result["libfuzzer_runs"])
 
+    def test_a_plugin_that_misses_its_database_is_not_fuzzed(self):
+        words = ("--database", "sqlite", "--args", 'misnamed: "${sink.database}"')
+        result = self.fuzz(None, 300, instrumented("ledger.c"), *words)
+        self.assertNotEqual(result["summary"]["verdict"], "passed")
+        self.assertEqual((result["libfuzzer_runs"], result["seeded_runs"]), (0, 1))
+
     def test_borrowed(self):
         self.finds(300, "ledger.c", "borrowed", "heap-use-after-free", *SQLITE)
 

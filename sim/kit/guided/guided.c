@@ -16,6 +16,7 @@
 #define STATUS_EVERY (250 * WG_MS)
 #define NEWS_EVERY (10 * WG_SECOND)
 enum { LIVES_OF_PLAN = 4 };
+enum { LEAST_OF_LOADING = 4 }; /* a round mutates so many times as long as its corpus took */
 
 bool kit_guided_open(struct kit_guided *guided, struct cli_bench *bench) {
     char queue[PATH_MAX];
@@ -64,9 +65,10 @@ static void tick(void *ctx) {
     if (!board->workers[0].is_mutating) {
         guided->mutating_since_ns = now;
     }
+    int64_t loading_ns = guided->mutating_since_ns - guided->started_ns;
     bool has_begun = guided->inputs + board->workers[0].inputs > 0;
     if ((has_begun && now >= guided->deadline_ns) ||
-        now - guided->mutating_since_ns >= guided->round_ns) {
+        now - guided->mutating_since_ns >= MAX(guided->round_ns, LEAST_OF_LOADING * loading_ns)) {
         for (uint32_t i = 0; i < board->worker_count; i++) {
             board->workers[i].must_stop = true;
         }
@@ -105,7 +107,7 @@ bool kit_guided_fuzz(struct kit_guided *guided, int64_t ns, int64_t deadline_ns,
     }
     guided->round_ns = ns;
     guided->deadline_ns = deadline_ns;
-    guided->mutating_since_ns = cli_monotonic_ns();
+    guided->started_ns = guided->mutating_since_ns = cli_monotonic_ns();
     keepers->tick = tick;
     keepers->ctx = guided;
     return run_workers(guided, count);

@@ -16,7 +16,7 @@ struct kit_guided {
     struct kit_lines lines; /* after kit_guided_measure */
     /* Private. */
     uint32_t rounds, dequeued, plans;
-    int64_t round_ns, mutating_since_ns, deadline_ns, told_ns;
+    int64_t round_ns, started_ns, mutating_since_ns, deadline_ns, told_ns;
 };
 
 /* Seeds the corpus, except for --replay. false after a message. */

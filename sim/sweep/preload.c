@@ -79,7 +79,7 @@ static char *find_library(const char *object, const char *preloaded, const char 
 static bool preload(char *path) {
     bool is_found = path != NULL;
     if (is_found) {
-        cli_prepend_variable("LD_PRELOAD", path);
+        wg_sanitizer_preload(path);
     }
     free(path);
     return is_found;

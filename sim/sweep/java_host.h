@@ -8,7 +8,7 @@
  * unless a scenario has a Java exporter. False after a message on standard error. */
 bool cli_prepare_java_host(const struct cli_selection *selection);
 /* Makes later runs wait for a Java debugger or gdb, and lifts the time limit. The caller has to use
- * one worker. False after a message on standard error if there is no Java exporter. */
+ * one worker. False after a message on standard error if there is nothing to debug. */
 bool cli_start_debugging(const struct cli_selection *selection, int64_t *ret_run_timeout_ns);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "reports/evidence.h"
 #include "reports/failure.h"
+#include "reports/overview.h"
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
@@ -65,12 +66,26 @@ bool cli_native_report_is_crash(const struct wg_evidence *report) {
 void cli_native_explain(struct cli_job *job, struct wg_evidence *report) {
     struct wg_run_result *result = &job->result;
     const struct wg_result_violation *cause = wg_failure_cause(result);
-    if (report != NULL && cause != NULL && cause->exporter != NULL &&
+    bool is_of_violation =
+        report != NULL && cause != NULL && cause->exporter != NULL &&
         strcmp(cause->exporter, report->exporter) == 0 &&
-        strcmp(cause->invariant, is_leak(report) ? "plugin-memory" : "plugin-crash") == 0) {
+        strcmp(cause->invariant, is_leak(report) ? "plugin-memory" : "plugin-crash") == 0;
+    if (is_of_violation || (report != NULL && job->validate && result->verdict == WG_ERROR)) {
         struct wg_evidence *earlier = result->evidence;
         result->evidence = report;
         report = earlier;
     }
     wg_evidence_free(report);
+}
+
+void cli_native_print_startup_crash(const struct cli_job *job, FILE *out) {
+    const struct wg_evidence *report = job->result.evidence;
+    struct wg_overview rows = {0};
+    if (report == NULL || !report->is_native) {
+        return;
+    }
+    wg_add_evidence(&rows, report, WG_ROW_PRIORITY(WG_ROW_FINDING));
+    wg_overview_add(&rows, WG_ROW_ADVICE, "debug", "add --debug to `waggle test` or `waggle run`");
+    wg_overview_print_rows(&rows, out);
+    wg_overview_done(&rows);
 }

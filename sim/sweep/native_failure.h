@@ -14,5 +14,7 @@ struct wg_evidence *cli_native_report(const struct cli_job *job,
 bool cli_native_report_is_crash(const struct wg_evidence *report);
 /* Takes over the report, which becomes the job's evidence if it explains the job's failure. */
 void cli_native_explain(struct cli_job *job, struct wg_evidence *report);
+/* Prints the rows of a crash that has ended a job of validation, if there was one. */
+void cli_native_print_startup_crash(const struct cli_job *job, FILE *out);
 
 #endif

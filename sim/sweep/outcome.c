@@ -14,6 +14,7 @@
 #include "sim/sinks/database/schema_notes.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/sweep/java_host.h"
+#include "sim/sweep/native_failure.h"
 #include "sim/sweep/preload.h"
 #include "sim/sweep/refused_args.h"
 
@@ -131,6 +132,7 @@ static int explain(const struct cli_job *job) {
     }
     fprintf(stderr, "waggle: %s: %s\n", job->scenario->path,
             job->result.error == NULL ? "the exporters cannot be used" : job->result.error);
+    cli_native_print_startup_crash(job, stderr);
     switch (job->status) {
     case SIM_RUN_FOREIGN_CODE:
         return CLI_FOREIGN;

@@ -459,12 +459,7 @@ static void fail_job(struct state *state, struct slot *slot, bool hangs, const c
                      "the stdio protocol was violated");
         weigh_expected(job);
     } else if (job->validate && job->foreign && !calls_program(job->scenario, box)) {
-        struct wg_phrase when = wg_phrase("while its shared objects were checked");
-        if (report != NULL) {
-            wg_phrase_add(&when, ": %s%s%s", report->error, report->place != NULL ? " at " : "",
-                          report->place != NULL ? report->place : "");
-        }
-        set_error(job, SIM_RUN_FOREIGN_CODE, what, when.text);
+        set_error(job, SIM_RUN_FOREIGN_CODE, what, "while its shared objects were checked");
     } else if (box->assertion[0] != '\0') {
         blame_engine(&job->result, box);
     } else if (box->in_call != 0 && box->memory_bytes != 0) {

@@ -105,9 +105,13 @@ class Crashes(Native):
             self.fails((plugin, "", keys), error, line("thrown", "throwing.cpp"))
 
     def test_a_crash_at_the_start_has_its_line_too(self):
-        said = self.waggle(None, "run", self.write(built("faults.c"), "startup"), "--seed", "1")
-        self.assertNotEqual(said.returncode, 0)
-        self.assertRegex(said.stderr, f"were checked: assertion .* at {line('startup')}")
+        for keys in BOTH:
+            said = self.waggle(5, "run", self.write(built("faults.c"), "startup", keys)).stderr
+            self.assertRegex(said, f"were checked\n +error +assertion .*\n +at +{line('startup')}")
+
+    def test_a_crash_at_the_start_does_not_count_as_a_rejection_of_varied_args(self):
+        words = ["test", built("faults.c"), "--args", "bug: none", "--vary", "bug=startup"]
+        self.assertIn(f"at {line('startup')}", self.rows(1, *words, "--only", "arguments"))
 
     def test_the_card_shows_the_places_in_every_format(self):
         words = ["test", ledger("closed", ASAN), *SQLITE, "--only", "close-with-sink-down"]
@@ -194,6 +198,12 @@ class Leaks(Native):
             self.assertNotIn("memory was not checked", json.dumps(run))
             self.fails((plugin, "leak", keys, "leaks: check"), "memory leak", line("allocation"))
         self.assertIn(line("allocation"), self.replayed())
+
+    def test_leaks_are_checked_beside_the_runtime_of_clang_for_undefined_behaviour(self):
+        self.need("clang")
+        plugin = built("faults.c", UBSAN, compiler="clang")
+        for keys in BOTH:
+            self.fails((plugin, "leak", keys, "leaks: check"), "memory leak", line("allocation"))
 
     def test_the_card_finds_a_leak_on_an_error_path_with_a_database(self):
         for flags in ((), (ASAN,)) if FULL else ((),):

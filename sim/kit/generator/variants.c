@@ -1,4 +1,5 @@
 /* See variants.h. */
+#include "reports/evidence.h"
 #include "sim/kit/generator/variants.h"
 
 #include "reports/text.h"
@@ -260,7 +261,8 @@ static void keep_accepted(struct cli_bench *bench, struct kit_plan plan, json_t 
         cli_bench_run(bench, &sweep);
     }
     for (uint32_t i = 0; i < sweep.job_count; i++) {
-        if (sweep.jobs[i].status == SIM_RUN_OK) {
+        const struct wg_evidence *evidence = sweep.jobs[i].result.evidence;
+        if (sweep.jobs[i].status == SIM_RUN_OK || (evidence != NULL && evidence->is_native)) {
             json_array_append(bench->target.variants, json_array_get(variants, i));
         } else {
             report_rejection(bench, json_array_get(variants, i), &sweep.jobs[i]);

@@ -1,12 +1,20 @@
 # What an exporter's author needs: the command, the header, a template to copy, the manual.
-# In a project that fetches Waggle the targets and the function are all there is.
+# In a project that fetches Waggle the targets and the functions are all there is.
 configure_file(../engine/include/waggle/exporter.h include/waggle/exporter.h COPYONLY)
 add_library(waggle_exporter INTERFACE)
 target_include_directories(waggle_exporter INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_BINARY_DIR}/include>)
 add_library(waggle::exporter ALIAS waggle_exporter)
 add_executable(waggle::waggle ALIAS waggle)
 include(waggle-add-exporter.cmake)
+include(waggle-add-test.cmake)
 if(NOT PROJECT_IS_TOP_LEVEL)
+  # That project may also name the program in a plain add_test.
+  function(_waggle_build_program_if_testing)
+    if(CMAKE_TESTING_ENABLED)
+      _waggle_build_program()
+    endif()
+  endfunction()
+  cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL _waggle_build_program_if_testing)
   return()
 endif()
 
@@ -31,8 +39,14 @@ set_target_properties(waggle_exporter PROPERTIES EXPORT_NAME exporter)
 install(TARGETS waggle waggle_exporter EXPORT waggle-targets
         RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(EXPORT waggle-targets NAMESPACE waggle:: DESTINATION ${config})
-install(FILES waggle-add-exporter.cmake ${CMAKE_CURRENT_BINARY_DIR}/waggle-config.cmake
-              ${CMAKE_CURRENT_BINARY_DIR}/waggle-config-version.cmake DESTINATION ${config})
+set(package_files waggle-add-exporter.cmake waggle-add-test.cmake ${CMAKE_CURRENT_BINARY_DIR}/waggle-config.cmake
+                  ${CMAKE_CURRENT_BINARY_DIR}/waggle-config-version.cmake)
+install(FILES ${package_files} DESTINATION ${config})
+# find_package searches the folders on PATH, so it also finds a build that is not installed.
+export(EXPORT waggle-targets NAMESPACE waggle:: FILE ${PROJECT_BINARY_DIR}/waggle-targets.cmake)
+foreach(file ${package_files})
+  configure_file(${file} ${PROJECT_BINARY_DIR} COPYONLY)
+endforeach()
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/waggle-exporter.pc ${CMAKE_CURRENT_BINARY_DIR}/waggle-fuzz.pc
         DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 
@@ -40,7 +54,7 @@ set(top ${PROJECT_SOURCE_DIR})
 install(FILES ${top}/engine/include/waggle/exporter.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/waggle)
 # Each language beside the template in C, so that `cp FOLDER/* .` copies one.
 install(DIRECTORY ${top}/exporters/template DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
-        REGEX "/template/(python|python-sqlite|javascript|go|java|java-postgresql|c)$" EXCLUDE)
+        REGEX "/template/(python|python-sqlite|javascript|go|java|java-postgresql|c|c-sqlite)$" EXCLUDE)
 foreach(language python javascript go)
   install(DIRECTORY ${top}/exporters/template/${language} DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 endforeach()

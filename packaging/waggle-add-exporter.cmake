@@ -29,6 +29,10 @@ function(waggle_add_fuzzer name)
   execute_process(COMMAND ${clang} --rtlib=compiler-rt -print-libgcc-file-name
                   OUTPUT_VARIABLE builtins OUTPUT_STRIP_TRAILING_WHITESPACE)
   string(REPLACE "clang_rt.builtins" "clang_rt.fuzzer_no_main" libfuzzer "${builtins}")
+  if(NOT EXISTS "${libfuzzer}")
+    message(FATAL_ERROR "${name}: clang's libFuzzer is missing. Install it (in Debian: libclang-rt-dev), "
+                        "or choose gcc with CC=gcc")
+  endif()
   get_filename_component(runtimes "${builtins}" DIRECTORY)
   target_compile_options(${name} PRIVATE -fsanitize=fuzzer-no-link)
   target_link_options(${name} PRIVATE -shared-libasan LINKER:-rpath,${runtimes} LINKER:-u,LLVMFuzzerRunDriver)

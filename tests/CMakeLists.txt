@@ -129,6 +129,7 @@ wg_suite(determinism_variants ${determinism} --single-shortcuts --presets releas
 # These write to the build folder or to Maven's local repository.
 set(installs ONLY full LOCK installation TIMEOUT 1800)
 set(build ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR})
+wg_suite(cmake_projects package/cmake_suite.py ${waggle} PART packaging ONLY extended full)
 wg_suite(package package/package_suite.py ${build} PART packaging ${installs})
 wg_suite(package_installed package/installed_suite.py ${build} PART packaging ${installs})
 wg_suite(package_fetched package/installed_suite.py ${build} --fetch --program PART packaging ONLY full PROCESSORS 2)

@@ -6,8 +6,12 @@ target_compile_options(sim_cli PRIVATE -Wno-missing-field-initializers)
 set(projects c:include/waggle/exporter.h:engine/include/waggle/exporter.h
              c:exporter.c:exporters/template/exporter.c
              python-sqlite:exporter.py:exporters/template/python-sqlite/jobs_exporter.py
-             c:scenario.yaml:exporters/template/scenario.yaml)
-foreach(file c/Makefile go/exporter.go go/go.mod go/scenario.yaml
+             c:scenario.yaml:exporters/template/scenario.yaml
+             c-sqlite:include/waggle/exporter.h:engine/include/waggle/exporter.h
+             c-sqlite:corpus/batches.life:exporters/template/c/corpus/batches.life)
+foreach(file c/CMakeLists.txt c/Makefile c/corpus/batches.life c-sqlite/CMakeLists.txt c-sqlite/Makefile
+             c-sqlite/exporter.c c-sqlite/schema.sql c-sqlite/scenario.yaml
+             go/exporter.go go/go.mod go/scenario.yaml
              javascript/exporter.mjs javascript/scenario.yaml python/exporter.py python/scenario.yaml
              python-sqlite/schema.sql python-sqlite/scenario.yaml
              java/pom.xml java/scenario.yaml java/src/main/java/example/MyExporter.java

@@ -53,8 +53,8 @@ static const struct cli_option options[] = {
     [LANGUAGE] = {"language", 0, CLI_PROJECT_LANGUAGES,
                   "Create an exporter project in the folder PATH (default: the current one)"},
     [SINK] = {"sink", 0, "files|postgresql|sqlite",
-              "Where the exporter writes. Java: files (default) or postgresql. Python: sqlite "
-              "(default: a simulated sink)"},
+              "Where the exporter writes. Java: files (default) or postgresql. Python and C: "
+              "sqlite (default: a simulated sink)"},
     [VERSION] = {"zeebe-version", 0, CLI_ZEEBE_VERSIONS,
                  "Version of Zeebe (default: the newest, or that of --from)"},
     [FROM] = {"from", 0, "FILE",
@@ -171,7 +171,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     const struct cli_deployment_options *given = &arguments.deployment;
     if (arguments.sink != NULL && arguments.language == NULL) {
-        return cli_usage_error("--sink needs --language java or python");
+        return cli_usage_error("--sink needs --language java, python or c");
     }
     if (given->file_count > 0) {
         return arguments.language != NULL

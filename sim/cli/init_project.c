@@ -13,13 +13,14 @@
 
 #define CLUSTER_LINE "\ncluster: { "
 #define CARD "waggle plugin test scenario.yaml"
+#define CMAKE "cmake -B build && cmake --build build && ctest --test-dir build"
 
 static const char *next_command(const char *language) {
     static const char *const commands[][2] = {{"java", "mvn test"},
                                               {"python", CARD},
                                               {"go", "go build && " CARD},
                                               {"javascript", CARD},
-                                              {"c", "make test"}};
+                                              {"c", CMAKE}};
     for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
         if (strcmp(commands[i][0], language) == 0) {
             return commands[i][1];
@@ -31,7 +32,8 @@ static const char *next_command(const char *language) {
 static const char *project_with_sink(const char *language, const char *sink) {
     static const char *const projects[][3] = {{"java", "files", "java"},
                                               {"java", "postgresql", "java-postgresql"},
-                                              {"python", "sqlite", "python-sqlite"}};
+                                              {"python", "sqlite", "python-sqlite"},
+                                              {"c", "sqlite", "c-sqlite"}};
     for (size_t i = 0; i < sizeof projects / sizeof projects[0]; i++) {
         if (strcmp(projects[i][0], language) == 0 && strcmp(projects[i][1], sink) == 0) {
             return projects[i][2];
@@ -98,7 +100,7 @@ int cli_init_project(const char *language, const char *sink, const char *folder,
     }
     if (sink != NULL && (language = project_with_sink(language, sink)) == NULL) {
         return cli_usage_error("--sink takes files or postgresql with --language java, and sqlite "
-                               "with --language python");
+                               "with --language python or c");
     }
     if (!is_free(language, folder)) {
         return CLI_USAGE;

@@ -12,6 +12,7 @@
 #include "sim/scenario/loader.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/world/spec/storage.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -695,7 +696,7 @@ static const struct sim_field exporter_rows[] = {
      NULL, &sink_keys, 0},
     {"isolate", sim_read_word, EXPORTER(isolated), 0, 0, false, &isolations,
      "`process`: run the exporter in a separate process for each broker, which is killed with that "
-     "broker.",
+     "broker. This is the default for a shared object whose `args` have `${sink.url}`.",
      "none", NULL, 0},
 };
 SIM_TABLE(sim_exporter_keys, exporter_rows);
@@ -728,6 +729,9 @@ void sim_read_exporter_entry(struct sim_loader *loader, const struct sim_yaml_no
     }
     bool has_type = sim_find_key(node, "type") != NULL;
     bool has_path = sim_find_key(node, "path") != NULL;
+    if (sim_find_key(node, "isolate") == NULL && sim_may_have_http_client(exporter)) {
+        exporter->isolated = 1;
+    }
     if (has_type && has_path) {
         sim_load_error(loader, node, SIM_WG_CONFLICT, "`type` and `path` are mutually exclusive");
     } else if (!has_type && !has_path) {

@@ -19,6 +19,7 @@
 #include "sim/scenario/yaml_write.h"
 #include "sim/world/spec/stand_in.h"
 #include "sim/world/spec/step_table.h"
+#include "sim/world/spec/storage.h"
 #include "sim/world/spec/trigger_table.h"
 
 #include <inttypes.h>
@@ -349,7 +350,9 @@ static void put_exporters(struct sim_copy *copy, FILE *out) {
         fputs("\n    args: ", out);
         sim_yaml_write_json(exporter->args_json, scenario->secrets, out);
         struct sim_writer writer = {.copy = copy, .out = out, .indent = 4, .special = exporter_key};
-        sim_write_fields(&writer, &sim_exporter_keys, exporter, &(struct sim_exporter_options){0});
+        struct sim_exporter_options defaults = {
+            .isolated = exporter->isolated == 0 && sim_may_have_http_client(exporter)};
+        sim_write_fields(&writer, &sim_exporter_keys, exporter, &defaults);
         fputc('\n', out);
     }
 }

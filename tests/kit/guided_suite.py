@@ -195,7 +195,7 @@ class WithGlobals(Guided):
 
 class WithLibraries(Guided):
     def webhook(self, bug):
-        exporter = f"path: '{instrumented('with_libcurl.c', bug)}', isolate: process, "
+        exporter = f"path: '{instrumented('with_libcurl.c', bug)}', "
         exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"
         return self.scenario(exporter, "services: [{ id: hook, type: receiver }]")
 

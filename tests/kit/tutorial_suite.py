@@ -82,7 +82,7 @@ class Guides(Installed):
 
     def test_c(self):
         self.need_leak_sanitizer()  # as gdb does, it needs ptrace
-        self.follow("docs/guides/c-exporter.md", 10)
+        self.follow("docs/guides/c-exporter.md", 13)
 
     @full_tier
     def test_external_storage(self):

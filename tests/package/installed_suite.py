@@ -222,17 +222,16 @@ def fetched(suite: Suite, cmake: str, scratch: Path, with_program: bool) -> None
         project.replace("find_package(waggle REQUIRED)\n", fetch)
     )
     # This build type has no optimisation, which halves the time of the build.
-    build_by_cmake(suite, "FetchContent", cmake, folder, "-DCMAKE_BUILD_TYPE=None")
+    done = run([cmake, "-S", ".", "-B", "build", "-DCMAKE_BUILD_TYPE=None"], folder)
+    suite.check("FetchContent: configures", done.returncode == 0, output(done))
+    done = run([cmake, "--build", "build", "--target", "mine"], folder)
     ours = [str(path) for path in (folder / "build" / "_deps").rglob("*.o")]
-    suite.check("the project's own build compiles nothing of Waggle", not ours, "\n".join(ours[:5]))
+    suite.check("the exporter builds", (folder / "libmine.so").is_file(), output(done))
+    suite.check("without compiling Waggle", not ours, "\n".join(ours[:5]))
     if with_program:
         jobs = str(os.cpu_count())
-        done = run(
-            [cmake, "--build", "build", "--target", "waggle", "--parallel", jobs],
-            folder,
-            timeout=1800,
-        )
-        suite.check("the program is a target", done.returncode == 0, output(done)[-3000:])
+        done = run([cmake, "--build", "build", "--parallel", jobs], folder, timeout=1800)
+        suite.check("the whole project builds", done.returncode == 0, output(done)[-3000:])
         done = run([str(Path(cmake).with_name("ctest")), "--test-dir", "build"], folder)
         suite.check("the template's own test passes", done.returncode == 0, output(done))
 

@@ -13,11 +13,11 @@ from harness import WAGGLE, case, execute, main, must, new_folder
 ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 
 
-def created(language, tool):
+def created(language, tool, *options):
     if shutil.which(tool) is None:
         raise SkipTest(f"tool: {tool} is missing")
     folder = new_folder() / "my project"
-    said = must(WAGGLE, "init", "--language", language, folder)
+    said = must(WAGGLE, "init", "--language", language, *options, folder)
     assert 'version: "8.10"' in (folder / "scenario.yaml").read_text()
     return folder, said.splitlines()[-1].split(": ")[-1]
 
@@ -30,7 +30,10 @@ def passes(language, tool):
 
 @case
 def c():
-    passes("c", "make")
+    """tests/package/cmake_suite.py runs the command that init prints."""
+    for sink in ([], ["--sink", "sqlite"]):
+        folder, _ = created("c", "make", *sink)
+        assert ", 0 failed" in must("make", "test", cwd=folder, variables=ON_PATH)
 
 
 @case

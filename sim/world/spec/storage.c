@@ -144,3 +144,8 @@ int sim_pattern_compile(const char *pattern, regex_t *ret_compiled) {
     text_free(&posix);
     return error;
 }
+
+bool sim_may_have_http_client(const struct sim_exporter_options *exporter) {
+    return exporter->path != NULL && exporter->args_json != NULL &&
+           strstr(exporter->args_json, SIM_DATABASE_URL) != NULL;
+}

@@ -1,0 +1,10 @@
+# `make` builds the exporter, and `make test` runs Waggle's report card on it.
+CFLAGS ?= -O2 -g -Wall -Wextra
+
+libmine.so: exporter.c
+	$(CC) $(CFLAGS) -std=c11 -shared -fPIC -Iinclude exporter.c -o $@ -lsqlite3
+
+test: libmine.so
+	waggle plugin test scenario.yaml
+
+.PHONY: test

@@ -1,0 +1,21 @@
+# cmake -B build && cmake --build build && ctest --test-dir build --output-on-failure
+# cmake --build build --target fuzz
+cmake_minimum_required(VERSION 3.20)
+find_program(CLANG clang) # libFuzzer needs it
+if(CLANG AND NOT CMAKE_C_COMPILER AND NOT DEFINED ENV{CC})
+  set(CMAKE_C_COMPILER ${CLANG})
+endif()
+project(my-exporter LANGUAGES C)
+
+find_package(waggle REQUIRED)
+waggle_add_exporter(mine exporter.c)
+waggle_add_fuzzer(mine-fuzz exporter.c) # the same, with sanitizers and libFuzzer
+# scenario.yaml loads ./libmine.so.
+set_target_properties(mine PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+
+set(options --args "batch: 10")
+
+enable_testing()
+waggle_add_test(smoke mine-fuzz SMOKE OPTIONS ${options}) # QUICK or CARD runs more cases
+waggle_add_test(corpus mine-fuzz REPLAY corpus OPTIONS ${options})
+waggle_add_fuzz_target(fuzz mine-fuzz CORPUS corpus OPTIONS ${options})

@@ -7,6 +7,7 @@
 #include "sim/kit/advice.h"
 #include "sim/kit/bypass.h"
 #include "sim/kit/counters.h"
+#include "sim/kit/guided/corpus.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/os/files.h"
 #include "sim/scenario/scenario_load.h"
@@ -96,6 +97,16 @@ bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenar
     return are_cases(ret, bench->only) && are_cases(ret, bench->skip);
 }
 
+static bool load_if_scenario(void *ctx, const char *path) {
+    return !kit_is_scenario_file(path) || load_file(ctx, path);
+}
+
+bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
+                              struct kit_own_scenarios *ret) {
+    *ret = (struct kit_own_scenarios){0};
+    return cli_each_scenario_file(path, load_if_scenario, &(struct loading){target, ret});
+}
+
 void kit_own_scenarios_done(struct kit_own_scenarios *scenarios) {
     for (uint32_t i = 0; i < scenarios->count; i++) {
         sim_scenario_free(scenarios->items[i].scenario);
@@ -106,18 +117,26 @@ void kit_own_scenarios_done(struct kit_own_scenarios *scenarios) {
 
 /* --- running ---------------------------------------------------------------------------------- */
 
-static bool make_run(struct kit_test *test, const struct kit_trials *trials,
-                     struct kit_trial *trial) {
-    const struct kit_own_scenario *own = trials->ctx;
-    struct cli_bench *bench = test->bench;
+static bool make_job(struct cli_bench *bench, const struct kit_own_scenario *own, uint64_t index,
+                     struct cli_job *ret_job) {
     const struct sim_scenario *scenario = own->scenario;
-    char *name = cli_text("%.64s-%" PRIu64, own->name, own->first_run + trial->index);
-    bool is_made = cli_bench_job_of_copy(bench, *scenario, name, true, &trial->job);
-    bool is_finding = trial->index == 0 && scenario->finding_seed != 0;
-    trial->job.seed = is_finding ? scenario->finding_seed : bench->seed + trial->index;
-    trial->job.is_fresh = is_finding || scenario->checks_leaks != 0;
+    char *name = cli_text("%.64s-%" PRIu64, own->name, own->first_run + index);
+    bool is_made = cli_bench_job_of_copy(bench, *scenario, name, true, ret_job);
+    bool is_finding = index == 0 && scenario->finding_seed != 0;
+    ret_job->seed = is_finding ? scenario->finding_seed : bench->seed + index;
+    ret_job->is_fresh = is_finding || scenario->checks_leaks != 0;
     free(name);
     return is_made;
+}
+
+bool kit_own_scenario_job(struct cli_bench *bench, const struct kit_own_scenarios *scenarios,
+                          uint32_t index, struct cli_job *ret_job) {
+    return make_job(bench, &scenarios->items[index], 0, ret_job);
+}
+
+static bool make_run(struct kit_test *test, const struct kit_trials *trials,
+                     struct kit_trial *trial) {
+    return make_job(test->bench, trials->ctx, trial->index, &trial->job);
 }
 
 static void decide_run(const struct kit_test *test, const struct kit_own_scenario *own,

@@ -18,6 +18,7 @@
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/guided/corpus.h"
 #include "sim/kit/output.h"
+#include "sim/kit/own_scenarios.h"
 #include "sim/kit/summary/fuzz_summary.h"
 #include "sim/kit/trials.h"
 #include "sim/kit/unused_sink.h"
@@ -52,6 +53,7 @@ struct fuzz {
     uint64_t queued_runs;      /* of inputs with new coverage */
     int64_t cluster_credit_ns; /* that the rounds of libFuzzer have earned it */
     struct kit_series *series;
+    struct kit_own_scenarios saved; /* beside the inputs of --replay */
     uint64_t started_runs, seeded_runs, unfit_runs, asserted_runs, records;
     uint64_t unchecked_runs; /* see reason_if_unchecked */
     char *why_unchecked;     /* of the first of them */
@@ -231,6 +233,21 @@ static bool take_queued(struct kit_test *test, const struct kit_trials *trials,
     return take_run(fuzz, &trial->job);
 }
 
+static bool make_saved(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    const struct fuzz *fuzz = trials->ctx;
+    return kit_own_scenario_job(test->bench, &fuzz->saved, (uint32_t)trial->index, &trial->job);
+}
+
+static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
+                       struct kit_trial *trial) {
+    struct fuzz *fuzz = trials->ctx;
+    (void)test;
+    kit_plan_done(&fuzz->plan);
+    fuzz->guided.inputs++;
+    return take_run(fuzz, &trial->job);
+}
+
 /* libFuzzer cannot continue past an input that ends its process. */
 static void take_life_finding(struct fuzz *fuzz) {
     struct kit_life_finding *found = &fuzz->guided.finding;
@@ -285,6 +302,8 @@ static int64_t search_guided(struct fuzz *fuzz) {
     } else if (bench->replay != NULL && kit_guided_replay(&fuzz->guided)) {
         take_life_finding(fuzz);
     }
+    run_cluster(fuzz, (struct kit_trials){.make = make_saved, .take = take_saved},
+                fuzz->saved.count, 0);
     for (uint32_t round = 0;
          bench->replay == NULL && !is_over(fuzz) && fuzz->why_unguided == NULL &&
          runs_left(fuzz) > 0 && (round == 0 || cli_monotonic_ns() + WG_SECOND < deadline_ns);
@@ -598,7 +617,7 @@ static int check_options(const struct cli_bench *bench) {
     if (bench->replay != NULL && !kit_target_is_shared_object(&bench->target)) {
         return cli_usage_error("--replay needs a shared object; use `waggle test --scenario`");
     }
-    if (bench->debugs_replay && bench->replay == NULL) {
+    if (bench->debugs_replay && (bench->replay == NULL || kit_is_scenario_file(bench->replay))) {
         return cli_usage_error("--debug needs --replay with the input of a finding");
     }
     const char *inputs = bench->replay != NULL ? bench->replay : bench->corpus;
@@ -609,6 +628,11 @@ static int check_options(const struct cli_bench *bench) {
 int cli_plugin_fuzz(struct cli_bench *bench) {
     struct fuzz fuzz = {.bench = bench, .finding.name = "chaos"};
     if (check_options(bench) != CLI_OK || !kit_are_cases(bench->skip)) {
+        return CLI_USAGE;
+    }
+    if (bench->replay != NULL &&
+        !kit_saved_scenarios_load(&bench->target, bench->replay, &fuzz.saved)) {
+        kit_own_scenarios_done(&fuzz.saved);
         return CLI_USAGE;
     }
     bench->known.only_case = fuzz.finding.name;
@@ -641,6 +665,7 @@ int cli_plugin_fuzz(struct cli_bench *bench) {
     int status = report(&fuzz, exit_of(&fuzz));
     wg_notices_done(&fuzz.test.notices);
     kit_guided_close(&fuzz.guided);
+    kit_own_scenarios_done(&fuzz.saved);
     kit_series_free(fuzz.series);
     free(fuzz.why_unchecked);
     kit_mark_done(&fuzz.finding);

@@ -119,6 +119,15 @@ class WithDefaultSink(Guided):
         fixed = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
         self.assertIn("1 replayed input", self.waggle(0, "fuzz", fixed, "--replay", "kept").stdout)
 
+    def test_a_saved_finding_of_the_cluster_is_replayed_too(self):
+        self.fuzz(1, 400, self.ledger("early"), "--save", "kept")
+        [saved] = self.folder.glob("kept/*.yaml")
+        for path in ("kept", saved):
+            result = self.json(1, "fuzz", self.ledger("early"), "--replay", path, "--shrink", "off")
+            self.assertEqual(result["finding"]["invariant"], "ack-soundness")
+        said = self.waggle(0, "fuzz", self.ledger("none"), "--replay", "kept").stdout
+        self.assertIn("no failure in 1 replayed input", said)
+
     def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
         (self.folder / "kept").mkdir()
         (self.folder / "kept/first-0").write_bytes(bytes(range(256)))

@@ -18,9 +18,13 @@
 enum { FLUSH_MS = 5000, RECORDS_OF_SEED = 4, FIRST_RECORDS = 64, MOST_KINDS = 400 };
 enum { FULL_BATCH = 1100, MOST_SCANNED = 100000, LARGEST_RECORD = 64 << 10 };
 
+bool kit_is_scenario_file(const char *path) {
+    return fnmatch("*.yaml", path, 0) == 0 || fnmatch("*.yml", path, 0) == 0;
+}
+
 static bool is_input_name(const char *name) {
-    static const char *const others[] = {".*", "*.yaml", "*.yml", "*.bpmn", "*.md", "*.txt"};
-    bool is_other = false;
+    static const char *const others[] = {".*", "*.bpmn", "*.md", "*.txt"};
+    bool is_other = kit_is_scenario_file(name);
     for (uint32_t i = 0; i < KIT_COUNT(others); i++) {
         is_other |= fnmatch(others[i], name, 0) == 0;
     }
@@ -39,7 +43,8 @@ static bool visit_file(const char *path, bool (*visit)(void *, const char *, tex
 bool kit_visit_inputs(const char *path, bool (*visit)(void *ctx, const char *path, text_view input),
                       void *ctx) {
     struct sim_listing files = sim_list_folder(path, SIM_BY_BYTES);
-    bool continues = files.names != NULL || visit_file(path, visit, ctx);
+    bool continues =
+        files.names != NULL || kit_is_scenario_file(path) || visit_file(path, visit, ctx);
     for (size_t i = 0; files.names != NULL && i < files.count && continues; i++) {
         char *file = cli_text("%s/%s", path, files.names[i]);
         continues = !is_input_name(files.names[i]) || visit_file(file, visit, ctx);

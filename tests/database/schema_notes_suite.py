@@ -139,9 +139,11 @@ def flyways_other_settings_are_warnings_of_the_run():
     files = {"V1__jobs.sql": JOBS, "flyway.conf": harmless + "flyway.placeholderPrefix=${"}
     assert not warnings_of(run("sqlite", folder_with(files), FLYWAY_USER="me").passes())
     files["flyway.conf"] += "\nflyway.target=1\nflyway.schemas=a\nflyway.newSetting=on"
+    files["flyway.conf"] += "\nflyway.placeholderSuffix=]\nflyway.placeholders.uffix=a"
     files |= {"flyway.toml": "", "V1__jobs.sql.conf": "shouldExecute=false"}
     done = run("sqlite", folder_with(files), FLYWAY_INIT_SQL="SELECT 1").passes()
     named = "flyway.target", "flyway.schemas", "newSetting", "flyway.toml", "shouldExecute", "INIT"
+    named += ("placeholderSuffix",)
     assert len(warnings_of(done)) == len(named), done.result["warnings"]
     assert all(name in str(warnings_of(done)) and name in done.errors for name in named), done
 

@@ -83,7 +83,7 @@ void sim_flyway_read_schemas(const char *settings, struct sim_schema_files *file
 /* --- what is not followed --------------------------------------------------------------------- */
 
 /* The patterns apply to NAME=VALUE, with a name in lower case and without separators. */
-static const char followed[] = "@(placeholders*|placeholderreplacement|table)=*";
+static const char followed[] = "@(placeholderreplacement|table)=*";
 static const char of_schemas[] = "@(schemas|defaultschema|createschemas)=*";
 static const char without_effect[] =
     "@(user|password|driver|connectretries*|lockretrycount|tablespace|installedby|baseline*|clean*|"
@@ -93,7 +93,8 @@ static const char without_effect[] =
 static const char defaults[] =
     "@(encoding=utf?(-)8|target=latest|sqlmigrationprefix=V|repeatablesqlmigrationprefix=R|"
     "sqlmigrationseparator=__|sqlmigrationsuffixes=.sql|placeholderprefix=${|placeholdersuffix=}|"
-    "shouldexecute=true|skip*=false|*([a-z])=|url=!(*schema*|*search?path*))";
+    "placeholderseparator=:|shouldexecute=true|skip*=false|*([a-z])=|"
+    "url=!(*schema*|*search?path*))";
 
 static bool matches(const char *pattern, const char *text) {
     return fnmatch(pattern, text, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
@@ -110,6 +111,13 @@ static bool is_whole_folder(const char *folder, const char *location) {
     return is_so;
 }
 
+/* Unlike `placeholderSuffix`, which begins with the same letters. */
+static bool is_placeholder(text_view name) {
+    size_t len = strlen("placeholders");
+    return name.len > len && strncasecmp(name.ptr, "placeholders", len) == 0 &&
+           (name.ptr[len] == '.' || name.ptr[len] == '_');
+}
+
 static bool could_matter(struct setting setting, const char *folder,
                          struct sim_schema_target target) {
     struct text line = {0};
@@ -119,8 +127,9 @@ static bool could_matter(struct setting setting, const char *folder,
     }
     text_format(&line, "=%.*s", TEXT_ARG(setting.value));
     const char *text = text_terminate(&line);
-    bool is_harmless = matches(followed, text) || matches(without_effect, text) ||
-                       matches(defaults, text) || is_whole_folder(folder, text) ||
+    bool is_harmless = is_placeholder(setting.name) || matches(followed, text) ||
+                       matches(without_effect, text) || matches(defaults, text) ||
+                       is_whole_folder(folder, text) ||
                        (target.has_schemas && matches(of_schemas, text));
     text_free(&line);
     return !is_harmless;

@@ -87,12 +87,15 @@ def steps(server, condition):
         "DELETE FROM jobs WHERE job = {key}",
         f"ADD jobs VALUES ({{key}}, (SELECT max(id) FROM steps WHERE {condition}))",
     ]
-    return run(design(schema, {"JOB.CREATED": created}, server, faults=[KILL]))
+    return design(schema, {"JOB.CREATED": created}, server, faults=[KILL])
+
+
+OWN_STEP = f"element = {{elementId}} AND instance = {INSTANCE}"
 
 
 def compares_the_grandparent(server):
-    steps(server, f"element = {{elementId}} AND instance = {INSTANCE}").passes()
-    steps(server, "element = {elementId}").finds("sink-state", "step_id->instance->zeebe_key")
+    run(steps(server, OWN_STEP)).passes()
+    run(steps(server, "element = {elementId}")).finds("sink-state", "step_id->instance->zeebe_key")
 
 
 @case
@@ -108,6 +111,59 @@ def a_grandparent_counts_in_postgresql():
 @case
 def a_grandparent_counts_in_mariadb():
     compares_the_grandparent("mariadb")
+
+
+NUMBER = "{key} % 3 + 1"
+OWN_NUMBER = f"element = {{elementId}} AND number = {NUMBER}"
+
+
+def numbered_steps(condition):
+    """An element and a small number identify a step."""
+    schema = """CREATE TABLE steps (ID, number INTEGER, element TEXT, UNIQUE (number, element));
+        CREATE TABLE jobs (job bigint PRIMARY KEY, step_id bigint REFERENCES steps (id))"""
+    created = [
+        f"ADD steps (number, element) VALUES ({NUMBER}, {{elementId}})",
+        f"REPLACE INTO jobs VALUES ({{key}}, (SELECT max(id) FROM steps WHERE {condition}))",
+    ]
+    return design(schema, {"JOB.CREATED": created}, faults=[KILL])
+
+
+@case
+def an_integer_in_a_parents_key_counts_in_sqlite():
+    run(numbered_steps(OWN_NUMBER)).passes()
+    run(numbered_steps("element = {elementId}")).finds("sink-state", "step_id->number")
+
+
+@case
+def an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite():
+    """All runs without faults choose the same numbers, but a record that comes again gets more."""
+    schema = """CREATE TABLE models (ID, zeebe_key bigint UNIQUE, number INTEGER UNIQUE);
+        CREATE TABLE jobs (job bigint PRIMARY KEY, model_id bigint REFERENCES models (id))"""
+    number = "(SELECT coalesce(max(number), 0) + 1 FROM models)"
+    add = f"INSERT INTO models (zeebe_key, number) VALUES ({{processDefinitionKey}}, {number}) "
+    model = "(SELECT id FROM models WHERE zeebe_key = {processDefinitionKey})"
+    on = {
+        "PROCESS": [add + "ON CONFLICT (zeebe_key) DO UPDATE SET number = excluded.number"],
+        "JOB.CREATED": [add + "ON CONFLICT DO NOTHING", f"ADD jobs VALUES ({{key}}, {model})"],
+    }
+    run(design(schema, on, faults=[KILL])).passes()
+
+
+@case
+def an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
+    for path, column in (
+        (steps("sqlite", OWN_STEP), "step_id->instance->zeebe_key"),
+        (numbered_steps(OWN_NUMBER), "step_id->number"),
+    ):
+        state = new_folder() / "kept/state.txt"
+        kept = "--approved", state.parent
+        done = execute(WAGGLE, "plugin", "approve", path, *kept, "--out", new_folder() / "out")
+        assert done.returncode == 0 and f"{column}=" in state.read_text(), done
+        approved = state.read_text()
+        state.write_text(approved.replace(f"{column}=", f"{column}=1", 1))
+        assert column in card(1, path, "approved-state", *kept)
+        state.write_text(re.sub(rf" \| {column}=\d+", "", approved))  # as in 0.7.0
+        card(0, path, "approved-state", *kept, "--require-complete")
 
 
 # --- missing parents ---

@@ -105,7 +105,8 @@ static void add_line(struct conversion *c, struct sim_rowset *rows, text_view li
     sim_rows_free(&one);
 }
 
-/* States of 0.7.0 lack the cells behind a parent's own foreign keys. */
+/* States of 0.7.0 lack the cells behind a parent's own foreign keys, and SQLite's integers in a
+ * parent's key. The drivers give both SIM_CELL_OF_LINK. */
 static bool has_column(struct conversion *c, const char *table, const char *column) {
     json_t *known = sim_member(c->approved_columns, table);
     for (size_t i = 0; !sim_set_has(known, column) && i < c->approved->rows.count; i++) {

@@ -26,6 +26,13 @@ text_view sim_foreign_key(const char *name) {
     return text_between(name, arrow != NULL ? arrow : name);
 }
 
+const char *sim_parent_column(const char *name) {
+    for (const char *arrow; (arrow = strstr(name, SIM_ARROW)) != NULL;) {
+        name = arrow + strlen(SIM_ARROW);
+    }
+    return name;
+}
+
 static bool is_behind(const char *name, const char *link) {
     size_t len = strlen(link);
     return strncmp(name, link, len) == 0 && strncmp(name + len, SIM_ARROW, strlen(SIM_ARROW)) == 0;

@@ -56,6 +56,8 @@ bool sim_field_has_own_column(text_view field, text_view value);
 size_t sim_keep_natural_keys(struct sim_db_cell *cells, size_t count);
 /* The name of the foreign key through which a cell with SIM_CELL_OF_PARENT was read. */
 text_view sim_foreign_key(const char *name);
+/* The name that such a cell has in its own table. */
+const char *sim_parent_column(const char *name);
 /* The flags of all cells. */
 uint32_t sim_row_flags(const struct sim_db_cell *cells, size_t count);
 /* A hash of the cells' names, without their digits, and of which ones are keys. */

@@ -25,6 +25,13 @@ static bool has_natural_key(const struct sim_row *row) {
     return keys > 1 || sim_row_entity(row).len > 0 || (row->head.flags & SIM_ROW_TRACED) != 0;
 }
 
+/* `column` is the cell's name in its own table, which may be that of a parent. */
+static bool is_id(const struct sim_mask *mask, const char *table, const char *column,
+                  text_view value) {
+    return scan_int_or(value, -1) >= 0 && !sim_is_key(value) &&
+           sim_column_has_role(mask->model, table, column, SIM_AN_ID);
+}
+
 static void mask_keys(struct sim_mask *mask, const struct sim_rowset *rows) {
     for (size_t i = 0; i < rows->count; i++) {
         const char *table = rows->items[i]->head.kind;
@@ -33,9 +40,11 @@ static void mask_keys(struct sim_mask *mask, const struct sim_rowset *rows) {
                 text_view key = sim_foreign_key(cell->name);
                 json_object_setn_new(sim_member(mask->columns, table), key.ptr, key.len,
                                      json_true());
-            } else if (cell->is_key && scan_int_or(cell->value, -1) >= 0 &&
-                       !sim_is_key(cell->value) && has_natural_key(rows->items[i]) &&
-                       sim_column_has_role(mask->model, table, cell->name, SIM_AN_ID)) {
+            }
+            if ((cell->flags & SIM_CELL_OF_PARENT) != 0
+                    ? is_id(mask, table, sim_parent_column(cell->name), cell->value)
+                    : cell->is_key && has_natural_key(rows->items[i]) &&
+                          is_id(mask, table, cell->name, cell->value)) {
                 sim_set_add(sim_member(mask->columns, table), cell->name);
             }
         }

@@ -69,16 +69,12 @@ static enum sim_outcome examine(struct check *check, const struct sim_row *row,
 
 /* A parent that many instances share may mention the first or the last of them. */
 static bool identifies_rows(const json_t *model, const char *cell) {
-    const char *table, *column = cell;
+    const char *table, *column = sim_parent_column(cell);
     json_t *unused;
     bool is_found = false;
-    while (strstr(column, SIM_ARROW) != NULL) {
-        column = strstr(column, SIM_ARROW) + strlen(SIM_ARROW);
-    }
     json_object_foreach(json_object_get(model, "tables"), table, unused) {
         struct sim_table_model parent = sim_model_table(model, table, NULL, 0);
-        is_found |= parent.key.column != NULL &&
-                    strcmp(column, parent.key.column) == 0;
+        is_found |= parent.key.column != NULL && strcmp(column, parent.key.column) == 0;
     }
     return is_found;
 }

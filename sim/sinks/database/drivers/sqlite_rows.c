@@ -20,13 +20,15 @@ static const char tables_query[] =
 /* The cells of a table's rows: its columns, and then those that identify its parents. These are a
  * parent's other unique columns, or else its integers, and its unique foreign keys. A primary key
  * without an index is the rowid, which SQLite chooses unless the exporter does. A computed column
- * counts only as a key. */
+ * counts only as a key. A unique integer, such as a version, counts as in the other databases, but
+ * only if it is positive: 0 and -1 stand for a missing key in a column of records' keys. */
 static const char cells_query[] =
     "WITH this(name) AS (SELECT %Q), "
     "links AS (SELECT f.\"from\" AS child, f.\"table\" AS parent, coalesce(f.\"to\", "
     "    (SELECT name FROM pragma_table_info(f.\"table\") WHERE pk = 1)) AS target "
     "  FROM this, pragma_foreign_key_list(this.name) f GROUP BY f.id HAVING count(*) = 1), "
     "described AS (SELECT t.name AS owner, c.cid, c.name, c.type LIKE '%%INT%%' AS is_integer, "
+    "  c.type LIKE '%%BIG%%' AS is_big, "
     "  c.type LIKE '%%CHAR%%' OR c.type LIKE '%%TEXT%%' AS is_text, c.hidden AS is_computed, "
     "  c.pk > 0 OR EXISTS (SELECT 1 FROM pragma_index_list(t.name) i, pragma_index_info(i.name) k "
     "    WHERE i.\"unique\" AND k.name = c.name) AS is_key, "
@@ -45,16 +47,18 @@ static const char cells_query[] =
     "  FROM links l JOIN described p ON p.owner = l.parent JOIN own c ON c.name = l.child "
     "  WHERE NOT p.is_computed "
     "    AND l.target COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo(l.parent))), "
-    "ranked AS (SELECT *, max(is_key AND NOT is_link) OVER (PARTITION BY child, parent) AS has_key "
+    "ranked AS (SELECT *, is_key AND is_integer AND NOT is_big AND NOT is_link AS is_number, "
+    "    max(is_key AND NOT is_link) OVER (PARTITION BY child, parent) AS has_key "
     "  FROM candidates WHERE is_link OR (generator = 0 AND NOT is_target)) "
-    "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0, 0, '' AS child, '', cid "
+    "SELECT name, printf('t.\"%%w\"', name), is_key, generator, 0, 0, 0, '' AS child, '', cid "
     "  FROM own UNION ALL "
-    "SELECT name, printf('(SELECT min(p.\"%%w\") FROM \"%%w\" p WHERE p.\"%%w\" = ', "
-    "    name, parent, target), child_is_key, 0, is_integer OR (is_link AND NOT is_text), is_link, "
-    "  child, parent, cid FROM ranked "
+    "SELECT name, printf('(SELECT min(p.\"%%w\") FROM \"%%w\" p WHERE %%s p.\"%%w\" = ', "
+    "    name, parent, CASE WHEN is_number THEN printf('p.\"%%w\" > 0 AND', name) END, target), "
+    "  child_is_key, 0, (is_integer AND NOT is_number) OR (is_link AND NOT is_text), is_link, "
+    "  is_number, child, parent, cid FROM ranked "
     "  WHERE is_key OR (is_integer AND NOT has_key AND NOT is_link) ORDER BY child, cid";
 /* For a parent's column, EXPRESSION must be completed with the foreign key's value and `)`. */
-enum { NAME, EXPRESSION, IS_KEY, GENERATOR, ONLY_IF_KEY, IS_LINK, CHILD, PARENT };
+enum { NAME, EXPRESSION, IS_KEY, GENERATOR, ONLY_IF_KEY, IS_LINK, IS_NUMBER, CHILD, PARENT };
 
 /* For each foreign key, its columns and an expression that names the parent's table if that lacks
  * the row. As in SQLite's own check, a key with a null needs no parent, and the parent's affinity
@@ -122,7 +126,7 @@ static bool add_parent_cell(sqlite3 *db, sqlite3_stmt *about, struct link link, 
     text_format(&expression, "%s%s)", text_at(about, EXPRESSION), link.expression);
     struct sim_db_cell cell = {.name = text_terminate(&name), .is_key = link.is_key};
     cell.flags = SIM_CELL_OF_PARENT | (int_at(about, ONLY_IF_KEY) ? SIM_CELL_ONLY_IF_KEY : 0u) |
-                 (is_link || link.depth > 0 ? SIM_CELL_OF_LINK : 0u);
+                 (is_link || link.depth > 0 || int_at(about, IS_NUMBER) ? SIM_CELL_OF_LINK : 0u);
     add_cell(s, cell, text_terminate(&expression));
     struct link next = {text_at(about, NAME), name.ptr, expression.ptr, link.is_key,
                         link.depth + 1};

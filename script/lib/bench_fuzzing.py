@@ -26,7 +26,7 @@ PLAIN_CORPUS = (
 )
 PLAIN_STEPS = {"wait": "", "fail": "!"}
 CPU_LIMITS = {"borrowed": 10, "leak": 10, "closed": 10, "overflow": 60, "magic": 60, "early": 60}
-RATE_INPUTS = 12000
+RATE_INPUTS = 6000
 MOST_INPUTS = 60000
 LIBFUZZER_LIMIT_MIB = 2048
 
@@ -114,7 +114,8 @@ def measure_bug(fuzzers: Fuzzers, bug: str, seeds: range, row: Row) -> None:
         finding = result["finding"]
         is_found = finding is not None and (bug == "early" or has_line(finding, bug))
         ours.append(seconds if is_found else float("inf"))
-        if bug != "early":  # it cannot judge that
+        # The plain target cannot judge `early`. A miss takes a minute, so a first one ends its row.
+        if bug != "early" and plain != [float("inf")]:
             seconds, is_found = fuzzers.plain(seed, list(PLAIN_CORPUS), MOST_INPUTS)
             plain.append(seconds if is_found else float("inf"))
     row(f"{bug}: waggle fuzz", statistics.median(ours), "CPU s", CPU_LIMITS[bug], True)

@@ -134,8 +134,12 @@ static void set_headline(struct table *table) {
         table->figures > 0 ? describe_changes(table)
         : is_open          ? wg_phrase("too little data to compare the figures")
                            : wg_phrase("no figure changed significantly");
-    wg_overview_set_answer(notes, "%s%s", table->verdicts > 0 ? "verdicts differ; " : "",
-                           figures.text);
+    if (table->has_new_gap) { /* the figures then describe something else than before */
+        wg_overview_set_answer(notes, "%s", table->verdicts > 0 ? "verdicts differ" : "");
+    } else {
+        wg_overview_set_answer(notes, "%s%s", table->verdicts > 0 ? "verdicts differ; " : "",
+                               figures.text);
+    }
     bool has_changes = table->figures + table->verdicts > 0 || table->has_new_gap;
     struct wg_notices notices = wg_comparison_notices(comparison);
     notices.rows_per_kind = section_size(table);

@@ -30,6 +30,9 @@ static const char *short_key(const struct wg_variation *variation, uint32_t inde
 static struct wg_phrase notice_in_cell(const struct wg_notices *notices) {
     const struct wg_notice *gap = wg_notices_first_gap(notices);
     uint32_t warnings = wg_notices_count(notices, WG_NOTICE_WARNING);
+    if (gap != NULL && gap->kind == WG_NOTICE_FAILED_STEP) {
+        return wg_phrase("%s failed", gap->topic);
+    }
     if (gap != NULL && gap->kind != WG_NOTICE_NOT_RUN) {
         return wg_notice_count_phrase(gap->kind, wg_notices_count(notices, gap->kind));
     }

@@ -87,6 +87,7 @@ class RejectedRestore(Case):
         for limit, code, result in ((LIMIT, 1, "failed"), ("", 0, "incomplete")):
             text = flat(self.run_scenario(BACKUPS + limit, *options, code=code))
             self.assertIn("namely 5s; 1 step failed with 10m", text)
+            self.assertRegex(text, r" 10m [a-z0-9 ]+ \(step 1 \(restoreBackup\) failed\)")
             self.assertIn("restore rejected: no backup is complete", text)
             row = self.read_json("out/results.json")["variation"]["rows"][1]
             figures = {each["figure"]: each["median"] for each in row["figures"]}
@@ -99,7 +100,7 @@ class RejectedRestore(Case):
         self.sweeps(BACKUPS, code=0)
         for gate in ("discardedTime=10%", "timeWithoutLeader=10%"):
             text = flat(self.waggle("diff", "a", "b", "--fail-if-worse", gate, codes=(1,)))
-            self.assertRegex(text, r"^FAILED [^|]*step 1 \(restoreBackup\) now fails")
+            self.assertRegex(text, r"^FAILED [^:]*: step 1 \(restoreBackup\) now fails")
             self.assertNotRegex(text, "better|none for the worse")
         self.waggle("diff", "b", "a", "--require-complete")
 

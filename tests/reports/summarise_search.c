@@ -13,8 +13,9 @@
 static int summarise(struct cli_bench *bench, const struct wg_result_file *file) {
     struct wg_notices notices = {0};
     struct kit_mark finding = {.name = "chaos"};
+    static const struct kit_guided unguided;
     struct kit_search_outcome outcome = {
-        .has_checked = true, .runs = file->run_count, .notices = &notices};
+        .has_checked = true, .runs = file->run_count, .notices = &notices, .guided = &unguided};
     for (uint32_t i = 0; i < file->run_count && outcome.finding == NULL; i++) {
         kit_notices_add_run(&notices, &file->runs[i], false);
         finding.job.result = file->runs[i];

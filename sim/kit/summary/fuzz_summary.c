@@ -95,6 +95,9 @@ struct wg_notices kit_search_notices(const struct cli_bench *bench,
     if (outcome->is_sink_unseen) {
         kit_notices_add_unseen_sink(&notices, bench->target.exporter->sink.has_state, is_scenario);
     }
+    if (outcome->finding == NULL) {
+        kit_add_guidance_notices(&notices, bench, outcome->guided, outcome->why_unguided);
+    }
     kit_notices_add_worded(&notices, &own, &naming, is_scenario, NULL);
     kit_notices_add_worded(&notices, outcome->notices, &naming, is_scenario, NULL);
     wg_notices_done(&own);
@@ -103,8 +106,8 @@ struct wg_notices kit_search_notices(const struct cli_bench *bench,
 
 static void add_limits(struct wg_overview *summary, const struct cli_bench *bench,
                        const struct kit_search_outcome *outcome) {
-    if (outcome->finding == NULL) {
-        kit_add_guidance(summary, bench, outcome->guided, outcome->why_unguided);
+    if (outcome->finding == NULL && outcome->guided->inputs > 0) {
+        kit_add_guided_figures(summary, bench, outcome->guided);
     }
     kit_add_known_failures(summary, &bench->known);
     if (bench->target.exporter->assertion != NULL && outcome->finding == NULL) {

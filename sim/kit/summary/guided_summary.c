@@ -22,8 +22,8 @@ void kit_add_life_story(struct wg_overview *summary, const struct kit_life_findi
     wg_overview_add(summary, WG_ROW_PAGE, "report", "%s", kit_coverage_short_path(finding->log));
 }
 
-static void add_figures(struct wg_overview *summary, const struct cli_bench *bench,
-                        const struct kit_guided *guided) {
+void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench *bench,
+                            const struct kit_guided *guided) {
     struct kit_lines lines = guided->lines;
     if (bench->replay == NULL) {
         wg_overview_add(summary, WG_ROW_FIGURE, "libFuzzer",
@@ -40,24 +40,29 @@ static void add_figures(struct wg_overview *summary, const struct cli_bench *ben
                         is_complete ? "" : "; the others are in ",
                         is_complete ? "" : kit_coverage_short_path(list.text));
     }
-    if (bench->replay == NULL && guided->inputs_with_failures == 0) {
-        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not tried",
-                        "failures of the sink under libFuzzer: it saw no operation on a sink");
-    }
 }
 
-void kit_add_guidance(struct wg_overview *summary, const struct cli_bench *bench,
-                      const struct kit_guided *guided, const char *why_not) {
-    if (guided->inputs > 0) {
-        add_figures(summary, bench, guided);
+static void add_gap(struct wg_notices *notices, const char *label, const char *brief,
+                    const char *text) {
+    wg_notices_add(notices, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK,
+                                               .label = label,
+                                               .text = text,
+                                               .brief = brief});
+}
+
+void kit_add_guidance_notices(struct wg_notices *notices, const struct cli_bench *bench,
+                              const struct kit_guided *guided, const char *why_not) {
+    if (guided->inputs > 0 && bench->replay == NULL && guided->inputs_with_failures == 0) {
+        add_gap(notices, "not tried", "the sink never failed under libFuzzer",
+                "failures of the sink under libFuzzer: it saw no operation on a sink");
     }
     if (why_not != NULL) {
-        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not guided", "%s", why_not);
+        add_gap(notices, "not guided", "libFuzzer did not finish", why_not);
     } else if (!bench->has_libfuzzer && bench->replay == NULL &&
                kit_target_is_shared_object(&bench->target)) {
-        wg_overview_add(summary, WG_ROW_NOT_CHECKED, "not guided",
-                        "the plugin is not instrumented for libFuzzer; build it with clang and "
-                        "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` "
-                        "in CMake");
+        add_gap(notices, "not guided", "libFuzzer was not used",
+                "the plugin is not instrumented for libFuzzer; build it with clang and "
+                "`$(pkg-config --cflags --libs waggle-fuzz)`, or with `waggle_add_fuzzer` in "
+                "CMake");
     }
 }

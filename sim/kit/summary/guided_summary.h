@@ -8,8 +8,11 @@
 /* The steps of the input that has failed, its commands, and where its report is. */
 void kit_add_life_story(struct wg_overview *summary, const struct kit_life_finding *finding,
                         const char *repeat);
-/* What it has done; or why a shared object was not guided, which `why_not` may explain. */
-void kit_add_guidance(struct wg_overview *summary, const struct cli_bench *bench,
-                      const struct kit_guided *guided, const char *why_not);
+/* For a search in which libFuzzer has run. */
+void kit_add_guided_figures(struct wg_overview *summary, const struct cli_bench *bench,
+                            const struct kit_guided *guided);
+/* What libFuzzer has not tried. `why_not` may be NULL. */
+void kit_add_guidance_notices(struct wg_notices *notices, const struct cli_bench *bench,
+                              const struct kit_guided *guided, const char *why_not);
 
 #endif

@@ -2,8 +2,14 @@
 of inputs, with a fixed seed."""
 
 import functools
+import http.server
+import os
+import signal
+import sqlite3
 import subprocess
 import tempfile
+import threading
+import time
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -14,6 +20,7 @@ SQLITE = ("--database", "sqlite", "--args", 'path: "${sink.database}"')
 SCHEMA = ("--schema", NATIVE / "with_libpq.sql")
 POSTGRESQL = ("--database", "postgresql", *SCHEMA, "--args", 'url: "${sink.url}"')
 FILES = ("--args", 'folder: "${run.folder}"', "--contents", "cat ${run.folder}/*.ndjson")
+JOB = 'record {"valueType":"JOB","intent":"CREATED","value":{"type":"only-in-this-input"}}\n'
 LIBRARIES = {"ledger.c": "sqlite3", "with_libpq.c": "libpq", "with_libcurl.c": "libcurl"}
 
 
@@ -77,6 +84,18 @@ class WithSqlite(Guided):
         result = self.fuzz(None, 300, instrumented("ledger.c"), *words)
         self.assertNotEqual(result["summary"]["verdict"], "passed")
         self.assertEqual((result["libfuzzer_runs"], result["seeded_runs"]), (0, 1))
+
+    def test_a_fallback_cannot_change_another_database(self):
+        own = self.folder / "own.db"
+        sqlite3.connect(own).executescript("CREATE TABLE orders (id)").connection.close()
+        before = own.read_bytes()
+        self.environment["FALLBACK"] = str(own)
+        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 2\n{JOB}")
+        plugin = built(NATIVE / "with_fallback.c", "-ljansson", "-lsqlite3")
+        words = ("--database", "sqlite", "--args", 'url: "${sink.database}"', "--out", "out")
+        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life")
+        self.assertIn("fallback: attempt to write", (self.folder / "out/replay.txt").read_text())
+        self.assertEqual(own.read_bytes(), before)
 
     def test_borrowed(self):
         self.finds(300, "ledger.c", "borrowed", "heap-use-after-free", *SQLITE)
@@ -158,6 +177,34 @@ class WithDefaultSink(Guided):
         result = self.json(1, "fuzz", target, "--replay", "a.life")
         self.expect_line(result, "ledger.c", "leak", "memory leak")
 
+    def test_leaks_are_checked_beside_the_runtime_of_clang_for_undefined_behaviour(self):
+        self.need_leak_sanitizer()
+        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 1\n{JOB}")
+        flags = ["-g", "-fPIC", "-shared", "-fsanitize=undefined", f"-I{ROOT}/engine/include"]
+        flags += ["-DHOST_SINK", "-DBUG=leak", "-ljansson", "-lsqlite3"]
+        self.command(0, "clang", NATIVE / "ledger.c", *flags, "-o", "mine.so")
+        target = self.scenario("path: mine.so, isolate: process")
+        result = self.json(1, "fuzz", target, "--replay", "a.life")
+        self.expect_line(result, "ledger.c", "leak", "memory leak")
+
+    def test_no_folder_is_left_when_the_terminal_is_closed(self):
+        temporary = self.folder / "tmp"
+        temporary.mkdir()
+        process = subprocess.Popen(
+            [WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
+            cwd=self.folder,
+            env={**self.environment, "TMPDIR": str(temporary)},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+        while process.poll() is None and not (self.folder / "out/new-coverage/0").exists():
+            time.sleep(0.01)
+        self.assertTrue(list(temporary.iterdir()))
+        os.killpg(process.pid, signal.SIGHUP)
+        process.communicate()  # until its last descendant has ended
+        self.assertEqual(list(temporary.iterdir()), [])
+
     def test_the_users_records_seed_the_corpus(self):
         record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'
         records = f"records: [{{ json: '{record}' }}]"
@@ -181,7 +228,7 @@ class WithGlobals(Guided):
         return self.fuzz(code, inputs, instrumented("with_globals.c"), "--args", args, *words)
 
     def test_a_correct_plugin_passes_and_its_secrets_are_masked(self):
-        self.search(0, 300, "none")
+        self.search(0, 600, "none")
         self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
         for path in filter(Path.is_file, self.folder.glob("out/**/*")):
             self.assertNotIn(b"made-up-marker", path.read_bytes(), path)
@@ -202,7 +249,31 @@ class WithGlobals(Guided):
         self.assertIn("audit", (self.folder / finding["scenario"]).read_text())
 
 
+class Receiver(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.server.bodies.append(self.rfile.read(int(self.headers["Content-Length"])))
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
 class WithLibraries(Guided):
+    def test_the_hosts_http_client_reaches_a_real_sink(self):
+        server = http.server.HTTPServer(("127.0.0.1", 0), Receiver)
+        server.bodies = []
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.environment["HOOK_TOKEN"] = "made-up-marker"
+        exporter = f"path: '{built(ROOT / 'tests/services/poster.c')}', "
+        exporter += f"sink: {{ url: 'http://127.0.0.1:{server.server_port}' }}, "
+        target = self.scenario(exporter + "args: { url: '${sink.url}/jobs' }")
+        (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
+        self.waggle(0, "fuzz", target, "--replay", "a.life")
+        self.assertIn(b"only-in-this-input", b"".join(server.bodies))
+
     def webhook(self, bug):
         exporter = f"path: '{instrumented('with_libcurl.c', bug)}', "
         exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"

@@ -22,11 +22,21 @@ static int is_of_audit_job(const char *document) {
     return is_so;
 }
 
+static void look_for_password(const struct batch *batch, struct wg_exporter_str json) {
+    json_t *args = json_loadb(json.ptr, json.len, 0, NULL);
+    const char *password = json_string_value(json_object_get(args, "password"));
+    if (has_bug(batch, "none") && strstr(batch->documents[0], password) != NULL) {
+        warn(batch, "a record has the password");
+    }
+    json_decref(args);
+}
+
 static int store(struct batch *batch) {
     const struct wg_exporter_host *host = batch->host;
     struct wg_exporter_str args = host->args_json(batch->ctx);
     int is_done = 1;
     fprintf(stderr, "%.*s\n", (int)args.len, args.ptr);
+    look_for_password(batch, args);
     for (int i = 0; is_done && i < batch->count; i++) {
         const char *json = batch->documents[i];
         if (!has_bug(batch, "dropped") || !is_of_audit_job(json)) {

@@ -44,6 +44,7 @@ struct kit_worker {
     /* From its keeper. */
     char args_json[KIT_ARGS_BYTES], folder[PATH_MAX];
     uint16_t server_port, proxy_port;
+    char door_url[32]; /* that ${sink.url} has become, or empty */
     int reset_socket; /* a byte on it asks for an empty sink; -1 = it always is */
     int wait_status;
     uint64_t peak_bytes; /* of its process */

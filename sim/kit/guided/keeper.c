@@ -65,7 +65,7 @@ static void preload_runtime(const struct kit_board *board) {
     if (thread_sanitizer != NULL) {
         cli_prepend_variable("LD_PRELOAD", thread_sanitizer);
     } else if (board->checks_leaks && !sim_sanitizer_is_loaded()) {
-        cli_prepend_variable("LD_PRELOAD", WG_LEAK_SANITIZER);
+        wg_sanitizer_preload(WG_LEAK_SANITIZER);
     }
 }
 
@@ -218,6 +218,7 @@ static void become_keeper(const struct kit_keepers *keepers, uint32_t index) {
     struct keeper k = {.keepers = keepers, .worker = &keepers->board->workers[index]};
     char *log = kit_keepers_log(keepers, k.worker);
     signal(SIGINT, SIG_IGN);
+    signal(SIGHUP, SIG_IGN); /* it cleans up once the command has died of that */
     signal(SIGPIPE, SIG_IGN);
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     /* Each input creates and removes its files. A database server's copy needs no such folder. */

@@ -5,6 +5,7 @@
 #include "sim/kit/guided/fields.h"
 #include "sim/kit/guided/records.h"
 #include "sim/kit/hostile.h"
+#include "sim/os/secrets/secrets.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 
 enum { MOST_CHANGES = 3, ATTEMPTS = 8, RANDOM_BYTES = 512, GENERATING_BYTES = 48 };
 enum { MOST_POOLED = 4000, USUAL_BYTES = 2 << 10, USUAL_STEPS = 6, USUAL_REPEATS = 2 };
-enum { EDITED_WEIGHT = 4, LARGEST_CODE = 128, MOST_SEARCHED = 200 };
+enum { EDITED_WEIGHT = 4, LARGEST_CODE = 128, MOST_SEARCHED = 200, SECRET_PART = 8 };
 
 struct mutation {
     const struct kit_mutator *mutator;
@@ -251,6 +252,22 @@ static struct kit_life_step *add_record_for(struct mutation *m, struct wg_compar
     return NULL;
 }
 
+/* Inputs are kept and shared. The plugin may also have compared only a part of a secret. */
+static bool reveals_secret(const struct sim_secrets *secrets,
+                           const struct wg_comparison *compared) {
+    if (compared->kind != WG_COMPARED_TEXT) {
+        return false;
+    }
+    struct wg_phrase text = wg_phrase("%.*s", WG_COMPARED_BYTES - 1, compared->wanted.text);
+    struct wg_phrase masked = text;
+    sim_secrets_mask_text(secrets, masked.text);
+    bool is_secret = strcmp(masked.text, text.text) != 0;
+    for (uint32_t i = 0; i < sim_secrets_count(secrets) && strlen(text.text) >= SECRET_PART; i++) {
+        is_secret |= strstr(sim_secrets_at(secrets, i)->value, text.text) != NULL;
+    }
+    return is_secret;
+}
+
 static bool use_comparison(struct mutation *m) {
     const struct wg_comparisons *all = m->mutator->comparisons;
     uint32_t count = all->used_count < WG_COMPARISONS ? all->used_count : WG_COMPARISONS;
@@ -259,10 +276,13 @@ static bool use_comparison(struct mutation *m) {
     }
     const struct wg_comparison *one = &all->slots[all->used[kit_below(&m->random, count)]];
     const struct wg_comparison *other = &all->slots[all->used[kit_below(&m->random, count)]];
-    const struct wg_comparison *compared = promise_of(one) >= promise_of(other) ? one : other;
+    struct wg_comparison compared = promise_of(one) >= promise_of(other) ? *one : *other;
+    if (reveals_secret(m->mutator->target->source->secrets, &compared)) {
+        return false;
+    }
     struct kit_life_step *step =
-        compared->seen_count > 0 && kit_one_in(&m->random, 2) ? add_record_for(m, *compared) : NULL;
-    return edit(m, step != NULL ? step : draw_record(m), compared);
+        compared.seen_count > 0 && kit_one_in(&m->random, 2) ? add_record_for(m, compared) : NULL;
+    return edit(m, step != NULL ? step : draw_record(m), &compared);
 }
 
 void kit_mutate(const struct kit_mutator *mutator, text_view input, uint64_t seed,

@@ -79,10 +79,18 @@ static void set_timer(void *ctx, wg_time at, uint32_t what, uint64_t which) {
     sim_director_set_service_timer(&((struct player *)ctx)->director, at, what, which);
 }
 
+/* For host->http, the keeper's port stands for the sink itself. */
 static void ask_web(void *ctx, uint32_t exporter, const struct sim_http_request *request,
                     struct sim_http_response *ret_response) {
+    const struct player *p = ctx;
+    struct sim_http_request direct = *request;
+    size_t len = strlen(p->worker->door_url);
     (void)exporter;
-    *ret_response = kit_web_respond(((struct player *)ctx)->web, request);
+    if (strncmp(direct.url, p->worker->door_url, len) == 0 &&
+        strchr("/?", direct.url[len]) != NULL) {
+        direct.url += len;
+    }
+    *ret_response = kit_web_respond(p->web, &direct);
 }
 
 static bool sink_fails(void *outage) {

@@ -96,7 +96,9 @@ static bool open_door(struct kit_sink_server *server, char **args) {
         (server->door = http_door_open_loopback(LARGEST_BODY, &port)) == NULL) {
         return fail(server, "no port for ${sink.url}", why != NULL ? why : strerror(errno));
     }
-    replace(args, SIM_DATABASE_URL, wg_phrase("http://127.0.0.1:%u", port).text);
+    snprintf(server->worker->door_url, sizeof server->worker->door_url, "http://127.0.0.1:%u",
+             port);
+    replace(args, SIM_DATABASE_URL, server->worker->door_url);
     return true;
 }
 

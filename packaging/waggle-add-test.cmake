@@ -66,7 +66,11 @@ function(waggle_add_fuzz_target name target)
                           "${ARG_KEYWORDS_MISSING_VALUES}")
   set(words fuzz $<TARGET_FILE:${target}> --out ${CMAKE_CURRENT_BINARY_DIR}/waggle-out/${name})
   if(ARG_CORPUS)
-    list(APPEND words --corpus ${ARG_CORPUS} --save ${ARG_CORPUS})
+    list(APPEND words --save ${ARG_CORPUS})
+  endif()
+  get_target_property(flags ${target} COMPILE_OPTIONS)
+  if(ARG_CORPUS AND flags MATCHES "fuzzer-no-link") # without libFuzzer, there are only findings to keep
+    list(APPEND words --corpus ${ARG_CORPUS})
   endif()
   add_custom_target(${name} COMMAND waggle::waggle ${words} ${ARG_OPTIONS}
                     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} USES_TERMINAL VERBATIM)

@@ -71,6 +71,14 @@ def the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
 
 
 @case
+def the_fuzz_target_works_without_clang():
+    folder, _ = project()
+    change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --runs 2')
+    done = shell("CC=gcc cmake -B build && cmake --build build --target fuzz", folder)
+    assert done.returncode == 0 and "not guided" in done.stdout, done
+
+
+@case
 def make_test_still_runs_the_card():
     for options in ([], ["--sink", "sqlite"]):
         folder, _ = project(*options)

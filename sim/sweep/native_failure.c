@@ -63,6 +63,23 @@ bool cli_native_report_is_crash(const struct wg_evidence *report) {
            strstr(report->stacks, " #0 ") != NULL;
 }
 
+/* Programs that the plugin starts inherit AddressSanitizer, and usually fail in their first thread.
+ * In the plugin's own process, that thread runs its code only during calls. */
+static bool is_of_first_thread(const char *report) {
+    return strstr(report, " T0)") != NULL || strstr(report, " thread T0\n") != NULL;
+}
+
+/* A sanitizer may have been killed between its heading and its stack trace. */
+bool cli_native_report_is_unnoticed_crash(const struct wg_evidence *report) {
+    if (report == NULL || is_leak(report)) {
+        return false;
+    }
+    bool has_heading = strstr(report->stacks, "==ERROR: Waggle: ") != NULL ||
+                       strstr(report->stacks, "Sanitizer: ") != NULL;
+    return cli_native_report_is_crash(report) ||
+           (has_heading && !is_of_first_thread(report->stacks));
+}
+
 void cli_native_explain(struct cli_job *job, struct wg_evidence *report) {
     struct wg_run_result *result = &job->result;
     const struct wg_result_violation *cause = wg_failure_cause(result);

@@ -12,6 +12,9 @@ struct wg_evidence *cli_native_report(const struct cli_job *job,
                                       const char *suspect);
 /* Whether that report is about a fatal error in the plugin's code, and not about a leak. */
 bool cli_native_report_is_crash(const struct wg_evidence *report);
+/* The same after a run that the worker has survived, so that the report cannot be about Waggle's
+ * own crash, and needs no frame of the plugin. */
+bool cli_native_report_is_unnoticed_crash(const struct wg_evidence *report);
 /* Takes over the report, which becomes the job's evidence if it explains the job's failure. */
 void cli_native_explain(struct cli_job *job, struct wg_evidence *report);
 /* Prints the rows of a crash that has ended a job of validation, if there was one. */

@@ -147,6 +147,12 @@ struct needs {
     bool has_shared_object, checks_leaks_here;
 };
 
+/* With gcc's -static-libubsan, the plugin contains the runtime, and so the name in its reports. */
+static bool needs_undefined_runtime(const char *plugin) {
+    return file_contains(plugin, text_of("__ubsan_handle_")) &&
+           !cli_plugin_names(plugin, "UndefinedBehaviorSanitizer");
+}
+
 static struct needs needs_of(const struct cli_selection *selection) {
     struct needs needs = {0};
     for (uint32_t i = 0; i < selection->count; i++) {
@@ -160,8 +166,7 @@ static struct needs needs_of(const struct cli_selection *selection) {
             needs.checks_leaks_here |= build->isolated == 0 && scenario->checks_leaks != 0;
             needs.address = cli_plugin_names(build->path, "__asan_init") ? build : needs.address;
             needs.thread = cli_plugin_names(build->path, "__tsan_init") ? build : needs.thread;
-            bool has_checks = file_contains(build->path, text_of("__ubsan_handle_"));
-            needs.undefined = has_checks ? build : needs.undefined;
+            needs.undefined = needs_undefined_runtime(build->path) ? build : needs.undefined;
         }
     }
     return needs;

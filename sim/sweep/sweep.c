@@ -503,7 +503,7 @@ static void take_native_report(const struct state *state, struct slot *slot) {
     cli_worker_drain(&slot->process);
     struct wg_evidence *report = native_report(state, slot, cause != NULL ? cause->exporter : NULL);
     if (job->result.verdict == WG_PASSED && job->result.violation_count == 0 && !job->validate &&
-        cli_native_report_is_crash(report)) {
+        cli_native_report_is_unnoticed_crash(report)) {
         free(job->result.violations);
         blame_by_report(job, slot->process.box, report);
     }

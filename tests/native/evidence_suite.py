@@ -97,6 +97,15 @@ class Crashes(Native):
             run = self.json(1, "run", path, "--seed", "1", *BRIEF)["runs"][0]
             self.assertIn(line("later"), run["evidence"]["place"])
 
+    def test_a_crash_that_no_call_notices_fails_without_a_frame_of_the_plugin(self):
+        for flags, error in (((), "null pointer"), ((ASAN,), "AddressSanitizer")):
+            with self.subTest(flags):
+                run = self.run_of(1, built("faults.c", *flags), "library", ISOLATED)
+                self.assertIn(error, run["evidence"]["error"])
+
+    def test_the_crash_of_a_program_that_it_has_started_is_not_its_own(self):
+        self.run_of(0, built("faults.c", ASAN), "child", ISOLATED)
+
     def test_an_uncaught_exception_is_named(self):
         self.need("g++")
         plugin = built("throwing.cpp", compiler="g++")
@@ -143,6 +152,16 @@ class Sanitizers(Native):
 
     def test_reports_of_clang_fail(self):
         self.check("clang")
+
+    def test_a_plugin_with_its_own_runtime_needs_no_clang(self):
+        plugin = built("faults.c", UBSAN, "-static-libubsan")
+        (self.folder / "bin").mkdir()
+        for program in ("env", "ldd", "addr2line"):
+            (self.folder / "bin" / program).symlink_to(shutil.which(program))
+        self.environment["PATH"] = str(self.folder / "bin")
+        for keys in BOTH:
+            self.run_of(0, plugin, "none", keys)
+            self.fails((plugin, "signed", keys), "signed integer overflow", line("signed"))
 
     def test_a_data_race_fails_in_an_isolated_plugin(self):
         plugin = built("faults.c", TSAN)

@@ -6,6 +6,8 @@
 #include <assert.h>
 #include <limits.h>
 #include <pthread.h>
+#include <semaphore.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,6 +45,37 @@ static void *crash_later(void *nothing) {
     usleep(1000);
     seen = *(volatile int *)nothing; /* later */
     return NULL;
+}
+
+void __sanitizer_set_death_callback(void (*)(void)) __attribute__((weak));
+static struct sigaction usual;
+static sem_t reported;
+
+static void linger(void) {
+    sem_post(&reported);
+    for (;;) {
+        pause();
+    }
+}
+
+static void report_and_linger(int number, siginfo_t *info, void *context) {
+    usual.sa_sigaction(number, info, context);
+    linger();
+}
+
+/* No frame of this file is on the thread's stack. The process lives on after the report, so that
+ * no call notices the crash, as if it had come after the last one. */
+static void crash_in_library(struct faults *f) {
+    sem_init(&reported, 0, 0);
+    if (__sanitizer_set_death_callback != NULL) {
+        __sanitizer_set_death_callback(linger);
+        pthread_create(&f->idle, NULL, (void *(*)(void *))(void (*)(void))free, &usual);
+    } else {
+        struct sigaction own = {.sa_sigaction = report_and_linger, .sa_flags = SA_SIGINFO};
+        sigaction(SIGSEGV, &own, &usual);
+        pthread_create(&f->idle, NULL, (void *(*)(void *))(void (*)(void))strlen, NULL);
+    }
+    sem_wait(&reported);
 }
 
 static void *count(void *instance) {
@@ -134,6 +167,13 @@ static void make_mistake(struct faults *f) {
     assert(!has(f, "assertion")); /* assertion */
     if (has(f, "recursion")) {
         overflow_stack(NULL);
+    }
+    static int crashes;
+    if (has(f, "library") && crashes++ == 0) {
+        crash_in_library(f);
+    }
+    if (has(f, "child")) {
+        seen = system("kill -SEGV $$");
     }
     if (has(f, "later")) {
         pthread_create(&f->idle, NULL, crash_later, NULL);

@@ -27,10 +27,21 @@ static const int errors[WG_OUTAGE_KINDS][RENAME + 1] = {
     [WG_OUTAGE_LOST] = {0, 0, EIO, 0, 0},         [WG_OUTAGE_DENIED] = {EACCES, 0, 0, 0, EACCES},
     [WG_OUTAGE_GARBLED] = {0, EIO, 0, 0, 0}};
 
-static atomic_bool is_of_sink[WG_HOOK_DESCRIPTORS];
+/* The identity of the sink's file that each descriptor was opened for, or 0. A descriptor can end
+ * without `close`, as in closedir or dup2, and its number then belongs to something else. */
+static _Atomic uint64_t sink_files[WG_HOOK_DESCRIPTORS];
+
+static uint64_t identity_of(int fd) {
+    struct stat info;
+    return fstat(fd, &info) == 0 ? ((uint64_t)info.st_dev << 40) ^ info.st_ino : 0;
+}
+
+static bool was_sink(int fd) {
+    return fd >= 0 && fd < WG_HOOK_DESCRIPTORS && sink_files[fd] != 0;
+}
 
 static bool is_sink(int fd) {
-    return fd >= 0 && fd < WG_HOOK_DESCRIPTORS && is_of_sink[fd];
+    return was_sink(fd) && sink_files[fd] == identity_of(fd);
 }
 
 static bool names_sink(int folder, const char *path) {
@@ -55,10 +66,15 @@ static bool fails(enum operation operation) {
     return true;
 }
 
+/* Spares the system call of is_sink while nothing can fail. */
+static bool fails_on(int fd, enum operation operation) {
+    return was_sink(fd) && wg_hook.outage->left > 0 && is_sink(fd) && fails(operation);
+}
+
 static int note_opened(int fd, bool is_in_folder) {
     if (fd >= 0 && fd < WG_HOOK_DESCRIPTORS) {
         struct wg_opening *opening = &wg_hook.openings[fd];
-        is_of_sink[fd] = is_in_folder;
+        sink_files[fd] = is_in_folder ? identity_of(fd) : 0;
         opening->frame_count =
             wg_hook.traces_descriptors ? backtrace(opening->frames, WG_HOOK_FRAMES) : 0;
     }
@@ -121,15 +137,15 @@ ALIAS(open64, open)
 
 EXPORTED int close(int fd) {
     FIND_REAL(close)
-    if (is_sink(fd)) {
-        is_of_sink[fd] = false;
+    if (was_sink(fd)) {
+        sink_files[fd] = 0;
     }
     return real(fd);
 }
 
 /* How much of a write takes effect; -1 if it fails. A disk fills up in the middle of one. */
 static ssize_t writable(int fd, size_t len) {
-    if (!is_sink(fd) || !fails(WRITE)) {
+    if (!fails_on(fd, WRITE)) {
         return (ssize_t)len;
     }
     bool is_short = errno == EAGAIN || (errno == ENOSPC && wg_hook.outage->left % 2 == 1);
@@ -176,7 +192,7 @@ EXPORTED int fcntl(int fd, int command, ...) {
     struct flock *argument = va_arg(more, void *);
     va_end(more);
     bool locks = (command == F_SETLK || command == F_OFD_SETLK) && argument->l_type == F_WRLCK;
-    return locks && is_sink(fd) && fails(LOCK) ? -1 : real(fd, command, argument);
+    return locks && fails_on(fd, LOCK) ? -1 : real(fd, command, argument);
 }
 ALIAS(fcntl64, fcntl)
 
@@ -196,8 +212,8 @@ ALIAS(fopen64, fopen)
 /* The C library writes without calling `write` by its name, so a limit on the size of files makes
  * the kernel fail it. Returns the error to report, or 0. */
 static int begin_failing(FILE *stream, struct rlimit *ret_usual) {
-    if (stream == NULL || !wg_hook.is_active || !is_sink(fileno(stream)) ||
-        wg_hook.outage->kind == WG_OUTAGE_BUSY || !fails(WRITE)) {
+    if (stream == NULL || !wg_hook.is_active || wg_hook.outage->kind == WG_OUTAGE_BUSY ||
+        !fails_on(fileno(stream), WRITE)) {
         return 0;
     }
     int error = errno;
@@ -235,8 +251,8 @@ EXPORTED int fclose(FILE *stream) {
     FIND_REAL(fclose)
     struct rlimit usual;
     int error = begin_failing(stream, &usual), fd = fileno(stream);
-    if (is_sink(fd)) {
-        is_of_sink[fd] = false;
+    if (was_sink(fd)) {
+        sink_files[fd] = 0;
     }
     int result = real(stream);
     end_failing(error, &usual);

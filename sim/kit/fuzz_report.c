@@ -5,16 +5,20 @@
 #include "reports/result_json.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/evidence/native_report.h"
+#include "sim/exporter_host/evidence/printed.h"
 #include "sim/kit/advice.h"
 #include "sim/kit/confirmation.h"
 #include "sim/kit/findings/saved.h"
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/guided/corpus.h"
 #include "sim/kit/output.h"
+#include "sim/kit/run_timeout.h"
 #include "sim/kit/summary/fuzz_summary.h"
 #include "sim/os/files.h"
 #include "sim/os/whole_file.h"
 #include "sim/scenario/load_rewrite.h"
+#include "sim/scenario/writer.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -25,33 +29,27 @@
 
 /* --- the finding ------------------------------------------------------------------------------ */
 
-static bool begins_report(const char *line) {
-    return strstr(line, "==ERROR: ") != NULL || strstr(line, "runtime error: ") != NULL;
-}
-
-/* Keeps what the last runs have printed: from the beginning of a sanitizer's report, if there is
- * one; else the last lines. */
+/* Keeps what the last runs have printed: from the beginning of a native report, if there is one;
+ * else the last lines. */
 static void keep_printed(struct kit_fuzz *fuzz) {
-    char path[PATH_MAX], line[400];
-    uint64_t count = 0, report = UINT64_MAX;
+    char path[PATH_MAX];
     cli_bench_path(fuzz->bench, CLI_BENCH_OUTPUT, path);
-    FILE *in = fopen(path, "r");
+    char *output = sim_read_tail(path);
+    const char *report = sim_native_report_in(output);
+    text_view rest = text_of(report != NULL ? report : output);
+    uint64_t count = 0;
+    for (text_view each = rest; each.len > 0; text_cut(&each, '\n')) {
+        count++;
+    }
+    for (; report == NULL && count > PRINTED_SHOWN; count--) {
+        text_cut(&rest, '\n');
+    }
     fuzz->printed.len = 0;
-    if (in == NULL) {
-        return;
+    for (uint32_t i = 0; i < PRINTED_SHOWN && rest.len > 0; i++) {
+        text_view line = text_cut(&rest, '\n');
+        text_format(&fuzz->printed, "%.*s\n", TEXT_ARG(line));
     }
-    for (; report == UINT64_MAX && fgets(line, sizeof line, in) != NULL; count++) {
-        report = begins_report(line) ? count : report;
-    }
-    uint64_t tail = count > PRINTED_SHOWN ? count - PRINTED_SHOWN : 0;
-    uint64_t first = report == UINT64_MAX ? tail : report;
-    rewind(in);
-    for (uint64_t i = 0; i < first + PRINTED_SHOWN && fgets(line, sizeof line, in) != NULL; i++) {
-        if (i >= first) {
-            text_format(&fuzz->printed, "%.*s\n", (int)strcspn(line, "\n"), line);
-        }
-    }
-    fclose(in);
+    free(output);
 }
 
 /* The shrinker leaves an exporter's args alone, because they may say where it writes. */
@@ -70,6 +68,28 @@ static void try_without_variant(struct kit_fuzz *fuzz) {
     cli_bench_job_done(&job, false);
 }
 
+static void put_word(const char *before, const char *text, FILE *out) {
+    char *word = wg_shell_word(text);
+    fprintf(out, "%s%s", before, word);
+    free(word);
+}
+
+/* Those that the target's file lacks, and that affect an input or the run that precedes it. */
+static void put_replay_options(const struct cli_bench *bench, FILE *out) {
+    static const char *const names[] = {"leaks", "known-failure", "records", "skip", "seed"};
+    if (bench->run_timeout_ns != kit_usual_run_timeout(bench->target.exporter)) {
+        fputs(" --run-timeout ", out);
+        sim_write_duration(bench->run_timeout_ns, out);
+    }
+    for (size_t i = 0; i < KIT_COUNT(names); i++) {
+        const json_t *values = json_object_get(bench->deciding_options, names[i]);
+        for (size_t k = 0; k < json_array_size(values); k++) {
+            fprintf(out, " --%s", names[i]);
+            put_word(" ", json_string_value(json_array_get(values, k)), out);
+        }
+    }
+}
+
 /* It has no scenario. The target's file has the exporter's args and sink. */
 static void explain_life_finding(struct kit_fuzz *fuzz) {
     const struct cli_bench *bench = fuzz->bench;
@@ -80,14 +100,15 @@ static void explain_life_finding(struct kit_fuzz *fuzz) {
         return;
     }
     cli_bench_path(bench, CLI_BENCH_TARGET ".yaml", target);
-    char *words[] = {wg_shell_word(bench->cli->program), wg_shell_word(target),
-                     wg_shell_word(fuzz->guided.finding.path)};
-    mark->repeat = cli_text("%s fuzz %s --replay %s", words[0], words[1], words[2]);
+    size_t len;
+    FILE *out = sim_must(open_memstream(&mark->repeat, &len));
+    put_word("", bench->cli->program, out);
+    put_word(" fuzz ", target, out);
+    put_word(" --replay ", fuzz->guided.finding.path, out);
+    put_replay_options(bench, out);
+    fclose(out);
     mark->failure = kit_known_entry_for(mark->name, &mark->job.result);
     mark->remedy = sim_must_copy("");
-    for (uint32_t i = 0; i < KIT_COUNT(words); i++) {
-        free(words[i]);
-    }
 }
 
 void kit_fuzz_explain(struct kit_fuzz *fuzz) {
@@ -107,12 +128,12 @@ void kit_fuzz_explain(struct kit_fuzz *fuzz) {
     if (mark->repetition.scenario != NULL) { /* a smaller scenario has replaced it */
         keep_printed(fuzz);
     }
-    const char *printed = text_terminate(&fuzz->printed);
-    if (begins_report(printed)) {
-        free(mark->printed);
-        mark->printed = sim_must(strndup(printed, strcspn(printed, "\n")));
-    }
-    if (mark->verdict == WG_ERROR) {
+    if (mark->verdict == WG_ERROR) { /* it has no evidence */
+        const char *report = sim_native_report_in(text_terminate(&fuzz->printed));
+        if (report != NULL) {
+            free(mark->printed);
+            mark->printed = sim_must(strndup(report, strcspn(report, "\n")));
+        }
         mark->remedy = sim_must_copy(
             "The exporter may have corrupted memory: build it with AddressSanitizer.");
     }

@@ -8,6 +8,7 @@
 #include "sim/kit/generator/variants.h"
 #include "sim/kit/own_load.h"
 #include "sim/kit/shards/shard.h"
+#include "sim/kit/run_timeout.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
 #include "sim/os/whole_file.h"
@@ -275,7 +276,7 @@ static void set_defaults(struct cli_bench *bench) {
         bench->workers = isolated && !shares_nothing ? 1 : cli_bench_processors();
     }
     if (bench->run_timeout_ns == 0) {
-        bench->run_timeout_ns = (isolated ? 30 : 10) * WG_SECOND;
+        bench->run_timeout_ns = kit_usual_run_timeout(exporter);
     }
     if (bench->case_timeout_ns == 0 && !bench->debug) {
         int64_t wait = exporter->stall_limit > bench->run_timeout_ns ? exporter->stall_limit

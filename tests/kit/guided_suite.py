@@ -3,8 +3,11 @@ of inputs, with a fixed seed."""
 
 import functools
 import http.server
+import json
 import os
+import shutil
 import signal
+import socket
 import sqlite3
 import subprocess
 import tempfile
@@ -168,6 +171,28 @@ class WithDefaultSink(Guided):
             self.skipTest("platform: gdb cannot trace")
         self.assertRegex(said, r"#\d+ .* in drop_rows \(l=0x")
 
+    def test_the_command_of_a_finding_has_the_options_that_it_may_need(self):
+        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 9\n{JOB}")
+        options = "--run-timeout 20s --leaks ignore --known-failure 'chaos no-loss because it is'"
+        line = f"'{WAGGLE}' fuzz '{self.ledger('closed')}' --replay a.life {options} --format json"
+        repeat = json.loads(self.shell(1, line).stdout)["finding"]["repeat"]
+        self.assertIn(options, repeat)
+        self.assertIn("heap-use-after-free", self.shell(1, repeat).stdout)
+
+    def test_a_crash_in_the_cluster_shows_its_error_once(self):
+        self.environment.pop("WAGGLE_VERBOSE", None)
+        words = ("--args", "bug: assertion", "--runs", 1, "--shrink", "off")
+        said = self.waggle(1, "fuzz", built(NATIVE / "faults.c", "-w"), *words).stdout
+        self.assertRegex(said, r"\n +error +assertion")
+        self.assertNotRegex(said, r"\n +printed ")
+
+    def test_a_pipe_with_the_number_of_a_former_file_does_not_fail(self):
+        (self.folder / "a.life").write_text(f"waggle-life 1\nfail garbled 0 9\n{JOB}")
+        plugin = built(NATIVE / "with_pipe.c", "-ljansson")
+        target = self.scenario(f"path: '{plugin}', args: {{ url: '${{run.folder}}' }}")
+        result = self.json(0, "fuzz", target, "--replay", "a.life")
+        self.assertEqual(result["inputs_with_failures"], 1)
+
     def test_a_plugin_without_sanitizers_replays_a_leak_with_its_line(self):
         self.need_leak_sanitizer()
         life = 'waggle-life 1\nfail down 0 1\nrecord {"valueType":"JOB","intent":"CREATED"}\n'
@@ -242,6 +267,7 @@ class WithGlobals(Guided):
         result = self.search(1, 300, "hang", "--run-timeout", "3s")
         self.assertEqual(result["finding"]["invariant"], "plugin-hang")
         self.assertIn("in store", result["finding"]["evidence"]["place"])
+        self.assertIn("--run-timeout 3s", result["finding"]["repeat"])
 
     def test_the_cluster_finds_a_record_that_is_lost_behind_a_name(self):
         finding = self.search(1, 20000, "dropped")["finding"]
@@ -273,6 +299,30 @@ class WithLibraries(Guided):
         (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
         self.waggle(0, "fuzz", target, "--replay", "a.life")
         self.assertIn(b"only-in-this-input", b"".join(server.bodies))
+
+    def start_redis(self):
+        if shutil.which("redis-server") is None:
+            self.skipTest("tool: redis-server is missing")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        command = ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
+        server = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, text=True)
+        self.addCleanup(server.communicate)
+        self.addCleanup(server.terminate)
+        self.assertTrue(any("Ready to accept" in line for line in server.stdout))
+        return port
+
+    def test_a_direct_connection_to_the_server_cannot_change_the_users_database(self):
+        port = self.start_redis()
+        self.environment["FALLBACK"] = str(port)
+        (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
+        plugin = built(NATIVE / "with_redis.c", "-ljansson", "-lhiredis")
+        words = ("--database", f"redis://127.0.0.1:{port}", "--args", 'url: "${sink.url}"')
+        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life", "--out", "out")
+        self.assertIn("fallback: stored", (self.folder / "out/replay.txt").read_text())
+        with socket.create_connection(("127.0.0.1", port)) as client:
+            client.sendall(b"DBSIZE\r\n")
+            self.assertEqual(client.recv(100), b":0\r\n")
 
     def webhook(self, bug):
         exporter = f"path: '{instrumented('with_libcurl.c', bug)}', "

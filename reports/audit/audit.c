@@ -45,6 +45,10 @@ void wg_audit_free(struct wg_audit *audit) {
     for (uint32_t i = 0; i < audit->file_count; i++) {
         free(audit->files[i].path);
     }
+    for (uint32_t i = 0; i < audit->unread_count; i++) {
+        free(audit->unread[i].path);
+    }
+    free(audit->unread);
     wg_sorter_free(audit->sorter);
     json_decref(audit->numbers);
     json_decref(audit->names);
@@ -235,6 +239,14 @@ void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why) {
     }
     audit->broken++;
     audit->files[audit->file_count - 1].broken++;
+}
+
+void wg_audit_add_unread(struct wg_audit *audit, const char *path, const char *why,
+                         bool is_partial) {
+    audit->unread =
+        sim_must_realloc(audit->unread, (audit->unread_count + 1) * sizeof *audit->unread);
+    audit->unread[audit->unread_count++] =
+        (struct wg_audit_unread){sim_must_copy(path), why, is_partial};
 }
 
 void wg_audit_begin_file(struct wg_audit *audit, const char *path) {

@@ -91,10 +91,18 @@ struct wg_audit_file {
     uint32_t shapes; /* bits */
     uint64_t copies, broken;
     bool is_segment;
+    bool is_cut_short; /* its gzip stream is damaged or truncated */
     bool has_list; /* a complete JSON list, such as the hits of a search response */
     bool has_total; /* a search response that says how many hits there are */
     bool empty;    /* it was given as evidence and has no record: a defect */
     struct wg_rounding rounding;
+};
+
+/* An input that was skipped, or read only in part. */
+struct wg_audit_unread {
+    char *path;
+    const char *why;
+    bool is_partial;
 };
 
 /* The responses to one search so far. */
@@ -122,6 +130,8 @@ struct wg_audit {
     /* what was read */
     struct wg_audit_file *files;
     uint32_t file_count;
+    struct wg_audit_unread *unread;
+    uint32_t unread_count;
     uint64_t copies[WG_SHAPES], hits_without_version;
     struct wg_phrase incomplete; /* not empty: why the hits are not all that the sink has */
     bool has_untyped;            /* a copy of the sink lacks its value type or record type */
@@ -160,6 +170,9 @@ void wg_audit_add(struct wg_audit *audit, struct wg_copy copy, uint64_t line, in
 struct wg_place wg_audit_place(const struct wg_audit *audit, uint64_t line);
 void wg_audit_broken(struct wg_audit *audit, uint64_t line, const char *why);
 void wg_audit_end_file(struct wg_audit *audit);
+/* Copies `path`; `why` must outlive the audit. */
+void wg_audit_add_unread(struct wg_audit *audit, const char *path, const char *why,
+                         bool is_partial);
 /* After the last file. False: see `error`. */
 bool wg_audit_conclude(struct wg_audit *audit);
 

@@ -178,6 +178,17 @@ static void put_broken(const struct wg_audit *audit, FILE *out) {
     wg_html_table_end(&table, beyond(audit->broken, WG_AUDIT_EXAMPLES));
 }
 
+static void put_unread(const struct wg_audit *audit, FILE *out) {
+    struct wg_html_table table = wg_html_table(out, "Not read completely");
+    for (uint32_t i = 0; i < audit->unread_count && i < ROWS_SHOWN; i++) {
+        const struct wg_audit_unread *unread = &audit->unread[i];
+        struct wg_phrase why =
+            wg_phrase("%s: %s", unread->is_partial ? "Read in part" : "Skipped", unread->why);
+        wg_html_row(&table, &why, unread->path);
+    }
+    wg_html_table_end(&table, beyond(audit->unread_count, ROWS_SHOWN));
+}
+
 void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out) {
     struct wg_audit_limits limits = wg_audit_limits(audit);
     put_head(audit, out);
@@ -193,6 +204,9 @@ void wg_audit_html(const struct wg_audit *audit, const char *version, FILE *out)
         }
     }
     put_inputs(audit, out);
+    if (audit->unread_count > 0) {
+        put_unread(audit, out);
+    }
     if (audit->broken > 0) {
         put_broken(audit, out);
     }

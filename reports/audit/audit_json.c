@@ -49,6 +49,17 @@ static json_t *files_json(const struct wg_audit *audit) {
     return list;
 }
 
+static json_t *unread_json(const struct wg_audit *audit) {
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < audit->unread_count; i++) {
+        const struct wg_audit_unread *unread = &audit->unread[i];
+        json_array_append_new(list,
+                              json_pack("{s:o, s:b, s:s}", "path", wg_json_text(unread->path),
+                                        "partial", unread->is_partial, "reason", unread->why));
+    }
+    return list;
+}
+
 static json_t *range_json(const struct wg_range *range) {
     return range->count == 0
                ? json_null()
@@ -92,6 +103,7 @@ void wg_audit_json(const struct wg_audit *audit, const char *version, FILE *out)
     set_count(object, "compared", audit->compared);
     json_object_set_new(object, "files", files_json(audit));
     json_object_set_new(object, "empty_files", empty);
+    json_object_set_new(object, "unread_files", unread_json(audit));
     json_object_set_new(object, "partitions", partitions_json(audit));
     json_object_set_new(object, "findings", findings_json(audit));
     json_object_set_new(

@@ -20,7 +20,9 @@ struct wg_audit_words {
 const struct wg_audit_words *wg_audit_words(uint32_t kind);
 /* "8 keys given out twice" */
 struct wg_phrase wg_audit_count_phrase(const struct wg_audit *audit, uint32_t kind);
-/* All defects in one sentence, or that there is none. */
+/* "; 2 files skipped and 1 file read only in part"; empty if all input was read. */
+struct wg_phrase wg_audit_unread_suffix(const struct wg_audit *audit);
+/* All defects in one sentence, or that there is none; and how much input was not read. */
 struct wg_phrase wg_audit_verdict(const struct wg_audit *audit);
 struct wg_phrase wg_audit_shapes_phrase(const struct wg_audit_file *file);
 /* "dump.json:12" */

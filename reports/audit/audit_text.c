@@ -118,6 +118,23 @@ uint32_t wg_audit_defects(const struct wg_audit *audit) {
     return count;
 }
 
+struct wg_phrase wg_audit_unread_suffix(const struct wg_audit *audit) {
+    struct wg_phrase text = {""};
+    uint32_t partial = 0;
+    for (uint32_t i = 0; i < audit->unread_count; i++) {
+        partial += audit->unread[i].is_partial;
+    }
+    uint32_t skipped = audit->unread_count - partial;
+    if (skipped > 0) {
+        wg_phrase_add(&text, "; %s skipped", wg_counted(skipped, "file").text);
+    }
+    if (partial > 0) {
+        wg_phrase_add(&text, "%s %s read only in part", skipped > 0 ? " and" : ";",
+                      wg_counted(partial, "file").text);
+    }
+    return text;
+}
+
 struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     struct wg_phrase text = empty_files_phrase(audit);
     uint32_t defects = wg_audit_defects(audit);
@@ -130,6 +147,7 @@ struct wg_phrase wg_audit_verdict(const struct wg_audit *audit) {
     if (defects == 0) {
         text = wg_phrase("no defect found");
     }
+    wg_phrase_add(&text, "%s", wg_audit_unread_suffix(audit).text);
     if (audit->incomplete.text[0] != '\0') {
         wg_phrase_add(&text, "; losses are unknown because a search was incomplete");
     }
@@ -257,6 +275,17 @@ static void put_finding(const struct wg_audit *audit, uint32_t kind, FILE *out) 
     put_rest(finding->stretches, shown, out);
 }
 
+static void put_unread(const struct wg_audit *audit, FILE *out) {
+    for (uint32_t i = 0; i < audit->unread_count && i < WG_AUDIT_EXAMPLES; i++) {
+        const struct wg_audit_unread *unread = &audit->unread[i];
+        fputs(i == 0 ? "\nNot read completely:\n" : "", out);
+        put_line(wg_phrase("  %.360s: %s: %s", unread->path,
+                           unread->is_partial ? "read in part" : "skipped", unread->why),
+                 out);
+    }
+    put_rest(audit->unread_count, WG_AUDIT_EXAMPLES, out);
+}
+
 void wg_audit_text(const struct wg_audit *audit, FILE *out) {
     for (uint32_t i = 0; i < audit->file_count && i < FILES_SHOWN; i++) {
         const struct wg_audit_file *file = &audit->files[i];
@@ -285,6 +314,7 @@ void wg_audit_text(const struct wg_audit *audit, FILE *out) {
                  out);
     }
     put_rest(audit->broken, WG_AUDIT_EXAMPLES, out);
+    put_unread(audit, out);
     struct wg_audit_limits limits = wg_audit_limits(audit);
     for (uint32_t i = 0; i < limits.count; i++) {
         fprintf(out, "%s  %s\n", i == 0 ? "\nThis audit cannot determine:\n"

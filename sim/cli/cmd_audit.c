@@ -131,8 +131,8 @@ static int report(const struct arguments *arguments, const struct wg_audit *audi
                                audit->first_broken->why);
     }
     if (audit->records == 0) {
-        fprintf(stderr, "waggle: no record was found in %s\n",
-                wg_counted(audit->file_count, "file").text);
+        fprintf(stderr, "waggle: no record was found in %s%s\n",
+                wg_counted(audit->file_count, "file").text, wg_audit_unread_suffix(audit).text);
         return CLI_NOTHING;
     }
     if (!can_write_reports(arguments)) {

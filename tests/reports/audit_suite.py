@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import lzma
 import os
 import random
 import re
@@ -179,6 +180,43 @@ class Audit(Case):
         for sink in ("/dev/null", "nothing", "folder"):
             self.assertIn(f": no record in {sink}", self.waggle("audit", sink, log, codes=(1,)))
         self.waggle("audit", log)
+
+    def test_a_folder_gives_the_result_of_its_data_files(self):
+        text = lines(CLEAN).encode()
+        for number, (name, content, code) in enumerate(
+            (
+                ("more.csv.xz", lzma.compress(text), 2),
+                ("more.zst", b"\x28\xb5\x2f\xfd", 2),
+                ("partition-2.ndjson", "", 1),
+                ("cut.gz", gzip.compress(text)[:12], 1),
+                ("last-page.json", "[]", 0),
+            )
+        ):
+            files = self.write(f"{number}/a.ndjson", text), self.write(f"{number}/{name}", content)
+            named = self.waggle("audit", *files, codes=(code,)), self.stderr
+            self.assertEqual((self.waggle("audit", number, codes=(code,)), self.stderr), named)
+
+    def test_input_that_was_not_read_is_in_the_verdict_and_listed(self):
+        self.write("in/a.ndjson", lines(CLEAN))
+        self.assertTrue(self.waggle("audit", "in").endswith(": no defect found\n"))
+        other = lines(record(position, 2) for position in range(1, 9))
+        unread = {
+            self.write("in/cut.ndjson.gz", gzip.compress(other.encode())[:-6]): True,
+            self.write("in/manifest.json", '{"id": 7}'): False,
+            self.write("in/.hidden.json", other): False,
+            self.write("in/more.txt", other): False,
+        }
+        for form in ("human", "html"):
+            said = self.waggle("audit", "in", "--format", form)
+            self.assertIn("o defect found; 3 files skipped and 1 file read only in part", said)
+            for path in unread:
+                self.assertIn(path, said.split("Not read completely")[1])
+        self.audit("in")
+        self.assertEqual({f["path"]: f["partial"] for f in self.report["unread_files"]}, unread)
+        self.assertIn("; 2 files skipped and", self.waggle("audit", "in", "in/more.txt"))
+        self.write("only/more.txt", other)
+        self.waggle("audit", "only", codes=(4,))
+        self.assertIn("1 file skipped", self.stderr)
 
     def test_an_empty_last_page_is_no_defect(self):
         log = self.write("log", zdb(CLEAN))

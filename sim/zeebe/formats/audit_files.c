@@ -16,7 +16,16 @@
 #include <sys/stat.h>
 
 /* In a folder. The logs of RocksDB, which lie near journals, have no dash in their names. */
-#define WANTED "@(*.json|*.ndjson|*.jsonl|*.csv|*.tsv|*-json.log|*-+([0-9]).log)?(.gz)"
+#define DATA_NAME "@(*.json|*.ndjson|*.jsonl|*.csv|*.tsv|*-json.log|*-+([0-9]).log)"
+#define COMPRESSED "@(gz|xz|zst|bz2)"
+#define WANTED "@(" DATA_NAME "?(." COMPRESSED "|.zip)|+([!.])." COMPRESSED ")"
+
+/* Both objects map the identity of a file to its path, so that each file counts once. */
+struct search {
+    json_t *found;   /* a folder's value is null */
+    json_t *skipped; /* NULL if they are of no interest */
+    struct wg_phrase *error;
+};
 
 struct input {
     FILE *in;
@@ -83,24 +92,40 @@ static void read_file(struct wg_audit *audit, const char *path) {
     if (ferror(in)) {
         fail(&audit->error, path);
     } else if (damaged) {
+        audit->files[audit->file_count - 1].is_cut_short = true;
         wg_audit_broken(audit, 0, "the gzip stream is damaged or truncated; the rest was not read");
     }
     wg_audit_end_file(audit);
     fclose(in);
 }
 
-/* Adds the files at `path` to `found`, each once: twice, all its records would be duplicates. */
-static void find_files(struct wg_phrase *error, const char *path, bool wanted, json_t *found) {
+static struct wg_phrase identity_of(const struct stat *info) {
+    return wg_phrase("%ju:%ju", (uintmax_t)info->st_dev, (uintmax_t)info->st_ino);
+}
+
+static void skip(const struct search *search, const char *path) {
+    struct stat info;
+    if (search->skipped != NULL && (stat(path, &info) == 0 || lstat(path, &info) == 0)) {
+        json_object_set_new(search->skipped, identity_of(&info).text, json_string_nocheck(path));
+    }
+}
+
+/* Finds the files at `path`, each once: twice, all its records would be duplicates. */
+static void find_files(const struct search *search, const char *path, bool wanted) {
     struct stat info = {0};
-    if (strcmp(path, "-") != 0 && stat(path, &info) != 0) {
-        if (wanted) {
-            fail(error, path);
-        }
+    bool exists = strcmp(path, "-") == 0 || stat(path, &info) == 0;
+    bool is_folder = exists && S_ISDIR(info.st_mode);
+    if (!wanted && !is_folder) {
+        skip(search, path);
         return;
     }
-    struct wg_phrase id = wg_phrase("%ju:%ju", (uintmax_t)info.st_dev, (uintmax_t)info.st_ino);
-    bool is_folder = S_ISDIR(info.st_mode);
-    if (json_object_get(found, id.text) != NULL || (!wanted && !is_folder)) {
+    if (!exists) {
+        fail(search->error, path);
+        return;
+    }
+    struct wg_phrase id = identity_of(&info);
+    json_t *found = search->found;
+    if (json_object_get(found, id.text) != NULL) {
         return;
     }
     json_object_set_new(found, id.text, is_folder ? json_null() : json_string_nocheck(path));
@@ -109,14 +134,16 @@ static void find_files(struct wg_phrase *error, const char *path, bool wanted, j
     }
     struct sim_listing listing = sim_list_folder(path, SIM_BY_VERSION);
     if (listing.names == NULL) {
-        fail(error, path);
+        fail(search->error, path);
     }
     for (size_t i = 0; i < listing.count; i++) {
         /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): an empty listing has the count 0 */
         const char *name = listing.names[i];
         char *inside = cli_text("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
         if (name[0] != '.' && strcmp(name, "lost+found") != 0) {
-            find_files(error, inside, fnmatch(WANTED, name, FNM_EXTMATCH) == 0, found);
+            find_files(search, inside, fnmatch(WANTED, name, FNM_EXTMATCH) == 0);
+        } else if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
+            skip(search, inside);
         }
         free(inside);
     }
@@ -125,7 +152,7 @@ static void find_files(struct wg_phrase *error, const char *path, bool wanted, j
 
 json_t *cli_find_dumps(const char *path, struct wg_phrase *error) {
     json_t *found = json_object();
-    find_files(error, path, true, found);
+    find_files(&(struct search){.found = found, .error = error}, path, true);
     return found;
 }
 
@@ -135,17 +162,16 @@ static bool is_within(const char *path, const char *given) {
            (path[len] == '\0' || path[len] == '/' || given[len - 1] == '/');
 }
 
-/* A journal keeps an empty segment ready, a folder may hold other files beside dumps, and the last
- * page of a scroll is an empty list. Any other file that was named must have records, and so must
- * the sink as a whole. */
+/* A journal keeps an empty segment ready, a folder may hold files with other content beside dumps,
+ * and the last page of a scroll is an empty list. Any other file must have records, and so must the
+ * sink as a whole. */
 static void mark_empty_files(struct wg_audit *audit, const char *given) {
     bool sink_is_empty = wg_audit_sink_copies(audit) == 0;
     for (uint32_t i = 0; i < audit->file_count; i++) {
         struct wg_audit_file *file = &audit->files[i];
         if (file->copies == 0 && !file->is_segment && is_within(file->path, given)) {
-            bool is_empty_page = file->has_list && file->broken == 0;
-            file->empty |= (strcmp(file->path, given) == 0 && !is_empty_page) ||
-                           (file->broken == 0 && sink_is_empty);
+            bool is_dump = strcmp(file->path, given) == 0 || file->is_cut_short;
+            file->empty |= file->broken > 0 ? is_dump : !file->has_list || sink_is_empty;
         }
     }
 }
@@ -164,8 +190,7 @@ static void mark_empty_folder(struct wg_audit *audit, const char *given) {
     if (stat(given, &info) != 0 || !S_ISDIR(info.st_mode)) {
         return;
     }
-    json_t *found = json_object();
-    find_files(&audit->error, given, true, found);
+    json_t *found = cli_find_dumps(given, &audit->error);
     if (count_files(found) == 0) {
         wg_audit_begin_file(audit, given);
         audit->files[audit->file_count - 1].empty = true;
@@ -174,10 +199,35 @@ static void mark_empty_folder(struct wg_audit *audit, const char *given) {
     json_decref(found);
 }
 
+static void list_damaged_files(struct wg_audit *audit) {
+    for (uint32_t i = 0; i < audit->file_count; i++) {
+        const struct wg_audit_file *file = &audit->files[i];
+        const char *why = file->is_cut_short  ? "the gzip stream is damaged or truncated"
+                          : file->is_segment  ? "the journal segment is damaged"
+                          : file->copies == 0 ? "its content is not recognized as records"
+                                              : "it has malformed lines";
+        if (file->broken > 0) {
+            wg_audit_add_unread(audit, file->path, why, file->copies > 0);
+        }
+    }
+}
+
+static void list_skipped_files(struct wg_audit *audit, const struct search *search) {
+    json_t *all = search->skipped;
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        if (json_object_get(search->found, json_object_iter_key(at)) == NULL) {
+            wg_audit_add_unread(audit, json_string_value(json_object_iter_value(at)),
+                                "its name is not that of a data file; pass it to have it read",
+                                false);
+        }
+    }
+}
+
 void cli_audit_paths(struct wg_audit *audit, const char *const *paths, uint32_t count) {
     json_t *found = json_object();
+    struct search search = {found, json_object(), &audit->error};
     for (uint32_t i = 0; i < count; i++) {
-        find_files(&audit->error, paths[i], true, found);
+        find_files(&search, paths[i], true);
     }
     for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
         const char *path = json_string_value(json_object_iter_value(at));
@@ -185,6 +235,9 @@ void cli_audit_paths(struct wg_audit *audit, const char *const *paths, uint32_t 
             read_file(audit, path);
         }
     }
+    list_damaged_files(audit);
+    list_skipped_files(audit, &search);
+    json_decref(search.skipped);
     json_decref(found);
     bool has_records = audit->error.text[0] == '\0' && audit->positions.count > 0;
     for (uint32_t i = 0; i < count && has_records; i++) {

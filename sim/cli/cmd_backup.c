@@ -8,6 +8,7 @@
 #include "sim/zeebe/store/settings.h"
 #include "sim/zeebe/store/unpack.h"
 
+#include "reports/phrase.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -161,7 +162,46 @@ static void verify_copies(struct source *source, int64_t id, struct verification
     }
 }
 
-static int sum_up(struct verification *verification, uint32_t backups, bool failed) {
+/* Whether the backup was asked for, but cannot be verified because it is not completed. */
+static bool is_unverified(const struct cli_backup *backup, const struct cli_backup *only) {
+    return (only == NULL || only == backup) && strcmp(backup->state, "COMPLETED") != 0;
+}
+
+static json_t *unverified_json(const struct cli_backups *backups, const struct cli_backup *only) {
+    json_t *all = json_array();
+    for (uint32_t i = 0; i < backups->count; i++) {
+        const struct cli_backup *backup = &backups->items[i];
+        if (is_unverified(backup, only)) {
+            json_array_append_new(all, json_pack("{s:I,s:s}", "backupId", (json_int_t)backup->id,
+                                                 "state", backup->state));
+        }
+    }
+    return all;
+}
+
+/* "; not verified: backup 9 (the newest) is FAILED"; empty if nothing was left out. */
+static struct wg_phrase unverified_suffix(const struct cli_backups *backups,
+                                          const struct cli_backup *only) {
+    struct wg_phrase text = {""};
+    uint32_t count = 0;
+    for (uint32_t i = backups->count; i-- > 0;) {
+        const struct cli_backup *backup = &backups->items[i];
+        if (is_unverified(backup, only) && count++ == 0) {
+            bool is_newest = only == NULL && i + 1 == backups->count;
+            text = wg_phrase("; not verified: backup %" PRId64 "%s is %s", backup->id,
+                             is_newest ? " (the newest)" : "", backup->state);
+        }
+    }
+    if (count > 1) {
+        wg_phrase_add(&text, ", and %s %s not completed",
+                      wg_counted(count - 1, "older backup").text, count == 2 ? "is" : "are");
+    }
+    return text;
+}
+
+static int sum_up(const struct source *source, const struct cli_backup *only,
+                  struct verification *verification, uint32_t backups) {
+    bool failed = source->unreadable || (only != NULL && is_unverified(only, only));
     int status = failed || verification->found > 0 ? CLI_FAILED
                  : backups == 0                    ? CLI_NOTHING
                                                    : CLI_OK;
@@ -170,15 +210,17 @@ static int sum_up(struct verification *verification, uint32_t backups, bool fail
                                  (int)verification->copies, "bytes",
                                  (json_int_t)verification->bytes, "findings",
                                  verification->findings);
+        json_object_set_new(json, "notVerified", unverified_json(&source->backups, only));
         return print_json(json, status);
     }
     char bytes[32];
     wg_format_bytes(verification->bytes, bytes, sizeof bytes);
     printf("%" PRIu32 " completed backup%s, %" PRIu32 " partition cop%s, %s, %" PRIu32
-           " finding%s\n",
+           " finding%s%s%s\n",
            backups, backups == 1 ? "" : "s", verification->copies,
            verification->copies == 1 ? "y" : "ies", bytes, verification->found,
-           verification->found == 1 ? "" : "s");
+           verification->found == 1 ? "" : "s", unverified_suffix(&source->backups, only).text,
+           source->unreadable ? "; a manifest is unreadable" : "");
     if (verification->found > 0) {
         fflush(stdout);
         fputs("waggle: a copy with findings is damaged and cannot be relied on for a restore. Take "
@@ -205,24 +247,21 @@ static int verify(struct source *source, const struct cli_backup *only, bool jso
     struct verification verification = {.findings = json ? json_array() : NULL};
     struct wg_env env = cli_host_env();
     uint32_t backups = 0;
-    bool failed = source->unreadable;
     if (!cli_scratch_open(&source->scratch, &env)) {
         return CLI_USAGE;
     }
     for (uint32_t i = 0; i < source->backups.count && source->scratch.failure[0] == 0; i++) {
         const struct cli_backup *backup = &source->backups.items[i];
-        bool complete = strcmp(backup->state, "COMPLETED") == 0;
-        if (complete && (only == NULL || only == backup)) {
+        if (is_unverified(backup, only)) {
+            fprintf(stderr, "waggle: backup %" PRId64 " is %s\n", backup->id, backup->state);
+        } else if (only == NULL || only == backup) {
             verify_copies(source, backup->id, &verification);
             backups++;
-        } else if (only == backup || (only == NULL && !complete)) {
-            fprintf(stderr, "waggle: backup %" PRId64 " is %s\n", backup->id, backup->state);
-            failed = failed || only == backup;
         }
     }
     cli_scratch_close(&source->scratch);
     return source->scratch.failure[0] != 0 ? stop(&verification, source->scratch.failure)
-                                           : sum_up(&verification, backups, failed);
+                                           : sum_up(source, only, &verification, backups);
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

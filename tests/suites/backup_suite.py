@@ -204,12 +204,30 @@ def refuses_what_makes_no_sense(bench: Bench) -> None:
 
 
 @case
+def the_verdict_names_backups_that_were_not_verified(bench: Bench) -> None:
+    make_backup(bench, 7)
+    assert backup(bench, "verify")[0].endswith(" 0 findings\n")
+    write_manifest(bench, manifest(5, 1, statusCode="FAILED", failureReason="no space"))
+    assert backup(bench, "verify")[0].endswith("; not verified: backup 5 is FAILED\n")
+    write_manifest(bench, manifest(9, 1, statusCode="FAILED", failureReason="no space"))
+    assert backup(bench, "verify")[0].endswith(
+        ": backup 9 (the newest) is FAILED, and 1 older backup is not completed\n"
+    )
+    listed = json.loads(backup(bench, "verify", "--format", "json")[0])["notVerified"]
+    assert listed == [{"backupId": number, "state": "FAILED"} for number in (5, 9)]
+    assert backup(bench, "verify", "7")[0].endswith(" 0 findings\n")
+    assert backup(bench, "verify", "9", expect=1)[0].endswith(": backup 9 is FAILED\n")
+    put(bench.path("store/manifests/1/9/0/manifest.json"), b"{}")
+    assert backup(bench, "verify", expect=1)[0].endswith("; a manifest is unreadable\n")
+
+
+@case
 def verifies_a_sound_backup(bench: Bench) -> None:
     make_backup(bench, 7)
     write_manifest(bench, manifest(8, 1, statusCode="IN_PROGRESS"))
     out, err = backup(bench, "verify")
     assert out.startswith("1 completed backup, 2 partition copies") and out.endswith(
-        " 0 findings\n"
+        " 0 findings; not verified: backup 8 (the newest) is INCOMPLETE\n"
     ), out
     assert "backup 8 is INCOMPLETE" in err
     assert json.loads(backup(bench, "verify", "7", "--format", "json")[0])["findings"] == []

@@ -699,6 +699,17 @@ def the_summary_counts_instances_and_open_incidents():
 
 
 @case
+def figures_of_instances_are_unknown_if_the_workload_does_not_use_the_model():
+    text = d.document(d.process("p", d.start("s"), d.script("t", "x", "=1"), d.way("s t")))
+    limit = {"expect": [{"that": "figure", "name": "openIncidents", "max": 0}]}
+    for process, status in (("p", 0), ("one-task", 1)):
+        file = Path(scenario(text, process=process))
+        file.write_text(json.dumps(json.loads(file.read_text()) | limit))
+        said = waggle("run", file, *ONCE, "--out", process, status=status)
+        assert ("the workload has no general BPMN model" in said) == (status == 1), said
+
+
+@case
 def a_scenario_can_expect_a_record():
     file = Path(scenario(d.document(d.process("p", d.start("s"), d.task("t"), d.way("s t")))))
     plain = json.loads(file.read_text())

@@ -447,6 +447,18 @@ static void element_ends(struct guide *g, wg_partition_id partition,
     drop(g, event->key);
 }
 
+static bool starts_general_process(const struct sim_workload *w) {
+    for (uint32_t i = 0; i < w->generator_count; i++) {
+        for (uint32_t p = 0; p < w->process_count; p++) {
+            if (w->processes[p].number == w->generators[i].options->process &&
+                workload_is_general(&w->processes[p])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_counts *ret_counts) {
     const struct thing *each;
     *ret_counts = (struct sim_instance_counts){0};
@@ -461,7 +473,10 @@ bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_co
         ret_counts->open += each->key == each->root;
         ret_counts->open_incidents += each->value_type == WG_VT_INCIDENT || each->incident != 0;
     }
-    return true;
+    /* A call activity or a start event can also start a general process. */
+    uint64_t seen = ret_counts->completed + ret_counts->terminated + ret_counts->open +
+                    ret_counts->open_incidents;
+    return seen > 0 || starts_general_process(w);
 }
 
 void sim_workload_open_incidents(const struct sim_workload *w,

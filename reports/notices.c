@@ -18,6 +18,7 @@ static const struct {
     [WG_NOTICE_UNSIMULATED_STEP] = {"unsimulated_step", "not tested", true},
     [WG_NOTICE_FAILED_STEP] = {"failed_step", "step", true},
     [WG_NOTICE_IDLE_FAULT] = {"idle_fault", "not injected", true},
+    [WG_NOTICE_IDLE_EXPORTER] = {"idle_exporter", "not tested", true},
     [WG_NOTICE_SPENT_BUDGET] = {"spent_budget", "not checked", true},
     [WG_NOTICE_REMARK] = {"remark", "note", false},
     [WG_NOTICE_WARNING] = {"warning", "warning", false},

@@ -21,6 +21,7 @@ enum wg_notice_kind {
     WG_NOTICE_UNSIMULATED_STEP,
     WG_NOTICE_FAILED_STEP,
     WG_NOTICE_IDLE_FAULT,
+    WG_NOTICE_IDLE_EXPORTER,
     WG_NOTICE_SPENT_BUDGET,
     WG_NOTICE_REMARK, /* such as a delayed step or a limit of the model; no option fails on it */
     WG_NOTICE_WARNING,

@@ -10,6 +10,7 @@
 #include "reports/steps.h"
 #include "reports/summary.h"
 #include "reports/warnings.h"
+#include "sim/base/counter_names.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 
@@ -31,6 +32,11 @@ struct reading {
 
 static void add(struct reading *reading, struct wg_notice notice) {
     wg_notices_add(&reading->notices, notice);
+}
+
+/* Waggle's own scenarios provoke trouble on purpose, and the user cannot change them. */
+static enum wg_notice_effect effect_of_gap(const struct reading *reading) {
+    return reading->is_generated ? WG_EFFECT_ROW : WG_EFFECT_VERDICT;
 }
 
 /* --- verdicts --------------------------------------------------------------------------------- */
@@ -110,13 +116,28 @@ static struct wg_phrase skipped_faults(const struct reading *reading,
     return names;
 }
 
-static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_phrase skipped) {
+static uint32_t runs_made(const struct reading *reading) {
     struct wg_report_totals totals = wg_report_count(reading->part);
-    uint32_t all = totals.passed + totals.failed + totals.errors;
-    struct wg_phrase share = {""};
-    if (idle < all) {
-        share = wg_phrase(" in %s of %s", wg_count(idle).text, wg_counted(all, "run").text);
+    return totals.passed + totals.failed + totals.errors;
+}
+
+/* Empty for all runs. */
+static struct wg_phrase share_of(const struct reading *reading, uint32_t runs) {
+    uint32_t all = runs_made(reading);
+    return runs < all ? wg_phrase(" in %s of %s", wg_count(runs).text, wg_counted(all, "run").text)
+                      : (struct wg_phrase){""};
+}
+
+static uint32_t runs_with(const struct reading *reading, const char *counter) {
+    uint32_t runs = 0;
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        runs += counter_of(run, "", counter) > 0;
     }
+    return runs;
+}
+
+static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_phrase skipped) {
+    struct wg_phrase share = share_of(reading, idle);
     struct wg_phrase brief = wg_phrase("the nemesis injected no fault%s", share.text);
     struct wg_phrase text =
         skipped.text[0] == '\0'
@@ -127,20 +148,17 @@ static void add_idle_nemesis(struct reading *reading, uint32_t idle, struct wg_p
                         "exceeded the fault budget; add replicas, or set `budget: exceed`",
                         skipped.text, share.text);
     add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
-                                    .effect = reading->is_generated ? WG_EFFECT_ROW
-                                                                    : WG_EFFECT_VERDICT,
+                                    .effect = effect_of_gap(reading),
                                     .topic = "nemesis",
                                     .text = text.text,
                                     .brief = brief.text,
                                     .runs = idle});
-    wg_notices_weigh_idle_faults(&reading->notices, all);
 }
 
 static void add_nemesis(struct reading *reading) {
     struct wg_phrase skipped = {""};
-    uint32_t idle = 0;
+    uint32_t idle = runs_with(reading, WG_IDLE_NEMESIS_COUNTER);
     for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
-        idle += counter_of(run, "", WG_IDLE_NEMESIS_COUNTER) > 0;
         skipped = skipped.text[0] == '\0' ? skipped_faults(reading, run) : skipped;
     }
     if (idle > 0) {
@@ -152,6 +170,34 @@ static void add_nemesis(struct reading *reading) {
         add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
                                         .effect = WG_EFFECT_ROW,
                                         .text = text.text});
+    }
+}
+
+static void add_idle_fault(struct reading *reading, const char *counter) {
+    uint32_t idle = runs_with(reading, counter);
+    const char *fault = counter + strlen(WG_IDLE_FAULT_COUNTERS);
+    struct wg_phrase brief = wg_phrase("%s had no effect%s", fault, share_of(reading, idle).text);
+    struct wg_phrase text =
+        wg_phrase("%s hit nothing%s; check its time and target%s", fault,
+                  share_of(reading, idle).text,
+                  strcmp(fault, "sink.down") == 0 ? ", and use file.error for local files" : "");
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
+                                    .topic = counter,
+                                    .label = "no effect",
+                                    .text = text.text,
+                                    .brief = brief.text,
+                                    .runs = idle});
+}
+
+static void add_idle_faults(struct reading *reading) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->counter_count; i++) {
+            const char *name = run->counters[i].name;
+            if (strncmp(name, WG_IDLE_FAULT_COUNTERS, strlen(WG_IDLE_FAULT_COUNTERS)) == 0 &&
+                wg_notices_find(&reading->notices, WG_NOTICE_IDLE_FAULT, name) == NULL) {
+                add_idle_fault(reading, name);
+            }
+        }
     }
 }
 
@@ -171,12 +217,59 @@ static void add_missed_faults(struct reading *reading, const struct wg_run_resul
         const struct wg_result_violation *own = &run->violations[i];
         if (wg_violation_counts(own) && strcmp(own->invariant, "fault-target") == 0) {
             add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_FAULT,
-                                            .effect = reading->is_generated ? WG_EFFECT_ROW
-                                                                            : WG_EFFECT_VERDICT,
+                                            .effect = effect_of_gap(reading),
                                             .topic = own->invariant,
                                             .text = own->message});
             return;
         }
+    }
+}
+
+/* --- exporters -------------------------------------------------------------------------------- */
+
+static bool was_always_idle(const struct reading *reading, const char *exporter) {
+    for (const struct wg_run_result *run = reading->part->runs; run < reading->end; run++) {
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            const struct wg_result_export *row = &run->exports[i];
+            if (strcmp(row->exporter, exporter) == 0 && row->delivered > row->added.delivered) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static void add_idle_exporter(struct reading *reading, enum wg_notice_effect effect,
+                              struct wg_phrase brief, const char *advice) {
+    struct wg_phrase text = wg_phrase("%s; check %s", brief.text, advice);
+    add(reading, (struct wg_notice){.kind = WG_NOTICE_IDLE_EXPORTER,
+                                    .effect = reading->is_generated ? WG_EFFECT_ROW : effect,
+                                    .text = text.text,
+                                    .brief = brief.text});
+}
+
+/* Beside a busy exporter, an idle one may be the point of the scenario. */
+static void add_idle_exporters(struct reading *reading) {
+    const struct wg_run_result *run = wg_first_completed(reading->part);
+    if (run->verdict != WG_PASSED || run->violation_count > 0) { /* that may be the reason */
+        return;
+    }
+    uint32_t idle = 0;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        idle += was_always_idle(reading, run->exports[i].exporter);
+    }
+    for (uint32_t i = 0; idle > 0 && i < run->export_count; i++) {
+        const char *exporter = run->exports[i].exporter;
+        if (was_always_idle(reading, exporter)) {
+            add_idle_exporter(
+                reading, idle == run->export_count ? WG_EFFECT_VERDICT : WG_EFFECT_HEADLINE,
+                wg_phrase("%s received no record", exporter), "the workload and its filter");
+        }
+    }
+    if (idle == 0 && !reading->is_generated &&
+        runs_with(reading, sim_counter_empty_states) == runs_made(reading)) {
+        add_idle_exporter(reading, WG_EFFECT_VERDICT, wg_phrase("a sink stayed empty"),
+                          "that the exporter writes to the sink which the scenario names");
     }
 }
 
@@ -283,11 +376,12 @@ static void add_entry(struct reading *reading, const struct wg_result_not_checke
 }
 
 static void add_unseen_sinks(struct reading *reading, const struct wg_run_result *run) {
+    bool is_named = counter_of(run, "", sim_counter_empty_states) > 0;
     for (uint32_t i = 0; i < run->export_count; i++) {
         if (run->exports[i].sink == WG_SINK_UNSEEN) {
-            struct wg_phrase text = wg_phrase("what %s stored: its sink was not seen; set "
-                                              "`sink.database` or `sink.contents`",
-                                              run->exports[i].exporter);
+            struct wg_phrase text = wg_phrase(
+                "what %s stored: its sink was not seen%s", run->exports[i].exporter,
+                is_named ? "" : "; set `sink.database` or `sink.contents`");
             add(reading, (struct wg_notice){.kind = WG_NOTICE_SKIPPED_CHECK, .text = text.text});
         }
     }
@@ -381,14 +475,17 @@ static void add_details(struct reading *reading) {
     wg_each_unexpected_step(part->runs, part->run_count, add_step, reading);
     if (!reading->is_generated) {
         add_troubles(reading);
+        add_idle_faults(reading);
     }
     if (!wg_scenarios_vary(part)) {
         add_nemesis(reading);
+        add_idle_exporters(reading);
         add_expiry(reading);
         add_caveats(reading);
         add_unknown_figures(reading);
     }
     add_all_checks(reading);
+    wg_notices_weigh_idle_faults(&reading->notices, runs_made(reading));
 }
 
 struct wg_notices wg_notices_of_scenario(const struct wg_report *part) {

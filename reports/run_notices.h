@@ -6,6 +6,7 @@
 #include "reports/report.h"
 
 #define WG_IDLE_NEMESIS_COUNTER "nemesis.idle"
+#define WG_IDLE_FAULT_COUNTERS "fault.idle." /* followed by the kind of fault */
 #define WG_CHECK_OF_BUDGET "sink-experiments"
 #define WG_CHECK_OF_WARNINGS "sink-prediction"
 

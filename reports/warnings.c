@@ -33,7 +33,8 @@ void wg_warnings_done(struct wg_warnings *warnings) {
 
 bool wg_warning_is_about_cluster(const struct wg_warning *warning) {
     return strcmp(warning->kind, WG_WARNING_UNSAFE_REMOVAL) == 0 ||
-           strcmp(warning->kind, WG_WARNING_KNOWN_DEFECT) == 0;
+           strcmp(warning->kind, WG_WARNING_KNOWN_DEFECT) == 0 ||
+           strcmp(warning->kind, WG_WARNING_LATE_FAULTS) == 0;
 }
 
 json_t *wg_warnings_to_json(const struct wg_warnings *warnings) {

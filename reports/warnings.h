@@ -9,6 +9,7 @@ struct json_t;
 
 #define WG_WARNING_UNSAFE_REMOVAL "unsafe-removal"
 #define WG_WARNING_KNOWN_DEFECT "known-defect"
+#define WG_WARNING_LATE_FAULTS "late-faults"
 
 struct wg_warning {
     char *kind;
@@ -20,7 +21,7 @@ struct wg_warning {
 void wg_warnings_add(struct wg_warnings *warnings, const char *kind, const char *subject,
                      const char *message);
 void wg_warnings_done(struct wg_warnings *warnings);
-/* Whether it concerns the brokers or an operator's step, and not an exporter or its set-up. */
+/* Whether it concerns the brokers, faults or steps, and not an exporter or its set-up. */
 bool wg_warning_is_about_cluster(const struct wg_warning *warning);
 
 /* A new reference. */

@@ -1,5 +1,6 @@
 /* Fills the result of a run: counts, duplicates, retention, violations, and the verdict after the
  * scenario's expectations. */
+#include "sim/run/idle_faults.h"
 #include "sim/run/result.h"
 
 #include "reports/accounting.h"
@@ -490,16 +491,6 @@ static void fill_protocol_counters(uint32_t protocols, struct wg_run_result *r) 
     }
 }
 
-/* A scenario that tolerates `fault-target` expects that faults may not be injected. */
-static bool is_nemesis_idle(const struct sim_cluster *c) {
-    bool is_idle = c->scenario->nemesis.on && c->phase == SIM_PHASE_END &&
-                   sim_fault_plan_counters(c->faults)->drawn == 0;
-    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
-        is_idle = is_idle && strcmp(c->scenario->tolerates[i].invariant, "fault-target") != 0;
-    }
-    return is_idle;
-}
-
 static void fill_fault_counters(struct sim_cluster *c, struct wg_run_result *r) {
     const struct sim_fault_counters *f = sim_fault_plan_counters(c->faults);
     for (uint32_t kind = 0; kind < sim_fault_count(); kind++) {
@@ -508,11 +499,13 @@ static void fill_fault_counters(struct sim_cluster *c, struct wg_run_result *r) 
             continue;
         }
         add_counter(r, "fault.fired.", row->name, f->fired[kind]);
-        add_counter(r, "fault.effect.", row->name,
-                    row->felt != NULL ? row->felt(c) : f->effect[kind]);
+        add_counter(r, "fault.effect.", row->name, sim_fault_effects(c, kind));
         add_counter(r, "fault.skipped.", row->name, f->skipped[kind]);
+        if (sim_fault_was_idle(c, kind)) {
+            add_counter(r, WG_IDLE_FAULT_COUNTERS, row->name, 1);
+        }
     }
-    if (is_nemesis_idle(c)) {
+    if (sim_nemesis_was_idle(c)) {
         add_counter(r, "", WG_IDLE_NEMESIS_COUNTER, 1);
     }
 }

@@ -3,6 +3,7 @@
 
 #include "reports/warnings.h"
 #include "sim/judges/gauges.h"
+#include "sim/run/idle_faults.h"
 #include "sim/run/operator/scaling.h"
 #include "sim/sinks/database/schema_notes.h"
 #include "sim/world/spec/quirk_releases.h"
@@ -65,6 +66,17 @@ static void add_schema_warnings(const struct sim_exporter_options *exporter,
     sim_db_names_free(&all);
 }
 
+static void add_late_faults(const struct sim_cluster *c, struct wg_run_result *result) {
+    wg_time first, load_end;
+    if (sim_faults_miss_load(c, &first, &load_end)) {
+        wg_warnings_add(&result->warnings, WG_WARNING_LATE_FAULTS, "faults",
+                        wg_phrase("no fault occurs under load: the workload ends at %s, and the "
+                                  "faults begin at %s",
+                                  wg_span(load_end).text, wg_span(first).text)
+                            .text);
+    }
+}
+
 void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
     const struct sim_cluster_options *cluster = &c->scenario->cluster;
     struct sim_scaling *scaling = c->operator->scaling;
@@ -77,6 +89,7 @@ void sim_warnings_fill(struct sim_cluster *c, struct wg_run_result *result) {
             add_schema_warnings(&c->scenario->exporters[i], result);
         }
     }
+    add_late_faults(c, result);
     /* A scenario that names no version is not about a release. */
     if (cluster->has_version || cluster->behaviour == WG_BEHAVIOUR_REPORTED) {
         for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {

@@ -27,6 +27,11 @@ exporters:
     type: camunda
     args: { history: { waitPeriodBeforeArchiving: 10s, retention: { enabled: true } } }
 """
+DISCARDS = """import json, sys
+for call in map(json.loads, sys.stdin):
+    actions = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
+    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+"""
 COMPLETE = ("--seed", 1, "--require-complete")
 
 
@@ -67,13 +72,54 @@ class IdleNemesis(Case):
     def test_vary_does_not_recommend_it(self):
         options = ("--seed", 1, "--vary", "cluster.replicationFactor=2,3")
         text = flat(self.run_scenario(LOAD + KILLS, *options))
-        self.assertIn("1 of 2 values passes, namely 3; faults were not injected with 2", text)
+        self.assertIn("1 of 2 values passes, namely 3; faults had no effect with 2", text)
 
     def test_a_card_of_that_scenario_is_incomplete(self):
         self.run_scenario(LOAD + KILLS + TWO_BROKERS)
         command = ("test", "s.yaml", "--scenario", "s.yaml", "-j", 1)
         self.assertIn("skipped every broker.kill", flat(self.waggle(*command)))
         self.waggle(*command, "--require-complete", codes=(1,))
+
+
+class NothingTested(Case):
+    KILL = "faults: [{ at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }]\n"
+
+    def test_an_exporter_without_records_is_in_the_headline_and_incomplete(self):
+        filtered = LOAD.replace("recorder", "recorder, args: { filter: { valueTypes: [FORM] } }")
+        unloaded = "exporters: [{ id: a, type: recorder }]\n"
+        for scenario in (filtered + self.KILL, unloaded + self.KILL):
+            text = flat(self.run_scenario(scenario, "--seed", 1))
+            self.assertRegex(text, "PASSED s, seed 1: [^:]*; a received no record")
+            self.run_scenario(scenario, *COMPLETE, code=1)
+
+    def test_an_idle_exporter_beside_a_busy_one_is_only_named(self):
+        idle = "{ id: b, type: recorder, args: { filter: { valueTypes: [FORM] } } }"
+        scenario = LOAD.replace("recorder }", f"recorder }}, {idle}")
+        self.assertIn("b received no record", flat(self.run_scenario(scenario, *COMPLETE)))
+
+    def test_a_named_sink_that_stays_empty(self):
+        self.write("e.py", DISCARDS)
+        self.write("e.sql", "CREATE TABLE jobs (key INTEGER PRIMARY KEY);")
+        sink = "args: { path: '${sink.database}' }, sink: { database: sqlite, schema: e.sql }"
+        scenario = LOAD.replace("recorder", f"stdio, command: [python3, e.py], {sink}")
+        self.assertIn("a sink stayed empty", flat(self.run_scenario(scenario, *COMPLETE, code=1)))
+
+    def test_a_fault_whose_target_nothing_uses(self):
+        scenario = LOAD + (
+            "cluster: { backup: { store: simulated } }\n"
+            "faults: [{ at: 2s, fault: store.away, for: 5s }]\n"
+        )
+        text = flat(self.run_scenario(scenario, "--seed", 1))
+        self.assertRegex(text, "PASSED s, seed 1: [^:]*; store.away had no effect")
+        self.run_scenario(scenario, *COMPLETE, code=1)
+        used = scenario + "steps: [{ at: 3s, do: takeBackup, backup: 1 }]\n"
+        self.assertNotIn("store.away had no effect", self.run_scenario(used, "--seed", 1))
+
+    def test_faults_after_the_load_are_a_warning(self):
+        late = LOAD + self.KILL.replace("5s", "20s")
+        text = flat(self.run_scenario(late, "--seed", 1, "--fail-on-warning", code=1))
+        self.assertIn("the workload ends at 10 s, and the faults begin at 20 s", text)
+        self.run_scenario(LOAD + self.KILL, *COMPLETE, "--fail-on-warning")
 
 
 class RejectedRestore(Case):

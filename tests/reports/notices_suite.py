@@ -54,6 +54,7 @@ VIOLATION = {"invariant": "sink-loss", "blame": "plugin", "reason": "lost", "mes
 UNKNOWN = {"name": "marker", "line": 1, "unit": "count", "value": None, "min": 0, "max": 1}
 FAILED = {"verdict": 1, "remedy": "", "failure": "steady sink-loss", "needs": "nothing"}
 COMPLETE = "--require-complete"
+PROVOKED = ("unsimulated_step", "failed_step", "idle_fault", "idle_exporter")
 EXAMPLES = {
     "error": Example(
         {"verdict": "error", "error": "marker"},
@@ -81,7 +82,13 @@ EXAMPLES = {
     "unsimulated_step": Example(step("not_simulated"), "marker", "not simulated", COMPLETE),
     "failed_step": Example(step("failed"), "marker", r"step.* fail", COMPLETE),
     "idle_fault": Example(
-        {"counters": {"nemesis.idle": 1}}, "nemesis drew no fault", "injected", COMPLETE
+        {"counters": {"nemesis.idle": 1}}, "nemesis drew no fault", "injected|no effect", COMPLETE
+    ),
+    "idle_exporter": Example(
+        {"duplicates": [{"exporter": "marker", "partition": 1, "sink": "simulated"}]},
+        "marker received no record",
+        "received no record|stored nothing",
+        COMPLETE,
     ),
     "spent_budget": Example(unchecked("sink-experiments"), "marker", "out of budget", COMPLETE),
     "remark": Example({"caveats": ["marker"]}, "marker", "^PASSED|^UNCHANGED"),
@@ -278,7 +285,7 @@ class Matrix(Case):
         def check(kind, example):
             self.change_card(example, is_own=False)
             command, text = self.check_card(kind, example)
-            if kind in ("unsimulated_step", "failed_step", "idle_fault"):
+            if kind in PROVOKED:
                 self.assertEqual(self.status(*command, *STRICT), 0)
             else:
                 self.assertRegex(headline_of(text), example.headline)
@@ -295,7 +302,7 @@ class Matrix(Case):
                 self.has(name, self.call(SEARCH, "merged", name, codes=codes), example.words)
             codes = (int(example.fails in ("always", "--fail-on-warning")),)
             text = self.call(SEARCH, "merged", "human", "--fail-on-warning", codes=codes)
-            if kind not in ("unsimulated_step", "failed_step", "idle_fault"):
+            if kind not in PROVOKED:
                 self.assertRegex(headline_of(text), example.headline)
 
         self.for_each_kind(check)

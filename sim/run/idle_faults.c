@@ -1,0 +1,65 @@
+/* See idle_faults.h. */
+#include "sim/run/idle_faults.h"
+
+#include "sim/run/faults/fault.h"
+#include "sim/run/faults/plan.h"
+
+#include <string.h>
+
+uint64_t sim_fault_effects(struct sim_cluster *c, uint32_t kind) {
+    const struct sim_fault_row *row = sim_fault_row(kind);
+    return row->felt != NULL ? row->felt(c) : sim_fault_plan_counters(c->faults)->effect[kind];
+}
+
+static bool needs_effects(const struct sim_cluster *c) {
+    bool is_needed = c->phase == SIM_PHASE_END;
+    for (uint32_t i = 0; i < c->scenario->tolerate_count; i++) {
+        is_needed = is_needed && strcmp(c->scenario->tolerates[i].invariant, "fault-target") != 0;
+    }
+    return is_needed;
+}
+
+bool sim_nemesis_was_idle(struct sim_cluster *c) {
+    return c->scenario->nemesis.on && sim_fault_plan_counters(c->faults)->drawn == 0 &&
+           needs_effects(c);
+}
+
+static bool is_listed(const struct sim_scenario *scenario, uint32_t kind) {
+    bool is_found = false;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        is_found |= scenario->faults[i].kind == kind;
+    }
+    return is_found;
+}
+
+static bool has_any_effect(struct sim_cluster *c) {
+    bool has_any = false;
+    for (uint32_t kind = 0; kind < sim_fault_count() && !has_any; kind++) {
+        has_any =
+            sim_fault_plan_counters(c->faults)->fired[kind] > 0 && sim_fault_effects(c, kind) > 0;
+    }
+    return has_any;
+}
+
+bool sim_fault_was_idle(struct sim_cluster *c, uint32_t kind) {
+    return sim_fault_plan_counters(c->faults)->fired[kind] > 0 && sim_fault_effects(c, kind) == 0 &&
+           needs_effects(c) && (is_listed(c->scenario, kind) || !has_any_effect(c));
+}
+
+bool sim_faults_miss_load(const struct sim_cluster *c, wg_time *ret_first, wg_time *ret_load_end) {
+    const struct sim_scenario *scenario = c->scenario;
+    bool are_timed = true;
+    *ret_first = scenario->nemesis.on ? scenario->nemesis.from : WG_TIME_NEVER;
+    *ret_load_end = 0;
+    for (uint32_t i = 0; i < scenario->workload_count; i++) {
+        wg_time until = scenario->workloads[i].until;
+        *ret_load_end = until > *ret_load_end ? until : *ret_load_end;
+    }
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        const struct sim_fault_options *fault = &scenario->faults[i];
+        are_timed = are_timed && fault->trigger == SIM_AT;
+        *ret_first = fault->at < *ret_first ? fault->at : *ret_first;
+    }
+    return are_timed && *ret_first != WG_TIME_NEVER && *ret_load_end > 0 &&
+           *ret_first >= *ret_load_end && needs_effects(c);
+}

@@ -4,6 +4,7 @@
 #include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/os/input_files.h"
+#include "sim/os/output_files.h"
 #include "sim/os/scratch.h"
 #include "sim/sweep/report_page.h"
 #include "sim/zeebe/formats/audit_files.h"
@@ -16,6 +17,8 @@
 
 enum format { HUMAN, JSON, HTML, FORMATS };
 static const char *const formats[FORMATS] = {"human", "json", "html"};
+static const enum sim_output_format outputs[FORMATS] = {SIM_OUTPUT_AUDIT_TEXT, SIM_OUTPUT_JSON,
+                                                        SIM_OUTPUT_HTML};
 
 struct arguments {
     struct wg_audit_options options;
@@ -117,7 +120,11 @@ static bool can_write_reports(const struct arguments *arguments) {
                 return false;
             }
         }
-        if (!sim_input_allows_writing(file)) {
+    }
+    for (enum format format = HUMAN; format < FORMATS; format++) {
+        const char *file = arguments->files[format];
+        if (file != NULL && strcmp(file, "-") != 0 &&
+            !sim_output_may_replace(file, outputs[format])) {
             return false;
         }
     }

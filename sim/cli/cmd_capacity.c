@@ -5,7 +5,9 @@
 #include "sim/cli/deployment_options.h"
 #include "sim/os/files.h"
 #include "sim/os/input_files.h"
+#include "sim/os/output_files.h"
 #include "sim/sweep/capacity/answer.h"
+#include "sim/sweep/capacity/edits.h"
 #include "sim/sweep/capacity/variant.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/selection.h"
@@ -92,9 +94,9 @@ static bool take(void *ctx, const struct cli_option *option, const char *value) 
 }
 
 /* Before the runs. Without --out, only an earlier file of this command is replaced. */
-static int check_out(const char *path, bool named) {
+static int check_out(const char *path, enum sim_output_format format, bool named) {
     struct stat info;
-    if (!sim_input_allows_writing(path)) {
+    if (named ? !sim_output_may_replace(path, format) : !sim_input_allows_writing(path)) {
         return CLI_USAGE;
     }
     if (stat(path, &info) != 0) {
@@ -128,9 +130,12 @@ static int write_exact_run(const struct capacity_answer *answer, wg_time outage)
         capacity_variant_outage(&variant, has_service,
                                 (wg_time)answer->forecast.outage_at * WG_SECOND, outage);
     }
-    int status = capacity_variant_write(&variant, heading, answer->exact_path)
-                     ? CLI_OK
-                     : cli_usage_error("cannot write %s: %s", answer->exact_path, strerror(errno));
+    const char *path = answer->exact_path;
+    bool is_written = capacity_back_up_edits(path) &&
+                      capacity_variant_write(&variant, heading, path) &&
+                      capacity_append_checksum(path);
+    int status =
+        is_written ? CLI_OK : cli_usage_error("cannot write %s: %s", path, strerror(errno));
     capacity_variant_done(&variant);
     free(heading);
     return status;
@@ -201,10 +206,11 @@ static int size_scenario(const struct cli *cli, const struct arguments *argument
                                      .exact_path = path,
                                      .program = cli->program,
                                      .deployment = arguments->deployment};
-    int status = path != NULL ? check_out(path, arguments->out != NULL) : CLI_OK;
+    int status =
+        path != NULL ? check_out(path, SIM_OUTPUT_SCENARIO, arguments->out != NULL) : CLI_OK;
     if (status == CLI_OK && arguments->page != NULL) {
         bool is_distinct = sim_outputs_are_distinct(path, arguments->page);
-        status = is_distinct ? check_out(arguments->page, true) : CLI_USAGE;
+        status = is_distinct ? check_out(arguments->page, SIM_OUTPUT_HTML, true) : CLI_USAGE;
     }
     if (status == CLI_OK) {
         status = cli_announce_foreign(selection, arguments->no_foreign_code);

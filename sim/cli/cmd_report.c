@@ -1,7 +1,7 @@
 /* `waggle report`: one HTML file from run directories. */
 #include "sim/base/memory.h"
 #include "sim/cli/cli.h"
-#include "sim/os/input_files.h"
+#include "sim/os/output_files.h"
 #include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_dir_guard.h"
@@ -43,7 +43,8 @@ static int report(struct arguments *arguments) {
     for (uint32_t i = 0; i < arguments->count && arguments->request.out != NULL; i++) {
         cli_run_dir_add_as_input(arguments->paths[i]);
     }
-    if (arguments->request.out != NULL && !sim_input_allows_writing(arguments->request.out)) {
+    const char *out = arguments->request.out;
+    if (out != NULL && strcmp(out, "-") != 0 && !sim_output_may_replace(out, SIM_OUTPUT_HTML)) {
         return CLI_USAGE;
     }
     arguments->request.run = arguments->paths[arguments->count - 1];

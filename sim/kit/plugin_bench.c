@@ -6,6 +6,7 @@
 #include "sim/kit/baselines/baselines.h"
 #include "sim/kit/generator/feedback.h"
 #include "sim/kit/generator/variants.h"
+#include "sim/kit/out_folder.h"
 #include "sim/kit/own_load.h"
 #include "sim/kit/shards/shard.h"
 #include "sim/kit/run_timeout.h"
@@ -22,6 +23,7 @@
 #include "sim/sweep/progress.h"
 #include "sim/sweep/reporters.h"
 #include "sim/sweep/run_dir.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shrink/shrinking.h"
 
 #include <errno.h>
@@ -58,7 +60,7 @@ static bool job_of_text(struct cli_bench *bench, char *text, const char *name, b
     struct sim_diagnostics diagnostics = {0};
     struct sim_scenario *scenario = NULL;
     snprintf(path, sizeof path, "%s/%.100s.yaml", bench->folder, name);
-    if (!sim_input_allows_writing(path)) {
+    if (!sim_input_allows_writing(path) || !cli_out_folder_claim(bench->folder, path)) {
         bench->stopped = CLI_USAGE;
         *ret_job = (struct cli_job){0};
         free(text);
@@ -365,8 +367,9 @@ int cli_bench_open(struct cli_bench *bench) {
     if (status != CLI_OK) {
         return status;
     }
-    if ((bench->junit != NULL && !cli_can_write_file(bench->junit)) ||
-        (bench->html != NULL && !cli_can_write_file(bench->html)) || !make_folder(bench)) {
+    if ((bench->junit != NULL && !cli_can_write_file(bench->junit, SIM_OUTPUT_JUNIT)) ||
+        (bench->html != NULL && !cli_can_write_file(bench->html, SIM_OUTPUT_HTML)) ||
+        !make_folder(bench) || !kit_out_folder_open(bench->folder, measures_coverage(bench))) {
         return CLI_USAGE;
     }
     cli_remove_files(bench->folder, KIT_SHARD_FILE); /* an earlier one must not pass for this one */

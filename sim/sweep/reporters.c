@@ -3,7 +3,6 @@
 #include "reports/compare/variation.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
-#include "sim/os/input_files.h"
 #include "sim/os/whole_file.h"
 #include "sim/sweep/report_page.h"
 
@@ -47,8 +46,8 @@ static bool write_file(const struct cli_reporter *reporter, const struct wg_repo
     return sim_close_or_remove(out, reporter->path) || complain(reporter->path);
 }
 
-bool cli_can_write_file(const char *path) {
-    if (!sim_input_allows_writing(path)) {
+bool cli_can_write_file(const char *path, enum sim_output_format format) {
+    if (!sim_output_may_replace(path, format)) {
         return false;
     }
     struct stat info;
@@ -62,7 +61,13 @@ bool cli_can_write_file(const char *path) {
 }
 
 bool cli_can_write_reporter(const struct cli_reporter *reporter) {
-    return reporter->kind == CLI_GITHUB || cli_can_write_file(reporter->path);
+    static const enum sim_output_format formats[] = {[CLI_JUNIT] = SIM_OUTPUT_JUNIT,
+                                                     [CLI_JSON_FILE] = SIM_OUTPUT_JSON,
+                                                     [CLI_MARKDOWN] = SIM_OUTPUT_MARKDOWN,
+                                                     [CLI_CSV] = SIM_OUTPUT_CSV,
+                                                     [CLI_HTML] = SIM_OUTPUT_HTML};
+    return reporter->kind == CLI_GITHUB ||
+           cli_can_write_file(reporter->path, formats[reporter->kind]);
 }
 
 /* At most SUMMARY_MAX bytes, cut after a line. */

@@ -3,6 +3,7 @@
 #define SIM_CLI_REPORTERS_H
 
 #include "reports/report.h"
+#include "sim/os/output_files.h"
 #include "sim/sweep/sweep_options.h"
 
 /* Writes one; false after a message on stderr. GITHUB writes annotations to stderr (stdout may hold
@@ -12,7 +13,7 @@ bool cli_write_reporter(const struct cli_reporter *reporter, const struct wg_rep
 /* Before anything runs: whether its file can be written, which is made if it is not there; false after a
  * message on stderr. */
 bool cli_can_write_reporter(const struct cli_reporter *reporter);
-/* Creates the file, empty, and its folders; false after a message, also for an input file. */
-bool cli_can_write_file(const char *path);
+/* Creates the file's folders; false after a message, also for an input or an unrelated file. */
+bool cli_can_write_file(const char *path, enum sim_output_format format);
 
 #endif

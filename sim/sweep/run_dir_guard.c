@@ -8,12 +8,14 @@
 
 #include <fnmatch.h>
 #include <ftw.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define OPEN_FOLDERS 16
+#define OWN_FILES ".waggle-files" /* one name per line */
 
 static const char *const data_names[] = {
     CLI_RUN_DIR_MARK, CLI_LEDGER_FILE, "results.json", "results.ndjson",
@@ -91,6 +93,55 @@ bool cli_run_dir_allows_report(const char *folder, const char *path, bool is_jso
     }
     free(top);
     free(report);
+    return good;
+}
+
+static bool is_listed(const char *list, const char *name) {
+    size_t len;
+    char *names = sim_read_file(list, SIZE_MAX / 2, &len), *rest = names;
+    bool found = false;
+    while (rest != NULL && !found) {
+        found = strcmp(strsep(&rest, "\n"), name) == 0;
+    }
+    free(names);
+    return found;
+}
+
+static bool add_to_list(const char *list, const char *name) {
+    FILE *out = fopen(list, "a");
+    bool good = out != NULL && fprintf(out, "%s\n", name) > 0;
+    return out != NULL && fclose(out) == 0 && good;
+}
+
+bool cli_out_folder_claim(const char *folder, const char *path) {
+    char *list = cli_text("%s/" OWN_FILES, folder);
+    const char *name = strrchr(path, '/') + 1;
+    bool good = access(list, F_OK) != 0 || is_listed(list, name) ||
+                (may_replace(folder, false, cli_text("%s", path)) &&
+                 (add_to_list(list, name) || cli_run_dir_complain(folder)));
+    free(list);
+    return good;
+}
+
+static bool start_list(const char *folder, const char *list, const char *const *names) {
+    for (; *names != NULL; names++) {
+        if (!may_replace(folder, false, cli_text("%s/%s", folder, *names))) {
+            return false;
+        }
+    }
+    return add_to_list(list, OWN_FILES) || cli_run_dir_complain(folder);
+}
+
+bool cli_out_folder_open(const char *folder, bool is_ours, const char *const *names) {
+    char *list = cli_text("%s/" OWN_FILES, folder);
+    bool good = is_ours || !has_entries(folder) || access(list, F_OK) == 0 ||
+                start_list(folder, list, names);
+    for (; good && *names != NULL; names++) {
+        char *path = cli_text("%s/%s", folder, *names);
+        good = cli_out_folder_claim(folder, path);
+        free(path);
+    }
+    free(list);
     return good;
 }
 

@@ -168,6 +168,28 @@ class Capacity(CapacityCase):
         self.assertIn(re.search(r"db: 0 to (\S+)", said)[1], words(page))
         self.assertIn(re.search(r"db: (.* per day)", said)[1], words(page))
 
+    def test_edits_of_the_exact_run_are_kept(self):
+        exact = self.folder / "s-exact.yaml"
+        self.capacity(LOAD)
+        self.capacity(LOAD)
+        self.assertEqual(list(self.folder.glob("*.bak")), [])
+        edited = exact.read_text().replace("    size: ", "    size: 1", 1)
+        exact.write_text(edited)
+        self.write("s-exact.yaml.1.bak", "older")
+        self.capacity(LOAD)
+        self.assertIn("saved as s-exact.yaml.2.bak", self.stderr)
+        self.assertEqual((self.folder / "s-exact.yaml.2.bak").read_text(), edited)
+        self.assertNotEqual(exact.read_text(), edited)
+
+    def test_out_does_not_replace_helm_values(self):
+        values = "orchestration:\n  clusterSize: 3\n"
+        for name in ("values.yaml", "prod.yaml"):
+            self.write(name, values)
+        for given, message in (("values.yaml", "an input"), ("prod.yaml", "not a scenario")):
+            self.waggle("capacity", "--out", "values.yaml", given, codes=(2,))
+            self.assertIn(message, self.stderr)
+            self.assertEqual((self.folder / "values.yaml").read_text(), values)
+
     def test_bad_input(self):
         self.write("s-exact.yaml", "mine")
         for text, args, message in (

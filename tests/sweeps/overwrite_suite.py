@@ -111,6 +111,56 @@ class Inputs(Case):
             before = path.read_bytes()
             self.waggle(f"plugin test {path} --out scenarios --only re-delivery", 2, "an input")
             self.assertEqual(path.read_bytes(), before)
+            path.unlink()
+
+    def test_a_report_does_not_replace_an_unrelated_file(self):
+        self.scenario("a", GREEN + "# my comment\n")
+        self.scenario("b")
+        self.write("my.db", b"SQLite format 3\0")
+        self.write("a.ndjson", '{"partitionId":1,"position":1}\n')
+        self.waggle("run scenarios/b.yaml --seed 1 --out o")
+        self.rejected("run --junit scenarios/*.yaml", "scenarios/a.yaml is not a JUnit report")
+        for kind in ("json", "md", "csv", "html"):
+            self.rejected(f"run scenarios/b.yaml --reporter {kind}=scenarios/a.yaml")
+        for command in (
+            "run scenarios --reporter json=a.ndjson",
+            "run scenarios --junit new/../my.db",
+            "test recorder --junit my.db",
+            "test recorder --html my.db",
+            "fuzz recorder --junit my.db",
+            "merge o --junit my.db",
+            "report o --out my.db",
+            "audit a.ndjson --reporter json=my.db",
+            "capacity scenarios/b.yaml --reporter html=my.db",
+        ):
+            self.rejected(command, "or delete the file")
+
+    def test_a_report_replaces_an_earlier_one(self):
+        self.scenario("mine")
+        self.write("a.ndjson", '{"partitionId":1,"position":1}\n')
+        self.shell("touch junit; echo old | tee old.xml > log")
+        run = "run scenarios --seed 1 --out o"
+        reporters = [f"--reporter {kind}={kind}" for kind in ("junit", "json", "md", "csv", "html")]
+        for _ in range(2):
+            self.waggle(f"{run} {' '.join(reporters)}")
+            self.waggle("audit a.ndjson --reporter json=j --reporter html=h --reporter human=t")
+        self.waggle(f"{run} --junit old.xml --reporter md=/dev/stdout >> log")
+        self.assertIn("<testsuites", self.read("old.xml"))
+
+    def test_generated_scenarios_among_files_of_the_user(self):
+        self.write("failover.yaml", "mine")
+        self.write("f/target.yaml", "mine")
+        self.rejected("fuzz recorder --runs 1 --out f", "f/target.yaml, which is not part")
+        for _ in range(2):
+            self.waggle("test recorder --only steady --out .")
+            self.waggle("test recorder --only failover --out .", 2, "failover.yaml, which is not")
+            self.assertEqual(self.read("failover.yaml"), "mine")
+
+    def test_generated_scenarios_replace_earlier_ones(self):
+        for _ in range(2):
+            self.waggle("test recorder --only steady --out o")
+            self.waggle("fuzz recorder --runs 1 --out o")
+        self.assertFalse((self.folder / "o/.waggle-files").exists())
 
 
 main()

@@ -6,6 +6,7 @@
 #include "sim/os/input_files.h"
 #include "sim/os/real_time.h"
 #include "sim/scenario/scenario_load.h"
+#include "sim/sweep/run_dir_guard.h"
 #include "sim/sweep/shrink/document.h"
 #include "sim/sweep/shrink/shrinking.h"
 
@@ -109,7 +110,9 @@ bool kit_shrink(struct kit_shrinking *shrinking, const struct cli_job *failed,
     struct candidates all = {shrinking, failed, cli_monotonic_ns() + shrinking->bench->shrink_ns};
     struct shrink_input input = {&renamed, &failed->result, NULL, 0, shrinking->passes};
     struct shrink_runner runner = {&all, path, run_candidate, explain};
-    bool can_run = sim_input_allows_writing(path) && cli_shrink_write_bpmn(&renamed, NULL, path);
+    bool can_run = sim_input_allows_writing(path) &&
+                   cli_out_folder_claim(shrinking->bench->folder, path) &&
+                   cli_shrink_write_bpmn(&renamed, NULL, path);
     bool is_smaller = can_run && shrink_scenario(&input, &runner, &shrinking->output) &&
                       shrinking->output.is_smaller && write_result(&all, path, ret_job);
     if (can_run && !is_smaller) {

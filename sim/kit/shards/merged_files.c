@@ -89,8 +89,8 @@ bool kit_merged_folder_make(struct cli_bench *bench, const struct cli_shards *sh
         free(path);
         good = copy_files(bench, shards->dirs[i].path, "*.bpmn");
     }
-    return good && (bench->junit == NULL || cli_can_write_file(bench->junit)) &&
-           (bench->html == NULL || cli_can_write_file(bench->html)) &&
+    return good && (bench->junit == NULL || cli_can_write_file(bench->junit, SIM_OUTPUT_JUNIT)) &&
+           (bench->html == NULL || cli_can_write_file(bench->html, SIM_OUTPUT_HTML)) &&
            join_coverage(bench, shards, "lcov.info") && join_coverage(bench, shards, "jacoco.exec");
 }
 

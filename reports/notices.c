@@ -29,6 +29,8 @@ const char *wg_notice_kind_key(enum wg_notice_kind kind) { return kinds[kind].ke
 
 const char *wg_notice_kind_label(enum wg_notice_kind kind) { return kinds[kind].label; }
 
+bool wg_notice_kind_is_gap(enum wg_notice_kind kind) { return kinds[kind].is_gap; }
+
 static uint32_t index_of(const struct wg_notices *notices, enum wg_notice_kind kind,
                          const char *topic) {
     uint32_t at = 0;

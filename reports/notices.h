@@ -79,6 +79,7 @@ const struct wg_notice *wg_notices_find(const struct wg_notices *notices, enum w
                                         const char *topic);
 /* Those of that kind which can affect the verdict. */
 uint32_t wg_notices_count(const struct wg_notices *notices, enum wg_notice_kind kind);
+bool wg_notice_kind_is_gap(enum wg_notice_kind kind);
 /* Whether it shows that something was not tested, so that --require-complete fails. */
 bool wg_notice_is_gap(const struct wg_notice *notice);
 /* The first such notice, or NULL. */

@@ -31,7 +31,15 @@ struct reading {
 };
 
 static void add(struct reading *reading, struct wg_notice notice) {
+    bool is_provoked = reading->is_generated && wg_notice_kind_is_gap(notice.kind) &&
+                       notice.effect == WG_EFFECT_ROW;
+    struct text text = {0};
+    if (is_provoked) {
+        text_format(&text, "%s (no action is needed)", notice.text);
+        notice.text = text_terminate(&text);
+    }
     wg_notices_add(&reading->notices, notice);
+    text_free(&text);
 }
 
 /* Waggle's own scenarios provoke trouble on purpose, and the user cannot change them. */

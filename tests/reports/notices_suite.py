@@ -286,6 +286,7 @@ class Matrix(Case):
             self.change_card(example, is_own=False)
             command, text = self.check_card(kind, example)
             if kind in PROVOKED:
+                self.assertIn("(no action is needed)", plain(text))
                 self.assertEqual(self.status(*command, *STRICT), 0)
             else:
                 self.assertRegex(headline_of(text), example.headline)

@@ -141,6 +141,12 @@ class WithDefaultSink(Guided):
         fixed = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
         self.assertIn("1 replayed input", self.waggle(0, "fuzz", fixed, "--replay", "kept").stdout)
 
+    def test_an_extreme_number_is_found_soon_and_shown_alone(self):
+        result = self.fuzz(1, 3000, self.ledger("extreme"), shrink="10m")
+        self.expect_line(result, "ledger.c", "extreme", "signed integer overflow")
+        _, step = (self.folder / result["finding"]["input"]).read_text().splitlines()
+        self.assertIn('"edited":["deadline"]', step)
+
     def test_a_saved_finding_of_the_cluster_is_replayed_too(self):
         self.fuzz(1, 400, self.ledger("early"), "--save", "kept")
         [saved] = self.folder.glob("kept/*.yaml")

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { none, borrowed, overflow, magic, leak, closed, truncated, early };
+enum { none, borrowed, overflow, magic, leak, closed, truncated, early, extreme };
 #ifndef BUG
 #define BUG none
 #endif
@@ -168,6 +168,10 @@ static void audit(struct ledger *l, const char *json) {
     if (json_integer_value(json_object_get(value, "retries")) == 86400) {
         snprintf(line, BUG == magic ? 100 : sizeof line, "endless job: %s", json); /* magic */
         l->host->log(l->ctx, 3, text(line));
+    }
+    if (BUG == extreme) {
+        json_int_t deadline = json_integer_value(json_object_get(value, "deadline"));
+        snprintf(line, sizeof line, "due %lld", deadline * 1000); /* extreme */
     }
     json_decref(record);
 }

@@ -97,8 +97,8 @@ static void find_fields(struct fields *all, json_t *record, uint32_t protocol) {
     all->record = record;
     all->protocol = protocol;
     all->count = 0;
-    add(all,
-        (struct field){record, "timestamp", "timestamp", INT64, sim_domain_of(type, "timestamp")},
+    const char *timestamp = "timestamp";
+    add(all, (struct field){record, timestamp, timestamp, INT64, sim_domain_of(type, timestamp)},
         INT64);
     if (value_type >= 0 && value_type != WG_VT_NULL) {
         wg_layout_of_value(protocol, (uint8_t)value_type, &layout);
@@ -281,6 +281,44 @@ bool kit_edit_any_field(json_t *record, uint32_t protocol, struct kit_input *ran
     json_t *old = content_of(field), *content = draw_content(field, old, random);
     json_decref(old);
     return set(&all, field, content);
+}
+
+/* --- several fields --------------------------------------------------------------------------- */
+
+static bool is_direct_scalar(const struct field *field) {
+    return field->name == field->top_name && field->form <= TEXT && field->form != BOOLEAN;
+}
+
+bool kit_edit_many_fields(json_t *record, uint32_t protocol, struct kit_input *random) {
+    struct fields all;
+    find_fields(&all, record, protocol);
+    bool is_low = kit_one_in(random, 4), is_changed = false;
+    size_t len = is_low ? 0 : ((size_t)64 << kit_choose(random, 5)) + 1;
+    for (uint32_t i = 0; i < all.count; i++) {
+        const struct field *field = &all.items[i];
+        if (is_direct_scalar(field) && kit_one_in(random, 2)) {
+            int64_t most = field->form == INT32 ? INT32_MAX : INT64_MAX;
+            is_changed |= set(&all, field,
+                              field->form == TEXT ? resized(view_of(value_of(field)), len, "x")
+                                                  : json_integer(is_low ? -most - 1 : most));
+        }
+    }
+    return is_changed;
+}
+
+bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index) {
+    json_t *edited = json_object_get(record, KIT_EDITED);
+    const char *name = json_string_value(json_array_get(edited, index));
+    struct fields all;
+    find_fields(&all, record, protocol);
+    for (uint32_t i = 0; name != NULL && i < all.count; i++) {
+        const struct field *field = &all.items[i];
+        if (is_direct_scalar(field) && strcmp(field->name, name) == 0) {
+            return set(&all, field, field->form == TEXT ? json_string("plain") : json_integer(7)) &&
+                   json_array_remove(edited, index) == 0;
+        }
+    }
+    return false;
 }
 
 /* --- compared values -------------------------------------------------------------------------- */

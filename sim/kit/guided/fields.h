@@ -1,4 +1,4 @@
-/* Changes single fields of a record, within their domains (domain.h). */
+/* Changes fields of a record, within their domains (domain.h). */
 #ifndef SIM_KIT_GUIDED_FIELDS_H
 #define SIM_KIT_GUIDED_FIELDS_H
 
@@ -7,8 +7,12 @@
 
 #include <jansson.h>
 
-/* Both return whether they have changed the record. `protocol` is that of its version's traits. */
+/* All return whether they have changed the record. `protocol` is that of its version's traits. */
 bool kit_edit_any_field(json_t *record, uint32_t protocol, struct kit_input *random);
+/* Gives half of the numbers and texts an extreme value, because a plugin reads only a few. */
+bool kit_edit_many_fields(json_t *record, uint32_t protocol, struct kit_input *random);
+/* Gives that entry of `edited` an ordinary value, and removes it from the list. */
+bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index);
 /* Puts the value that the plugin has looked for into a field that holds what it got instead. With
  * `may_guess`, any field of that type will do. */
 bool kit_edit_compared_field(json_t *record, uint32_t protocol,

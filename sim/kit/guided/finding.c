@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/plugin_port.h"
+#include "sim/kit/guided/fields.h"
 #include "sim/kit/guided/records.h"
 #include "sim/os/files.h"
 #include "sim/os/real_time.h"
@@ -177,7 +178,30 @@ static void lower_count(const struct shrinker *s, uint32_t index) {
     }
 }
 
-static bool shrink(struct kit_keepers *keepers, struct kit_life *life, struct ending *ending) {
+/* Returns the step's new text, or NULL if it needs all of its edited fields. */
+static char *reset_fields(const struct shrinker *s, uint32_t index) {
+    char *kept = NULL;
+    json_t *original = kit_life_json_in(&s->life->steps[index]);
+    for (size_t i = json_array_size(json_object_get(original, KIT_EDITED)); i-- > 0;) {
+        json_t *record = kit_life_json_in(&s->life->steps[index]);
+        if (!kit_reset_edited_field(record, kit_protocol_of(&s->keepers->bench->target), i)) {
+            json_decref(record);
+            continue;
+        }
+        char *line = kit_life_line_of(record);
+        struct kit_life smaller = *s->life;
+        smaller.steps[index].json = text_of(line != NULL ? line : "");
+        bool is_adopted = line != NULL && adopts(s, &smaller);
+        free(is_adopted ? kept : line);
+        kept = is_adopted ? line : kept;
+    }
+    json_decref(original);
+    return kept;
+}
+
+static bool shrink(struct kit_keepers *keepers, struct kit_life_finding *finding,
+                   struct ending *ending) {
+    struct kit_life *life = &finding->life;
     struct shrinker s = {keepers, life, ending, cli_monotonic_ns() + keepers->bench->shrink_ns};
     struct kit_life original = *life;
     if (!has_time(&s)) {
@@ -188,6 +212,8 @@ static bool shrink(struct kit_keepers *keepers, struct kit_life *life, struct en
     for (uint32_t i = 0; i < life->count; i++) {
         if (life->steps[i].verb == KIT_LIFE_REPEAT || life->steps[i].verb == KIT_LIFE_FAIL) {
             lower_count(&s, i);
+        } else if (life->steps[i].verb == KIT_LIFE_RECORD) {
+            finding->lines[i] = reset_fields(&s, i);
         }
     }
     bool is_complete = has_time(&s), is_confirmed = recurs(keepers, life, KIT_REPLAY, ending);
@@ -232,7 +258,7 @@ static void confirm_and_shrink(struct kit_keepers *keepers, struct kit_life_find
         return;
     }
     finding->is_minimal = result->retries == 1 && result->retries_alike == 1 &&
-                          shrink(keepers, &finding->life, ending);
+                          shrink(keepers, finding, ending);
     struct text text = {0};
     kit_life_write(&finding->life, &text);
     finding->path = cli_text("%s/" FINDING_FILE, keepers->bench->folder);
@@ -278,6 +304,9 @@ void kit_examine_ending(struct kit_keepers *keepers, const struct kit_worker *wo
 void kit_life_finding_done(struct kit_life_finding *finding) {
     wg_run_result_done(&finding->job.result);
     text_free(&finding->text);
+    for (size_t i = 0; i < KIT_LIFE_STEPS; i++) {
+        free(finding->lines[i]);
+    }
     free(finding->path);
     free(finding->log);
     *finding = (struct kit_life_finding){0};
@@ -301,6 +330,9 @@ static struct wg_phrase describe_record(const struct kit_life_step *step) {
     json_t *record = kit_life_json_in(step), *edited = json_object_get(record, KIT_EDITED);
     struct wg_phrase phrase =
         wg_phrase("record %s %s", kit_text_in(record, "valueType"), kit_text_in(record, "intent"));
+    if (strcmp(kit_text_in(record, "recordType"), "COMMAND_REJECTION") == 0) {
+        wg_phrase_add(&phrase, " (a rejection)");
+    }
     for (size_t i = 0; i < json_array_size(edited) && i < SHOWN_FIELDS; i++) {
         const char *name =
             json_string_value(json_array_get(edited, json_array_size(edited) - 1 - i));
@@ -313,8 +345,13 @@ static struct wg_phrase describe_record(const struct kit_life_step *step) {
 
 struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
     static const char *const failures[WG_OUTAGE_KINDS] = {
-        "is down",           "reports an error", "is busy",   "is full",
-        "loses the outcome", "denies access",    "breaks off"};
+        "is down",
+        "reports an error",
+        "is busy",
+        "is full",
+        "fails to confirm (no response, or a failed sync)",
+        "denies access",
+        "misbehaves (a long error page, a shutdown, or a failed write)"};
     switch (step->verb) {
     case KIT_LIFE_RECORD:
         return describe_record(step);
@@ -325,7 +362,7 @@ struct wg_phrase kit_describe_life_step(const struct kit_life_step *step) {
     case KIT_LIFE_FAIL:
         return wg_phrase("the sink %s for %s%s", failures[step->failure],
                          wg_counted(step->count, "operation").text,
-                         step->spared > 0 ? wg_phrase(", after %u that succeed", step->spared).text
+                         step->spared > 0 ? wg_phrase(", after %u without error", step->spared).text
                                           : "");
     default:
         return wg_phrase("the exporter is closed, and a new instance gets %s",

@@ -1,5 +1,5 @@
 /* From a worker that has not ended well to a finding: confirms its input in new processes, and
- * removes the steps that it does not need. */
+ * removes the steps and edits that it does not need. */
 #ifndef SIM_KIT_GUIDED_FINDING_H
 #define SIM_KIT_GUIDED_FINDING_H
 
@@ -9,6 +9,7 @@ struct kit_life_finding {
     struct cli_job job; /* has no scenario; its result is like that of a run that crashed */
     struct kit_life life;
     struct text text; /* that its steps borrow */
+    char *lines[KIT_LIFE_STEPS]; /* likewise, of the records that shrinking has changed */
     char *path;       /* of the file with that life */
     char *log;        /* the path of the file with the report */
     bool is_minimal;

@@ -207,7 +207,7 @@ static struct kit_life_step *draw_record(struct mutation *m) {
 
 static bool edit(struct mutation *m, struct kit_life_step *step,
                  const struct wg_comparison *compared) {
-    uint32_t protocol = wg_zeebe_traits[m->mutator->target->source->cluster.version].protocol;
+    uint32_t protocol = kit_protocol_of(m->mutator->target);
     json_t *record = step != NULL ? kit_life_json_in(step) : NULL;
     bool is_changed =
         record != NULL &&
@@ -222,6 +222,17 @@ static bool edit(struct mutation *m, struct kit_life_step *step,
 
 static bool edit_field(struct mutation *m) {
     return edit(m, draw_record(m), NULL);
+}
+
+static bool edit_many_fields(struct mutation *m) {
+    struct kit_life_step *step = draw_record(m);
+    json_t *record = step != NULL ? kit_life_json_in(step) : NULL;
+    if (record != NULL &&
+        kit_edit_many_fields(record, kit_protocol_of(m->mutator->target), &m->random)) {
+        return set_record(m, step, record);
+    }
+    json_decref(record);
+    return false;
 }
 
 /* Small numbers are mostly counters and codes, and a name that was only measured may be anything.
@@ -291,7 +302,8 @@ void kit_mutate(const struct kit_mutator *mutator, text_view input, uint64_t see
         use_comparison, use_comparison, use_comparison,   use_comparison,       edit_field,
         edit_field,     edit_field,     add_known_record, add_known_record,     add_failure,
         add_failure,    vary_failure,   vary_failure,     add_generated_record, add_wait,
-        add_restart,    add_repeat,     remove_step,      remove_step,          move_or_copy_step};
+        add_restart,    add_repeat,     remove_step,      remove_step,          move_or_copy_step,
+        edit_many_fields};
     uint8_t bytes[RANDOM_BYTES];
     char why[KIT_LIFE_WHY_BYTES];
     struct text converted = {0};

@@ -22,6 +22,10 @@ json_t *kit_life_json_of(const struct wg_record *record) {
     return json;
 }
 
+uint32_t kit_protocol_of(const struct kit_target *target) {
+    return wg_zeebe_traits[target->source->cluster.version].protocol;
+}
+
 void kit_life_note_edit(json_t *record, const char *field) {
     json_object_update_missing_new(record, json_pack("{s[]}", KIT_EDITED));
     json_t *fields = json_object_get(record, KIT_EDITED);

@@ -26,5 +26,6 @@ bool kit_life_import(const struct kit_target *target, text_view json, struct sim
  * borrow from `converted`. */
 bool kit_life_read(const struct kit_target *target, text_view input, struct kit_life *ret_life,
                    struct text *converted, char why[static KIT_LIFE_WHY_BYTES]);
+uint32_t kit_protocol_of(const struct kit_target *target);
 
 #endif

@@ -74,7 +74,8 @@ class Shards(Bench):
         self.assertCountEqual([name for part in parts for name in part[shared:]], names[shared:])
 
     def test_one_bug_in_several_shards_is_one_finding(self) -> None:
-        card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", OUTAGES)
+        only = f"{OUTAGES},sink-down-for-long"  # it follows sink-down, so it is in the other shard
+        card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", only)
         self.assertTrue(self.stored(1)["unshrunk"] and self.stored(2)["unshrunk"])
         self.assertLess(card["findings"], card["failed"])
         shutil.rmtree(self.folder / "shards")

@@ -206,15 +206,21 @@ class Limits(Summary):
         count = re.search(r"(\d+) stored twice<", (self.folder / "out/card.html").read_text())[1]
         self.assertIn(f"up to {int(count):,} records stored twice", self.row(text, "duplicates"))
 
+    def obstruct(self, name):
+        """In a folder that Waggle has used; it would refuse any other before the first run."""
+        self.screen(0, "test", "recorder", "--only", "steady")
+        (self.folder / "out" / name).unlink()
+        (self.folder / "out" / name / "taken").mkdir(parents=True)
+
     def test_a_report_that_cannot_be_written_is_not_a_pass(self):
-        (self.folder / "out/card.html/taken").mkdir(parents=True)
+        self.obstruct("card.html")
         text = self.screen(None, "test", "recorder", "--only", "steady")
         self.assertRegex(text, r"\AERROR  recorder")
         self.assertRegex(self.row(text, "error"), "^cannot write .*card.html$")
         self.assertNotIn("  page  ", text)
 
     def test_a_summary_that_cannot_be_written_is_named(self):
-        (self.folder / "out/card-summary.txt/taken").mkdir(parents=True)
+        self.obstruct("card-summary.txt")
         text = self.screen(None, "test", "recorder", "--only", "steady")
         self.assertRegex(self.row(text, "error"), "^cannot write .*card-summary.txt$")
 

@@ -9,7 +9,7 @@ import re
 from collections import Counter
 
 from dumps import STREAMS, address, hit, kafka, kafka_key, lines, record, search, zdb
-from report_case import DATA, FULL, Case, cases, main, words
+from report_case import DATA, FULL, WAGGLE, Case, cases, main, words
 
 SEEDS = range(360 if FULL else 18)
 CLEAN = [record(position) for position in range(1, 31)]
@@ -180,6 +180,11 @@ class Audit(Case):
         for sink in ("/dev/null", "nothing", "folder"):
             self.assertIn(f": no record in {sink}", self.waggle("audit", sink, log, codes=(1,)))
         self.waggle("audit", log)
+
+    def test_the_report_may_be_redirected_into_the_folder(self):
+        self.write("a.ndjson", lines(CLEAN))
+        self.call("sh", "-c", '"$0" audit . --format json > audit.json', WAGGLE)
+        self.assertEqual(self.read_json("audit.json")["unread_files"], [])
 
     def test_a_folder_gives_the_result_of_its_data_files(self):
         text = lines(CLEAN).encode()

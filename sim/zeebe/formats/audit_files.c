@@ -110,6 +110,17 @@ static void skip(const struct search *search, const char *path) {
     }
 }
 
+/* The shell creates it in advance for `waggle audit . > report.json`. */
+static bool is_own_output(const char *path) {
+    struct stat file, output;
+    bool is_own = false;
+    for (int fd = fileno(stdout); fd <= fileno(stderr) && stat(path, &file) == 0; fd++) {
+        is_own |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
+                  output.st_ino == file.st_ino;
+    }
+    return is_own;
+}
+
 /* Finds the files at `path`, each once: twice, all its records would be duplicates. */
 static void find_files(const struct search *search, const char *path, bool wanted) {
     struct stat info = {0};
@@ -140,9 +151,10 @@ static void find_files(const struct search *search, const char *path, bool wante
         /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): an empty listing has the count 0 */
         const char *name = listing.names[i];
         char *inside = cli_text("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
-        if (name[0] != '.' && strcmp(name, "lost+found") != 0) {
+        bool is_hidden = name[0] == '.' || strcmp(name, "lost+found") == 0;
+        if (!is_hidden && !is_own_output(inside)) {
             find_files(search, inside, fnmatch(WANTED, name, FNM_EXTMATCH) == 0);
-        } else if (strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
+        } else if (is_hidden && strcmp(name, ".") != 0 && strcmp(name, "..") != 0) {
             skip(search, inside);
         }
         free(inside);

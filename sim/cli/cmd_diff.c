@@ -26,7 +26,7 @@ static const struct cli_option options[] = {
      "timeWithoutLeader=2s; repeatable",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if the second sweep skipped a run, failed a step, or its nemesis injected nothing",
+     "Fail if the second sweep skipped a run, failed a step, or had an idle fault or exporter",
      CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if the second sweep has a warning", CLI_ON_VERDICT},
     {"format", 0, "human|json|md", "Format of the standard output (default: human)", CLI_ON_OUTPUT},

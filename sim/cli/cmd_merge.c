@@ -31,7 +31,7 @@ static const struct cli_option options[] = {
     {"allow-missing", 0, NULL, "Count the runs of missing and unfinished shards as skipped",
      CLI_ON_VERDICT},
     {"require-complete", 0, NULL,
-     "Fail if a run was skipped, a step failed, or the nemesis injected nothing", CLI_ON_VERDICT},
+     "Fail if a run was skipped, a step failed, or a fault or exporter was idle", CLI_ON_VERDICT},
     {"fail-on-warning", 0, NULL, "Fail if there is a warning", CLI_ON_VERDICT},
     {"list-limits", 0, NULL, "List everything that was tolerated, not checked or excused",
      CLI_ON_OUTPUT},

@@ -23,7 +23,7 @@ struct kit_fuzz {
     int64_t told_ns;
     bool has_status_line; /* on a terminal */
     bool found, sink_unseen, sink_seen;
-    bool is_sink_unused;
+    bool is_sink_unused, has_unchecked_saved;
     struct kit_plan plan;    /* if found */
     struct kit_mark finding; /* likewise */
     struct text printed;     /* by the finding's run */

@@ -40,6 +40,7 @@ bool kit_out_folder_open(const char *folder, bool has_coverage) {
     static const char *const usual[] = {FIXED_NAMES, NULL};
     static const char *const with_coverage[] = {FIXED_NAMES, "lcov.info", "jacoco.exec", NULL};
     bool is_ours = has_generated_target(folder) || has_file(folder, KIT_SHARD_FILE) ||
-                   (has_file(folder, TARGET_FILE) && has_file(folder, CLI_BENCH_OUTPUT));
+                   (has_file(folder, TARGET_FILE) && has_file(folder, CLI_BENCH_OUTPUT)) ||
+                   (has_file(folder, KIT_CARD_FILE) && has_file(folder, "card-summary.txt"));
     return cli_out_folder_open(folder, is_ours, has_coverage ? with_coverage : usual);
 }

@@ -97,14 +97,22 @@ bool kit_own_scenarios_load(const struct cli_bench *bench, struct kit_own_scenar
     return are_cases(ret, bench->only) && are_cases(ret, bench->skip);
 }
 
-static bool load_if_scenario(void *ctx, const char *path) {
-    return !kit_is_scenario_file(path) || load_file(ctx, path);
+static bool load_if_scenario(struct loading loading, const char *path) {
+    return !kit_is_scenario_file(path) || load_file(&loading, path);
 }
 
 bool kit_saved_scenarios_load(const struct kit_target *target, const char *path,
                               struct kit_own_scenarios *ret) {
     *ret = (struct kit_own_scenarios){0};
-    return cli_each_scenario_file(path, load_if_scenario, &(struct loading){target, ret});
+    struct sim_listing files = sim_list_folder(path, SIM_BY_BYTES);
+    bool good = files.names != NULL || load_if_scenario((struct loading){target, ret}, path);
+    for (size_t i = 0; files.names != NULL && i < files.count && good; i++) {
+        char *file = cli_text("%s/%s", path, files.names[i]);
+        good = files.names[i][0] == '.' || load_if_scenario((struct loading){target, ret}, file);
+        free(file);
+    }
+    free(files.names);
+    return good;
 }
 
 void kit_own_scenarios_done(struct kit_own_scenarios *scenarios) {

@@ -211,6 +211,8 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     (void)test;
     kit_plan_done(&fuzz->plan);
     fuzz->guided.inputs++;
+    fuzz->has_unchecked_saved |=
+        is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;
     return take_run(fuzz, &trial->job);
 }
 
@@ -290,7 +292,12 @@ static int exit_of(const struct kit_fuzz *fuzz) {
     }
     uint64_t wasted = fuzz->unfit_runs + fuzz->unchecked_runs;
     if (fuzz->bench->replay != NULL) {
-        return fuzz->guided.inputs > 0 ? CLI_OK : CLI_NOTHING;
+        if (fuzz->has_unchecked_saved) {
+            fputs("waggle: a saved scenario could not check the exporter; `waggle plugin test "
+                  "--scenario` shows why\n",
+                  stderr);
+        }
+        return fuzz->guided.inputs > 0 && !fuzz->has_unchecked_saved ? CLI_OK : CLI_NOTHING;
     }
     bool tried = fuzz->records > 0 && wasted < kit_fuzz_cluster_runs(fuzz);
     tried &= fuzz->asserted_runs > 0 || fuzz->bench->target.exporter->assertion == NULL;

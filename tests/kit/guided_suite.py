@@ -52,6 +52,14 @@ def place_of(source, bug):
     return {f"{source}:{n}" for n, line in enumerate(lines, 1) if f"/* {bug} */" in line}
 
 
+IMPOSSIBLE = """apiVersion: waggle/v1alpha1
+name: impossible
+workload: [{ process: one-task, rate: 1/s, until: 2s }]
+exporters: [{ id: mine, type: recorder }]
+expect: [{ that: figure, name: committed, max: 1 }]
+"""
+
+
 class Guided(Bench):
     def fuzz(self, code, inputs, *words, shrink="off"):
         limits = ("--runs", inputs, "--time", "25m", "-j", 1, "--shrink", shrink)
@@ -153,8 +161,11 @@ class WithDefaultSink(Guided):
         for path in ("kept", saved):
             result = self.json(1, "fuzz", self.ledger("early"), "--replay", path, "--shrink", "off")
             self.assertEqual(result["finding"]["invariant"], "ack-soundness")
-        said = self.waggle(0, "fuzz", self.ledger("none"), "--replay", "kept").stdout
-        self.assertIn("no failure in 1 replayed input", said)
+        replay = ("fuzz", self.ledger("none"), "--replay", "kept", "--out", "kept/out")
+        for _ in range(2):
+            self.assertIn("no failure in 1 replayed input", self.waggle(0, *replay).stdout)
+        saved.write_text(IMPOSSIBLE)
+        self.assertIn("could not check", self.waggle(4, *replay).stderr)
 
     def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
         (self.folder / "kept").mkdir()

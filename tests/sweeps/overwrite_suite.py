@@ -156,6 +156,13 @@ class Inputs(Case):
             self.waggle("test recorder --only failover --out .", 2, "failover.yaml, which is not")
             self.assertEqual(self.read("failover.yaml"), "mine")
 
+    def test_a_folder_of_which_only_the_reports_were_kept_is_used_again(self):
+        self.waggle("test recorder --only steady --out o")
+        for path in self.folder.glob("o/*.yaml"):
+            path.unlink()
+        self.waggle("test recorder --only steady --out o")
+        self.assertTrue((self.folder / "o/target.yaml").exists())
+
     def test_generated_scenarios_replace_earlier_ones(self):
         for _ in range(2):
             self.waggle("test recorder --only steady --out o")

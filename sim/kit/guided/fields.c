@@ -306,7 +306,7 @@ bool kit_edit_many_fields(json_t *record, uint32_t protocol, struct kit_input *r
     return is_changed;
 }
 
-bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index) {
+bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index, bool is_small) {
     json_t *edited = json_object_get(record, KIT_EDITED);
     const char *name = json_string_value(json_array_get(edited, index));
     struct fields all;
@@ -314,8 +314,9 @@ bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index) {
     for (uint32_t i = 0; name != NULL && i < all.count; i++) {
         const struct field *field = &all.items[i];
         if (is_direct_scalar(field) && strcmp(field->name, name) == 0) {
-            return set(&all, field, field->form == TEXT ? json_string("plain") : json_integer(7)) &&
-                   json_array_remove(edited, index) == 0;
+            json_t *plain = field->form == TEXT ? json_string(is_small ? "a" : "plain")
+                                                : json_integer(is_small ? 1 : 7);
+            return set(&all, field, plain) && json_array_remove(edited, index) == 0;
         }
     }
     return false;

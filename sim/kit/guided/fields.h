@@ -11,8 +11,8 @@
 bool kit_edit_any_field(json_t *record, uint32_t protocol, struct kit_input *random);
 /* Gives half of the numbers and texts an extreme value, because a plugin reads only a few. */
 bool kit_edit_many_fields(json_t *record, uint32_t protocol, struct kit_input *random);
-/* Gives that entry of `edited` an ordinary value, and removes it from the list. */
-bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index);
+/* Gives that entry of `edited` one of two ordinary values, and removes it from the list. */
+bool kit_reset_edited_field(json_t *record, uint32_t protocol, size_t index, bool is_small);
 /* Puts the value that the plugin has looked for into a field that holds what it got instead. With
  * `may_guess`, any field of that type will do. */
 bool kit_edit_compared_field(json_t *record, uint32_t protocol,

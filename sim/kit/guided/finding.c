@@ -178,22 +178,38 @@ static void lower_count(const struct shrinker *s, uint32_t index) {
     }
 }
 
-/* Returns the step's new text, or NULL if it needs all of its edited fields. */
+/* The step's text with that edited field reset, if the life still fails with it; else NULL. */
+static char *failing_reset(const struct shrinker *s, uint32_t index, size_t field, bool is_small) {
+    json_t *record = kit_life_json_in(&s->life->steps[index]);
+    uint32_t protocol = kit_protocol_of(&s->keepers->bench->target);
+    if (!has_time(s) || !kit_reset_edited_field(record, protocol, field, is_small)) {
+        json_decref(record);
+        return NULL;
+    }
+    char *line = kit_life_line_of(record);
+    struct kit_life changed = *s->life;
+    changed.steps[index].json = text_of(line != NULL ? line : "");
+    if (line != NULL && recurs(s->keepers, &changed, KIT_TRY, s->ending)) {
+        return line;
+    }
+    free(line);
+    return NULL;
+}
+
+/* One ordinary value may cause the failure too, so a field is irrelevant only if two do. Returns
+ * the step's new text, or NULL. */
 static char *reset_fields(const struct shrinker *s, uint32_t index) {
     char *kept = NULL;
     json_t *original = kit_life_json_in(&s->life->steps[index]);
     for (size_t i = json_array_size(json_object_get(original, KIT_EDITED)); i-- > 0;) {
-        json_t *record = kit_life_json_in(&s->life->steps[index]);
-        if (!kit_reset_edited_field(record, kit_protocol_of(&s->keepers->bench->target), i)) {
-            json_decref(record);
-            continue;
+        char *first = failing_reset(s, index, i, true);
+        char *second = first != NULL ? failing_reset(s, index, i, false) : NULL;
+        free(first);
+        if (second != NULL) {
+            s->life->steps[index].json = text_of(second);
+            free(kept);
+            kept = second;
         }
-        char *line = kit_life_line_of(record);
-        struct kit_life smaller = *s->life;
-        smaller.steps[index].json = text_of(line != NULL ? line : "");
-        bool is_adopted = line != NULL && adopts(s, &smaller);
-        free(is_adopted ? kept : line);
-        kept = is_adopted ? line : kept;
     }
     json_decref(original);
     return kept;

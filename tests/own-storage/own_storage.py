@@ -168,7 +168,8 @@ def a_crash_is_the_exporters() -> None:
     run = Run('{ folder: "${run.folder}", crashes: true }', "isolate: process")
     assert run.found() == {("plugin-crash", "plugin")}, run.result
     assert "position 100" in run.result["violations"][0]["message"], run.result
-    assert (run.left / "exporters.txt").read_text() == "about to crash\n"
+    printed = (run.left / "exporters.txt").read_text()
+    assert printed.startswith("about to crash\n") and "#0 " in printed, printed
 
 
 def the_line_to_repeat_it_can_be_pasted() -> None:

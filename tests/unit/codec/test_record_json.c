@@ -540,7 +540,7 @@ static void depth_is_bounded(void **state) {
     struct fixture *f = *state;
     wg_mp_write_map(&f->value, 1);
     str(f, "customHeaders");
-    for (uint32_t i = 0; i < 500; i++) {
+    for (uint32_t i = 0; i <= WG_MP_MAX_DEPTH; i++) {
         wg_mp_write_array(&f->value, 1);
     }
     wg_mp_write_nil(&f->value);

@@ -108,7 +108,8 @@ def has_line(finding: dict[str, Any], bug: str) -> bool:
 
 
 def measure_bug(fuzzers: Fuzzers, bug: str, seeds: range, row: Row) -> None:
-    ours, plain = [], []
+    ours: list[float] = []
+    plain: list[float] = []
     for seed in seeds:
         seconds, result = fuzzers.ours(seed, "--runs", str(MOST_INPUTS), "--time", "1h")
         finding = result["finding"]

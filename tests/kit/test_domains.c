@@ -12,7 +12,6 @@
 #include "sim/kit/cases.h"
 #include "sim/kit/generator/hints.h"
 #include "sim/kit/guided/cluster_plan.h"
-#include "sim/kit/hostile.h"
 #include "sim/kit/generator/series.h"
 #include "sim/kit/hostile.h"
 #include "sim/run/run.h"

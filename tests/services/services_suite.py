@@ -178,8 +178,9 @@ class Exchanges(Case):
             with self.subTest(event=event, exporter=exporter):
                 run = self.passes(exporter, after(event, "broker.kill"))
                 self.assertEqual(figure(run, "storedTwice"), 1)
+                counters = run["counters"]  # unlike the figures, these include the added load
                 self.assertEqual(
-                    run["counters"]["reached.http.answered"], figure(run, "requests") - 1
+                    counters["reached.http.answered"], counters["reached.http.served"] - 1
                 )
 
     def test_the_moment_of_a_fault_decides_about_the_duplicate(self):

@@ -97,8 +97,9 @@ def main():
         here = os.path.realpath(folder)
         for exporter, code, message in BAD:
             done = run(waggle, here, exporter.replace("FIXTURES", fixtures))
-            lines = done.stderr.splitlines() or [""]
-            # What is wrong in the file is told with its place; the rest in the last line.
+            lines = [line for line in done.stderr.splitlines() if line[:1] != " "] or [""]
+            # What is wrong in the file is told with its place; the rest in the last line, which the
+            # indented rows of a crash may follow.
             in_file = message.startswith("error[")
             line = re.sub(r":\d+:\d+: ", ": ", lines[0], count=1) if in_file else lines[-1]
             wanted = ("" if in_file else "waggle: ") + "HERE/plugin.yaml: " + message

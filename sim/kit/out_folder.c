@@ -2,6 +2,7 @@
 #include "sim/kit/out_folder.h"
 
 #include "sim/kit/card.h"
+#include "sim/kit/guided/corpus.h"
 #include "sim/kit/guided/lines.h"
 #include "sim/kit/plugin.h"
 #include "sim/kit/shards/shard.h"
@@ -36,11 +37,22 @@ static bool has_generated_target(const char *folder) {
     return is_generated;
 }
 
+/* As after a CI job has restored them without the scenarios. */
+static bool has_only_reports(const char *folder) {
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+    bool has_scenario = false;
+    for (size_t i = 0; files.names != NULL && i < files.count; i++) {
+        has_scenario |= kit_is_scenario_file(files.names[i]);
+    }
+    free(files.names);
+    return !has_scenario && has_file(folder, KIT_CARD_FILE) && has_file(folder, "card-summary.txt");
+}
+
 bool kit_out_folder_open(const char *folder, bool has_coverage) {
     static const char *const usual[] = {FIXED_NAMES, NULL};
     static const char *const with_coverage[] = {FIXED_NAMES, "lcov.info", "jacoco.exec", NULL};
     bool is_ours = has_generated_target(folder) || has_file(folder, KIT_SHARD_FILE) ||
                    (has_file(folder, TARGET_FILE) && has_file(folder, CLI_BENCH_OUTPUT)) ||
-                   (has_file(folder, KIT_CARD_FILE) && has_file(folder, "card-summary.txt"));
+                   has_only_reports(folder);
     return cli_out_folder_open(folder, is_ours, has_coverage ? with_coverage : usual);
 }

@@ -4,6 +4,7 @@
  * fuzzing (guided/guided.h), and with runs of the inputs that have reached new code. */
 #include "sim/kit/plugin.h"
 
+#include "reports/failure.h"
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -211,6 +212,13 @@ static bool take_saved(struct kit_test *test, const struct kit_trials *trials,
     (void)test;
     kit_plan_done(&fuzz->plan);
     fuzz->guided.inputs++;
+    /* Such as a fault that never began. An unshrunk finding may not have needed it. */
+    const struct wg_result_violation *other = wg_failure_cause(&trial->job.result);
+    if (kit_outcome_of(&trial->job) == KIT_NOTHING_SEEN && other != NULL &&
+        reason_if_unchecked(&fuzz->bench->target, &trial->job) == NULL &&
+        fuzz->unchecked_runs++ == 0) {
+        fuzz->why_unchecked = sim_must_copy(other->message);
+    }
     fuzz->has_unchecked_saved |=
         is_unfit(&trial->job) || kit_outcome_of(&trial->job) == KIT_TOO_SLOW;
     return take_run(fuzz, &trial->job);

@@ -164,6 +164,9 @@ class WithDefaultSink(Guided):
         replay = ("fuzz", self.ledger("none"), "--replay", "kept", "--out", "kept/out")
         for _ in range(2):
             self.assertIn("no failure in 1 replayed input", self.waggle(0, *replay).stdout)
+        never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
+        saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
+        self.assertRegex(self.waggle(0, *replay).stdout, "(?s)^PASSED.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
         self.assertIn("could not check", self.waggle(4, *replay).stderr)
 

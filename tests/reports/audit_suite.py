@@ -185,6 +185,8 @@ class Audit(Case):
         self.write("a.ndjson", lines(CLEAN))
         self.call("sh", "-c", '"$0" audit . --format json > audit.json', WAGGLE)
         self.assertEqual(self.read_json("audit.json")["unread_files"], [])
+        self.write("audit.json", b"\x28\xb5\x2f\xfd")  # a file with data is input, here in zstd
+        self.call("sh", "-c", '"$0" audit . >> audit.json', WAGGLE, codes=(2,))
 
     def test_a_folder_gives_the_result_of_its_data_files(self):
         text = lines(CLEAN).encode()

@@ -163,6 +163,12 @@ class Inputs(Case):
         self.waggle("test recorder --only steady --out o")
         self.assertTrue((self.folder / "o/target.yaml").exists())
 
+    def test_copied_reports_do_not_make_a_folder_waggles(self):
+        for name in ("card.html", "card-summary.txt", "steady.yaml"):
+            (self.folder / name).write_text("mine")
+        self.waggle("test recorder --only steady --out .", 2)
+        self.assertEqual((self.folder / "steady.yaml").read_text(), "mine")
+
     def test_generated_scenarios_replace_earlier_ones(self):
         for _ in range(2):
             self.waggle("test recorder --only steady --out o")

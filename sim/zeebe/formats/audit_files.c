@@ -116,7 +116,7 @@ static bool is_own_output(const char *path) {
     bool is_own = false;
     for (int fd = fileno(stdout); fd <= fileno(stderr) && stat(path, &file) == 0; fd++) {
         is_own |= fstat(fd, &output) == 0 && output.st_dev == file.st_dev &&
-                  output.st_ino == file.st_ino;
+                  output.st_ino == file.st_ino && file.st_size == 0;
     }
     return is_own;
 }

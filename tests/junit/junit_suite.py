@@ -331,6 +331,14 @@ def a_password_is_on_no_command_line_and_in_no_file():
 
 
 @case
+def fail_on_warning_reaches_the_program():
+    cards, log = Cards(), harness.new_folder() / "arguments"
+    logs = wrapped_program(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
+    cards.run("strict", "--only close-without-open", WAGGLE_PROGRAM=logs).expect(0, "passed passed")
+    assert "--fail-on-warning" in log.read_text()
+
+
+@case
 def each_card_has_its_own_folder():
     cards = Cards()
     parallel = "--config=junit.jupiter.execution.parallel."

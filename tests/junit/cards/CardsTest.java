@@ -25,6 +25,11 @@ final class CardsTest {
   }
 
   @TestFactory
+  DynamicNode strict() {
+    return shared().failOnWarning().tests();
+  }
+
+  @TestFactory
   List<DynamicNode> twoCards() {
     return Stream.of(31, 32).map(batch -> shared().arg("batch", batch).tests()).toList();
   }
